@@ -14,13 +14,18 @@ interface ShippedEnvironment {
   stacks: Record<string, object>;
 }
 
-/** The manual steps of docs/odroid.md on the first board: creates a user and mounts the SSD, here the data disk vdb. */
-const PREPARE = `
+/**
+ * The manual steps of docs/odroid.md on the first board: creates a user and mounts the SSD, here the data disk vdb. The lab's
+ * boards have no udev, without which systemd takes everything in /dev for missing; so the disk gets a name outside of it.
+ */
+const PREPARE = `set -e
   useradd --create-home --shell /bin/bash odroid
-  apt-get install -qq --no-install-recommends -y e2fsprogs >/dev/null 2>&1
+  apt-get update -qq
+  apt-get install -qq --no-install-recommends -y e2fsprogs >/dev/null
   mkfs.ext4 -q /dev/vdb
   mkdir -p /srv/share
-  echo "UUID=$(blkid -s UUID -o value /dev/vdb) /srv/share ext4 defaults,nofail 0 2" >>/etc/fstab
+  cp -a /dev/vdb /srv/ssd
+  echo '/srv/ssd /srv/share ext4 defaults,nofail 0 0' >>/etc/fstab
   mount /srv/share`;
 
 /** Prepares a board as the first one of Pulumi.odroid.yaml, which shares its SSD. */

@@ -86,7 +86,7 @@ export class LabMachines {
     await this.up(number, 'debian');
   }
 
-  /** Boots an emulated arm64 board, without Docker. Requires `lab prepare board`. */
+  /** Boots an emulated arm64 board, which has Docker. Requires `lab prepare board`. */
   async bootBoard(number: number): Promise<void> {
     await this.up(number, 'board');
   }
