@@ -86,15 +86,17 @@ export class Access {
   ): Promise<T> {
     const patienceMs = 1000 * withDefaultLimits(swarm.limits).quorumSeconds;
     let deadline = Date.now() + patienceMs;
-    let mayReuse = true;
+    let hasFailed = false;
     for (;;) {
-      const cached = mayReuse ? this.cachedManager(swarm, avoid) : undefined;
+      const cached = hasFailed ? undefined : this.cachedManager(swarm, avoid);
       try {
         return await work(cached ?? (await this.findManager(swarm, context, avoid)));
       } catch (error) {
         context.signal.throwIfAborted();
         const mayRetry = mayComeBack(error, context.isRefresh);
-        mayReuse = false;
+        // Noticing that a manager has died during the work can take longer than the whole wait for another one.
+        if (!hasFailed && !(error instanceof NoManager)) deadline = Date.now() + patienceMs;
+        hasFailed = true;
         if (cached && mayRetry) {
           if (this.last?.manager === cached) this.last.at = 0;
           continue;

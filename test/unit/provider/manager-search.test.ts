@@ -37,6 +37,15 @@ describe('a manager', () => {
     expect(await access.onManager(swarm, context, ({ name }) => Promise.resolve(name))).toBe('node2');
   });
 
+  it('that fails later than the wait for quorum lasts is followed by another one', async () => {
+    const access = new Managers({ node1: [working, leaderless], node2: [working] });
+    const work = ({ name }: ConnectedMachine): Promise<string> => {
+      now += 30_000;
+      return name === 'node1' ? leaderless() : Promise.resolve(name);
+    };
+    expect(await access.onManager({ ...swarm, limits: { quorumSeconds: 15 } }, context, work)).toBe('node2');
+  });
+
   it('that answers at once is taken, whatever the others do', async () => {
     const access = new Managers({ node1: [working] });
     expect((await access.liveManager(swarm, context)).name).toBe('node1');
