@@ -51,7 +51,7 @@ export function outputsOf(inputs: EngineInputs, facts: MachineFacts, answer: Eng
 }
 
 /** Returns the outputs of an engine that doesn't answer: facts from the machine, and otherwise the old outputs. */
-export function silentOutputsOf(inputs: EngineInputs, before: EngineOutputs, facts?: MachineFacts): EngineOutputs {
+export function lastKnownOutputsOf(inputs: EngineInputs, before: EngineOutputs, facts?: MachineFacts): EngineOutputs {
   if (!facts) return { ...before, answers: false };
   const packages = packageOutputs(inputs, facts, before.installedVersion);
   return { ...before, ...packages, daemonFile: facts.daemonFile, answers: false };

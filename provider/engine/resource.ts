@@ -34,7 +34,7 @@ import { describeEngine } from './describe';
 import { engineChanges, expectedRank, isSameSource } from './diff';
 import { collectFacts } from './facts';
 import { matchesPin } from './plan';
-import { outputsOf, silentOutputsOf, type EngineAnswer, type EngineInputs, type EngineOutputs } from './properties';
+import { outputsOf, lastKnownOutputsOf, type EngineAnswer, type EngineInputs, type EngineOutputs } from './properties';
 import { EngineUpdater } from './engine-updater';
 import { RollingUpdate } from './rolling-update';
 
@@ -156,14 +156,14 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
       const answer = facts.isRunning ? await this.ask(known, context) : undefined;
       if (answer) return { id, inputs, outputs: outputsOf(known, facts, answer) };
       context.warn(`${known.name}: Docker is installed but does not answer; showing the last known state`);
-      return { id, inputs, outputs: silentOutputsOf(known, before, facts) };
+      return { id, inputs, outputs: lastKnownOutputsOf(known, before, facts) };
     } catch (error) {
       if (context.signal.aborted || !isConnectionFailure(error)) throw error;
       // If all machines are off, the update of Preflight says so once.
       if (!(await this.power.areAllOffBeside(known, context))) {
         context.warn(`${error.message}\n  showing the last known state of its engine`);
       }
-      return { id, inputs, outputs: silentOutputsOf(known, before) };
+      return { id, inputs, outputs: lastKnownOutputsOf(known, before) };
     }
   }
 

@@ -189,7 +189,7 @@ export class RollingUpdate {
     this.isDeciding = true;
     try {
       const leader = await this.leaderIfNeeded();
-      const decision = nextNode(this.takers(), this.progress(), leader);
+      const decision = nextNode(this.candidates(), this.progress(), leader);
       if (decision.kind === 'begin') this.begin(decision.name, leader);
       if (decision.kind === 'hold') this.show(decision.reason, leader);
       if (decision.kind === 'hold' && decision.seconds !== undefined) this.decideAfter(decision.seconds);
@@ -202,7 +202,7 @@ export class RollingUpdate {
    * Returns the name of the leader. Only asks for it if a manager is next, as each update of a manager may change it.
    */
   private async leaderIfNeeded(): Promise<string | undefined> {
-    const decision = nextNode(this.takers(), this.progress());
+    const decision = nextNode(this.candidates(), this.progress());
     const next = decision.kind === 'begin' ? this.entries.get(decision.name) : undefined;
     if (next?.rank !== 'manager') return undefined;
     // If no manager answers, the update itself reports why.
@@ -222,7 +222,7 @@ export class RollingUpdate {
   private show(reason: string, leader: string | undefined): void {
     for (const { name, state, status } of this.entries.values()) {
       if (state !== 'waiting') continue;
-      const before = nodesBefore(this.takers(), name, leader);
+      const before = nodesBefore(this.candidates(), name, leader);
       status?.(`restart scheduled: ${reason}; nodes before this one: ${before}`);
     }
   }
@@ -231,7 +231,7 @@ export class RollingUpdate {
     this.timer = setTimeout(() => void this.decide(), Math.ceil(seconds * 1000));
   }
 
-  private takers(): UpdateCandidate[] {
+  private candidates(): UpdateCandidate[] {
     return [...this.entries.values()];
   }
 

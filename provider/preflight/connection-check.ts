@@ -80,19 +80,19 @@ class ConnectionCheck {
   }
 
   async ask(): Promise<Finding[]> {
-    const questions = probesOf(this.members, this.settings);
+    const probes = probesOf(this.members, this.settings);
     const byMember = new Map(this.members.map(({ name }): [string, Probe[]] => [name, []]));
-    for (const question of questions) byMember.get(question.from)?.push(question);
+    for (const probe of probes) byMember.get(probe.from)?.push(probe);
     const addresses = new Map(this.members.map(({ name, address }) => [name, address]));
-    const silences: FailedProbe[] = [];
+    const failures: FailedProbe[] = [];
     await Promise.all(
       [...byMember].map(([name, asked]) =>
         this.noteFailure(name, async () => {
-          silences.push(...((await this.processes.get(name)?.ask(asked, addresses)) ?? []));
+          failures.push(...((await this.processes.get(name)?.ask(asked, addresses)) ?? []));
         }),
       ),
     );
-    return [...reachabilityFindings(questions, silences, this.settings), ...this.notes];
+    return [...reachabilityFindings(probes, failures, this.settings), ...this.notes];
   }
 
   close(): void {

@@ -68,20 +68,20 @@ export class ReachProcess {
   }
 
   /** Contacts other machines. @param addresses by name @returns the ports that did not answer */
-  async ask(questions: readonly Probe[], addresses: ReadonlyMap<string, string>): Promise<FailedProbe[]> {
-    if (questions.length === 0) return [];
+  async ask(probes: readonly Probe[], addresses: ReadonlyMap<string, string>): Promise<FailedProbe[]> {
+    if (probes.length === 0) return [];
     const byAddress = new Map<string, SwarmPort[]>();
-    for (const { to, port } of questions) {
+    for (const { to, port } of probes) {
       const address = addresses.get(to) ?? to;
       byAddress.set(address, [...(byAddress.get(address) ?? []), port]);
     }
     this.send(...[...byAddress].map(([address, ports]) => `ask ${address} ${ports.join(' ')}`), 'go');
     const names = new Map([...addresses].map(([name, address]) => [address, name]));
-    const silences: FailedProbe[] = [];
+    const failures: FailedProbe[] = [];
     for (;;) {
       const [word, address = '', port = '', ...why] = (await this.receive()).split(' ');
-      if (word === 'done') return silences;
-      silences.push({ from: this.machine, to: names.get(address) ?? address, port, why: why.join(' ') });
+      if (word === 'done') return failures;
+      failures.push({ from: this.machine, to: names.get(address) ?? address, port, why: why.join(' ') });
     }
   }
 
