@@ -50,24 +50,42 @@ export function otherHostsDigest(
   const settings = plain as Pick<HostInputs, 'name' | 'entries' | 'nfs' | 'firewall'>;
   const interest = interestOf(settings, hasKeys);
   if (!interest || members === undefined) return undefined;
-  if (!getResolved(members)) return UNKNOWN;
-  return digestOf((members as MemberHost[]).flatMap(interest));
+  if (members === UNKNOWN) return UNKNOWN;
+  const cache = digests.get(members) ?? new Map<string, string | Unknown>();
+  const digest =
+    cache.get(interest.key) ??
+    (getResolved(members) ? digestOf((members as MemberHost[]).flatMap(interest.select)) : UNKNOWN);
+  digests.set(members, cache.set(interest.key, digest));
+  return digest;
 }
 
-/** Returns a function that selects the data that a host needs about another one; undefined if it needs none. */
+/** Digests by list of hosts and interest. Computed for each host, they would take time in the square of their number. */
+const digests = new WeakMap<object, Map<string, string | Unknown>>();
+
+/** The data that a host needs about another one. Interests with the same key select the same data. */
+interface Interest {
+  key: string;
+  select: (member: MemberHost) => unknown[];
+}
+
+/** Returns undefined if the host needs no data about others. */
 function interestOf(
   { name, entries, nfs, firewall }: Pick<HostInputs, 'name' | 'entries' | 'nfs' | 'firewall'>,
   hasKeys: boolean,
-): ((member: MemberHost) => unknown[]) | undefined {
-  if (hasKeys) return (member) => [member];
-  if (entries) return ({ name: other, address }) => [[other, address]];
+): Interest | undefined {
+  if (hasKeys) return { key: 'all', select: (member) => [member] };
+  if (entries) return { key: 'names', select: ({ name: other, address }) => [[other, address]] };
   const isGuarded = firewall !== undefined && firewall.policy !== 'none';
   const isServer = nfs?.server === name && nfs.exports.some(({ clients }) => clients.includes('members'));
-  if (isGuarded || isServer) return ({ address }) => [address];
+  if (isGuarded || isServer) return { key: 'addresses', select: ({ address }) => [address] };
   const servers = new Set(nfs?.mounts.map(({ server = nfs.server }) => server));
   servers.delete(name);
   servers.delete(undefined);
-  return servers.size === 0 ? undefined : ({ name: other, address }) => (servers.has(other) ? [address] : []);
+  if (servers.size === 0) return undefined;
+  return {
+    key: JSON.stringify([...servers]),
+    select: ({ name: other, address }) => (servers.has(other) ? [address] : []),
+  };
 }
 
 /** Returns a short hash of a value. */

@@ -4,15 +4,20 @@ import { nameOf } from '../protocol/urn';
 
 /** The names and addresses of this run so far. A resource that is checked again replaces its earlier values. */
 export class Duplicates {
-  /** Values by kind and URN. */
-  private readonly claims = new Map<string, Map<string, string>>();
+  /** The URNs that have a value, by kind and value. */
+  private readonly holders = new Map<string, Set<string>>();
+  /** The set of `holders` that a resource is in, by kind and URN. */
+  private readonly claims = new Map<string, Set<string>>();
 
   /** Records a value and returns a problem if another resource already has it. */
   check(urn: string, kind: string, value: string): Problem[] {
-    const claims = this.claims.get(kind) ?? new Map<string, string>();
-    this.claims.set(kind, claims.set(urn, value.toLowerCase()));
-    const other = [...claims].find(([otherUrn, claimed]) => otherUrn !== urn && claimed === value.toLowerCase());
-    if (!other) return [];
-    return [{ path: kind, message: `${value} is already the ${kind} of the node ${nameOf(other[0])}` }];
+    const [claim, key] = [`${kind} ${urn}`, `${kind} ${value.toLowerCase()}`];
+    this.claims.get(claim)?.delete(urn);
+    const holders = this.holders.get(key) ?? new Set<string>();
+    const [other] = holders;
+    this.holders.set(key, holders.add(urn));
+    this.claims.set(claim, holders);
+    if (other === undefined) return [];
+    return [{ path: kind, message: `${value} is already the ${kind} of the node ${nameOf(other)}` }];
   }
 }

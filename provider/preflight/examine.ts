@@ -7,7 +7,7 @@ import { within } from '../../core/ssh/time-limit';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-address';
 import { machineFindings } from '../../core/swarm/preflight/findings';
 import { type Finding, type MachineState, type Plans } from '../../core/swarm/preflight/machine';
-import { type ReachabilitySettings } from '../../core/swarm/preflight/reachability';
+import { sampleOf, type ReachabilitySettings } from '../../core/swarm/preflight/reachability';
 import { clockFindings, mixedArchitectures, secondSwarm, sharedAddresses } from '../../core/swarm/preflight/together';
 import { type OperationContext } from '../protocol/resource';
 import { type Access } from '../shared/access';
@@ -36,7 +36,10 @@ export interface Examination {
   addresses: Map<string, string>;
 }
 
-/** Checks machines. @param newOnes names of the machines that have to pass; the others may be down */
+/**
+ * Checks machines. Of the workers that have passed before, only a sample takes part.
+ * @param newOnes names of the machines that have to pass; the others may be down
+ */
 export async function examine(
   access: Access,
   machines: readonly MachineToCheck[],
@@ -44,9 +47,13 @@ export async function examine(
   settings: ReachabilitySettings & Plans,
   context: OperationContext,
 ): Promise<Examination> {
+  const oldWorkers = machines.filter(({ name, role }) => role !== 'manager' && !newOnes.has(name));
+  const skipped = new Set(oldWorkers);
+  for (const machine of sampleOf(oldWorkers)) skipped.delete(machine);
+  const contacted = machines.filter((machine) => !skipped.has(machine));
   const slots = new Slots(AT_ONCE);
   let done = 0;
-  const checks = machines.map(async (machine) => {
+  const checks = contacted.map(async (machine) => {
     const release = await slots.acquire(context.signal);
     try {
       return await checkMachine(access, machine, newOnes.has(machine.name), settings, context);
@@ -55,7 +62,7 @@ export async function examine(
       return newOnes.has(machine.name) ? unreachableFinding(machine.name, error) : undefined;
     } finally {
       release();
-      context.status(`checked ${++done} of ${machines.length} machines`);
+      context.status(`checked ${++done} of ${contacted.length} machines`);
     }
   });
   const seen = await Promise.all(checks);
@@ -66,6 +73,7 @@ export async function examine(
       'address' in choice ? [[machine.name, choice.address]] : [],
     ),
   );
+  for (const { name, formerAddress } of skipped) if (formerAddress) addresses.set(name, formerAddress);
   const firstMet = new Set(machines.filter((one) => one.formerAddress === undefined).map(({ name }) => name));
   const findings = [
     ...seen.filter((one) => one !== undefined && 'severity' in one),

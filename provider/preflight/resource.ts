@@ -139,8 +139,8 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
         found.set(name, { address, role, hostKey: connection.hostKey, ...describeState(state) });
       }
     }
-    const there = machines.map(({ name }) => name);
-    const outputs = { found: Object.fromEntries([...found].filter(([name]) => there.includes(name))), settings };
+    const there = new Set(machines.map(({ name }) => name));
+    const outputs = { found: Object.fromEntries([...found].filter(([name]) => there.has(name))), settings };
     this.declare(machines, outputs.found);
     return outputs;
   }

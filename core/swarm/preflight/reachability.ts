@@ -1,4 +1,5 @@
 /** Plans the connection tests between members, and summarizes the failed ones. */
+import { grouped } from '../../records';
 import { portName } from './findings';
 import { swarmPorts, type Finding, type MachineRole, type PreflightSettings, type SwarmPort } from './machine';
 
@@ -33,12 +34,28 @@ export interface ReachabilitySettings extends PreflightSettings {
 }
 
 /**
- * Lists the tests, by source. Ports that Docker uses already are only tested over TCP: it ignores UDP from non-members.
+ * Number of machines besides the managers that a machine is tested with. All pairs of 1,000 machines would be three million
+ * connections, and a firewall that blocks a machine or a subnet shows in a sample as well.
+ */
+export const PARTNERS = 16;
+
+/** Returns at most {@link PARTNERS} values, evenly spread: neighbours in the list tend to share a rack. */
+export function sampleOf<T>(values: readonly T[], offset = 0): T[] {
+  if (values.length <= PARTNERS) return [...values];
+  const at = (step: number): number => (offset + Math.floor((step * values.length) / PARTNERS)) % values.length;
+  return Array.from({ length: PARTNERS }, (_, step) => values[at(step)] as T);
+}
+
+/**
+ * Lists the tests, by source: each member tries all managers and a sample of the workers. Ports that Docker uses already are
+ * only tested over TCP: it ignores UDP from non-members.
  */
 export function probesOf(members: readonly Member[], settings: ReachabilitySettings): Probe[] {
   const portsTo = new Map(members.map((member) => [member, answeredPorts(member, settings)]));
-  return members.flatMap((from) =>
-    members
+  const managers = members.filter(({ role }) => role === 'manager');
+  const workers = members.filter(({ role }) => role !== 'manager');
+  return members.flatMap((from, index) =>
+    [...managers, ...sampleOf(workers, index)]
       .filter((to) => to !== from && (to.isNew || (from.isNew && !settings.setupOpensPorts)))
       .flatMap((to) => (portsTo.get(to) ?? []).map((port) => ({ from: from.name, to: to.name, port }))),
   );
@@ -102,16 +119,6 @@ function wholes(
   const counts = grouped(asked, key);
   const groups = [...grouped(failures, key)];
   return new Map(groups.filter(([name, group]) => group.length > 1 && group.length === counts.get(name)?.length));
-}
-
-function grouped<T>(values: readonly T[], key: (value: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const value of values) {
-    const group = groups.get(key(value));
-    if (group) group.push(value);
-    else groups.set(key(value), [value]);
-  }
-  return groups;
 }
 
 function finding(between: string, why: string, ports: SwarmPort[], settings: PreflightSettings): Finding {

@@ -1,4 +1,5 @@
 /** Finds problems that only show when machines are compared: clocks, addresses and architectures. */
+import { grouped } from '../../records';
 import { dockerArchitecture } from './findings';
 import { type Finding, type MachineRole, type MachineState } from './machine';
 
@@ -70,8 +71,9 @@ export function sharedAddresses(
   addresses: ReadonlyMap<string, string>,
   concerned: ReadonlySet<string> = new Set(addresses.keys()),
 ): Finding[] {
+  const byAddress = grouped([...addresses], ([, address]) => address);
   return [...addresses].flatMap(([machine, address]): Finding[] => {
-    const others = [...addresses].filter(([name, other]) => name !== machine && other === address);
+    const others = (byAddress.get(address) ?? []).filter(([name]) => name !== machine);
     if (!concerned.has(machine) || others.length === 0) return [];
     return [
       {

@@ -186,3 +186,27 @@ describe('where the others ask a machine', () => {
     );
   });
 });
+
+it('checks a new machine with a sample of many old ones, but compares its address with all', async () => {
+  const simulation = new Simulation();
+  simulation.addMachines(34);
+  const lan = await new Lan(simulation).connect();
+  const all = lan.machines.map(({ name, address }): PreflightMachine => {
+    return { name, address, role: name === 'n1' ? 'manager' : 'worker', connection: lan.connection(name) };
+  });
+  const [first, second] = [new Access(), new Access()];
+  const context = operation('swarm:index:Preflight', 'test');
+  try {
+    const inputs = { machines: all.slice(0, -1) };
+    const old = { inputs, ...(await new PreflightResource(first).create(inputs, context)) };
+    const add = (machines: PreflightMachine[]) => new PreflightResource(second).update(old, { machines }, context);
+    const before = lan.accepted;
+    expect(Object.keys((await add(all)).found)).toHaveLength(34);
+    expect(lan.accepted - before).toBe(1 + 16 + 1);
+    const twin = all.map((machine) => (machine.name === 'n34' ? { ...machine, address: '10.64.1.3' } : machine));
+    await expect(add(twin)).rejects.toThrow(/n34 +error: it has the same/);
+  } finally {
+    await Promise.all([first.close(), second.close()]);
+    await lan.close();
+  }
+});

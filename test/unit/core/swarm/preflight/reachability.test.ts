@@ -37,6 +37,20 @@ describe('the questions', () => {
     ]);
   });
 
+  it('grow with the number of members, not with its square, and reach every member from several others', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 10, max: 300 }), (count) => {
+        const members = Array.from({ length: count }, (_, at) => member(String(at), at < 3 ? { role: 'manager' } : {}));
+        const questions = probesOf(members, plain).filter(({ port }) => port === 'udp/4789');
+        expect(questions.length).toBeLessThanOrEqual(count * (3 + 16));
+        const sources = members.map(({ name }) => questions.filter(({ to }) => to === name).length);
+        expect(Math.min(...sources)).toBeGreaterThanOrEqual(Math.min(count - 1, 15));
+        expect(sources.slice(0, 3)).toEqual(Array(3).fill(count - 1));
+      }),
+      { numRuns: 15, seed: 1 },
+    );
+  });
+
   it('are for ESP too where networks are encrypted', () => {
     const questions = probesOf([member('1'), member('2')], { ...plain, encryptedNetworks: true });
     expect(asked(questions)).toContain('1 → 2 esp');
