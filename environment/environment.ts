@@ -5,6 +5,7 @@ import { endHangingRun, preventDeletionsAfterFailures } from '../components/fail
 import { findFit, prepareHosts } from '../components/hosts';
 import { MachineFactory } from '../components/machines';
 import { shareLogin } from '../components/shared-login';
+import { omitSourcePositions } from '../components/source-positions';
 import { Applications, type ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
 import { environmentOf, loadEnvironment } from '../config';
@@ -109,7 +110,7 @@ export class Environment {
 let isRunPrepared = false;
 
 /**
- * Makes a run that continues after a failure delete nothing, and end; and keeps dependencies short in the state. Installed
+ * Makes a run that continues after a failure delete nothing, and end; and keeps the state small. Installed
  * once for all environments of a program.
  */
 function prepareRun(): void {
@@ -118,4 +119,5 @@ function prepareRun(): void {
   preventDeletionsAfterFailures();
   endHangingRun();
   shortenDependencies();
+  omitSourcePositions();
 }

@@ -2,11 +2,12 @@
  * The npm package from an empty folder to a running swarm, on simulated machines. Each test goes on from where the one before
  * has left the folder.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { type Environment, succeed } from '../support/environment';
 import { Installation, type Result, type Tarball } from '../support/installation';
+import { planOf } from '../support/plan/plan';
 import { projectRoot } from '../support/plugin';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
@@ -101,6 +102,29 @@ describe('the npm package', () => {
     expect(first.text).toContain('Environment home: 2 nodes');
     expect(first.status).toBe(0);
     expect(isUnchanged(await installation.command(['up', 'home']))).toBe(true);
+    const state = installation.read('.state/.pulumi/stacks/my-cluster/home.json');
+    expect(state).toContain('swarm:index:Node');
+    expect(state).not.toContain('library.js');
+  });
+
+  it('asks for the package of AWS, and with it plans the same as a clone', async () => {
+    expect(await installation.command(['init', 'cloud', '--kind', 'aws'])).toMatchObject({ status: 0 });
+    const { config } = parse(installation.read('Pulumi.cloud.yaml')) as { config: { 'swarm:environment': object } };
+    const run = {
+      environment: 'cloud',
+      value: { ...config['swarm:environment'], stacks: {} },
+      home: installation.folder,
+    };
+    const packaged = { ...run, program: path.join(installation.folder, 'index.js') };
+    await expect(planOf(packaged)).rejects.toThrow('run: npm install @pulumi/aws@');
+    const aws = 'node_modules/@pulumi/aws';
+    cpSync(path.join(projectRoot, aws), path.join(installation.folder, aws), {
+      recursive: true,
+      filter: (file) => !/\.(ts|map)$/.test(file),
+    });
+    const plan = await planOf(packaged);
+    expect(plan.resources.filter(({ resource }) => resource.startsWith('ec2.Instance'))).toHaveLength(5);
+    expect(plan).toEqual(await planOf(run));
   });
 
   describe('with a state that the clone has made', () => {

@@ -14,7 +14,18 @@ const dist = path.join(root, 'dist');
 const ENTRIES = ['library', 'processes'];
 
 /** All sources of the build. */
-const SOURCES = ['command', 'components', 'config', 'core', 'provider', 'tools', 'package.json', 'package-lock.json'];
+const SOURCES = [
+  'command',
+  'components',
+  'config',
+  'core',
+  'environment',
+  'operations',
+  'provider',
+  'tools',
+  'package.json',
+  'package-lock.json',
+];
 
 /** Returns true if the build is up to date, as npm runs `prepare` twice for git URLs. */
 function isBuilt(): boolean {

@@ -37,6 +37,8 @@ export interface RunOptions extends Circumstances {
   value: unknown;
   /** Home folder with SSH keys and known hosts. */
   home: string;
+  /** Path of the program, in the folder of its project. Default: that of the clone. */
+  program?: string;
 }
 
 /** A failed run, with its messages and the resources that it had registered. */
@@ -54,12 +56,13 @@ export class FailedRun extends Error {
  * Runs the program like the language host does for a preview, but with a {@link Recorder} as the engine.
  * @throws FailedRun
  */
-export async function planOf({ environment, value, home, ...circumstances }: RunOptions): Promise<Plan> {
+export async function planOf(options: RunOptions): Promise<Plan> {
+  const { environment, value, home, program = path.join(ROOT, 'program.js'), ...circumstances } = options;
   const recorder = new Recorder(circumstances);
   const address = await recorder.listen();
   try {
     const where = ['--monitor', address, '--engine', address, '--project', 'swarm', '--stack', environment];
-    const args = [...where, '--pwd', ROOT, '--dry-run', '--parallel', '16', 'program.js'];
+    const args = [...where, '--pwd', path.dirname(program), '--dry-run', '--parallel', '16', path.basename(program)];
     const status = await run(args, {
       PATH: process.env.PATH,
       HOME: home,
