@@ -31,6 +31,7 @@ interface Entry {
   connection: Promise<SshConnection>;
   waiting: Set<GetOptions>;
   attempt: AbortController;
+  isOpen?: true;
 }
 
 /**
@@ -61,7 +62,8 @@ export class ConnectionPool {
     try {
       return await untilAborted(options.signal, entry.connection);
     } catch (error) {
-      if (entry.waiting.size === 1) this.abandon(key, entry, error);
+      // An open connection stays: others may use it, and only the pool closes it.
+      if (entry.waiting.size === 1 && !entry.isOpen) this.abandon(key, entry, error);
       if (error instanceof StepError) throw error;
       throw new StepError({ machine, step: 'connecting over SSH', kind: 'cancelled', cause: messageOf(error) });
     } finally {
@@ -101,12 +103,13 @@ export class ConnectionPool {
     const onRetry = (message: string): void => {
       for (const { onRetry } of waiting) onRetry?.(message);
     };
-    const entry = { connection: this.connect(machine, connection, attempt.signal, onRetry), waiting, attempt };
+    const entry: Entry = { connection: this.connect(machine, connection, attempt.signal, onRetry), waiting, attempt };
     this.entries.set(key, entry);
     const forget = (): void => {
       this.forget(key, entry);
     };
     entry.connection.then((open) => {
+      entry.isOpen = true;
       // The connection opened just after its last caller had aborted.
       if (attempt.signal.aborted) void open.close();
       else open.onceClosed(forget);

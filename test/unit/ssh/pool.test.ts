@@ -23,6 +23,14 @@ describe('the pool of connections', () => {
     expect(server.connections).toBe(1);
   });
 
+  it('keeps an open connection that an interrupted caller asks for, and closes it at the end', async () => {
+    const open = await pool.get('node1', server.connection);
+    const interrupted = pool.get('node1', server.connection, { signal: AbortSignal.abort() });
+    await expect(interrupted).rejects.toMatchObject({ kind: 'cancelled' });
+    await pool.close();
+    await expect(open.exec('true')).rejects.toMatchObject({ kind: 'unreachable' });
+  });
+
   it('makes another when anything about the connection is different', async () => {
     await pool.get('node1', server.connection);
     await pool.get('node1', { ...server.connection, perDialTimeout: 3 });
