@@ -7,6 +7,7 @@ import { odroidEnvironment, prepareBoard } from '../support/boards';
 import { Environment, succeed } from '../support/environment';
 import { LabMachines } from '../support/existing';
 import { fetchText, lab } from '../support/lab';
+import { lasting, missing } from '../support/reliability';
 
 /** Of the lab's machines: the board, and one of this computer's architecture. */
 const BOARD = 1;
@@ -74,6 +75,13 @@ describe('an arm64 board', () => {
     await pause(1000);
     await machines.bootBoard(BOARD);
     succeed(await environment.up({ refresh: true }));
-    expect(await machines.services(BOARD)).toContain('architecture_name 2/2');
+    // Swarm starts the tasks again by itself, which takes the board minutes.
+    const wanted = ['architecture_name 2/2', 'home_httpd 3/3', 'home_visualizer 1/1'];
+    const incomplete = async (): Promise<string[]> => {
+      await pause(15_000);
+      return missing(wanted, await machines.services(BOARD));
+    };
+    expect(await lasting(incomplete, 600)).toEqual([]);
+    expect(await answer(BOARD, 8081)).toBe('aarch64\n');
   });
 });

@@ -28,9 +28,12 @@ const PREPARE = `set -e
   echo '/srv/ssd /srv/share ext4 defaults,nofail 0 0' >>/etc/fstab
   mount /srv/share`;
 
+/** An emulated processor takes minutes to install a package. */
+const PREPARE_SECONDS = 900;
+
 /** Prepares a board as the first one of Pulumi.odroid.yaml, which shares its SSD. */
 export async function prepareBoard(machines: LabMachines, number: number): Promise<void> {
-  await machines.run(number, PREPARE);
+  await machines.shell.run(machines.get(number), PREPARE, PREPARE_SECONDS);
 }
 
 /** Returns `swarm:environment` of Pulumi.odroid.yaml, but for these boards and with the lab's key and images. */

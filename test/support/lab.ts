@@ -71,13 +71,13 @@ export class Shell {
   private pool = new ConnectionPool();
   private readonly former: ConnectionPool[] = [];
 
-  async run(machine: LabMachine, command: string): Promise<string> {
+  async run(machine: LabMachine, command: string, timeoutSeconds = 120): Promise<string> {
     const connection: Connection = {
       ...{ host: machine.forward, hostKey: machine.hostKey },
       privateKey: readFileSync(labKeyFile, 'utf8'),
     };
     const ssh = await this.pool.get(machine.name, connection);
-    return ssh.run(command, command, { timeoutSeconds: 120 });
+    return ssh.run(command, command, { timeoutSeconds });
   }
 
   /** Uses new connections from now on. Needed after a power cut, as the old connections would hang. */
