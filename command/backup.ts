@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Command } from 'commander';
 import { commandLine, page } from '../core/command-line';
-import { parseResult, RESULT_FILE } from '../operations/backup/result';
+import { parseResult, RESULT_FILE, RUNNING_FILE } from '../operations/backup/result';
 import { BACKUP_PROGRAM } from '../provider/backup/program';
 import { parseSnapshots, restorationsOf } from '../provider/backup/snapshots';
 import { environmentCommand, targetOf, type Target } from './environment';
@@ -11,8 +11,8 @@ import { nodesOf, resourcesOf, runOn, textOf, type Resource, type Target as Node
 import type { Project } from './project';
 import { tellAbout } from './swarm';
 
-/** Waits for a backup that is being made already. */
-const BACK_UP = `systemctl start --wait swarm-backup; cat ${RESULT_FILE}`;
+/** Waits for a backup that is being made already. One that was killed leaves only the result of the backup before it. */
+const BACK_UP = `systemctl start --wait swarm-backup; test ! -e ${RUNNING_FILE} && cat ${RESULT_FILE}`;
 
 /** Parts of a project that can be made again. */
 const LEFT_OUT = ['./node_modules', './.git', './dist', './coverage'];
@@ -79,23 +79,19 @@ async function storeProject({ project, environment }: Target, nodes: readonly No
 }
 
 /**
- * Returns the project's folder as a compressed archive. If Pulumi's state isn't in it, because the project uses another
- * backend, a copy is added.
+ * Returns the project's folder as a compressed archive, with a copy of Pulumi's state and of a passphrase that the user has
+ * set: both may be kept outside of the folder.
  */
 function archiveOf(project: Project, environment: string): Buffer {
   const copy = path.join(project.folder, '.state', 'copy');
   try {
-    if (!existsSync(path.join(project.folder, '.state', '.pulumi'))) {
-      mkdirSync(copy, { recursive: true, mode: 0o700 });
-      const options = { mode: 0o600 };
-      writeFileSync(
-        path.join(copy, `${environment}.json`),
-        project.pulumi(['stack', 'export', '--stack', environment]),
-        options,
-      );
-      const passphrase = process.env.PULUMI_CONFIG_PASSPHRASE;
-      if (passphrase !== undefined) writeFileSync(path.join(copy, 'passphrase'), passphrase, options);
-    }
+    mkdirSync(copy, { recursive: true, mode: 0o700 });
+    const options = { mode: 0o600 };
+    const state = project.pulumi(['stack', 'export', '--stack', environment]);
+    writeFileSync(path.join(copy, `${environment}.json`), state, options);
+    const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
+    const passphrase = given ?? (file ? readFileSync(path.resolve(project.folder, file)) : undefined);
+    if (passphrase !== undefined) writeFileSync(path.join(copy, 'passphrase'), passphrase, options);
     const args = ['-C', project.folder, ...LEFT_OUT.map((part) => `--exclude=${part}`), '-czf', '-', '.'];
     const { status, stdout, stderr, error } = spawnSync('tar', args, { maxBuffer: MAX_PROJECT_BYTES });
     // 1: a file has changed while it was read.

@@ -1,5 +1,7 @@
-/** Result of a machine's last backup, as provider/backup/scripts/program.sh stores it. */
+/** Result of a machine's last backup, as provider/backup/scripts/program/save.sh stores it. */
 export const RESULT_FILE = '/var/lib/pulumi-swarm/backup/result';
+/** Exists from the start of a backup until its result is stored. */
+export const RUNNING_FILE = '/var/lib/pulumi-swarm/backup/running';
 
 export interface BackupResult {
   succeeded: boolean;

@@ -172,7 +172,11 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
       }),
     );
     const request = restoreRequest(environmentOf(context.urn));
-    if (request && request.id !== restored) await restoreMachine(ssh, inputs, request, context);
+    if (request && request.id !== restored) {
+      const { members } = this.access.run;
+      const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;
+      await restoreMachine(ssh, inputs, request, machines, context);
+    }
     const last = request?.id ?? restored;
     return { name, ...(last !== undefined && { restored: last }) };
   }

@@ -6,7 +6,7 @@ import { quote } from '../../core/ssh/shell';
 import { type SshConnection } from '../../core/ssh/session';
 import { type OperationContext } from '../protocol/resource';
 import { BACKUP_PROGRAM } from './program';
-import { parseSnapshots, restorationsOf, snapshotsUntil } from './snapshots';
+import { mismatchOf, parseSnapshots, restorationsOf, snapshotsUntil } from './snapshots';
 
 /** Large volumes take hours. */
 const RESTORE_SECONDS = 86_400;
@@ -14,13 +14,15 @@ const LIST_SECONDS = 600;
 
 /**
  * Restores what is declared, from the last backup of the machine with this name. Leaves out what it never had.
- * @throws StepError if something can't be restored, the repository has no backups of the environment, or the machine is in a
+ * @param machines names of all machines of the environment; undefined if they aren't known
+ * @throws StepError if something can't be restored, the repository has no backups of this swarm, or the machine is in a
  * swarm already
  */
 export async function restoreMachine(
   ssh: Pick<SshConnection, 'run' | 'machine'>,
   { environment, volumes = {}, folders = {} }: Pick<BackupInputs, 'environment' | 'volumes' | 'folders'>,
   { id, before }: RestoreRequest,
+  machines: ReadonlySet<string> | undefined,
   { signal, status, info }: Pick<OperationContext, 'signal' | 'status' | 'info'>,
 ): Promise<void> {
   const step = 'looking for its backups';
@@ -37,6 +39,8 @@ export async function restoreMachine(
     });
   }
   const declared = { volume: volumes, folder: folders };
+  const mismatch = machines && mismatchOf(snapshots, machines, declared);
+  if (mismatch) throw new StepError({ machine: ssh.machine, step, ...mismatch });
   for (const { kind, name, snapshot, source } of restorationsOf(ssh.machine, snapshots)) {
     if (!(name in declared[kind])) continue;
     status(`restoring the ${kind} ${name}`);

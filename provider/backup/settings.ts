@@ -10,7 +10,10 @@ import { BACKUP_PROGRAM } from './program';
 import inspectScript from './scripts/inspect.sh';
 import installScript from './scripts/install.sh';
 import paths from './scripts/paths.sh';
-import program from './scripts/program.sh';
+import common from './scripts/program/common.sh';
+import main from './scripts/program/main.sh';
+import restore from './scripts/program/restore.sh';
+import save from './scripts/program/save.sh';
 import removeScript from './scripts/remove.sh';
 
 const SERVICE = `# Written by Pulumi.
@@ -41,7 +44,7 @@ WantedBy=timers.target`;
 export function backupPart(inputs: BackupInputs): Part {
   const { schedule = backup.inputs.schedule.default } = inputs;
   const variables = {
-    PROGRAM: program.trimEnd(),
+    PROGRAM: [common, save, restore, main].join('\n').trimEnd(),
     SETTINGS: settingsFile(inputs, schedule),
     SERVICE,
     TIMER: timer(schedule),

@@ -56,3 +56,40 @@ export function restorationsOf(machine: string, snapshots: readonly Snapshot[]):
   // Later entries replace earlier ones with the same tag.
   return [...new Map(found).values()];
 }
+
+/** The volumes and folders that a machine backs up, by kind and name. */
+export type Declared = Record<Restoration['kind'], object>;
+
+/**
+ * Returns why a restore would leave data behind without notice; undefined if it wouldn't. Backups are found by the names of
+ * their machines, so those of another swarm, or of a renamed node, would be restored nowhere.
+ * @param machines names of all machines of the environment
+ */
+export function mismatchOf(
+  snapshots: readonly Snapshot[],
+  machines: ReadonlySet<string>,
+  declared: Declared,
+): { cause: string; fix: string } | undefined {
+  const strangers = (some: readonly Snapshot[]): string =>
+    some.some(({ hostname }) => machines.has(hostname))
+      ? ''
+      : [...new Set(some.map(({ hostname }) => hostname))].sort().join(', ');
+  const others = strangers(snapshots.filter(({ tags }) => !tags.includes('project')));
+  if (others) {
+    return {
+      cause: `the backups are of another swarm, with the nodes ${others}`,
+      fix: 'correct backup.repository, or give the nodes these names',
+    };
+  }
+  for (const [kind, items] of Object.entries(declared)) {
+    for (const name of Object.keys(items)) {
+      const owners = strangers(snapshots.filter(({ tags }) => tags.includes(`${kind}:${name}`)));
+      if (!owners) continue;
+      return {
+        cause: `the ${kind} ${name} was backed up on ${owners}, but the environment has no such node`,
+        fix: `give a node that name, or take the ${kind} out of backup.${kind}s`,
+      };
+    }
+  }
+  return undefined;
+}

@@ -1,14 +1,18 @@
 /** Five machines with a database are lost, and others with other addresses take their place from its backup. */
 import { readFileSync } from 'node:fs';
+import * as path from 'node:path';
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment } from '../support/existing';
 import { fetchText, lab, labKeyFile, machineSettings, machineUp, Shell, type LabMachine } from '../support/lab';
+import { projectRoot } from '../support/plugin';
 import { lasting } from '../support/reliability';
 
 const LAB = { LAB: 'backup', LAB_SUBNET: '10.73.0' };
 const NAMES = ['node1', 'node2', 'node3', 'node4', 'node5'];
 /** Seconds from the command to the page with its data; the machines have booted before. */
 const LIMIT = 300;
+/** If this named pipe exists, the backup of a folder reads from it, and then hangs. */
+const HOLD = '/run/hold-backup';
 
 describe('a swarm that is backed up and lost', () => {
   const shell = new Shell();
@@ -35,7 +39,7 @@ describe('a swarm that is backed up and lost', () => {
           privateKey: readFileSync(labKeyFile, 'utf8'),
           hostKey: storage.hostKey,
           volumes: { shop_data: {} },
-          folders: { '/srv/photos': { nodes: ['node5'] } },
+          folders: { '/srv/photos': { nodes: ['node5'], before: `[ ! -p ${HOLD} ] || { cat ${HOLD}; sleep 600; }` } },
         },
         stacks: { shop: { compose: 'test/matrix/backup.compose.yaml' } },
       },
@@ -55,6 +59,7 @@ describe('a swarm that is backed up and lost', () => {
     environment = await Environment.create('e2e-backup', configuration());
     await on('node5', 'mkdir -p /srv/photos && echo picture >/srv/photos/cat');
     succeed(await environment.up());
+    await on('node1', 'echo notes | docker config create by-hand -');
   });
 
   afterAll(async () => {
@@ -82,14 +87,34 @@ describe('a swarm that is backed up and lost', () => {
     await expect(environment.make('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
   });
 
+  it('continues a backup after a machine has lost power in the middle of it', async () => {
+    await on('node5', `mkfifo ${HOLD}`);
+    const failed = environment.make('backup').catch(String);
+    await on('node5', `: >${HOLD}; sync`);
+    await lab(['machine', 'off'], settings('node5', 15));
+    expect(await failed).toContain('1 of the steps failed');
+    shell.renew();
+    await machineUp(settings('node5', 15));
+    expect(await environment.make('backup')).toMatch(/^node5 +continued the backup that was interrupted$/m);
+  });
+
+  it('refuses a storage without room', async () => {
+    await shell.run(storage, 'fallocate -l $(($(df --output=avail -B1 /srv | tail -n 1) - 20000000)) /srv/large');
+    const text = await environment.make('backup').catch(String);
+    await shell.run(storage, 'rm /srv/large');
+    expect(text).toMatch(/^node4 +volume shop_data: failed: the storage has \d+ MB free, but 50 MB are needed/m);
+  });
+
   it('is there again on other machines, with its data', async () => {
     await Promise.all(NAMES.map((name, index) => lab(['machine', 'down'], settings(name, 11 + index))));
     shell.renew();
     machines = await boot(31);
     environment.configure(configuration());
     const begin = Date.now();
-    // This computer loses power in the middle.
-    await environment.cutOff('restore', /Backup node4/, 'SIGKILL');
+    // This computer loses power, and so does the database's machine right after it has got its data.
+    await environment.cutOff('restore', /volume shop_data: restored/, 'SIGKILL');
+    await lab(['machine', 'off'], settings('node4', 34));
+    await machineUp(settings('node4', 34));
     expect(await environment.make('restore')).toContain('continuing the restore that was interrupted');
     const missing = async (): Promise<string[]> => {
       return (await greeting().catch(String)).includes('hello') ? [] : ['the page with its data'];
@@ -100,5 +125,12 @@ describe('a swarm that is backed up and lost', () => {
     expect(seconds).toBeLessThan(LIMIT);
     expect(await on('node5', 'cat /srv/photos/cat')).toBe('picture');
     expect(succeed(await environment.up({ refresh: true })).changes).toEqual({ same: expect.any(Number) as number });
+  });
+
+  it('gives back what was made by hand, by the steps of the manual', async () => {
+    const manual = readFileSync(path.join(projectRoot, 'docs/backups.md'), 'utf8');
+    const [, steps = ''] = /## Services made by hand[^]*?```\n([^]*?)```/.exec(manual) ?? [];
+    await on('node5', `set -e\n${steps.replace('<address>', `${LAB.LAB_SUBNET}.35`)}`);
+    expect(await on('node5', 'docker config inspect --pretty by-hand')).toMatch(/notes$/);
   });
 });

@@ -31,7 +31,7 @@ type Certificate struct {
 	Until time.Time `json:"until"`
 }
 
-// Backup is the last one of a node. Its program is provider/backup/scripts/program.sh.
+// Backup is the last one of a node. Its program is provider/backup/scripts/program/.
 type Backup struct {
 	// Finished is nil if there was none yet.
 	Finished *time.Time `json:"finished,omitempty"`

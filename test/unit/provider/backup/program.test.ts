@@ -1,4 +1,5 @@
 /** The program that backs up a machine, with restic's own repository; Docker is played by scripts. */
+import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { BackupInputs } from '../../../../core/settings/values';
@@ -84,6 +85,36 @@ describe('a machine that backs itself up', () => {
 
     setUp({ password: 'another' });
     expect(program('prepare')).toMatchObject({ status: 1, stderr: expect.stringMatching(/wrong password/) as string });
+  });
+
+  it('refuses a storage without room before it pauses a container, and half an archive of the project', () => {
+    setUp({ folders: {} });
+    fs.writeFileSync(inside('database/table'), randomBytes(8e6));
+    const disk = inside('repository');
+    const { stdout } = root.run(`mkdir ${disk} && mount -t tmpfs -o size=55000000 none ${disk}
+      swarm-backup prepare
+      swarm-backup run
+      seq 9999 | gzip | head -c 99 | swarm-backup store || echo refused
+      ls ${disk}/snapshots`);
+    expect(stdout).toMatch(
+      /^volume shop_database: failed: the storage has 5\d MB free, but 58 MB are needed: make room there\nrefused\n$/,
+    );
+    expect([...root.log('commands'), ...root.log('pauses')]).toEqual([]);
+  });
+
+  it('continues the restore of a mounted disk that was killed while it read, and while it moved files', () => {
+    setUp();
+    const disk = inside('photos');
+    const dieOnce = (step: string): string => `if mkdir $LOG/${step} 2>/dev/null; then kill -KILL 0; fi`;
+    root.install(
+      'restic',
+      `[ $1 = restore ] || exit 0; mkdir -p $5/a; touch $5/a/cat; ${dieOnce('read')}; touch $5/a/dog`,
+    );
+    root.install('mv', `/bin/mv "$1" "$2"; ${dieOnce('moved')}`);
+    const { stdout } = root.run(`mount -t tmpfs none ${disk} && mkdir ${disk}/lost+found
+      for try in 1 2 3; do setsid bash swarm-backup place_folder today 1234 /a ${disk} || echo killed; done
+      ls -A ${disk}`);
+    expect(stdout).toBe('killed\nkilled\nrestored\ncat\ndog\nlost+found\n');
   });
 
   it('notes when the next backup is due, for alarms', () => {

@@ -1,5 +1,11 @@
 import fc from 'fast-check';
-import { parseSnapshots, restorationsOf, snapshotsUntil, type Snapshot } from '../../../../provider/backup/snapshots';
+import {
+  mismatchOf,
+  parseSnapshots,
+  restorationsOf,
+  snapshotsUntil,
+  type Snapshot,
+} from '../../../../provider/backup/snapshots';
 
 const snapshot = (id: string, time: string, hostname: string, ...tags: string[]): Snapshot => ({
   ...{ id, time, hostname, tags: ['home', ...tags] },
@@ -42,5 +48,22 @@ describe('snapshots to restore', () => {
 
   it('are none where restic has none, which prints null', () => {
     expect(parseSnapshots('null')).toEqual([]);
+  });
+});
+
+describe('backups that no machine would restore', () => {
+  const declared = { volume: { shop_db: {}, unused: {} }, folder: { '/srv/photos': {} } };
+  const causeWith = (...machines: string[]) => mismatchOf(SNAPSHOTS, new Set(machines), declared)?.cause;
+
+  it('are refused if they are of another swarm', () => {
+    expect(causeWith('alpha', 'beta')).toBe('the backups are of another swarm, with the nodes node1, node2');
+  });
+
+  it('are refused if the only node that had a folder has another name now', () => {
+    expect(causeWith('alpha', 'node2')).toContain('the folder /srv/photos was backed up on node1, but');
+  });
+
+  it('are no obstacle if a node that is still there has the same volume', () => {
+    expect(causeWith('node1', 'alpha')).toBeUndefined();
   });
 });

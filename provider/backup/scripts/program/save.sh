@@ -1,48 +1,5 @@
-#!/usr/bin/env bash
-# shellcheck shell=bash disable=SC2154 # the settings define the variables
-# swarm-backup: backs up this machine's volumes and folders with restic, and restores them. Installed by Pulumi; the next
-# `up` undoes changes. As root:
-#   swarm-backup run            everything, as the timer does
-#   swarm-backup snapshots      what there is, as JSON
-#   swarm-backup restic ARG...  any command of restic with this repository, such as `restic check`
-set -uo pipefail
-umask 077
-etc=/etc/pulumi-swarm/backup
-state=/var/lib/pulumi-swarm/backup
-# Containers that are paused now.
-paused=$state/paused
-export LC_ALL=C HOME=/root RESTIC_CACHE_DIR=$state/cache
-# shellcheck source=/dev/null
-. "$etc/settings" || exit
-# Holds an `ssh` with the key and host key for the repository, if they are set.
-PATH=$etc/bin:$PATH:/usr/sbin:/sbin
-
-# Volumes below this size, in MB, are read within seconds.
-SMALL=100
-# Days between two runs of `restic prune`, which reads much of the repository.
-PRUNE_DAYS=7
-# Half-minutes to wait for another machine that has locked the repository.
-LOCK_TRIES=240
-
-stop() { printf '%s\n' "$1" >&2 && exit 1; }
-
-# repository ARG...: runs restic, and waits while another machine has locked the repository. Its messages go to standard
-# error. Locks of processes that were killed are removed.
-repository() {
-  local tries=$LOCK_TRIES messages status
-  messages=$(mktemp)
-  until restic "$@" 2>"$messages"; do
-    status=$?
-    if ! grep -q 'already locked' "$messages" || [ "$((tries -= 1))" = 0 ]; then
-      grep -v '^$' "$messages" >&2
-      rm "$messages"
-      return "$status"
-    fi
-    sleep 30
-    restic unlock --quiet 2>/dev/null
-  done
-  rm "$messages"
-}
+# shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
+# Makes backups, deletes old ones, and reports the result.
 
 # save NAME PATH: stores a path as a snapshot that can be found by its name.
 save() { repository backup --quiet --host "$MACHINE" --tag "$ENVIRONMENT,$1" -- "$2"; }
@@ -58,6 +15,7 @@ resume() {
 save_volume() {
   local name=$1 before=$2 after=$3 pause=$4 folder size containers status=0
   folder=$(docker volume inspect --format '{{.Mountpoint}}' "$name") || return
+  require_storage "$folder" || return
   mapfile -t containers < <(docker ps --quiet --filter "volume=$name" --filter status=running)
   # Commands are sent over standard input: other users can read arguments.
   if [ -n "$before" ] && [ ${#containers[@]} -gt 0 ]; then
@@ -82,6 +40,7 @@ save_volume() {
 save_folder() {
   local path=$1 before=$2 after=$3 status=0
   [ -d "$path" ] || { echo 'there is no such folder' >&2 && return 1; }
+  require_storage "$path" || return
   if [ -n "$before" ]; then bash <<<"$before" >&2 || { echo "the command before it failed" >&2 && return 1; }; fi
   save "folder:$path" "$path" || status=$?
   if [ -n "$after" ]; then bash <<<"$after" >&2 || { echo "the command after it failed" >&2 && return 1; }; fi
@@ -105,6 +64,7 @@ is_first() {
 save_swarm() {
   local root copy=$state/swarm engine status=0
   root=$(docker info --format '{{.DockerRootDir}}')
+  require_storage "$root/swarm" || return
   engine=$(systemctl show --property=MainPID --value docker)
   rm -rf "$copy"
   mkdir -p "$copy"
@@ -159,6 +119,12 @@ plan() {
 run() {
   local index results=() failures=0 first=''
   mkdir -p "$state"
+  if [ -e "$state/running" ]; then
+    results+=('continued the backup that was interrupted')
+    # Other machines can't tell for half an hour that the lock of this one is stale.
+    restic unlock --quiet 2>/dev/null
+  fi
+  : >"$state/running" && sync "$state/running"
   if docker info >/dev/null 2>&1; then
     for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
       docker volume inspect "${VOLUMES[index]}" >/dev/null 2>&1 || continue
@@ -178,6 +144,7 @@ run() {
   fi
   { date --utc +%FT%TZ && printf '%s\n' "$failures" "${results[@]}"; } >"$state/result.new"
   mv "$state/result.new" "$state/result"
+  rm "$state/running"
   plan
   if [ "$failures" = 0 ]; then report "$ON_SUCCESS" 'backup complete'; else report "$ON_FAILURE" 'backup failed'; fi
   [ "$failures" = 0 ]
@@ -195,68 +162,8 @@ store() {
   local archive=$state/project.tar status=0
   mkdir -p "$state"
   cat >"$archive"
-  MACHINE=$ENVIRONMENT save project "$archive" || status=$?
+  # Standard input also ends when the sender is interrupted. Half an archive must not become the newest backup.
+  gzip --test <"$archive" && require_storage "$archive" && MACHINE=$ENVIRONMENT save project "$archive" || status=$?
   rm "$archive"
   return "$status"
 }
-
-# has_room SNAPSHOT FOLDER
-has_room() {
-  local size free
-  size=$(repository stats --json --mode restore-size "$1" | grep -o '"total_size":[0-9]*' | cut -d : -f 2) || return
-  free=$(df --output=avail --block-size=1 "$2" | tail -n 1)
-  [ "${size:-0}" -lt "$free" ] ||
-    stop "the backup needs $((size / 1000000)) MB, but $2 has only $((free / 1000000)) MB free"
-}
-
-# place_folder RESTORE SNAPSHOT SOURCE TARGET: replaces a folder by the one in a snapshot. What the folder contained is kept
-# beside it. RESTORE identifies the restore: when it is continued, a folder that is in place is left alone.
-place_folder() {
-  local snapshot=$2 source=$3 target=$4 stage done_file=$state/restored/$1-$2 is_mounted=''
-  if [ -e "$done_file" ]; then echo 'was restored before' && return; fi
-  [ "$(docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null)" != active ] ||
-    stop 'this machine is in a swarm, whose containers may use the files: take it out first (docker swarm leave --force)'
-  mkdir -p "$target" "$state/restored"
-  ! mountpoint --quiet "$target" || is_mounted=yes
-  [ -z "$is_mounted" ] || [ -z "$(ls -A "$target")" ] || stop "$target is a mounted disk with data: empty it first"
-  has_room "$snapshot" "$target"
-  # On the same disk, so that moving the files takes no time.
-  if [ -n "$is_mounted" ]; then stage=$target/.restore; else stage=$target.restore; fi
-  rm -rf "$stage"
-  repository restore "$snapshot" --quiet --target "$stage" >/dev/null || stop 'the backup could not be read'
-  if [ -n "$is_mounted" ]; then
-    find "$stage$source" -mindepth 1 -maxdepth 1 -exec mv --target-directory="$target" {} +
-  else
-    if [ -n "$(ls -A "$target")" ]; then mv "$target" "$target.before-restore-$(date +%Y%m%d-%H%M%S)"; else rmdir "$target"; fi
-    mv "$stage$source" "$target"
-  fi || stop 'its files could not be moved into place'
-  rm -rf "$stage"
-  : >"$done_file"
-  echo 'restored'
-}
-
-# place_volume RESTORE SNAPSHOT SOURCE NAME
-place_volume() {
-  local folder
-  docker volume create "$4" >/dev/null && folder=$(docker volume inspect --format '{{.Mountpoint}}' "$4") || exit
-  place_folder "$1" "$2" "$3" "$folder"
-}
-
-# verify SNAPSHOT: restores a snapshot into a temporary folder, compares the files with the repository, and prints their size.
-verify() {
-  local stage=$state/verify
-  rm -rf "$stage" && mkdir -p "$stage"
-  trap 'rm -rf "$state/verify"' EXIT
-  has_room "$1" "$stage"
-  repository restore "$1" --quiet --verify --target "$stage" >/dev/null || exit
-  du --summarize --human-readable "$stage" | cut -f 1
-}
-
-case ${1:-} in
-  run | prepare | resume | plan) "$1" ;;
-  snapshots) repository snapshots --json --tag "$ENVIRONMENT" ;;
-  place_folder | place_volume | verify) "$@" ;;
-  store) "$1" ;;
-  restic) "$@" ;;
-  *) stop 'use: swarm-backup run, snapshots or restic ARGUMENT...' ;;
-esac
