@@ -15,11 +15,12 @@ apt_get() { apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-
 if command -v apt-get >/dev/null; then
   newer() { apt-get -s upgrade --with-new-pkgs | sed -n 's/^Inst \([^ ]*\) \(\[[^]]*\] \)\{0,1\}(\([^ )]*\).*/\1 \3/p'; }
   refresh() { apt_get update; }
-  download() { apt_get upgrade --with-new-pkgs --download-only; }
+  # After a power cut during an installation, apt-get refuses to work until dpkg has finished it, which `update` does.
+  download() { [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit)" ] || apt_get upgrade --with-new-pkgs --download-only; }
   update() {
     # If this fails, apt-get waits for a package manager that is running, or reports the problem.
     dpkg --configure -a --force-confold || true
-    apt_get upgrade --with-new-pkgs
+    apt_get upgrade --with-new-pkgs --fix-broken
   }
   # Prints the time of installation, in seconds since 1970, and the name of each package.
   installed() { find /var/lib/dpkg/info -name '*.list' -printf '%T@ %f\n' | sed 's/\.[0-9]* / /; s/\(:[a-z0-9]*\)\{0,1\}\.list$//'; }

@@ -2,7 +2,7 @@
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { Load, type LoadCount } from '../support/load';
-import { offerUpdate } from '../support/package-updates';
+import { HOLD, offerUpdate } from '../support/package-updates';
 
 const ALL = [1, 2, 3, 4, 5];
 // For dpkg-query, not for the shell.
@@ -72,6 +72,23 @@ describe('the operating systems of a running swarm', () => {
     expect(ALL.filter((_, index) => after[index] !== before[index])).toEqual([1, 4]);
     expect(await availabilities()).toEqual(ALL.map((number) => `node${number} Ready Active`));
     expect(await machines.services(2)).toEqual(['web_web 2/2']);
+  });
+
+  it('are updated to the end after a machine has lost power in the middle of its installation', async () => {
+    await offerUpdate(machines, 5, true);
+    await machines.run(5, `mkfifo ${HOLD}`);
+    const { failures } = await whileAsked(async () => {
+      const text = await environment.cutOff('update', /^node5 +updating its packages$/m, async () => {
+        await machines.run(5, `: >${HOLD}; sync`);
+        await machines.off(5);
+      });
+      expect(text).toMatch(/^error: node5: [^]*; 1 failed$/m);
+      await machines.boot(5);
+      expect(await environment.make('update')).toMatch(/^node5 +was left drained [^]*1 of 5 nodes updated/m);
+    });
+    expect(failures).toEqual([]);
+    expect(await onEach(`dpkg --audit; ${VERSION}`, [5])).toEqual(['2']);
+    expect(await availabilities()).toEqual(ALL.map((number) => `node${number} Ready Active`));
   });
 
   it('have nothing to do after that', async () => {

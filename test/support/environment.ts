@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import { type EngineEvent, type ImportResource } from '@pulumi/pulumi/automation';
 import { parse, stringify } from 'yaml';
 import { messageOf } from '../../core/errors';
-import { cutOff, make } from './make';
+import { cutOff, make, type Interruption } from './make';
 import { projectRoot } from './plugin';
 import { pulumi } from './pulumi';
 import { keeperVariables, SECRETS_PROVIDER } from './secrets-keeper';
@@ -74,8 +74,8 @@ export class Environment {
     });
     environment.configure(config);
     // Of a test that was cut off.
-    for (const record of ['restoring', 'unfinished'])
-      rmSync(path.join(projectRoot, '.state', record, name), { force: true });
+    for (const record of ['restoring', 'unfinished', 'journal'])
+      rmSync(path.join(projectRoot, '.state', record, name), { recursive: true, force: true });
     await pulumi(['stack', 'init', name, '--secrets-provider', SECRETS_PROVIDER], {
       environment: environment.variables,
     });
@@ -125,9 +125,9 @@ export class Environment {
     return make([target, `ENV=${this.name}`, ...variables], this.variables);
   }
 
-  /** Runs a command like `make update`, and ends it when its output matches, see {@link cutOff}. */
-  async cutOff(target: Action, at: RegExp, signal: 'SIGINT' | 'SIGKILL'): Promise<string> {
-    return cutOff([target, `ENV=${this.name}`], this.variables, at, signal);
+  /** Runs a command like `make update`, and interrupts it when its output matches, see {@link cutOff}. */
+  async cutOff(target: Action, at: RegExp, by: Interruption): Promise<string> {
+    return cutOff([target, `ENV=${this.name}`], this.variables, at, by);
   }
 
   async outputs<Shape>(): Promise<Shape> {

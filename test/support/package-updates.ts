@@ -3,13 +3,16 @@ import { type LabMachines } from './existing';
 
 const REPOSITORY = '/srv/updates';
 
+/** If this named pipe exists, an installation that requests a reboot reads from it, and then hangs. */
+export const HOLD = '/run/hold-update';
+
 /** Builds version $1 of the package. If $2 is `yes`, its installation requests a reboot, like Ubuntu's packages. */
 const BUILD = `build() {
   folder=$(mktemp -d)
   mkdir -p "$folder/DEBIAN"
   printf 'Package: lab-notes\\nVersion: %s\\nArchitecture: all\\nMaintainer: lab\\nDescription: a package to update\\n' "$1" >"$folder/DEBIAN/control"
   if [ "$2" = yes ]; then
-    printf '#!/bin/sh\\n: >/run/reboot-required\\n' >"$folder/DEBIAN/postinst"
+    printf '#!/bin/sh\\n[ ! -p ${HOLD} ] || { cat ${HOLD}; sleep 600; }\\n: >/run/reboot-required\\n' >"$folder/DEBIAN/postinst"
     chmod 755 "$folder/DEBIAN/postinst"
   fi
   dpkg-deb --root-owner-group -Znone --build "$folder" "${REPOSITORY}/lab-notes_$1_all.deb" >/dev/null
