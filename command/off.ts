@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { commandLine } from '../core/command-line';
 import type { ApiNode } from '../core/docker/types';
 import { messageOf } from '../core/errors';
+import { MAC_ADDRESS } from '../core/mac-address';
 import { operationContext, type Tell } from '../operations/context';
 import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../operations/power/record';
 import { shutDown, shutDownGroups } from '../operations/power/shut-down';
@@ -12,7 +13,10 @@ import { environmentCommand, targetOf, type Target } from './environment';
 import { exclusively } from './exclusive';
 import { nodesOf, resourcesOf, runOn, type Resource, type Target as Node } from './nodes';
 import { stackOrders } from './stacks';
-import { interruption, managersAmong, QUORUM_SECONDS, tellAbout } from './swarm';
+import { interruption, managersAmong, tellAbout } from './swarm';
+
+/** Wait for a new leader if one dies: an election begins after 10 to 20 s. Longer would use up the battery in an emergency. */
+const ELECTION_SECONDS = 30;
 
 export function addOff(program: Command): void {
   const description = 'stop all services in the reverse of their start order, and switch all machines off';
@@ -37,21 +41,26 @@ async function switchOff(target: Target, resources: Resource[], access: Access, 
   const { project, environment } = target;
   const machines = nodesOf(target, resources);
   const tell = tellAbout(machines);
-  const known = readRecord(project.folder, environment)?.hardwareAddresses;
-  const hardwareAddresses = await hardwareAddressesOf(machines, known);
+  const before = readRecord(project.folder, environment);
+  if (before.unfinished === 'off' && project.isUnfinished(environment)) {
+    console.log('continuing the shutdown that was interrupted');
+  }
+  const hardwareAddresses = await hardwareAddressesOf(machines, before.hardwareAddresses);
+  writeRecord(project.folder, environment, { ...before, hardwareAddresses, unfinished: 'off' });
   project.noteUnfinished(environment);
-  const swarm = { managers: managersAmong(machines), limits: { quorumSeconds: QUORUM_SECONDS } };
+  const swarm = { managers: managersAmong(machines), limits: { quorumSeconds: ELECTION_SECONDS } };
   const context = operationContext('services', signal, tell);
   const nodes = await stopAll((work) => access.onManager(swarm, context, work), resources, signal, tell);
   const groups = shutDownGroups(machines, nodes);
   const [last] = groups.at(-1) ?? [];
-  const lastManager = nodes.length > 0 ? last?.name : undefined;
-  writeRecord(project.folder, environment, { lastManager, hardwareAddresses });
+  const lastManager = nodes.length > 0 ? last?.name : before.lastManager;
+  writeRecord(project.folder, environment, { lastManager, hardwareAddresses, unfinished: 'off' });
   const failures: string[] = [];
   for (const group of groups) {
     failures.push(...(await shutDown(access, group, signal, tell)));
   }
   if (failures.length > 0) throw new Error(failures.join('\n'));
+  writeRecord(project.folder, environment, { lastManager, hardwareAddresses });
   const note = lastManager === undefined ? '' : `; ${lastManager}, the last manager, has the newest state of the swarm`;
   console.log(`\nAll ${machines.length} machines are off${note}`);
   console.log(`To switch them on: ${commandLine('on', environment)}`);
@@ -86,16 +95,19 @@ async function stopAll(
   return nodes;
 }
 
-/** @param known addresses from an interrupted `off`, for the machines that it has switched off already */
+/**
+ * Returns the addresses of Ethernet cards; others, such as InfiniBand's, can't wake a machine.
+ * @param known addresses from an earlier `off`, for the machines that are off already
+ */
 async function hardwareAddressesOf(
   machines: readonly Node[],
-  known: PowerRecord['hardwareAddresses'] = {},
+  known: PowerRecord['hardwareAddresses'],
 ): Promise<PowerRecord['hardwareAddresses']> {
   const results = await runOn(machines, LIST_HARDWARE_ADDRESSES, () => undefined);
   return Object.fromEntries(
     results.map(({ name, status, stdout }) => [
       name,
-      status === null ? (known[name] ?? []) : stdout.split('\n').filter(Boolean),
+      status === null ? (known[name] ?? []) : stdout.split('\n').filter((line) => MAC_ADDRESS.test(line)),
     ]),
   );
 }

@@ -1,7 +1,9 @@
+import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { declaredMacAddresses } from '../config/file/mac-addresses';
 import { commandLine } from '../core/command-line';
-import { readRecord, removeRecord } from '../operations/power/record';
+import { readRecord, writeRecord } from '../operations/power/record';
 import { wake } from '../operations/power/wake';
 import { environmentCommand, targetOf } from './environment';
 import { nodesAmong, resourcesOf, runOn, type Target as Node } from './nodes';
@@ -20,14 +22,21 @@ export function addOn(program: Command): void {
     const machines = nodesAmong(resources);
     const signal = interruption();
     const record = readRecord(project.folder, environment);
+    const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
+    const cards = machines.flatMap(({ name: node }) => declared.get(node) ?? record.hardwareAddresses[node] ?? []);
+    if (record.unfinished === 'on' && project.isUnfinished(environment)) {
+      console.log('continuing the start that was interrupted');
+    }
+    project.noteUnfinished(environment);
+    writeRecord(project.folder, environment, { ...record, unfinished: 'on' });
     const place = { home, project: project.folder };
-    const { mayHaveMoved } = await wake(resources, place, record?.hardwareAddresses ?? {});
+    const { mayHaveMoved } = await wake(resources, place, cards);
     // Machines of a cloud may have another public address after a stop. The refresh finds it.
-    if (!mayHaveMoved) await waitForMachines(machines, record?.lastManager, signal);
+    if (!mayHaveMoved) await waitForMachines(machines, record.lastManager, signal);
     if (signal.aborted) throw new Error(`interrupted\n  fix: to continue, run: ${commandLine('on', environment)}`);
     const status = await project.run('change', ['up', environment, '--refresh']);
     if (status === 0) {
-      removeRecord(project.folder, environment);
+      writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
       process.exitCode = await project.run('change', ['summary', environment]);
       return;
     }

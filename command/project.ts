@@ -76,9 +76,17 @@ export class Project {
 
   /** Makes the next `up` refresh the state first, as after an unfinished run (note_begin in tools/state.sh). */
   noteUnfinished(environment: string): void {
-    const folder = path.join(this.folder, '.state', 'unfinished');
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(path.join(folder, environment), '');
+    mkdirSync(this.unfinishedFolder, { recursive: true });
+    writeFileSync(path.join(this.unfinishedFolder, environment), '');
+  }
+
+  /** Returns true if no `up` has succeeded since {@link noteUnfinished}. */
+  isUnfinished(environment: string): boolean {
+    return existsSync(path.join(this.unfinishedFolder, environment));
+  }
+
+  private get unfinishedFolder(): string {
+    return path.join(this.folder, '.state', 'unfinished');
   }
 
   private get variables(): NodeJS.ProcessEnv {

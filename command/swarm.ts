@@ -6,7 +6,7 @@ import type { Target } from './environment';
 import { nodesOf, prefixLines, type Target as Node } from './nodes';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */
-export const QUORUM_SECONDS = 15;
+const QUORUM_SECONDS = 15;
 
 /**
  * Opens connections to an environment's managers for the duration of `work`.

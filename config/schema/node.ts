@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAC_ADDRESS } from '../../core/mac-address';
 import { node as definition } from '../../core/settings/node';
 import { device } from './hosts/docker-disk';
 import { network } from './hosts/network';
@@ -39,6 +40,16 @@ export const node = z.strictObject({
     .optional()
     .meta({ description: 'Network settings of this machine that differ from `hosts.network`.' }),
   // Of existing machines only.
+  macAddress: z
+    .string()
+    .regex(MAC_ADDRESS, 'must be written like 00:1e:06:33:0a:ff')
+    .optional()
+    .meta({
+      description:
+        'Address of the network card by which the command `on` wakes an existing machine (Wake-on-LAN). Default: the ' +
+        'cards that the last `off` has seen.',
+      examples: ['00:1e:06:33:0a:ff'],
+    }),
   ...reach,
   ...awsNode,
 });

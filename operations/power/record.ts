@@ -1,8 +1,10 @@
-/** Stores what `on` has to know of machines while they are off. `off` writes it. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Stores what `on` has to know of machines while they are off. `off` writes it; the addresses stay for a later power cut. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 
 export interface PowerRecord {
+  /** The command that has begun and not ended. */
+  unfinished?: 'off' | 'on';
   /** Name of the manager that was switched off last: it has the newest state of the swarm. */
   lastManager?: string;
   /** Addresses of the network cards for Wake-on-LAN, by name of the machine. */
@@ -19,17 +21,13 @@ export function writeRecord(folder: string, environment: string, record: PowerRe
   writeFileSync(file, JSON.stringify(record, undefined, 2));
 }
 
-/** Returns undefined if the environment wasn't switched off by `off`, as after a power cut. */
-export function readRecord(folder: string, environment: string): PowerRecord | undefined {
+/** Returns an empty record if the environment was never switched off by `off`. */
+export function readRecord(folder: string, environment: string): PowerRecord {
   try {
     return JSON.parse(readFileSync(fileOf(folder, environment), 'utf8')) as PowerRecord;
   } catch {
-    return undefined;
+    return { hardwareAddresses: {} };
   }
-}
-
-export function removeRecord(folder: string, environment: string): void {
-  rmSync(fileOf(folder, environment), { force: true });
 }
 
 function fileOf(folder: string, environment: string): string {

@@ -26,13 +26,13 @@ const LAB_SCRIPT = 'lab/lab';
 /**
  * Switches on all machines that allow it: AWS instances, machines of VirtualBox and of the lab, and others over their network
  * cards.
- * @param hardwareAddresses addresses of the network cards, by name of the machine
+ * @param hardwareAddresses addresses of the network cards
  * @returns whether machines may have other addresses now
  */
 export async function wake(
   resources: readonly MadeResource[],
   { home, project }: Place,
-  hardwareAddresses: Readonly<Record<string, string[]>>,
+  hardwareAddresses: readonly string[],
 ): Promise<{ mayHaveMoved: boolean }> {
   const instances = resources.filter(({ type }) => type === 'aws:ec2/instance:Instance');
   if (instances.length > 0) {
@@ -46,9 +46,11 @@ export async function wake(
   const lab = resources.flatMap(({ inputs }) => (inputs?.environment?.MACHINE_PORTS ? [inputs.environment] : []));
   if (group) await run(VIRTUALBOX_SCRIPT, ['start'], group);
   else if (lab.length > 0) await Promise.all(lab.map((settings) => run(LAB_SCRIPT, ['machine', 'up'], settings)));
-  else {
-    const cards = Object.values(hardwareAddresses).flat();
-    if (cards.length > 0) await wakeOnLan(cards);
+  else if (hardwareAddresses.length > 0) {
+    // The user can still press the power buttons.
+    await wakeOnLan(hardwareAddresses).catch((error: unknown) => {
+      console.error(`warning: Wake-on-LAN failed: ${messageOf(error)}`);
+    });
   }
   return { mayHaveMoved: false };
 }
@@ -66,9 +68,11 @@ async function startInstances(instances: readonly MadeResource[]): Promise<void>
   // arn:aws:ec2:eu-central-1:123456789012:instance/i-0abc
   const region = instances[0]?.outputs?.arn?.split(':')[3] ?? '';
   const options = ['--region', region, '--instance-ids', ...ids];
+  const ec2 = (...words: string[]): Promise<unknown> =>
+    promisify(execFile)('aws', ['ec2', ...words, ...options], { env: process.env });
   try {
-    await promisify(execFile)('aws', ['ec2', 'start-instances', ...options]);
-    await promisify(execFile)('aws', ['ec2', 'wait', 'instance-running', ...options]);
+    await ec2('start-instances');
+    await ec2('wait', 'instance-running');
   } catch (error) {
     const command = `aws ec2 start-instances ${options.join(' ')}`;
     throw new Error(

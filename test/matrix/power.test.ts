@@ -1,7 +1,7 @@
 /** `make off` and `make on` with three real machines whose power is really off in between. */
 import { devInLab } from '../support/e2e-config';
 import { Environment, succeed } from '../support/environment';
-import { bootWithDocker, fetchText, lab, Shell, type LabMachine } from '../support/lab';
+import { bootWithDocker, fetchText, lab, machineSettings, Shell, type LabMachine } from '../support/lab';
 import { lasting } from '../support/reliability';
 
 const LAB = { LAB: 'power', LAB_SUBNET: '10.74.0' };
@@ -45,6 +45,7 @@ describe('a swarm that is switched off and on', () => {
     const begin = Date.now();
     const text = await environment.make('off');
     process.stderr.write(`  off after ${Math.round((Date.now() - begin) / 1000)} s\n`);
+    expect(text).toContain('continuing the shutdown that was interrupted');
     expect(text).toMatch(/shop_page +stopped\n[^]*shop_store +stopped\n[^]*node\d +is off/);
     expect(text).toMatch(/All 3 machines are off; node\d, the last manager, /);
     // A machine stops answering a moment before it is off.
@@ -60,5 +61,26 @@ describe('a swarm that is switched off and on', () => {
     for (const { forward } of machines)
       expect(await fetchText(`http://${forward}/cgi-bin/lbtest`)).toContain('container');
     expect(succeed(await environment.up({ refresh: true })).changes).toEqual({ same: expect.any(Number) as number });
+  });
+
+  it('goes off and on although this computer and a manager lose power in the middle of both', async () => {
+    const cutPower = () => lab(['machine', 'off'], { ...LAB, ...machineSettings('node1', `${LAB.LAB_SUBNET}.11`) });
+    await environment.cutOff('off', /^shop_page +stopped$/m, 'SIGKILL');
+    const text = await environment.cutOff('off', /^shop_page +stopped$/m, cutPower);
+    expect(text).toMatch(/continuing the shutdown[^]*shop_store +stopped[^]*All 3 machines are off/);
+    expect(await lasting(async () => (await lab(['status'], LAB)).match(/up, node\d/g) ?? [])).toEqual([]);
+    await environment.cutOff('on', /refreshing/, 'SIGKILL');
+    expect(await environment.cutOff('on', /refreshing/, cutPower)).toContain(
+      'continuing the start that was interrupted',
+    );
+    await environment.make('on');
+    shell.renew();
+    expect(await stored()).toBe('saved\nsaved');
+    const isDown = async () =>
+      environment.make('status').then(
+        () => [],
+        (error: unknown) => [String(error)],
+      );
+    expect(await lasting(isDown)).toEqual([]);
   });
 });

@@ -1,0 +1,99 @@
+/** The events of docs/operations.md, each handled as that page says, and timed for it. Each test goes on from the one before. */
+import { Environment } from '../support/environment';
+import { existingEnvironment, LabMachines } from '../support/existing';
+import { lasting } from '../support/reliability';
+
+const SUBNET = '10.71.0';
+/** Where node4 moves to. It keeps its first address for SSH, as the lab forwards to that one. */
+const MOVED = { address: `${SUBNET}.44` };
+
+describe('a swarm with autolock is healthy again', () => {
+  const machines = LabMachines.withDocker('events', SUBNET);
+  let environment: Environment;
+
+  const configuration = (managers: number[], fourth: object): object =>
+    existingEnvironment([...managers.map((number) => machines.node(number, 'manager')), fourth], {
+      cluster: { autolock: true },
+      stacks: { web: { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '2' } } },
+    });
+  const problems = (): Promise<string[]> =>
+    environment.make('status').then(
+      () => [],
+      (error: unknown) => [String(error)],
+    );
+  /** Prints the time from the first step until `make status` finds nothing wrong. */
+  const expectHealthyAfter = async (steps: () => Promise<unknown>): Promise<void> => {
+    const begin = Date.now();
+    await steps();
+    expect(await lasting(problems)).toEqual([]);
+    process.stderr.write(
+      `  ${expect.getState().currentTestName ?? ''}: ${Math.round((Date.now() - begin) / 1000)} s\n`,
+    );
+  };
+  const cutPower = (...numbers: number[]) => Promise.all(numbers.map((number) => machines.off(number)));
+
+  beforeAll(async () => {
+    await machines.start();
+    await machines.boot(1, 2, 3, 4);
+    environment = await Environment.create('e2e-events', configuration([1, 2, 3], machines.node(4, 'worker')));
+    await environment.make('up');
+    await environment.make('run', 'CMD=sync');
+  });
+
+  afterAll(async () => {
+    await machines.end();
+    environment.forget();
+  });
+
+  it('after a power cut', async () => {
+    await cutPower(1, 2, 3, 4);
+    await expectHealthyAfter(() => Promise.all([environment.make('on'), machines.boot(1, 2, 3, 4)]));
+  });
+
+  it('after lost quorum', async () => {
+    await cutPower(1, 2);
+    await expectHealthyAfter(async () => {
+      await machines.boot(1, 2);
+      await environment.make('up', 'ARGS=--refresh');
+    });
+  });
+
+  it('after a lost unlock key', async () => {
+    await machines.run(2, 'systemctl restart docker');
+    await expectHealthyAfter(async () => {
+      const [key = ''] =
+        /SWMKEY\S+/.exec(await environment.make('run', 'NODES=node1', 'CMD=docker swarm unlock-key')) ?? [];
+      await machines.run(2, `echo ${key} | docker swarm unlock`);
+    });
+  });
+
+  it('after a full disk', async () => {
+    await machines.run(4, 'fallocate -l 9G /srv/large; cat /dev/zero >/srv/rest; true');
+    await expectHealthyAfter(async () => {
+      expect(await environment.make('run', 'CMD=df -h /')).toMatch(/^node4 .* 100% /m);
+      await environment.make('run', 'NODES=node4', 'CMD=rm /srv/large /srv/rest && docker image prune --all --force');
+      await environment.make('up', 'ARGS=--refresh');
+    });
+  });
+
+  it('after a moved address', async () => {
+    await machines.run(4, `ip address add ${MOVED.address}/24 dev vec0`);
+    environment.configure(configuration([1, 2, 3], machines.node(4, 'worker', MOVED)));
+    await expectHealthyAfter(async () => {
+      await machines.run(4, 'docker swarm leave');
+      await environment.make('up');
+    });
+    expect(await machines.run(4, "docker info --format '{{.Swarm.NodeAddr}}'")).toEqual([MOVED.address]);
+  });
+
+  it('after a dead manager', async () => {
+    await cutPower(1);
+    environment.configure(configuration([2, 3], machines.node(4, 'manager', MOVED)));
+    await expectHealthyAfter(() => environment.make('up'));
+    expect(await machines.run(2, "docker node ls -f role=manager --format '{{.Hostname}}'")).toEqual([
+      'node2',
+      'node3',
+      'node4',
+    ]);
+  });
+});
