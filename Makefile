@@ -4,7 +4,7 @@
 ENV = dev
 # Additional options of pulumi for up, preview and down, such as: ARGS='--target ...'
 ARGS =
-# Parts of the tests. Default: all of lint unit provider visualizer browser e2e
+# Parts of the tests. Default: all of lint unit provider visualizer browser e2e. Also parts of the benchmark.
 PARTS =
 # Test files for test-all, such as: ONLY='quorum storage'
 ONLY =
@@ -112,8 +112,8 @@ reliability: ## inject faults into a running swarm, and write the results to doc
 reference: ## generate docs/environments.md, its JSON schema and docs/compose.md from the program's own schema
 	@exec tools/run node --import tsx tools/reference/main.ts
 
-bench: ## compare the speed with a shell script that does the same, on the same machines
-	@exec tools/run bench/run
+bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks scale setup'
+	@exec tools/run bench/run $(PARTS)
 
 clean: ## remove build results and npm packages of this clone; state and environments stay
 	rm -rf dist coverage node_modules

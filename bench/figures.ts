@@ -114,18 +114,20 @@ export interface ScaleRun {
   /** From start to exit. */
   seconds: number;
   used: Record<Role, Usage>;
+  /** Number of SSH connections. */
+  connections: number;
 }
 
 /** Measurements for a number of nodes. */
 export interface SizeFigures {
   nodes: number;
-  managers: number;
-  /** Missing in older measurements. */
-  runs: Partial<Record<ScaleStep, ScaleRun>>;
-  /** From nothing, with the state written only once instead of after every step. */
-  savedOnce: ScaleRun;
-  /** Size of the whole state as JSON, in bytes, divided by the number of nodes; missing in older measurements. */
-  stateBytes?: number;
+  runs: Record<ScaleStep, ScaleRun>;
+  /** Plain `pulumi up` from nothing, with the state written once. */
+  savedOnceSeconds: number;
+  /** Plain `pulumi up` from nothing, with the state written after every step; undefined for large swarms. */
+  checkpointsSeconds?: number;
+  /** Size of the whole state as JSON, in bytes, divided by the number of nodes. */
+  stateBytes: number;
   /** Number of operations that must never happen. */
   violations: number;
 }
@@ -145,15 +147,4 @@ export interface ScaleFigures {
  */
 export function cpuSecondsOf(run: Pick<ScaleRun, 'used'> | undefined): number {
   return run ? run.used.program.cpuSeconds + run.used.provider.cpuSeconds : NaN;
-}
-
-/**
- * Returns the cost of an additional node among many, relative to one among few: 1 if the cost is linear. Fixed costs of
- * a run don't count. Returns undefined for fewer than three sizes.
- */
-export function linearityOf(sizes: SizeFigures[], costOf: (size: SizeFigures) => number): number | undefined {
-  const [few, some, many] = [sizes[0], sizes[Math.floor(sizes.length / 2)], sizes[sizes.length - 1]];
-  if (!few || !some || !many || few.nodes >= some.nodes || some.nodes >= many.nodes) return undefined;
-  const slope = (from: SizeFigures, to: SizeFigures): number => (costOf(to) - costOf(from)) / (to.nodes - from.nodes);
-  return slope(some, many) / slope(few, some);
 }

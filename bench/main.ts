@@ -1,9 +1,9 @@
 /**
- * `make bench`: runs the benchmark and writes docs/benchmarks.md. Parts, as arguments: `service` (about ten minutes;
- * default together with `stacks`), `setup` (a fresh clone, with cold and warm cache; about ten minutes), `scale`
- * (simulated nodes; about fifteen minutes), `stacks` (stacks on a running swarm; about four minutes). Earlier results of
- * the other parts on this computer stay in the report. BENCH_ROUNDS: number of measurements of each way (default 3).
- * BENCH_NODES: numbers of simulated nodes (default 5,25,50,100,200; 1000 takes an hour or more).
+ * `make bench`: runs the benchmark and writes docs/benchmarks.md and docs/scale.md. Parts, as arguments: `service` (about ten
+ * minutes), `stacks` (stacks on a running swarm; about four), `scale` (simulated nodes; about ten), and, only on request,
+ * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
+ * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
+ * 5,200,1000).
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
@@ -20,6 +20,7 @@ import {
 import { removeLab, withStacks } from './lab';
 import { originNow } from './origin';
 import { report } from './report';
+import { scaleReport } from './report-scale';
 import { measureSize } from './scale';
 import { measureSetup } from './set-up';
 import { measureDeployments, measurePreviews } from './stacks';
@@ -133,12 +134,14 @@ function store(part: string, figures: object): void {
 }
 
 async function writeReport(): Promise<void> {
-  const file = path.join(root, 'docs', 'benchmarks.md');
   const service = stored('service') as ServiceFigures | undefined;
   const setup = stored('setup') as SetupFigures | undefined;
-  const scale = stored('scale') as ScaleFigures | undefined;
   const stacks = stored('stacks') as StackFigures | undefined;
-  const text = report({ service, setup, scale, stacks });
+  await writePage('benchmarks.md', report({ service, setup, stacks }));
+}
+
+async function writePage(name: string, text: string): Promise<void> {
+  const file = path.join(root, 'docs', name);
   const style = { ...(await resolveConfig(file)), parser: 'markdown' };
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, await format(text, style));
@@ -170,8 +173,8 @@ async function main(parts: string[], rounds: number, nodes: number[]): Promise<v
   if (parts.includes('service')) store('service', await measureService(context, rounds));
   if (parts.includes('stacks')) store('stacks', await measureStacks(context, rounds));
   if (parts.includes('setup')) store('setup', { origin: originNow(), ...(await measureSetup(context)) });
-  if (parts.includes('scale')) store('scale', await measureScale(context, nodes));
-  await writeReport();
+  if (parts.some((part) => part !== 'scale')) await writeReport();
+  if (parts.includes('scale')) await writePage('scale.md', scaleReport(await measureScale(context, nodes)));
 }
 
 class Interruption extends Error {}
@@ -183,9 +186,9 @@ function say(message: string): void {
 }
 
 const parts = process.argv.slice(2);
-const { BENCH_ROUNDS = '3', BENCH_NODES = '5,25,50,100,200' } = process.env;
+const { BENCH_ROUNDS = '3', BENCH_NODES = '5,200,1000' } = process.env;
 const nodes = BENCH_NODES.split(',').map(Number);
-main(parts.length > 0 ? parts : ['service', 'stacks'], Number(BENCH_ROUNDS), nodes).catch((error: unknown) => {
+main(parts.length > 0 ? parts : ['service', 'stacks', 'scale'], Number(BENCH_ROUNDS), nodes).catch((error: unknown) => {
   process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = error instanceof Interruption ? 130 : 1;
 });

@@ -1,5 +1,5 @@
 /** Runs `pulumi` for the benchmark, with a separate state. */
-import { run } from './process';
+import { run, type RunOptions } from './process';
 import { type Context } from './ways';
 
 export interface PulumiOptions {
@@ -13,11 +13,28 @@ export interface PulumiOptions {
   env?: Record<string, string>;
 }
 
+const PLAIN_OUTPUT = ['--non-interactive', '--color', 'never'];
+
 /** @returns seconds from start to exit */
-export async function pulumi({ root, signal }: Context, args: string[], options: PulumiOptions): Promise<number> {
-  const { environment, stateFolder, limitSeconds, onStart, env } = options;
-  return run('pulumi', [...args, '--stack', environment, '--non-interactive', '--color', 'never'], {
-    title: `pulumi ${args[0] ?? ''}`,
+export async function pulumi(context: Context, args: string[], options: PulumiOptions): Promise<number> {
+  const words = [...args, '--stack', options.environment, ...PLAIN_OUTPUT];
+  return run('pulumi', words, runOptions(context, `pulumi ${args[0] ?? ''}`, options));
+}
+
+/** Runs `make up` or `make preview`. @returns seconds from start to exit */
+export async function make(
+  context: Context,
+  [target = '', ...args]: string[],
+  options: PulumiOptions,
+): Promise<number> {
+  const words = [target, `ENV=${options.environment}`, `ARGS=${[...args, ...PLAIN_OUTPUT].join(' ')}`];
+  return run('make', words, runOptions(context, `make ${target}`, options));
+}
+
+function runOptions({ root, signal }: Context, title: string, options: PulumiOptions): RunOptions {
+  const { stateFolder, limitSeconds, onStart, env } = options;
+  return {
+    title,
     cwd: root,
     limitSeconds,
     signal,
@@ -33,5 +50,5 @@ export async function pulumi({ root, signal }: Context, args: string[], options:
       PULUMI_DEBUG_COMMANDS: 'true',
       ...env,
     },
-  });
+  };
 }

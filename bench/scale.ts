@@ -5,45 +5,42 @@ import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { SimulationProcess } from '../test/support/simulation/process';
 import { type ScaleRun, type SizeFigures } from './figures';
-import { pulumi, type PulumiOptions } from './pulumi';
+import { make, pulumi, type PulumiOptions } from './pulumi';
 import { roles, UsageWatch } from './usage';
 import { type Context } from './ways';
 
 /** .gitignore excludes environments with this prefix. */
 const ENVIRONMENT = 'e2e-scale';
 
-/** Timeout of a single command, in seconds. Pulumi writes the whole state after each step, so many nodes take long. */
-const limitOf = (nodes: number): number => Math.max(900, 6 * nodes);
-
-/** The options that `make up` uses. */
-const UP = ['up', '--yes', '--skip-preview', '--suppress-outputs', '--continue-on-error'];
+/** Timeout of a single command, in seconds. */
+const LIMIT_SECONDS = 900;
+/** Largest swarm that is also created with checkpoints, whose time grows with the square of the number of nodes. */
+const MOST_WITH_CHECKPOINTS = 200;
 
 type Labels = Record<string, string>;
-
-/** Makes Pulumi write the state only at the end. If such a run is interrupted, its resources must be imported. */
-const SAVED_ONCE = { PULUMI_EXPERIMENTAL: 'true', PULUMI_SKIP_CHECKPOINTS: 'true' };
 
 /** A few settings, as most environments have. None of them changes when a node is added. */
 const HOSTS = { packages: ['curl'], sysctl: { 'vm.max_map_count': 262144 } };
 
 /**
  * Measures a run from nothing, one without changes, one with a changed label on every node, a preview, one with another
- * node, and another one from nothing with the state written only at the end.
+ * node, and two baselines from nothing.
  */
 export async function measureSize(context: Context, nodes: number): Promise<SizeFigures> {
   const { violations, stateBytes, ...runs } = await withNodes(context, nodes, async (environment) => ({
-    create: await environment.up('create', { zone: 'a' }),
-    again: await environment.up('again', { zone: 'a' }, ['--expect-no-changes']),
-    label: await environment.up('label', { zone: 'b' }),
-    preview: await environment.preview('preview', { zone: 'b' }),
+    create: await environment.measure('create', { zone: 'a' }, ['up']),
+    again: await environment.measure('again', { zone: 'a' }, ['up', '--expect-no-changes']),
+    label: await environment.measure('label', { zone: 'b' }, ['up']),
+    preview: await environment.measure('preview', { zone: 'b' }, ['preview', '--expect-no-changes']),
     stateBytes: await environment.stateBytes(),
     add: await environment.add('one node more', { zone: 'b' }),
     violations: await environment.violations(),
   }));
-  const savedOnce = await withNodes(context, nodes, (environment) =>
-    environment.up('create, saved once', { zone: 'a' }, [], SAVED_ONCE),
-  );
-  return { nodes, managers: managersOf(nodes), runs, savedOnce, stateBytes, violations };
+  const baseline = (checkpoints: boolean): Promise<number> =>
+    withNodes(context, nodes, (environment) => environment.plainUp({ zone: 'a' }, checkpoints));
+  const savedOnceSeconds = await baseline(false);
+  const checkpointsSeconds = nodes <= MOST_WITH_CHECKPOINTS ? await baseline(true) : undefined;
+  return { nodes, runs, savedOnceSeconds, checkpointsSeconds, stateBytes, violations };
 }
 
 async function withNodes<T>(
@@ -95,47 +92,51 @@ class ScaleEnvironment {
     writeFileSync(this.hostKeysFile, hostKeys.join(''));
     writeFileSync(this.keyFile, this.simulation.privateKey, { mode: 0o600 });
     this.configure({});
-    await this.pulumi(['stack', 'init']);
+    await pulumi(this.context, ['stack', 'init'], this.options);
   }
 
-  async up(title: string, labels: Labels, more: string[] = [], env: Record<string, string> = {}): Promise<ScaleRun> {
-    return this.measure(title, labels, [...UP, ...more], env);
-  }
-
-  /** @param labels of all nodes */
-  async preview(title: string, labels: Labels): Promise<ScaleRun> {
-    return this.measure(title, labels, ['preview', '--suppress-outputs', '--expect-no-changes']);
+  /** Runs `pulumi up` without the project's scripts. @returns seconds */
+  async plainUp(labels: Labels, checkpoints: boolean): Promise<number> {
+    this.configure(labels);
+    const args = ['up', '--yes', '--skip-preview', '--suppress-outputs', '--continue-on-error'];
+    const env = { PULUMI_SKIP_CHECKPOINTS: String(!checkpoints) };
+    const seconds = await pulumi(this.context, args, { ...this.options, env });
+    this.context.say(
+      `${this.nodes} nodes, pulumi up ${checkpoints ? 'with' : 'without'} checkpoints: ${seconds.toFixed(1)} s`,
+    );
+    return seconds;
   }
 
   /** Adds another node. @param labels of all nodes */
   async add(title: string, labels: Labels): Promise<ScaleRun> {
     this.nodes++;
-    return this.up(title, labels);
+    return this.measure(title, labels, ['up']);
   }
 
   /** Returns the size of the whole state, divided by the number of nodes. */
   async stateBytes(): Promise<number> {
     const file = path.join(this.folder, 'exported.json');
-    await this.pulumi(['stack', 'export', '--file', file]);
+    await pulumi(this.context, ['stack', 'export', '--file', file], this.options);
     const { deployment } = JSON.parse(readFileSync(file, 'utf8')) as { deployment: unknown };
     return JSON.stringify(deployment).length / this.nodes;
   }
 
-  private async measure(
-    title: string,
-    labels: Labels,
-    args: string[],
-    env: Record<string, string> = {},
-  ): Promise<ScaleRun> {
+  /** Runs a target of the Makefile. @param labels of all nodes */
+  async measure(title: string, labels: Labels, args: string[]): Promise<ScaleRun> {
     this.configure(labels);
+    const before = await this.simulation.account();
     let usage: UsageWatch | undefined;
     try {
-      const seconds = await this.pulumi(args, { env, onStart: (pid) => (usage = new UsageWatch(pid)) });
+      const seconds = await make(this.context, args, {
+        ...this.options,
+        onStart: (pid) => (usage = new UsageWatch(pid)),
+      });
       const used = usage?.stop();
       if (!used) throw new Error('pulumi has not been started');
       const shown = roles.map((role) => `${role} ${used[role].cpuSeconds.toFixed(1)} s`).join(', ');
       this.context.say(`${this.nodes} nodes, ${title}: ${seconds.toFixed(1)} s; CPU: ${shown}`);
-      return { seconds, used };
+      const connections = (await this.simulation.account()).connections - before.connections;
+      return { seconds, used, connections };
     } finally {
       usage?.stop();
     }
@@ -149,6 +150,9 @@ class ScaleEnvironment {
     await this.simulation.stop();
     rmSync(this.folder, { recursive: true, force: true });
     rmSync(this.file, { force: true });
+    for (const record of ['journal', 'unfinished']) {
+      rmSync(path.join(this.context.root, '.state', record, ENVIRONMENT), { recursive: true, force: true });
+    }
   }
 
   /**
@@ -162,6 +166,7 @@ class ScaleEnvironment {
       machines: { kind: 'existing' },
       ssh: { user: 'root', privateKeyFile: this.keyFile, knownHostsFile: this.hostKeysFile, recordHostKeys: false },
       hosts: HOSTS,
+      checkpoints: false,
       nodes: machines.map(({ name, host, port }, index) => {
         const role = index < this.managers ? 'manager' : 'worker';
         return { name, host, port, role, labels: { ...labels } };
@@ -172,8 +177,7 @@ class ScaleEnvironment {
     writeFileSync(this.file, stringify({ ...written, config: { 'swarm:environment': value } }));
   }
 
-  private async pulumi(args: string[], options: Pick<PulumiOptions, 'env' | 'onStart'> = {}): Promise<number> {
-    const own = { environment: ENVIRONMENT, stateFolder: this.folder, limitSeconds: limitOf(this.nodes) };
-    return pulumi(this.context, args, { ...own, ...options });
+  private get options(): PulumiOptions {
+    return { environment: ENVIRONMENT, stateFolder: this.folder, limitSeconds: LIMIT_SECONDS };
   }
 }

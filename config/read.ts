@@ -7,6 +7,7 @@ import { formatProblem, type Path } from '../core/swarm/compose/yaml/source';
 import { addressWarnings } from './addresses';
 import type { Environment, NodeSettings } from './environment';
 import { backupProblems, backupSettings } from './backup';
+import { checkpointWarnings } from './checkpoints';
 import { withDatesAsWritten } from './file/dates';
 import { encryptedPaths, encryptedProblems } from './file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
@@ -129,6 +130,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
         ...found.unused,
         ...unusedRegistries(entries, found.images),
         ...addressWarnings(entries),
+        ...(fileText === undefined ? [] : checkpointWarnings(entries)),
         ...connections.warnings,
       ].map((problem) => problemLine(file, problem)),
     ],

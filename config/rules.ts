@@ -5,6 +5,7 @@ import { checkRegistries } from '../core/registries';
 import { cluster as swarm } from '../core/settings/cluster';
 import { checkClusterSettings } from '../core/swarm/cluster-settings';
 import { checkNodes } from '../core/swarm/rules';
+import { checkpointProblems } from './checkpoints';
 import { hostProblems } from './hosts';
 import { machineProblems } from './machines';
 import type { EnvironmentFile } from './schema';
@@ -18,6 +19,7 @@ export function ruleProblems(file: EnvironmentFile): Problem[] {
     ...(file.engine.source ? checkSource(file.engine.source, 'engine.source') : []),
     ...checkRegistries(file.registries, insecureRegistries(file), 'registries'),
     ...daemonProblems(file),
+    ...checkpointProblems(file),
     ...hostProblems(file),
     ...machineProblems(file),
   ];

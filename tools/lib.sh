@@ -145,7 +145,7 @@ environments() { node "$ROOT/tools/start.js" environments "$@"; }
 environment_names() { read_environments && printf '%s\n' "$environment_list" | cut -f 1 | xargs; }
 
 # field_of <environment> <number>: prints a field: 2 is the kind of machines, 3 the lab, 4 autolock, 5 why the file is
-# invalid.
+# invalid, 6 checkpoints.
 field_of() { read_environments && printf '%s\n' "$environment_list" | awk -F '\t' -v name="$1" -v field="$2" '$1 == name { print $field }'; }
 
 # require_environment <environment>: exits if the environment has no file or an invalid one.

@@ -29,6 +29,15 @@ export const environmentSchema = z.strictObject({
   registries,
   hosts: hosts.default({}).meta({ description: 'Set-up of the operating system on all machines.' }),
   limits: limits.optional().meta({ description: limitsType.description }),
+  checkpoints: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        'Whether `up` has Pulumi write the whole state after each step. `false` writes it once, at the end, which is much ' +
+        'faster with many nodes; only for existing machines, without `cluster.autolock`. Default: true.',
+      examples: [false],
+    }),
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),
   membership: membership.default({}).meta({ description: 'Settings for all nodes.' }),
   nodes: z.array(node).min(1).meta({ description: 'The nodes of the swarm, in any order.' }),

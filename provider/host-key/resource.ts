@@ -30,6 +30,7 @@ import {
   SHORT_TIMEOUTS,
   valueDiff,
 } from '../shared/inputs';
+import { readJournal, writeJournal } from './journal';
 
 export interface HostKeyInputs {
   /** Name of the machine. */
@@ -89,8 +90,8 @@ export class HostKeyResource implements Resource<HostKeyInputs, HostKeyOutputs> 
   /** An unreachable machine causes no error here: Preflight reports the problems of all machines together. */
   async create(inputs: HostKeyInputs, context: OperationContext): Promise<{ id: string; outputs: HostKeyOutputs }> {
     const { name, connection, known } = inputs;
-    const declared = pinnedOf(known?.[0]);
-    if (declared) return { id: name, outputs: outputsOf(name, declared.blob) };
+    const trusted = pinnedOf(known?.[0]) ?? readJournal(name);
+    if (trusted) return { id: name, outputs: outputsOf(name, trusted.blob) };
     context.status(`connecting to ${connection.host}`);
     const shown = await this.access.hostKeyOf(inputs, context).catch((error: unknown) => {
       if (context.signal.aborted || !isConnectionFailure(error)) throw error;
@@ -98,6 +99,7 @@ export class HostKeyResource implements Resource<HostKeyInputs, HostKeyOutputs> 
     });
     if (!shown) return { id: name, outputs: { name, hostKey: NO_HOST_KEY, fingerprint: NO_HOST_KEY } };
     const outputs = outputsOf(name, shown);
+    await writeJournal(name, outputs.hostKey);
     context.info(
       `${name}: recorded its host key on first contact: ${outputs.fingerprint}; ` +
         'to verify it, run `ssh-keygen -l -f` on the machine for /etc/ssh/ssh_host_*_key.pub',

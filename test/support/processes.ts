@@ -1,4 +1,5 @@
 /** Finds processes that a test has started indirectly. */
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 
 /**
@@ -14,6 +15,16 @@ export function endProviderOf(ancestor: number): number {
   if (provider === undefined) throw new Error('no provider is running');
   process.kill(Number(provider), 'SIGKILL');
   return Number(provider);
+}
+
+/** Kills Pulumi with its program and plugins, as a power cut of this computer would. */
+export function endPulumiOf(ancestor: number): void {
+  const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  const pulumi = processes.find((id) => read(`/proc/${id}/comm`) === 'pulumi\n' && descendsFrom(id, ancestor));
+  if (pulumi === undefined) throw new Error('no pulumi is running');
+  const others = processes.filter((id) => id !== pulumi && descendsFrom(id, Number(pulumi)));
+  // Unlike process.kill, the shell goes on after a process that has ended by itself meanwhile.
+  spawnSync('sh', ['-c', 'kill -KILL "$@"', 'kill', pulumi, ...others]);
 }
 
 function descendsFrom(id: string, ancestor: number): boolean {

@@ -1,15 +1,15 @@
 /**
  * Reads environment files for scripts, and changes the encryption salt in them.
- * `list <folder>`: prints one line for each environment, with tabs between name, kind of machines, lab, autolock, and
- * the reason if the file is invalid. `add-salt <file> <other>`: copies the salt from the other file. `remove-salt
- * <file>`.
+ * `list <folder>`: prints one line for each environment, with tabs between name, kind of machines, lab, autolock, the
+ * reason if the file is invalid, and checkpoints. `parts <file>`: prints its nodes and stacks. `add-salt <file> <other>`:
+ * copies the salt from the other file. `remove-salt <file>`.
  */
 import { readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readText } from '../../core/read-text';
 import { decodeText } from '../../core/text-encoding';
 import { saltIn, withoutSalt, withSalt } from './salt';
-import { settingsIn } from './settings';
+import { removablePartsIn, settingsIn } from './settings';
 
 const NAME = /^Pulumi\.(.+)\.yaml$/;
 
@@ -24,11 +24,17 @@ function describe(file: string): string[] {
   const read = readText(file);
   if ('failure' in read) return ['-', '-', 'no', read.failure];
   try {
-    const { kind, lab, autolock } = settingsIn(read.text);
-    return [kind || '-', lab || '-', autolock ? 'yes' : 'no', ''];
+    const { kind, lab, autolock, checkpoints } = settingsIn(read.text);
+    return [kind || '-', lab || '-', autolock ? 'yes' : 'no', '', checkpoints ? 'yes' : 'no'];
   } catch (error) {
     return ['-', '-', 'no', error instanceof Error ? error.message : String(error)];
   }
+}
+
+function printParts(file: string): void {
+  const read = readText(file);
+  if ('failure' in read) throw new Error(`${file}: ${read.failure}`);
+  console.log(removablePartsIn(read.text).join('\n'));
 }
 
 /** Edits a file atomically, and only if its text changes. */
@@ -45,6 +51,7 @@ function change(file: string, edit: (text: string) => string): void {
 
 function main([command, file = '', other = '']: string[]): void {
   if (command === 'list') list(file);
+  if (command === 'parts') printParts(file);
   if (command === 'remove-salt') change(file, withoutSalt);
   if (command !== 'add-salt') return;
   const salt = saltIn(readFileSync(other, 'utf8'));

@@ -14,6 +14,8 @@ export interface Settings {
   /** Name of the lab; empty for other kinds of machines. */
   lab: string;
   autolock: boolean;
+  /** False if the state is only written at the end of a run. */
+  checkpoints: boolean;
 }
 
 /** Maximum size of an environment variable on Linux, including its name. Source: execve(2), MAX_ARG_STRLEN. */
@@ -48,5 +50,20 @@ export function settingsIn(text: string): Settings {
     kind: typeof kind === 'string' ? kind : '',
     lab: kind === 'uml' && lab.success ? lab.data : '',
     autolock: section('cluster').autolock === true,
+    checkpoints: !isRecord(environment) || environment.checkpoints !== false,
   };
+}
+
+/**
+ * Lists the parts of an environment that a run removes from the machines when they leave the file, such as `node n1`.
+ * @throws EnvironmentFileError
+ */
+export function removablePartsIn(text: string): string[] {
+  const environment = environmentIn(parseEnvironmentFile(text));
+  const { nodes, stacks, backup } = isRecord(environment) ? environment : {};
+  return [
+    ...(Array.isArray(nodes) ? nodes : []).filter(isRecord).map(({ name }) => `node ${String(name)}`),
+    ...Object.keys(isRecord(stacks) ? stacks : {}).map((name) => `stack ${name}`),
+    ...(backup ? ['backup'] : []),
+  ];
 }

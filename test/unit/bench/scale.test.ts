@@ -1,11 +1,12 @@
 import { cpuSecondsOf, type ScaleRun, type SizeFigures } from '../../../bench/figures';
-import { report } from '../../../bench/report';
+import { scaleReport } from '../../../bench/report-scale';
 import { cpuSeconds, roleOf } from '../../../bench/usage';
 import { origin } from './origin';
 
 /** Returns a run with this processor time in seconds, half of it used by the provider. */
 const run = (cpu: number): ScaleRun => ({
   seconds: cpu * 2,
+  connections: 24,
   used: {
     program: { cpuSeconds: cpu / 2, peakBytes: 200e6 },
     provider: { cpuSeconds: cpu / 2, peakBytes: 120.4e6 },
@@ -17,49 +18,26 @@ const run = (cpu: number): ScaleRun => ({
 const size = (nodes: number, milliseconds: number): SizeFigures => {
   const cpu = 1 + (nodes * milliseconds) / 1000;
   const runs = { create: run(cpu), again: run(1), label: run(cpu), preview: run(1), add: run(2) };
-  return { nodes, managers: 3, runs, savedOnce: run(cpu), stateBytes: 6100, violations: 0 };
+  return { nodes, runs, savedOnceSeconds: cpu, stateBytes: 6100, violations: 0 };
 };
 
 const rowOf = (text: string, beginning: string): string =>
   text.split('\n').find((line) => line.startsWith(`| ${beginning}`)) ?? '';
 
 describe('the report about many nodes', () => {
-  it('shows time, processor time and memory for each size', () => {
-    const text = report({ scale: { origin, sizes: [size(10, 100), size(20, 100)] } });
-    expect(rowOf(text, '10 |')).toBe(
-      '| 10 | 4.0 | 2.0 | 2.0 | 1.0 | 4.0 | 2.0 | 2.0 | 1.0 | 4.0 | 2.0 | 4.0 | 120 MB | 6.1 KB |',
-    );
-    expect(rowOf(text, '20 |')).toContain('| 6.0 | 3.0 |');
+  const text = scaleReport({ origin, sizes: [size(5, 200), size(200, 95), size(1000, 199)] });
+
+  it('shows time and processor time for each size', () => {
+    expect(rowOf(text, 'new swarm |')).toBe('| new swarm | 4.0 (2.0) | 40.0 (20.0) | 400.0 (200.0) |');
   });
 
-  it('compares the cost per node with its target, including the fixed costs of a run', () => {
-    const rows = (milliseconds: number) =>
-      rowOf(report({ scale: { origin, sizes: [size(10, 1), size(200, milliseconds)] } }), '200 nodes, new swarm: CPU');
-    expect(rows(90)).toMatch(/\| 95 ms \| ≤ 100 ms \| met \|$/);
-    expect(rows(96)).toMatch(/\| 101 ms \| ≤ 100 ms \| \*\*missed\*\* \|$/);
-  });
-
-  it('also shows older figures, without previews and sizes of the state', () => {
-    const { runs, stateBytes: _, ...others } = size(10, 100);
-    const text = report({ scale: { origin, sizes: [{ ...others, runs: { create: runs.create } }] } });
-    expect(rowOf(text, '10 |')).toBe('| 10 | 4.0 | 2.0 |  |  |  |  |  |  |  |  | 4.0 | 120 MB |  |');
-  });
-
-  it('compares with the state written once, and another node among many with one among few', () => {
-    const text = report({ scale: { origin, sizes: [size(5, 100), size(200, 100)] } });
-    expect(rowOf(text, '200 nodes, new swarm: time, relative')).toMatch(/\| 1\.00 \| ≤ 1\.5 \| met \|$/);
-    expect(rowOf(text, 'a node added to 200')).toMatch(/with 5 \| 0\.0 s \| ≤ 5 s \| met \|$/);
-  });
-
-  it('shows whether costs grow linearly', () => {
-    const rows = (...sizes: SizeFigures[]) =>
-      rowOf(report({ scale: { origin, sizes } }), '200 nodes, new swarm, CPU: cost');
-    expect(rows(size(10, 50), size(100, 50), size(200, 50))).toMatch(/\| 1\.00 \| ≤ 1\.25 \| met \|$/);
-    expect(rows(size(10, 50), size(100, 50), size(200, 75))).toMatch(/\| 2\.00 \| ≤ 1\.25 \| \*\*missed\*\* \|$/);
-  });
-
-  it('marks figures that were not measured', () => {
-    expect(report({})).toContain('| many nodes, new swarm: CPU of program and provider per node | not measured |');
+  it.each([
+    ['200 nodes, new swarm: time, relative', '| 2.00 | ≤ 1.5 | **missed** |'],
+    ['1000 nodes, new swarm: time per node, relative to 200', '| 2.00 | ≤ 1.25 | **missed** |'],
+    ['1000 nodes, no changes: time per node', '| 0.20 | ≤ 1.25 | met |'],
+    ['time that a new node adds', '| 0.0 s | ≤ 5 s | met |'],
+  ])('compares with its target: %s', (title, cells) => {
+    expect(rowOf(text, title)).toContain(cells);
   });
 });
 

@@ -18,6 +18,15 @@ it('has nothing to say about what is right', () => {
   expect([complain(lab()), complain(boards())]).toEqual([[], []]);
 });
 
+it('allows runs without checkpoints only where a killed one loses nothing', () => {
+  const checkpoints = 'false';
+  expect(complain(boards({ checkpoints }))).toEqual([]);
+  expect(complain(lab({ checkpoints })).join()).toContain('would lose the machines that it has created');
+  expect(complain(boards({ checkpoints, cluster: '{ autolock: true }' })).join()).toContain(
+    'would lose the unlock key',
+  );
+});
+
 describe('keys and values of the environment file', () => {
   it.each<[string, Keys, string]>([
     [

@@ -30,14 +30,17 @@ describe('the salt', () => {
 });
 
 test.each([
-  ['machines: { kind: uml }', { kind: 'uml', lab: 'dev', autolock: false }],
-  ['"machines": {"kind": "uml", "lab": "two"}', { kind: 'uml', lab: 'two', autolock: false }],
+  ['machines: { kind: uml }', { kind: 'uml', lab: 'dev', autolock: false, checkpoints: true }],
+  ['"machines": {"kind": "uml", "lab": "two"}', { kind: 'uml', lab: 'two', autolock: false, checkpoints: true }],
   [
     '{ machines: { kind: existing }, nodes: [{ labels: { kind: uml, lab: west } }] }',
-    { kind: 'existing', lab: '', autolock: false },
+    { kind: 'existing', lab: '', autolock: false, checkpoints: true },
   ],
-  ['{ machines: { kind: aws }, cluster: { autolock: True } }', { kind: 'aws', lab: '', autolock: true }],
-  ['[]', { kind: '', lab: '', autolock: false }],
+  [
+    '{ machines: { kind: aws }, cluster: { autolock: True } }',
+    { kind: 'aws', lab: '', autolock: true, checkpoints: true },
+  ],
+  ['[]', { kind: '', lab: '', autolock: false, checkpoints: true }],
 ])('of %s only what stands in its place counts', (environment, settings) => {
   const braces = /^[[{]/.test(environment) ? environment : `{ ${environment} }`;
   expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual(settings);

@@ -1,0 +1,27 @@
+/** Decides where Pulumi may write the state only at the end of a run (tools/checkpoints.sh). */
+import { page } from '../core/command-line';
+import type { Problem } from '../core/problem';
+import type { EnvironmentFile } from './schema';
+
+/** From about this number of nodes on, writing the state takes most of the time of a run (docs/scale.md). */
+const MANY_NODES = 100;
+
+export function checkpointProblems(file: EnvironmentFile): Problem[] {
+  const loss = lossAfterKill(file);
+  if (file.checkpoints !== false || loss === undefined) return [];
+  return [{ path: 'checkpoints', message: `without them, a run that is killed would lose ${loss}; remove this key` }];
+}
+
+export function checkpointWarnings(file: EnvironmentFile): Problem[] {
+  if (file.checkpoints !== undefined || file.nodes.length < MANY_NODES || lossAfterKill(file)) return [];
+  const message =
+    `with ${file.nodes.length} nodes, writing the state after each step takes most of a run; set it to false, or to ` +
+    `true to end this warning: ${page('state.md')}`;
+  return [{ path: 'checkpoints', message }];
+}
+
+/** Returns what only the state knows, so that no later run could find it on the machines. */
+function lossAfterKill({ machines, cluster }: EnvironmentFile): string | undefined {
+  if (machines.kind !== 'existing') return 'the machines that it has created';
+  return cluster.autolock ? 'the unlock key of cluster.autolock' : undefined;
+}
