@@ -6,7 +6,7 @@ import { watchRegistrations } from './registrations';
  */
 export function omitSourcePositions(): void {
   watchRegistrations((request) => {
-    if (request.getType().startsWith('swarm:')) {
+    if (/^swarm:|^pulumi:providers:swarm$/.test(request.getType())) {
       request.clearSourceposition();
       request.clearStacktrace();
     }
