@@ -35,7 +35,9 @@ export function addRestore(program: Command): void {
         }
       }
       if (hasState(target)) await forgetSwarm(target, isContinued);
-      if (!isContinued) writeRequest(record, { id: new Date().toISOString(), before });
+      // Another time begins again, as after the error that there are no backups until the first one.
+      const isNew = !isContinued || (before && before.getTime() !== readRequest(record).before?.getTime());
+      if (isNew) writeRequest(record, { id: new Date().toISOString(), before });
       Object.assign(process.env, restoreVariables(environment, readRequest(record)));
       const status = await project.run('change', ['up', environment, '--refresh']);
       if (status === 0) {

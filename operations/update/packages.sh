@@ -20,7 +20,7 @@ if command -v apt-get >/dev/null; then
   update() {
     # If this fails, apt-get waits for a package manager that is running, or reports the problem.
     dpkg --configure -a --force-confold || true
-    apt_get upgrade --with-new-pkgs --fix-broken
+    apt_get upgrade --with-new-pkgs --fix-broken --no-remove
   }
   # Prints the time of installation, in seconds since 1970, and the name of each package.
   installed() { find /var/lib/dpkg/info -name '*.list' -printf '%T@ %f\n' | sed 's/\.[0-9]* / /; s/\(:[a-z0-9]*\)\{0,1\}\.list$//'; }
