@@ -53,7 +53,8 @@ up_with_journal() {
 # run_up <option of pulumi>...: sets `status` and `is_interrupted` of up_with_journal.
 run_up() {
   local pulumi
-  SWARM_JOURNAL=$(journal_of "$env") pulumi up --stack "$env" "$@" <&0 &
+  # Background jobs ignore SIGINT, and so would the plugins, which Pulumi ends with it: that costs 5 s.
+  (trap - INT && SWARM_JOURNAL=$(journal_of "$env") exec pulumi up --stack "$env" "$@") <&0 &
   pulumi=$!
   # After SIGINT, Pulumi writes the state. The terminal sends Ctrl-C to it as well.
   trap 'is_interrupted=yes' INT

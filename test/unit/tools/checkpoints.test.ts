@@ -26,6 +26,10 @@ it('is not kept after a run that fails, which has written the state', () => {
   expect(readFileSync(clone.calls, 'utf8')).toMatch(/^(true up .*\n){2}$/);
 });
 
+it('lets SIGINT reach Pulumi and its plugins', () => {
+  expect(up('web', 'trap "exit 8" INT; kill -INT $$').status).toBe(8);
+});
+
 it('keeps a stack in the file after a killed run, until a whole run has succeeded', () => {
   expect(up('web', 'kill -KILL $$').status).toBe(137);
   up('web', 'exit 1');
