@@ -23,16 +23,11 @@ export function shortenDependencies(): void {
   const graph = new DependencyGraph();
   watchRegistrations((request) => {
     if (request.getCustom() && request.getType().startsWith('swarm:index:')) {
-      const byInput = request.getPropertydependenciesMap();
-      const inputs = [...byInput.entries()];
+      const inputs = [...request.getPropertydependenciesMap().entries()];
       const urns = inputs.map(([name, value]): [string, string[]] => [name, value.getUrnsList()]);
       const short = graph.shorten({ all: request.getDependenciesList(), inputs: Object.fromEntries(urns) });
       request.setDependenciesList(short.all);
-      for (const [name, value] of inputs) {
-        value.setUrnsList(short.inputs[name] ?? []);
-        // One entry stays: without any, Pulumi takes each input to depend on all dependencies.
-        if (value.getUrnsList().length === 0 && byInput.getLength() > 1) byInput.del(name);
-      }
+      for (const [name, value] of inputs) value.setUrnsList(short.inputs[name] ?? []);
     }
     const dependencies = request.getDependenciesList();
     return (response) => {
