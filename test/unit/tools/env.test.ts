@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { Clone } from './clone';
@@ -63,6 +63,17 @@ test("with a person's own backend neither a passphrase nor another Pulumi folder
   expect(valueOf('PULUMI_CONFIG_PASSPHRASE_FILE', own)).toBe('unset');
   expect(valueOf('PULUMI_HOME', own)).toBe(join(clone.base, '.pulumi'));
   expect(existsSync(clone.state)).toBe(false);
+});
+
+test('Pulumi can write no automatic logs in the cache, but in a folder of the user', () => {
+  const logs = join(valueOf('PULUMI_HOME'), 'logs');
+  expect(statSync(logs).isFile()).toBe(true);
+  const own = join(clone.base, 'own');
+  rmSync(logs);
+  for (const folder of [logs, join(own, 'logs')]) mkdirSync(join(folder, 'old'), { recursive: true });
+  valueOf('PULUMI_HOME');
+  valueOf('PULUMI_HOME', { PULUMI_HOME: own });
+  expect([statSync(logs).isFile(), existsSync(join(own, 'logs/old'))]).toEqual([true, true]);
 });
 
 test('a backend named in Pulumi.yaml is left to Pulumi', () => {
