@@ -10,6 +10,7 @@
  */
 import { createInterface } from 'node:readline/promises';
 import { type Duplex } from 'node:stream';
+import { grouped } from '../../core/records';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
 import { within } from '../../core/ssh/time-limit';
@@ -70,18 +71,16 @@ export class ReachProcess {
   /** Contacts other machines. @param addresses by name @returns the ports that did not answer */
   async ask(probes: readonly Probe[], addresses: ReadonlyMap<string, string>): Promise<FailedProbe[]> {
     if (probes.length === 0) return [];
-    const byAddress = new Map<string, SwarmPort[]>();
-    for (const { to, port } of probes) {
-      const address = addresses.get(to) ?? to;
-      byAddress.set(address, [...(byAddress.get(address) ?? []), port]);
-    }
-    this.send(...[...byAddress].map(([address, ports]) => `ask ${address} ${ports.join(' ')}`), 'go');
-    const names = new Map([...addresses].map(([name, address]) => [address, name]));
+    const byAddress = grouped(probes, ({ to }) => addresses.get(to) ?? to);
+    this.send(
+      ...[...byAddress].map(([address, own]) => `ask ${address} ${own.map(({ port }) => port).join(' ')}`),
+      'go',
+    );
     const failures: FailedProbe[] = [];
     for (;;) {
       const [word, address = '', port = '', ...why] = (await this.receive()).split(' ');
       if (word === 'done') return failures;
-      failures.push({ from: this.machine, to: names.get(address) ?? address, port, why: why.join(' ') });
+      failures.push({ from: this.machine, to: byAddress.get(address)?.[0]?.to ?? address, port, why: why.join(' ') });
     }
   }
 
