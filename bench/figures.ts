@@ -128,6 +128,10 @@ export interface SizeFigures {
   checkpointsSeconds?: number;
   /** Size of the whole state as JSON, in bytes, divided by the number of nodes. */
   stateBytes: number;
+  /** The same swarm with a resource that records each host key. */
+  withHostKeys: { stateBytes: number; previewSeconds: number };
+  /** Like `stateBytes`, with recorded host keys and a firewall; undefined for large swarms. */
+  firewallStateBytes?: number;
   /** Number of operations that must never happen. */
   violations: number;
 }

@@ -14,10 +14,16 @@ const ENVIRONMENT = 'e2e-scale';
 
 /** Timeout of a single command, in seconds. */
 const LIMIT_SECONDS = 900;
-/** Largest swarm that is also created with checkpoints, whose time grows with the square of the number of nodes. */
-const MOST_WITH_CHECKPOINTS = 200;
+/** Largest swarm with checkpoints or a firewall, whose time grows with the square of the number of nodes. */
+const MOST_IF_QUADRATIC = 200;
+/** Repetitions of the short runs, which other work on the computer can make a third longer. */
+const ROUNDS = 3;
+
+const PREVIEW = ['preview', '--expect-no-changes'];
 
 type Labels = Record<string, string>;
+/** Settings that add a resource to each node. */
+type Feature = 'hostKeys' | 'firewall';
 
 /** A few settings, as most environments have. None of them changes when a node is added. */
 const HOSTS = { packages: ['curl'], sysctl: { 'vm.max_map_count': 262144 } };
@@ -27,20 +33,35 @@ const HOSTS = { packages: ['curl'], sysctl: { 'vm.max_map_count': 262144 } };
  * node, and two baselines from nothing.
  */
 export async function measureSize(context: Context, nodes: number): Promise<SizeFigures> {
-  const { violations, stateBytes, ...runs } = await withNodes(context, nodes, async (environment) => ({
-    create: await environment.measure('create', { zone: 'a' }, ['up']),
-    again: await environment.measure('again', { zone: 'a' }, ['up', '--expect-no-changes']),
-    label: await environment.measure('label', { zone: 'b' }, ['up']),
-    preview: await environment.measure('preview', { zone: 'b' }, ['preview', '--expect-no-changes']),
-    stateBytes: await environment.stateBytes(),
-    add: await environment.add('one node more', { zone: 'b' }),
-    violations: await environment.violations(),
-  }));
+  const figures = await withNodes(context, nodes, async (environment) => {
+    const labels = { zone: 'b' };
+    const runs = {
+      create: await environment.measure('create', { zone: 'a' }, ['up']),
+      label: await environment.measure('label', labels, ['up']),
+      preview: await medianRun(() => environment.measure('preview', labels, PREVIEW)),
+      again: await medianRun(() => environment.measure('again', labels, ['up', '--expect-no-changes'])),
+      add: await medianRun(() => environment.add('one node more', labels)),
+    };
+    const stateBytes = await environment.stateBytes();
+    const withHostKeys = {
+      stateBytes: await environment.turnOn('hostKeys', labels),
+      previewSeconds: (await medianRun(() => environment.measure('preview with hostKeys', labels, PREVIEW))).seconds,
+    };
+    const firewallStateBytes = nodes <= MOST_IF_QUADRATIC ? await environment.turnOn('firewall', labels) : undefined;
+    return { runs, stateBytes, withHostKeys, firewallStateBytes, violations: await environment.violations() };
+  });
   const baseline = (checkpoints: boolean): Promise<number> =>
     withNodes(context, nodes, (environment) => environment.plainUp({ zone: 'a' }, checkpoints));
   const savedOnceSeconds = await baseline(false);
-  const checkpointsSeconds = nodes <= MOST_WITH_CHECKPOINTS ? await baseline(true) : undefined;
-  return { nodes, runs, savedOnceSeconds, checkpointsSeconds, stateBytes, violations };
+  const checkpointsSeconds = nodes <= MOST_IF_QUADRATIC ? await baseline(true) : undefined;
+  return { nodes, ...figures, savedOnceSeconds, checkpointsSeconds };
+}
+
+/** Repeats a run, and returns the one with the median time. */
+async function medianRun(measure: () => Promise<ScaleRun>): Promise<ScaleRun> {
+  const runs: [ScaleRun, ...ScaleRun[]] = [await measure()];
+  while (runs.length < ROUNDS) runs.push(await measure());
+  return runs.sort((one, other) => one.seconds - other.seconds)[Math.floor(ROUNDS / 2)] ?? runs[0];
 }
 
 async function withNodes<T>(
@@ -48,7 +69,7 @@ async function withNodes<T>(
   nodes: number,
   use: (environment: ScaleEnvironment) => Promise<T>,
 ): Promise<T> {
-  const environment = new ScaleEnvironment(context, await SimulationProcess.start(nodes + 1), nodes);
+  const environment = new ScaleEnvironment(context, await SimulationProcess.start(nodes + ROUNDS), nodes);
   try {
     await environment.initialize();
     return await use(environment);
@@ -65,11 +86,12 @@ function managersOf(nodes: number): number {
 class ScaleEnvironment {
   private readonly folder = mkdtempSync(path.join(tmpdir(), 'scale-'));
   private readonly managers: number;
+  private readonly features = new Set<Feature>();
 
   constructor(
     private readonly context: Context,
     private readonly simulation: SimulationProcess,
-    /** Number of nodes. The simulation has one machine more, for {@link add}. */
+    /** Number of nodes. The simulation has more machines, for {@link add}. */
     private nodes: number,
   ) {
     this.managers = Math.min(nodes, managersOf(nodes));
@@ -111,6 +133,13 @@ class ScaleEnvironment {
   async add(title: string, labels: Labels): Promise<ScaleRun> {
     this.nodes++;
     return this.measure(title, labels, ['up']);
+  }
+
+  /** Applies a feature to all nodes. @returns {@link stateBytes} with it */
+  async turnOn(feature: Feature, labels: Labels): Promise<number> {
+    this.features.add(feature);
+    await this.measure(feature, labels, ['up']);
+    return this.stateBytes();
   }
 
   /** Returns the size of the whole state, divided by the number of nodes. */
@@ -164,8 +193,13 @@ class ScaleEnvironment {
     const machines = this.simulation.machines.slice(0, this.nodes);
     const value = {
       machines: { kind: 'existing' },
-      ssh: { user: 'root', privateKeyFile: this.keyFile, knownHostsFile: this.hostKeysFile, recordHostKeys: false },
-      hosts: HOSTS,
+      ssh: {
+        user: 'root',
+        privateKeyFile: this.keyFile,
+        knownHostsFile: this.hostKeysFile,
+        recordHostKeys: this.features.has('hostKeys'),
+      },
+      hosts: { ...HOSTS, ...(this.features.has('firewall') && { firewall: {} }) },
       checkpoints: false,
       nodes: machines.map(({ name, host, port }, index) => {
         const role = index < this.managers ? 'manager' : 'worker';
