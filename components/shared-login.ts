@@ -3,6 +3,8 @@
  * resources. As an input, the private key would be stored in three resources of every node.
  */
 import * as pulumi from '@pulumi/pulumi';
+import { isSameLogin, withoutLogin } from '../core/ssh/login';
+import { machineEncoding } from '../provider/preflight/state-encoding';
 import { lacksKey, type ConnectionArgs } from './resources';
 
 type Login = Pick<ConnectionArgs, 'privateKey' | 'privateKeyPassword'>;
@@ -29,15 +31,26 @@ export function shareLogin(connection: Login): void {
   // In tests with Pulumi's mocks, there is no stack resource.
   if (shared !== undefined || !pulumi.runtime.getStackResource()) return;
   const { privateKey, privateKeyPassword } = connection;
-  const own = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::pulumi:providers:swarm::default`;
+  const former = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::pulumi:providers:swarm::default`;
   const provider = new SwarmProvider(
     'swarm',
     { login: { privateKey, privateKeyPassword } },
     // Takes over the default provider of states from earlier versions, so that existing resources keep their provider.
-    { aliases: [own], ignoreChanges: lacksKey(connection) ? ['login'] : [] },
+    { aliases: [former], ignoreChanges: lacksKey(connection) ? ['login'] : [] },
   );
   shared = provider;
-  pulumi.runtime.registerStackTransformation(({ type, props, opts }) =>
-    type.startsWith('swarm:index:') ? { props, opts: { provider, ...opts } } : undefined,
-  );
+  pulumi.runtime.registerStackTransformation(({ type, props, opts }) => {
+    if (!type.startsWith('swarm:index:') || 'provider' in opts) return undefined;
+    return { props: withoutKnownLogin(props, { privateKey, privateKeyPassword }), opts: { ...opts, provider } };
+  });
+}
+
+/** Leaves the provider's login out of a resource's inputs, as the state has them, so that the key isn't sent for each node. */
+function withoutKnownLogin(inputs: pulumi.Inputs, login: Login): pulumi.Inputs {
+  const { connection } = inputs as { connection?: Login };
+  if (!connection) return machineEncoding.encode(inputs, new Set());
+  // Without the key, the provider keeps the login from the state, which has none if an earlier version wrote it.
+  return isSameLogin(connection, login) && !lacksKey(login)
+    ? { ...inputs, connection: withoutLogin(connection) }
+    : inputs;
 }

@@ -1,10 +1,13 @@
 import type * as pulumi from '@pulumi/pulumi';
 import { backUp } from '../components/backups';
+import { dropRegistrationMessages } from '../components/debug-messages';
 import { shortenDependencies } from '../components/dependencies';
 import { endHangingRun, preventDeletionsAfterFailures } from '../components/failures';
 import { findFit, prepareHosts } from '../components/hosts';
 import { MachineFactory } from '../components/machines';
+import { declarePerNode } from '../components/per-node';
 import { shareLogin } from '../components/shared-login';
+import { shareManagers } from '../components/shared-managers';
 import { omitSourcePositions } from '../components/source-positions';
 import { Applications, type ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
@@ -64,19 +67,24 @@ export class Environment {
     // The preflight checks all machines before any of them is changed.
     const { preflight, machines } = findFit(name, declared, environment.preflight);
     const managers = managerEndpoints(machines);
-    const members = prepareHosts(name, machines, {
-      preflight,
-      settings,
-      engine,
-      limits,
-      managers,
-      files: factory.access.sharedFiles,
-    });
+    shareManagers(managers);
+    const members = declarePerNode(() =>
+      prepareHosts(name, machines, {
+        preflight,
+        settings,
+        engine,
+        limits,
+        managers,
+        files: factory.access.sharedFiles,
+      }),
+    );
     const hosts = members.map(({ host }) => host);
     const backups = environment.backup ? backUp(hosts, environment.backup, limits) : [];
     // Services must not start before their data is there.
     const after = restoreRequest(name) ? backups : [];
-    this.swarm = new Swarm(name, { members, managers, cluster: environment.cluster, after, limits });
+    this.swarm = declarePerNode(
+      () => new Swarm(name, { members, managers, cluster: environment.cluster, after, limits }),
+    );
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
     this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits };
 
@@ -110,8 +118,8 @@ export class Environment {
 let isRunPrepared = false;
 
 /**
- * Makes a run that continues after a failure delete nothing, and end; and keeps the state small. Installed
- * once for all environments of a program.
+ * Makes a run that continues after a failure delete nothing, and end; and keeps the state small and the run fast.
+ * Installed once for all environments of a program.
  */
 function prepareRun(): void {
   if (isRunPrepared) return;
@@ -120,4 +128,5 @@ function prepareRun(): void {
   endHangingRun();
   shortenDependencies();
   omitSourcePositions();
+  dropRegistrationMessages();
 }

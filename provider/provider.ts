@@ -21,11 +21,13 @@ import { schema } from './schema';
 import { Access } from './shared/access';
 import { withConnectionLines } from './shared/connection-encoding';
 import { PowerCheck } from './shared/power-check';
-import { type ManagerEndpoint } from './shared/endpoints';
+import { SHARING_MANAGERS, type ManagerEndpoint } from './shared/endpoints';
 import { withLogins } from './shared/inputs';
 import { isSwarmLocked, isSwarmUnreachable } from './shared/no-manager';
 import { allowsLostManagers, areMachinesDeleted } from './shared/override';
 import { ProviderLogin } from './shared/provider-login';
+import { withSharedManagers } from './shared/shared-managers';
+import { StoredManagers } from './shared/stored-managers';
 import { StackResource } from './stack/resource';
 import { StaticAddressResource } from './static-address/resource';
 
@@ -60,16 +62,19 @@ export function provider(
     new ClaimResource(access.run),
     new StackResource(access, importer),
   ];
+  const storedManagers = new StoredManagers();
+  const wrap = (resource: AnyResource): AnyResource => {
+    const wrapped = Object.assign(withSharedFailures(resource, access, power), {
+      stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
+    } satisfies Pick<AnyResource, 'stateEncoding'>);
+    return SHARING_MANAGERS.includes(resource.token) ? withSharedManagers(wrapped, storedManagers) : wrapped;
+  };
   return {
     name: 'swarm',
     version,
     schema: () => schema(version),
     retired: ['swarm:index:AdvertiseAddress'],
-    resources: (resources as unknown as AnyResource[]).map((resource) =>
-      Object.assign(withSharedFailures(resource, access, power), {
-        stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
-      } satisfies Pick<AnyResource, 'stateEncoding'>),
-    ),
+    resources: (resources as unknown as AnyResource[]).map(wrap),
     functions: {
       'swarm:index:tellMachines': (args) => {
         const { machines, found } = args as unknown as ToldMachines;

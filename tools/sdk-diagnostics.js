@@ -1,12 +1,9 @@
 /**
- * Turns off diagnostics of the Pulumi SDK that take half of the processor time of a program with 200 nodes. This only
- * uses public interfaces of JavaScript and the SDK, so with another version of the SDK, programs are at worst slower.
- * SWARM_DEBUG turns the diagnostics on.
+ * Shortens the stack traces that the Pulumi SDK takes for every promise and resource. This only uses public
+ * interfaces of JavaScript, so with another version of the SDK, programs are at worst slower.
+ * SWARM_DEBUG keeps the traces.
  */
 'use strict';
-
-/** `LogSeverity.DEBUG` of Pulumi's engine.proto, copied to avoid loading the module for one number. */
-const DEBUG = 0;
 
 /** Stack frames in errors. One is enough to locate an unexpected error; the SDK creates a trace for every promise. */
 const FRAMES = 1;
@@ -22,15 +19,4 @@ function takeFewStackTraces() {
     error.message === '' ? String(error) : [error, ...frames].join('\n    at ');
 }
 
-/**
- * Drops debug messages. The SDK sends three for each resource, one after the other, and only `pulumi --debug` shows
- * them.
- */
-function sendNoDebugMessages() {
-  const engine = require('@pulumi/pulumi/runtime').getEngine();
-  if (!engine) return;
-  const log = engine.log.bind(engine);
-  engine.log = (request, answer) => (request.getSeverity() === DEBUG ? answer(null) : log(request, answer));
-}
-
-module.exports = { sendNoDebugMessages, takeFewStackTraces };
+module.exports = { takeFewStackTraces };

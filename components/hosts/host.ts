@@ -4,6 +4,7 @@ import { joinScripts, type HostScript } from '../../core/hosts/script';
 import { allowDeletionsDespiteFailureOf } from '../failures';
 import { isLater } from '../later';
 import { replacedWith, type Machine } from '../machines';
+import { PerNodeComponent } from '../per-node';
 import {
   Engine,
   Host as HostResource,
@@ -32,7 +33,7 @@ export interface HostArgs extends Partial<HostConcerns> {
 }
 
 /** A machine that is prepared for the swarm: operating system settings and Docker. */
-export class Host extends pulumi.ComponentResource {
+export class Host extends PerNodeComponent {
   readonly machine: Machine;
   readonly engine: Engine;
   /** The resource with settings that depend on other hosts, if there are any. */

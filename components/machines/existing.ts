@@ -1,5 +1,6 @@
-import * as pulumi from '@pulumi/pulumi';
+import type * as pulumi from '@pulumi/pulumi';
 import type { AddressSettings } from '../../core/static-address';
+import { PerNodeComponent } from '../per-node';
 import { HostKey, StaticAddress, type ConnectionArgs, type Preflight } from '../resources';
 import type { Machine, UnsettledMachine } from './machine';
 
@@ -24,7 +25,7 @@ export interface ExistingMachineArgs {
 }
 
 /** An existing machine. It is never created or destroyed; the resource only records its host key and address. */
-export class ExistingMachine extends pulumi.ComponentResource implements UnsettledMachine {
+export class ExistingMachine extends PerNodeComponent implements UnsettledMachine {
   readonly address?: string;
   readonly endpoint: string;
   readonly connection: ConnectionArgs;

@@ -17,6 +17,13 @@ export function withoutLogin<T extends Login>(connection: T): T {
   return rest;
 }
 
+/** Returns the connection without its credentials and its jump host. */
+export function withoutRoute<T extends Login & { proxy?: unknown }>(connection: T): T {
+  const rest = withoutLogin(connection);
+  delete rest.proxy;
+  return rest;
+}
+
 /** Returns the connection with the credentials of `other`, unless it has its own. */
 export function withLoginOf<T extends Login>(connection: T, other: Login): T {
   if (hasLogin(connection)) return connection;

@@ -45,7 +45,7 @@ const NOT_CHANGED =
 export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   readonly token = 'swarm:index:Engine';
   /** Only a change of the engine needs the managers. */
-  readonly unstored = ['managers'];
+  readonly unstored = (): string[] => ['managers'];
 
   private readonly rollingUpdate = new RollingUpdate();
   private readonly updater: EngineUpdater;

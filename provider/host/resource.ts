@@ -19,6 +19,7 @@ import { isUnreachable } from '../shared/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
 import { hostChanges, OTHER_HOSTS, UNCHECKED } from './diff';
+import { emptyPartsEncoding } from './empty-parts';
 import { differingPaths, readSettings } from './read-settings';
 import { otherHostsDigest } from './member';
 import { partsOf, type Part } from './parts';
@@ -36,6 +37,7 @@ const HOST_NOT_CHECKED = 'the next run checks its host, as long as the machine i
  */
 export class HostResource implements Resource<HostInputs, HostOutputs> {
   readonly token = 'swarm:index:Host';
+  readonly stateEncoding = emptyPartsEncoding;
 
   constructor(private readonly access: Access) {}
 

@@ -54,7 +54,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   check(given: PreviewInputs<NodeInputs>, { urn }: CheckContext): CheckResult {
     const inputs = withLogins(given);
     const { name, address, labels = {}, role, availability, clusterId, managers } = inputs;
-    if (isPresent(clusterId) && isResolved(managers)) this.access.run.declareManagers(clusterId, managers);
+    if (isPresent(clusterId) && isPresent(managers)) this.access.run.declareManagers(clusterId, managers);
     if (isPresent(address)) this.access.run.registerResource(nodeAt(address), urn);
     const problems = [
       ...(isResolved(name) ? [...checkNodeName(name, 'name'), ...this.duplicates.check(urn, 'name', name)] : []),
@@ -87,7 +87,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     if ('address' in identity && living && isResolved(news.address) && news.isMade !== true) {
       throw addressChangeError(outputs.name, outputs.address, news.address);
     }
-    this.access.run.addFormerManagers(outputs.clusterId, withLogins(inputs).managers);
+    this.access.run.addFormerManagers(outputs.clusterId, formerManagers({ inputs, outputs }));
     if (isLost(outputs)) this.access.run.busyMachines.add(outputs.name);
     // The node was not reachable when the swarm was replaced.
     if ('clusterId' in identity && isPresent(news.clusterId)) this.access.run.markAsReplaced(outputs.clusterId);
@@ -179,6 +179,13 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     const { run } = this.access;
     return run.belongsToOtherResource(nodeAt(address), urn) || (run.machineAt(address) ?? name) !== name;
   }
+}
+
+/** Returns the managers that a stored node knows of. If the state has them only in the Cluster, that is at most itself. */
+function formerManagers({ inputs, outputs }: Omit<Existing<NodeInputs, NodeOutputs>, 'id'>): NodeInputs['managers'] {
+  const { name, address, connection } = inputs;
+  const { managers } = withLogins<Partial<NodeInputs>>(inputs);
+  return managers ?? (outputs.role === 'manager' ? [{ name, address, connection }] : []);
 }
 
 /** Returns the id by which the resources of a run recognise a node. */

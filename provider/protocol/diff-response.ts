@@ -1,10 +1,9 @@
 /** Converts the diff of a resource to the engine's format. */
 import { isDeepStrictEqual } from 'node:util';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
-import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { isRecordOrList } from '../../core/records';
 import { type Diff } from './resource';
-import { childPath, decode, pathSegments, type PropertyMap, type PropertyPath } from './values';
+import { childPath, decode, pathSegments, type Encoded, type PropertyMap, type PropertyPath } from './values';
 
 const { Kind } = rpc.PropertyDiff;
 const KINDS = {
@@ -18,7 +17,7 @@ const KINDS = {
  * @param ignored top-level properties that the program excludes with `ignoreChanges`
  * @param news the new inputs as they are stored
  */
-export function diffResponse(diff: Diff, ignored: string[], news: Struct | undefined): rpc.DiffResponse {
+export function diffResponse(diff: Diff, ignored: string[], news: Encoded): rpc.DiffResponse {
   const changed = Object.entries(diff.changes).filter(([path]) => !ignored.includes(topLevel(path)));
   const stored = changed.length > 0 ? decode(news).value : {};
   const changes = changed.map(([path, change]) => [storedPath(path, stored), change] as const);

@@ -8,12 +8,13 @@ import { diffResponse } from './diff-response';
 import { type EngineLog } from './engine';
 import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
-import { readProperties, writeInputs, writeOutputs } from './properties';
+import { type CheckRequest, type CheckResponse, type DiffRequest } from './messages';
+import { readProperties, storedInputs, writeInputs, writeOutputs } from './properties';
 import { type AnyResource, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
 import { UnstoredInputs } from './unstored-inputs';
 import { typeOf } from './urn';
-import { containsUnknown, decode, secretTexts, type Decoded, type PropertyMap } from './values';
+import { containsUnknown, decode, secretTexts, type Decoded, type Encoded, type PropertyMap } from './values';
 
 interface OperationRequest {
   getUrn(): string;
@@ -33,21 +34,22 @@ export class Operations {
     this.resources = new Map(definition.resources.map((resource) => [resource.token, resource]));
   }
 
-  check(request: rpc.CheckRequest): rpc.CheckResponse {
-    const resource = this.resource(request.getUrn());
-    const news = withSecretsMarked(readProperties(resource, request.getNews()));
-    const context = { urn: request.getUrn(), secretPaths: news.secretPaths };
+  check(request: CheckRequest): CheckResponse {
+    const resource = this.resource(request.urn);
+    const news = withSecretsMarked(readProperties(resource, request.news));
+    const context = { urn: request.urn, secretPaths: news.secretPaths };
     const { failures, warnings = [], ...result } = resource.check(news.value, context);
     const { derived = {}, derivedSecretPaths = [] } = result;
-    const mask = maskOf(secretTexts(news));
+    // Most checks have no message to mask.
+    let masking: ReturnType<typeof maskOf> | undefined;
+    const mask = (text: string): string => (masking ??= maskOf(secretTexts(news)))(text);
     for (const warning of warnings) this.warnOnce(context.urn, mask(warning));
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
     // If a failure names a property, the engine prints its whole value. The path is enough, and reveals no secret.
     const lines = failures.map(({ property, reason }) => (property === '' ? reason : `${property}: ${reason}`));
     this.unstored.keep(resource, context.urn, news);
-    return new rpc.CheckResponse()
-      .setInputs(writeInputs(resource, { value: { ...news.value, ...derived }, secretPaths }))
-      .setFailuresList(lines.map((line) => new rpc.CheckFailure().setReason(mask(line))));
+    const inputs = storedInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
+    return { inputs, failures: lines.map(mask) };
   }
 
   /** The engine may check a resource twice in one run if it is replaced. */
@@ -57,17 +59,17 @@ export class Operations {
     this.warned.add(line);
   }
 
-  diff(request: rpc.DiffRequest): rpc.DiffResponse {
-    const urn = request.getUrn();
+  diff(request: DiffRequest): rpc.DiffResponse {
+    const { urn } = request;
     const resource = this.resource(urn);
     const warn = (message: string): void => {
       this.log.warn(urn, message);
     };
-    const news = this.unstored.complete(urn, readProperties(resource, request.getNews()));
-    const old = existing(resource, request);
+    const news = this.unstored.complete(urn, readProperties(resource, request.news));
+    const old = existing(resource, request.id, request.oldInputs, request.olds);
     const secretPaths = new Set([...old.secretPaths, ...news.secretPaths]);
     const diff = resource.diff(old, news.value, { urn, warn, secretPaths });
-    return diffResponse(diff, request.getIgnorechangesList(), request.getNews());
+    return diffResponse(diff, request.ignoreChanges, request.news);
   }
 
   async create(request: rpc.CreateRequest): Promise<rpc.CreateResponse> {
@@ -102,7 +104,7 @@ export class Operations {
 
   async update(request: rpc.UpdateRequest): Promise<rpc.UpdateResponse> {
     const resource = this.resource(request.getUrn());
-    const old = existing(resource, request);
+    const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
     const inputs = this.unstored.complete(request.getUrn(), readProperties(resource, request.getNews()));
     await showChanges(this.log, request.getUrn(), resource, inputs, old);
     if (request.getPreview()) {
@@ -174,9 +176,9 @@ export class Operations {
   }
 }
 
-function existing(resource: AnyResource, request: rpc.DiffRequest | rpc.UpdateRequest): ExistingWithSecrets {
-  const { value: inputs, secretPaths } = readProperties(resource, request.getOldInputs());
-  return { id: request.getId(), inputs, outputs: readProperties(resource, request.getOlds()).value, secretPaths };
+function existing(resource: AnyResource, id: string, inputs: Encoded, outputs: Encoded): ExistingWithSecrets {
+  const { value, secretPaths } = readProperties(resource, inputs);
+  return { id, inputs: value, outputs: readProperties(resource, outputs).value, secretPaths };
 }
 
 /** The engine guarantees known values outside of previews. If it ever fails to, the value must not reach a machine. */

@@ -1,16 +1,22 @@
 /** Decodes and encodes the properties of a resource, with its own state encoding. */
-import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
+import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { type AnyResource } from './resource';
-import { decode, encode, type Decoded, type PropertyMap, type PropertyPath } from './values';
+import { type PlainStruct } from './struct';
+import { decode, encodePlain, type Decoded, type Encoded, type PropertyMap, type PropertyPath } from './values';
 
-export function readProperties({ stateEncoding }: AnyResource, properties: Struct | undefined): Decoded {
+export function readProperties({ stateEncoding }: AnyResource, properties: Encoded): Decoded {
   const { value, secretPaths: paths } = decode(properties);
   const secretPaths = new Set(paths);
   return { value: stateEncoding?.decode(value, secretPaths) ?? value, secretPaths };
 }
 
-export function writeInputs(resource: AnyResource, { value, secretPaths }: Decoded): Struct {
-  const stored = Object.entries(value).filter(([name]) => !resource.unstored?.includes(name));
+export function writeInputs(resource: AnyResource, inputs: Decoded): Struct {
+  return Struct.fromJavaScript(storedInputs(resource, inputs));
+}
+
+export function storedInputs(resource: AnyResource, { value, secretPaths }: Decoded): PlainStruct {
+  const unstored = resource.unstored?.(value) ?? [];
+  const stored = Object.entries(value).filter(([name]) => !unstored.includes(name));
   return write(resource, Object.fromEntries(stored), secretPaths);
 }
 
@@ -20,9 +26,13 @@ export function writeOutputs(
   { secretPaths }: Pick<Decoded, 'secretPaths'>,
   outputs: PropertyMap,
 ): Struct {
-  return write(resource, outputs, resource.secretOutputs?.(secretPaths, outputs) ?? secretPaths);
+  return Struct.fromJavaScript(write(resource, outputs, resource.secretOutputs?.(secretPaths, outputs) ?? secretPaths));
 }
 
-function write({ stateEncoding }: AnyResource, value: PropertyMap, secretPaths: ReadonlySet<PropertyPath>): Struct {
-  return encode(stateEncoding?.encode(value, secretPaths) ?? value, secretPaths);
+function write(
+  { stateEncoding }: AnyResource,
+  value: PropertyMap,
+  secretPaths: ReadonlySet<PropertyPath>,
+): PlainStruct {
+  return encodePlain(stateEncoding?.encode(value, secretPaths) ?? value, secretPaths);
 }

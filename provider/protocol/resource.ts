@@ -128,8 +128,8 @@ export interface Resource<Inputs, Outputs> {
   ): ReadonlySet<PropertyPath>;
   /** Names of the inputs that `check` computes from others. Default none. */
   readonly derived?: readonly string[];
-  /** Names of the inputs that aren't stored in the state: `read` and `delete` don't get them. Default none. */
-  readonly unstored?: readonly string[];
+  /** Returns the names of the inputs that aren't stored in the state: `read` and `delete` don't get them. Default none. */
+  unstored?(inputs: PropertyMap): readonly string[];
   /** Default: all properties are stored as they are. */
   readonly stateEncoding?: StateEncoding;
 }

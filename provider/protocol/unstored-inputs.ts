@@ -9,7 +9,8 @@ export class UnstoredInputs {
   private readonly byUrn = new Map<string, Decoded>();
 
   /** Keeps the unstored inputs of a resource. */
-  keep({ unstored = [] }: AnyResource, urn: string, { value, secretPaths }: Decoded): void {
+  keep(resource: AnyResource, urn: string, { value, secretPaths }: Decoded): void {
+    const unstored = resource.unstored?.(value) ?? [];
     if (unstored.length === 0) return;
     this.byUrn.set(urn, {
       value: Object.fromEntries(unstored.map((name) => [name, value[name]])),

@@ -4,6 +4,7 @@
  */
 import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { mapValues } from '../../core/records';
+import { type PlainStruct } from './struct';
 
 /** Replaces {@link UNKNOWN} in encoded properties. */
 export const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
@@ -22,6 +23,9 @@ export interface PropertyMap {
 
 /** Property path in Pulumi's syntax: `spec.autolock`, `managers[0].address`, `labels["a.b"]`. */
 export type PropertyPath = string;
+
+/** Properties from the engine: in a message of the SDK, which may lack them, or in one of messages.ts. */
+export type Encoded = Struct | PlainStruct | undefined;
 
 /** Decoded properties, with the paths of the secrets among them. */
 export interface Decoded {
@@ -66,7 +70,7 @@ export function secretTexts({ value, secretPaths }: Decoded, derived: readonly s
 }
 
 /** Decodes properties: unknowns become {@link UNKNOWN}, secrets become plain values whose paths are recorded. */
-export function decode(struct: Struct | undefined): Decoded {
+export function decode(struct: Encoded): Decoded {
   const secretPaths = new Set<PropertyPath>();
   const walk = (raw: unknown, path: PropertyPath): Value => {
     if (raw === UNKNOWN_SENTINEL) return UNKNOWN;
@@ -83,7 +87,10 @@ export function decode(struct: Struct | undefined): Decoded {
     }
     return mapValues(entries, (item, key) => walk(item, childPath(path, key)));
   };
-  return { value: walk(struct?.toJavaScript() ?? {}, '') as PropertyMap, secretPaths };
+  return {
+    value: walk(struct instanceof Struct ? struct.toJavaScript() : (struct ?? {}), '') as PropertyMap,
+    secretPaths,
+  };
 }
 
 /**
@@ -92,6 +99,11 @@ export function decode(struct: Struct | undefined): Decoded {
  * them
  */
 export function encode(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath> = new Set()): Struct {
+  return Struct.fromJavaScript(encodePlain(value, secretPaths));
+}
+
+/** Encodes properties like {@link encode}, for the messages of messages.ts. */
+export function encodePlain(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath>): PlainStruct {
   const plain = (item: Value, path: PropertyPath): unknown => {
     if (item === UNKNOWN) return UNKNOWN_SENTINEL;
     if (Array.isArray(item)) return item.map((element, index) => walk(element, childPath(path, index)));
@@ -104,7 +116,7 @@ export function encode(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath
   };
   const walk = (item: Value, path: PropertyPath): unknown =>
     secretPaths.has(path) ? { [SIGNATURE_KEY]: SECRET_SIGNATURE, value: plain(item, path) } : plain(item, path);
-  return Struct.fromJavaScript(plain(value, '') as Parameters<typeof Struct.fromJavaScript>[0]);
+  return plain(value, '') as PlainStruct;
 }
 
 /** Returns true if the value, or any value in it, is unknown. */

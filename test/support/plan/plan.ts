@@ -61,7 +61,18 @@ export async function planOf(options: RunOptions): Promise<Plan> {
   const recorder = new Recorder(circumstances);
   const address = await recorder.listen();
   try {
-    const where = ['--monitor', address, '--engine', address, '--project', 'swarm', '--stack', environment];
+    const where = [
+      '--monitor',
+      address,
+      '--engine',
+      address,
+      '--organization',
+      'organization',
+      '--project',
+      'swarm',
+      '--stack',
+      environment,
+    ];
     const args = [...where, '--pwd', path.dirname(program), '--dry-run', '--parallel', '16', path.basename(program)];
     const status = await run(args, {
       PATH: process.env.PATH,
@@ -169,12 +180,17 @@ const ABBREVIATIONS: Record<string, (value: Value | undefined) => unknown> = {
   managers: (value) =>
     Array.isArray(value)
       ? value.map((one) => (one === UNKNOWN ? '[unknown]' : ((one as { name?: string } | null)?.name ?? one)))
-      : undefined,
+      : sharedManagers(value),
   stdin: (value) => (typeof value === 'string' ? setUpVariables(value) : undefined),
   compose: () => '[compose file]',
   // The tag is a hash of files and their permissions, which may change.
   imageName: (value) => (typeof value === 'string' ? value.replace(/:[0-9a-f]{16}/, ':[content]') : undefined),
 };
+
+function sharedManagers(text: Value | undefined): string | undefined {
+  if (typeof text !== 'string') return undefined;
+  return `shared: ${(JSON.parse(text) as { name: string }[]).map(({ name }) => name).join(', ')}`;
+}
 
 /** Returns the variables at the beginning of a set-up script. The script itself is covered by other tests. */
 function setUpVariables(script: string): Record<string, string | string[]> {
