@@ -35,7 +35,8 @@ export function scaleReport({ origin, sizes }: ScaleFigures): string {
     originLine(origin),
     table(['nodes', ...sizes.map(({ nodes }) => String(nodes))], figureRows(sizes)),
     'In brackets: processor time of the program and the provider `swarm`. The state is measured as the output of ' +
-      '`pulumi stack export`, without white space. Steps that could have lost quorum, created a second swarm or removed a ' +
+      '`pulumi stack export`, without white space, after three nodes were added. ' +
+      'Steps that could have lost quorum, created a second swarm or removed a ' +
       `node with running tasks: ${sizes.reduce((sum, { violations }) => sum + violations, 0)}.`,
     '## Targets',
     table(['figure', 'measured', 'target', ''], targetRows(sizes)),

@@ -8,6 +8,7 @@ import { isLater } from './later';
 
 /** The outputs that the components read, by type. An environment doesn't expose these resources, so nobody reads others. */
 const USED_OUTPUTS: Readonly<Record<string, readonly string[]>> = {
+  'swarm:index:HostKey': ['hostKey'],
   'swarm:index:Host': [],
   'swarm:index:Engine': [],
   'swarm:index:Node': ['nodeId'],

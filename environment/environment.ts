@@ -13,6 +13,7 @@ import { Applications, type ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
 import { environmentOf, loadEnvironment } from '../config';
 import { restoreRequest } from '../core/restore-request';
+import { collectLess, compileLess } from '../core/v8-flags';
 import type { EnvironmentArgs } from './args';
 
 /** Outputs of an environment. */
@@ -57,13 +58,17 @@ export class Environment {
     prepareRun();
     const environment = given.length === 0 ? loadEnvironment() : environmentOf(...given);
     const { name, engine, limits, hosts: settings, registries } = environment;
+    compileLess(environment.nodes.length);
+    collectLess(environment.nodes.length);
 
     // Stores the shared login once in the state. Keys of created machines aren't known in time for that.
     const [anyMachine] = environment.nodes.map(({ machine }) => machine);
     if (anyMachine?.kind === 'existing' && anyMachine.connection.privateKey) shareLogin(anyMachine.connection);
 
     const factory = new MachineFactory();
-    const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
+    const declared = declarePerNode(() =>
+      environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) })),
+    );
     // The preflight checks all machines before any of them is changed.
     const { preflight, machines } = findFit(name, declared, environment.preflight);
     const managers = managerEndpoints(machines);

@@ -37,7 +37,7 @@ function load(file) {
   const cachedData = read(codeFile);
   const script = new vm.Script(source, { filename: file, cachedData });
   // V8 rejects bytecode from another version or with other options.
-  if (!cachedData || script.cachedDataRejected) setTimeout(() => save(codeFile, script), SAVE_AFTER_MS).unref();
+  if (!cachedData || script.cachedDataRejected) saveLater(codeFile, script);
   const module = new Module(file);
   module.filename = file;
   const run = script.runInThisContext();
@@ -58,6 +58,17 @@ function read(file) {
   } catch {
     return undefined;
   }
+}
+
+/** Saves the bytecode at the latest before V8's flags change (core/v8-flags.ts): the next start would reject later code. */
+function saveLater(file, script) {
+  const saveNow = () => {
+    clearTimeout(timer);
+    process.off('swarm:v8-flags', saveNow);
+    save(file, script);
+  };
+  const timer = setTimeout(saveNow, SAVE_AFTER_MS).unref();
+  process.on('swarm:v8-flags', saveNow);
 }
 
 /** Saves the bytecode. Several processes can do this at once; failures only make later starts slower. */

@@ -7,6 +7,7 @@ import { chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-add
 import { dockerArchitecture } from '../../core/swarm/preflight/findings';
 import { type Finding, type MachineState } from '../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../core/swarm/preflight/table';
+import { compileLess } from '../../core/v8-flags';
 import { membersAmong } from '../host/member';
 import {
   type CheckResult,
@@ -46,6 +47,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
 
   check({ machines }: PreviewInputs<PreflightInputs>): CheckResult {
     if (Array.isArray(machines)) this.access.run.machineCount = machines.length;
+    compileLess(this.access.run.machineCount);
     return { failures: machineFailures(machines, 'machines') };
   }
 

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { transformSync } from 'esbuild';
 
 const compiled = resolve(__dirname, '../../../tools/compiled.js');
 
@@ -47,6 +48,19 @@ test('its compiled code is kept, and the next process uses it as it is', () => {
   const { mtimeMs, ino } = statSync(code);
   expect(node(shown + living)).toBe('"first"');
   expect(codeFiles()).toEqual([code]);
+  expect(statSync(code)).toMatchObject({ mtimeMs, ino });
+});
+
+test('its compiled code is still of use if a run with many nodes has changed flags of V8', () => {
+  const { code: flags } = transformSync(readFileSync(resolve(__dirname, '../../../core/v8-flags.ts'), 'utf8'), {
+    loader: 'ts',
+    format: 'cjs',
+  });
+  const run = `const flags = compiled.load(file); flags.compileLess(1000); flags.collectLess(1000); ${living}`;
+  node(bundled(flags) + run);
+  const [code = ''] = codeFiles();
+  const { mtimeMs, ino } = statSync(code);
+  node(run);
   expect(statSync(code)).toMatchObject({ mtimeMs, ino });
 });
 
