@@ -4,7 +4,7 @@
  */
 import { isRecord } from '../../core/records';
 import { type AnyResource } from '../protocol/resource';
-import { type PropertyMap } from '../protocol/values';
+import { UNKNOWN, type PropertyMap } from '../protocol/values';
 import { type ManagerEndpoint } from './endpoints';
 import { type StoredManagers } from './stored-managers';
 
@@ -19,7 +19,11 @@ export function withSharedManagers(resource: AnyResource, stored: Pick<StoredMan
     return found.length > 0 ? withManagers(inputs, found) : { ...inputs, managers: [{ name, address, connection }] };
   };
   return Object.assign(Object.create(resource) as AnyResource, {
-    unstored: (inputs) => (typeof inputs.managers === 'string' ? ['managers'] : (resource.unstored?.(inputs) ?? [])),
+    // In a preview, the text is unknown as long as anything about a manager is.
+    unstored: (inputs) =>
+      typeof inputs.managers === 'string' || inputs.managers === UNKNOWN
+        ? ['managers']
+        : (resource.unstored?.(inputs) ?? []),
     check: (inputs, context) => resource.check(withList(inputs as PropertyMap), context),
     diff: (old, news, context) => resource.diff(old, withList(news as PropertyMap), context),
     describe: (news, ...rest) => resource.describe?.(withList(news as PropertyMap), ...rest) ?? [],

@@ -1,5 +1,5 @@
 import { type AnyResource, type OperationContext } from '../../../provider/protocol/resource';
-import { SIGNATURE_KEY, type PropertyMap } from '../../../provider/protocol/values';
+import { SIGNATURE_KEY, UNKNOWN, type PropertyMap } from '../../../provider/protocol/values';
 import { withSharedManagers } from '../../../provider/shared/shared-managers';
 import { StoredManagers, type StoredResource } from '../../../provider/shared/stored-managers';
 
@@ -74,6 +74,12 @@ describe('a node with shared managers', () => {
 
   it('asks its own machine if the state has no manager left', async () => {
     expect((await read(inputs, node('n9', 'worker')))?.outputs.managers).toEqual([machine('n9', { proxy })]);
+  });
+
+  it('stores neither their text, nor an unknown value in its place', () => {
+    const resource = withSharedManagers(echo, stored());
+    const given: PropertyMap[] = [{ managers: '[]' }, { managers: UNKNOWN }, { managers: [] }];
+    expect(given.map((one) => resource.unstored?.(one))).toEqual([['managers'], ['managers'], []]);
   });
 
   it('keeps a list of its own', async () => {
