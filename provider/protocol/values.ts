@@ -87,10 +87,12 @@ export function decode(struct: Encoded): Decoded {
     }
     return mapValues(entries, (item, key) => walk(item, childPath(path, key)));
   };
-  return {
-    value: walk(struct instanceof Struct ? struct.toJavaScript() : (struct ?? {}), '') as PropertyMap,
-    secretPaths,
-  };
+  return { value: walk(isMessage(struct) ? struct.toJavaScript() : (struct ?? {}), '') as PropertyMap, secretPaths };
+}
+
+/** Doesn't use `instanceof`: the SDK may have its own copy of google-protobuf. */
+function isMessage(struct: Encoded): struct is Struct {
+  return typeof struct?.toJavaScript === 'function';
 }
 
 /**

@@ -89,3 +89,9 @@ describe('property values', () => {
     expect(containsUnknown({ list: [{ deep: 'known' }] })).toBe(false);
   });
 });
+
+it('decodes a Struct of another copy of google-protobuf, and plain properties with any key', () => {
+  const plain = { toJavaScript: 'a text' };
+  const foreign = { toJavaScript: () => plain } as unknown as Parameters<typeof decode>[0];
+  expect([decode(foreign).value, decode(plain).value]).toEqual([plain, plain]);
+});
