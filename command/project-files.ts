@@ -70,6 +70,7 @@ function environmentFile(settings: ProjectSettings, packageFolder: string): stri
 # The environment \`${settings.environment}\`: its machines and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
+    confirm: true # ask before down, off, and an up that removes nodes or stacks; scripts add --yes
 ${settings.kind === 'aws' ? awsMachines() : existingMachines(settings)}
     stacks:
       web:

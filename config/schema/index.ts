@@ -38,6 +38,15 @@ export const environmentSchema = z.strictObject({
         'faster with many nodes; only for existing machines, without `cluster.autolock`. Default: true.',
       examples: [false],
     }),
+  confirm: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks show what goes and ask first. ' +
+        'Scripts agree with `--yes` (make: `YES=1`). `init` sets it. Default: false.',
+      examples: [true],
+    }),
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),
   membership: membership.default({}).meta({ description: 'Settings for all nodes.' }),
   nodes: z.array(node).min(1).meta({ description: 'The nodes of the swarm, in any order.' }),
