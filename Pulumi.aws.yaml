@@ -15,8 +15,7 @@ config:
       # What isn't listed here answers to nobody outside, whatever the stacks publish.
       publish:
         - port: 80
-        # For you, not for everybody: this visualizer lets whoever reaches it read the swarm's join tokens and the variables
-        # of every service. The project's own, which docs/images.md has, does not, and shows all of the swarm still.
+        # For you, not for everybody: the visualizer has no login, and shows all nodes and services.
         - port: 8080
           from:
             - 203.0.113.7/32
@@ -42,10 +41,15 @@ config:
         role: worker
         labels:
           zone: b
+    # Every node builds these for itself, so there is no registry to set up (docs/images.md).
+    images:
+      httpd:
+        context: stacks/home/httpd
+      visualizer:
+        context: stacks/home/visualizer
     stacks:
       home:
         compose: stacks/home/compose.yaml
-        variables:
-          # Images that these machines can pull: they are arm64, unless `machines.instanceTypes` says otherwise.
-          HTTPD_IMAGE: mrdreambot/arm64-busy-box-httpd
-          VISUALIZER_IMAGE: mrdreambot/arm64-docker-swarm-visualizer
+        images:
+          HTTPD_IMAGE: httpd
+          VISUALIZER_IMAGE: visualizer

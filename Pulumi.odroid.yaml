@@ -48,12 +48,15 @@ config:
       - name: c2-swarm-04
         role: worker
         address: 192.168.1.104
+    # Every node builds these for itself, so there is no registry to set up (docs/images.md).
+    images:
+      httpd:
+        context: stacks/home/httpd
+      visualizer:
+        context: stacks/home/visualizer
     stacks:
       home:
         compose: stacks/home/compose.yaml
-        variables:
-          # From Docker Hub, built for these boards. This visualizer lets whoever reaches port 8080 read the swarm's join
-          # tokens and the variables of every service. The project's own does not: docs/images.md has what builds it on a
-          # board, and a registry on the swarm for it.
-          HTTPD_IMAGE: mrdreambot/arm64-busy-box-httpd
-          VISUALIZER_IMAGE: mrdreambot/arm64-docker-swarm-visualizer
+        images:
+          HTTPD_IMAGE: httpd
+          VISUALIZER_IMAGE: visualizer

@@ -3,6 +3,7 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { version as dockerVersion } from '@pulumi/docker/package.json';
 import type { Problem } from '../core/problem';
+import { isBuiltOnNodes } from '../core/registries';
 import type { Environment } from './environment';
 
 /**
@@ -11,7 +12,7 @@ import type { Environment } from './environment';
  */
 export function pluginProblems({ images }: Pick<Environment, 'images'>): Problem[] {
   if (process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== 'true') return [];
-  if (images.length === 0 || hasPlugin('docker', dockerVersion)) return [];
+  if (images.every(({ repository }) => isBuiltOnNodes(repository)) || hasPlugin('docker', dockerVersion)) return [];
   const message =
     `need the official Pulumi plugin docker ${dockerVersion}, which isn't installed; install it with: ` +
     `pulumi plugin install resource docker ${dockerVersion}`;

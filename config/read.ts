@@ -28,7 +28,7 @@ import { composeLoader, type LoadCompose, overridesPlaceOf } from './stacks/file
 import { imageProblems } from './stacks/images';
 import { withNetworkDependencies } from './stacks/network-dependencies';
 import { withRegistryDependencies } from './stacks/registry-dependencies';
-import { imagesByService } from './stacks/stack-images';
+import { imagesByService, repositoryOf } from './stacks/stack-images';
 import { unusedRegistries } from './stacks/unused';
 
 /** The value of `swarm:environment`, and where it comes from. */
@@ -119,7 +119,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     },
     nodes: nodes.sort(byName),
     images: Object.entries(entries.images)
-      .map(([image, entry]) => ({ name: image, ...entry }))
+      .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
       .sort(byName),
     stacks: stacks.sort(byName),
     warnings: [

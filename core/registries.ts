@@ -19,6 +19,17 @@ export interface DeclaredRegistry extends Partial<Pick<RegistryLogin, 'username'
 
 export const DOCKER_HUB = 'docker.io';
 
+/**
+ * The registry in the names of images that every node builds for itself. Swarm tries to pull an image before it takes
+ * the node's own, so a name without a registry would run whatever Docker Hub has under it. Nothing can listen on port 0.
+ */
+export const NO_REGISTRY = 'localhost:0';
+
+/** Returns true if every node builds the image for itself. */
+export function isBuiltOnNodes(image: string): boolean {
+  return registryOf(image) === NO_REGISTRY;
+}
+
 /** The key of Docker Hub in the client's config.json. Source: docker/cli, registry.IndexServer. */
 const DOCKER_HUB_KEY = 'https://index.docker.io/v1/';
 
@@ -145,6 +156,12 @@ export interface PullFailure {
  * @param hasLogin true if the engine sent a login
  */
 export function explainPullFailure(image: string, message: string, hasLogin: boolean): PullFailure {
+  if (isBuiltOnNodes(image)) {
+    return {
+      cause: `a node doesn't have ${image}`,
+      fix: 'run `up` with --refresh, which builds it on all nodes of the environment',
+    };
+  }
   const host = registryOf(image);
   const cause = `cannot pull ${image} from ${host}: ${message}`;
   const known = FIXES.find(({ pattern }) => pattern.test(message));

@@ -4,6 +4,7 @@ import { dropRegistrationMessages } from '../components/debug-messages';
 import { shortenDependencies } from '../components/dependencies';
 import { endHangingRun, preventDeletionsAfterFailures } from '../components/failures';
 import { findFit, prepareHosts } from '../components/hosts';
+import { buildOnNodes } from '../components/images';
 import { MachineFactory } from '../components/machines';
 import { declarePerNode } from '../components/per-node';
 import { shareLogin } from '../components/shared-login';
@@ -12,6 +13,7 @@ import { omitSourcePositions } from '../components/source-positions';
 import { Applications, type ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
 import { environmentOf, loadEnvironment } from '../config';
+import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
 import { collectLess, compileLess } from '../core/v8-flags';
 import type { EnvironmentArgs } from './args';
@@ -87,8 +89,12 @@ export class Environment {
     const backups = environment.backup ? backUp(hosts, environment.backup, limits) : [];
     // Services must not start before their data is there.
     const after = restoreRequest(name) ? backups : [];
+    const unpushed = environment.images.filter(({ repository }) => isBuiltOnNodes(repository));
+    const { references, builds } = declarePerNode(() => buildOnNodes(hosts, unpushed, limits));
+    // A node gets tasks as soon as it joins, and couldn't pull these images for them.
+    const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
     this.swarm = declarePerNode(
-      () => new Swarm(name, { members, managers, cluster: environment.cluster, after, limits }),
+      () => new Swarm(name, { members: joining, managers, cluster: environment.cluster, after, limits }),
     );
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
     this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits };
@@ -99,6 +105,7 @@ export class Environment {
         endpoints,
         stacks: environment.stacks,
         images: environment.images,
+        onNodes: references,
         hosts,
         buildersFolder: `.state/ssh/${name}`,
         nodes: this.swarm.takingTasks,

@@ -10,6 +10,7 @@ import { HostResource } from './host/resource';
 import { Importer } from './import/importer';
 import { type ReadSource } from './import/source';
 import { KeyPairResource } from './key-pair/resource';
+import { NodeImageResource } from './node-image/resource';
 import { Duplicates } from './node/duplicates';
 import { NodeResource } from './node/resource';
 import { type LookedAt, type PreflightMachine } from './preflight/properties';
@@ -57,6 +58,7 @@ export function provider(
     new HostResource(access),
     new EngineResource(access, power),
     new BackupResource(access),
+    new NodeImageResource(access),
     new ClusterResource(access, importer),
     new NodeResource(access, new Duplicates(), importer),
     new ClaimResource(access.run),

@@ -2,12 +2,12 @@ import * as path from 'node:path';
 import { remote } from '@pulumi/command';
 import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
+import { contentTag, readContext } from '../../core/docker/build-context';
 import { messageOf } from '../../core/errors';
 import { registryOf } from '../../core/registries';
 import { commandOf, joinScripts } from '../hosts';
 import type { RegistryLoginArgs } from '../resources';
 import type { ImageBuilder } from './builder';
-import { contentTag, readContext } from './content';
 import pushIndex from './scripts/push-index.sh';
 
 export interface ImageArgs {
@@ -114,7 +114,8 @@ type Target = ImageArgs & { imageName: string };
 
 const DOCKERFILE = 'Dockerfile';
 
-function tagOf(name: string, image: ImageArgs): string {
+/** Returns the tag for the content of an image. @throws RunError if the context can't be read */
+export function tagOf(name: string, image: ImageArgs): string {
   const { context, dockerfile = DOCKERFILE, args = {}, platforms, target, network, extraHosts } = image;
   const told = Object.entries({ target, network, extraHosts }).filter(([, value]) => value !== undefined);
   try {

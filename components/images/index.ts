@@ -1,2 +1,3 @@
 export * from './builder';
 export * from './image';
+export * from './on-nodes';

@@ -223,7 +223,7 @@ export interface Limits {
   managersSeconds?: number;
   /** Seconds to wait for a manager with quorum, such as during the election of a leader. Default: 30. */
   quorumSeconds?: number;
-  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation. Default: 1800. */
+  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry. Default: 1800. */
   installSeconds?: number;
   /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
   engineSeconds?: number;
@@ -409,6 +409,24 @@ export interface BackupArgs {
   onFailure?: pulumi.Input<string>;
   /** URL that gets a POST request after each backup without failures, for monitors that tell when it is missing. */
   onSuccess?: pulumi.Input<string>;
+}
+
+/** Inputs of the resource `NodeImage`. */
+export interface NodeImageArgs {
+  /** Name of the machine. */
+  name: pulumi.Input<string>;
+  /** Name and tag of the image. It is built again when they change. */
+  image: pulumi.Input<string>;
+  /** How to reach the machine. */
+  connection: ConnectionArgs;
+  /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
+  context: pulumi.Input<string>;
+  /** Path of the Dockerfile inside the context. Default: Dockerfile. */
+  dockerfile?: pulumi.Input<string>;
+  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  args?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
+  limits?: Limits;
 }
 
 /** Inputs of the resource `Cluster`. */

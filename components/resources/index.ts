@@ -9,6 +9,7 @@ export * from './host';
 export * from './host-key';
 export * from './key-pair';
 export * from './node';
+export * from './node-image';
 export * from './preflight';
 export * from './stack';
 export * from './static-address';

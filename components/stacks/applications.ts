@@ -45,6 +45,8 @@ export interface ImageDeclaration {
 export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks'> {
   stacks: readonly StackDeclaration[];
   images: readonly ImageDeclaration[];
+  /** References of the images that all nodes of the swarm have built, by name. Default: none. */
+  onNodes?: ReadonlyMap<string, string>;
   /** Ids of the active nodes, by name. */
   nodes: Readonly<Record<string, pulumi.Input<string>>>;
   /** All hosts that build images. */
@@ -64,7 +66,7 @@ export class Applications {
     private readonly args: ApplicationsArgs,
     private readonly options: { dependsOn: pulumi.Resource },
   ) {
-    for (const { name } of args.images) this.image(name);
+    for (const { name } of args.images) this.reference(name);
     for (const { name } of args.stacks) this.stack(name);
   }
 
@@ -80,16 +82,18 @@ export class Applications {
         this.args.stacks,
         name,
       );
-      const needed = [...Object.values(images), ...Object.values(serviceImages)].map((image) => this.image(image));
-      const references = Object.entries(images).map(([variable, image]) => [variable, this.image(image).reference]);
+      const needed = [...Object.values(images), ...Object.values(serviceImages)]
+        .filter((image) => !this.args.onNodes?.has(image))
+        .map((image) => this.image(image));
+      const references = Object.entries(images).map(([variable, image]) => [variable, this.reference(image)]);
       const built = Object.entries(serviceImages).map(([service, image]) => {
-        return [service, { ...overrides?.[service], image: this.image(image).reference }] as const;
+        return [service, { ...overrides?.[service], image: this.reference(image) }] as const;
       });
       return new ComposeStack(
         name,
         {
           ...declared,
-          variables: { ...variables, ...(Object.fromEntries(references) as Record<string, pulumi.Output<string>>) },
+          variables: { ...variables, ...(Object.fromEntries(references) as Record<string, pulumi.Input<string>>) },
           overrides: { ...overrides, ...Object.fromEntries(built) },
           rebalance: this.reasonsTo(rebalance),
           clusterId,
@@ -118,6 +122,10 @@ export class Applications {
   private reasonsTo(rebalance: string | undefined): ComposeStackArgs['rebalance'] {
     if (rebalance === undefined) return undefined;
     return rebalance === 'whenNodesJoin' ? { ...this.args.nodes } : { asked: rebalance };
+  }
+
+  private reference(image: string): string | pulumi.Output<string> {
+    return this.args.onNodes?.get(image) ?? this.image(image).reference;
   }
 
   private image(name: string): Image {

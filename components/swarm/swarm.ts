@@ -22,6 +22,8 @@ export interface Member {
   otherLabels?: OtherLabels;
   /** Default: active. */
   availability?: NodeAvailability;
+  /** What has to be done before the node joins, besides Docker on it. Default: nothing. */
+  after?: readonly pulumi.Resource[];
 }
 
 export interface SwarmArgs {
@@ -96,7 +98,7 @@ export class Swarm extends pulumi.ComponentResource {
         managers,
         limits,
       },
-      { parent: this, dependsOn: host.engine, ...replacedWith(host.machine) },
+      { parent: this, dependsOn: [host.engine, ...(member.after ?? [])], ...replacedWith(host.machine) },
     );
     return { name, role, address, nodeId, labels };
   }

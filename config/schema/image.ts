@@ -1,5 +1,8 @@
 import { z } from 'zod';
-import { file, text, texts } from './values';
+import { nodeImage } from '../../core/settings/node-image';
+import { about, file, text, texts } from './values';
+
+const { inputs } = nodeImage;
 
 const platform = z.string().regex(/^linux\/[a-z0-9]+(\/v\d+)?$/, {
   error: 'a platform is written as Docker writes it, such as linux/amd64 or linux/arm64',
@@ -13,20 +16,15 @@ export const platforms = z.record(platform, text).meta({
 });
 
 export const image = z.strictObject({
-  context: file.meta({
+  context: file.meta(about(inputs.context)),
+  dockerfile: text.optional().meta(about(inputs.dockerfile)),
+  repository: text.optional().meta({
     description:
-      'Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out.',
+      'Repository that the image is pushed to and pulled from, such as 127.0.0.1:5000/swarm/httpd; needs `platforms`. The tag ' +
+      'is a hash of the image’s content. Default: none; every node builds the image for itself.',
   }),
-  dockerfile: text.optional().meta({ description: 'Path of the Dockerfile inside the context. Default: Dockerfile.' }),
-  repository: text.meta({
-    description:
-      'Repository that the image is pushed to and pulled from, such as 127.0.0.1:5000/swarm/httpd. The tag is a hash of the ' +
-      'image’s content.',
-  }),
-  platforms,
-  args: texts.default({}).meta({
-    description: 'Build arguments. Anyone who has the image can read them, so do not put secrets here.',
-  }),
+  platforms: platforms.default({}),
+  args: texts.default({}).meta(about(inputs.args)),
   dependsOn: z.array(z.string()).default([]).meta({
     description:
       'Stacks to deploy before the image is pushed. A stack that is its registry, as with `127.0.0.1:5000`, needs no entry.',

@@ -7,6 +7,7 @@ import { buildsOf, type ServiceBuild } from '../../core/swarm/compose/read/build
 import { type ComposeProblem, formatProblem } from '../../core/swarm/compose/yaml/source';
 import type { EnvironmentFile } from '../schema';
 import { composeOf, composeLoader, type LoadCompose } from './files';
+import { repositoryOf } from './stack-images';
 
 /** An image from `images` of the environment file, or one planned for a service with `build`. */
 export type DeclaredImage = EnvironmentFile['images'][string] & {
@@ -99,7 +100,7 @@ function stackBuilds(
   const variables = { ...read.compose.variables, ...others };
   const withOthers = buildsOf(parseCompose({ ...read.compose, variables }).root).map(textOf);
   const found = buildsOf(root).map((build): FoundBuild => {
-    const declared = Object.values(entry.images).find((name) => file.images[name]?.repository === build.image);
+    const declared = Object.values(entry.images).find((name) => repositoryOf(name, file.images) === build.image);
     return {
       ...build,
       stack,

@@ -17,8 +17,12 @@ export function imageProblems(
 ): Problem[] {
   const ofImages = Object.entries(images).flatMap(([name, image]) => [
     ...contextProblems(image, `images.${name}`),
-    ...repositoryProblems(image, `images.${name}.repository`),
-    ...builderProblems(image, nodes, `images.${name}.platforms`),
+    ...(image.repository === undefined
+      ? onNodesProblems(name, image)
+      : [
+          ...repositoryProblems(image.repository, `images.${name}.repository`),
+          ...builderProblems(image, nodes, `images.${name}.platforms`),
+        ]),
   ]);
   const ofVariables = Object.entries(stacks).flatMap(([stack, entry]) =>
     Object.keys(entry.images)
@@ -50,6 +54,22 @@ function contextProblems({ context, dockerfile = 'Dockerfile' }: ImageEntry, at:
   return 'bytes' in read ? [] : [{ path: `${at}.context`, message: `${file}: ${read.failure}` }];
 }
 
+/** Checks an image that every node builds for itself. */
+function onNodesProblems(name: string, { platforms, dependsOn, dockerfile = '' }: ImageEntry): Problem[] {
+  const needsRepository = 'needs a repository; without one, every node builds the image for itself before it joins';
+  const rules: [isBroken: boolean, key: string, message: string][] = [
+    [Object.keys(platforms).length > 0, '.platforms', needsRepository],
+    [dependsOn.length > 0, '.dependsOn', needsRepository],
+    [/^(\.\.)?\//.test(path.posix.normalize(dockerfile)), '.dockerfile', 'must be a path inside the context'],
+    [
+      !isImageReference(name),
+      '',
+      'is no name that Docker accepts; put a letter or digit after each dash and underscore',
+    ],
+  ];
+  return rules.filter(([isBroken]) => isBroken).map(([, key, message]) => ({ path: `images.${name}${key}`, message }));
+}
+
 function registryProblems({ registry }: NonNullable<EnvironmentFile['build']>): Problem[] {
   if (hasRegistry(`${registry}/name`) && isImageReference(`${registry}/name:tag`)) return [];
   return [{ path: 'build.registry', message: 'must be a registry, as in 127.0.0.1:5000 or docker.io/me' }];
@@ -58,7 +78,7 @@ function registryProblems({ registry }: NonNullable<EnvironmentFile['build']>): 
 /**
  * Checks that the repository names its registry, which the plugin `docker` requires even for Docker Hub (docker.io).
  */
-function repositoryProblems({ repository }: ImageEntry, at: string): Problem[] {
+function repositoryProblems(repository: string, at: string): Problem[] {
   const isBare = isImageReference(`${repository}:tag`) && isImageReference(`${repository}@sha256:${'0'.repeat(64)}`);
   if (hasRegistry(repository) && isBare) return [];
   const message = 'must be a registry and a name without a tag, as in 127.0.0.1:5000/swarm/httpd or docker.io/me/httpd';

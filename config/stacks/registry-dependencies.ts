@@ -37,7 +37,9 @@ export function findRegistryDependencies(
     ...stacks.flatMap(({ name, model }) =>
       Object.values(model.services).flatMap(({ image }) => from(`stack ${name}`, image)),
     ),
-    ...Object.entries(images).flatMap(([name, { repository }]) => from(`image ${name}`, repository)),
+    ...Object.entries(images).flatMap(([name, { repository }]) =>
+      repository === undefined ? [] : from(`image ${name}`, repository),
+    ),
   ];
 }
 

@@ -1,9 +1,15 @@
 /** Images that are built for the stacks of an environment. */
+import { NO_REGISTRY } from '../../core/registries';
 import type { ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 
 type Images = EnvironmentFile['images'];
+
+/** Returns the repository of an entry of `images`; any other name is returned as it is. */
+export function repositoryOf(name: string, images: Images): string {
+  return Object.hasOwn(images, name) ? (images[name]?.repository ?? `${NO_REGISTRY}/${name}`) : name;
+}
 
 /** Returns the names of built images, by the service that runs them. */
 export function imagesByService({ services }: StackEntry, images: Images): Record<string, string> {
@@ -23,10 +29,11 @@ export function knownBeforeBuild(
   entry: StackEntry,
   images: Images,
 ): { variables: Record<string, string>; overrides: Record<string, ServiceOverride> } {
-  const repositoryOf = (name: string): string => images[name]?.repository ?? name;
-  const built = Object.entries(entry.images).map(([variable, image]) => [variable, repositoryOf(image)] as const);
+  const built = Object.entries(entry.images).map(
+    ([variable, image]) => [variable, repositoryOf(image, images)] as const,
+  );
   const overrides = Object.entries(entry.services).map(([service, { image, ...override }]) => {
-    return [service, { ...override, ...(image !== undefined && { image: repositoryOf(image) }) }] as const;
+    return [service, { ...override, ...(image !== undefined && { image: repositoryOf(image, images) }) }] as const;
   });
   return {
     variables: { ...entry.variables, ...Object.fromEntries(built) },

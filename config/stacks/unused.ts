@@ -47,7 +47,9 @@ export function unusedRegistries(
   { registries, images }: Pick<EnvironmentFile, 'registries' | 'images'>,
   used: readonly string[],
 ): Problem[] {
-  const hosts = [...new Set([...used, ...Object.values(images).map(({ repository }) => repository)].map(registryOf))];
+  const hosts = [
+    ...new Set([...used, ...Object.values(images).flatMap(({ repository }) => repository ?? [])].map(registryOf)),
+  ];
   return Object.entries(registries).flatMap(([host, { username }]) => {
     if (username === undefined || hosts.includes(host)) return [];
     const near = suggest(host, hosts);

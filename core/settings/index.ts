@@ -11,6 +11,7 @@ import * as host from './host';
 import { limitsType } from './limits';
 import { addressToCome, hostKey, keyPair, preflight, preflightMachine, staticAddress } from './machines';
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
+import { nodeImage } from './node-image';
 import { claim, composeLayer, registryLogin, serviceOverride, stack } from './stack';
 
 export const resources: Readonly<Record<string, ResourceDefinition>> = {
@@ -21,6 +22,7 @@ export const resources: Readonly<Record<string, ResourceDefinition>> = {
   Host: host.host,
   Engine: engine,
   Backup: backup,
+  NodeImage: nodeImage,
   Cluster: cluster,
   Node: node,
   Claim: claim,

@@ -230,7 +230,7 @@ export interface Limits {
   managersSeconds?: number;
   /** Seconds to wait for a manager with quorum, such as during the election of a leader. Default: 30. */
   quorumSeconds?: number;
-  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation. Default: 1800. */
+  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry. Default: 1800. */
   installSeconds?: number;
   /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
   engineSeconds?: number;
@@ -436,6 +436,24 @@ export interface BackupInputs {
   onFailure?: string;
   /** URL that gets a POST request after each backup without failures, for monitors that tell when it is missing. */
   onSuccess?: string;
+}
+
+/** Inputs of the resource `NodeImage`. */
+export interface NodeImageInputs {
+  /** Name of the machine. */
+  name: string;
+  /** Name and tag of the image. It is built again when they change. */
+  image: string;
+  /** How to reach the machine. */
+  connection: Connection;
+  /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
+  context: string;
+  /** Path of the Dockerfile inside the context. Default: Dockerfile. */
+  dockerfile?: string;
+  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  args?: Record<string, string>;
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
+  limits?: Limits;
 }
 
 /** Inputs of the resource `Cluster`. */

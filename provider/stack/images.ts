@@ -2,7 +2,7 @@
 import { type EngineApi } from '../../core/docker/engine-api';
 import { type ApiDistribution, type ServiceSpec, type TaskSpec } from '../../core/docker/types';
 import { isConnectionFailure, messageOf } from '../../core/errors';
-import { authenticationHeader, loginsIn, registryOf, type RegistryLogin } from '../../core/registries';
+import { authenticationHeader, isBuiltOnNodes, loginsIn, registryOf, type RegistryLogin } from '../../core/registries';
 import { hasName, normalImage, platformsOf, type ResolvedImage, withDigest } from '../../core/swarm/compose/image';
 import { type OperationContext } from '../protocol/resource';
 import { type ConnectedMachine } from '../shared/access';
@@ -79,6 +79,7 @@ async function resolveImage(
   logins: Logins,
   context: OperationContext,
 ): Promise<ResolvedImage | undefined> {
+  if (isBuiltOnNodes(image)) return undefined;
   try {
     const { Descriptor, Platforms } = await askRegistry(api, image, logins, context.signal);
     return { digest: Descriptor.digest, platforms: platformsOf(Platforms ?? []) };

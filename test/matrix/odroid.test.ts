@@ -3,6 +3,7 @@
  * Each test goes on from where the one before has left the swarm.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { packGo, provideBaseImages } from '../support/base-images';
 import { odroidEnvironment, prepareBoard } from '../support/boards';
 import { Environment, succeed } from '../support/environment';
 import { LabMachines } from '../support/existing';
@@ -28,6 +29,8 @@ describe('an arm64 board', () => {
     await machines.start();
     await Promise.all([machines.bootBoard(BOARD), machines.boot(MACHINE)]);
     await prepareBoard(machines, BOARD);
+    await provideBaseImages(machines, BOARD, await packGo('arm64'));
+    await provideBaseImages(machines, MACHINE, await packGo('amd64'));
     environment = await Environment.create('e2e-odroid', odroidEnvironment(machines, [BOARD]));
   });
 

@@ -5,12 +5,12 @@ import { parse } from 'yaml';
 import type { LabMachines } from './existing';
 import { labKeyFile } from './lab';
 import { projectRoot } from './plugin';
-import { labImage } from './stack-trial';
 
 interface ShippedEnvironment {
   machines: object;
   ssh: object;
   nodes: { name: string; address: string }[];
+  images: Record<string, object>;
   stacks: Record<string, object>;
 }
 
@@ -36,12 +36,17 @@ export async function prepareBoard(machines: LabMachines, number: number): Promi
   await machines.shell.run(machines.get(number), PREPARE, PREPARE_SECONDS);
 }
 
-/** Returns `swarm:environment` of Pulumi.odroid.yaml, but for these boards and with the lab's key and images. */
-export function odroidEnvironment(machines: LabMachines, boards: number[]): ShippedEnvironment {
+/** Returns `swarm:environment` of Pulumi.odroid.yaml. */
+export function shippedOdroid(): ShippedEnvironment {
   const file = parse(readFileSync(path.join(projectRoot, 'Pulumi.odroid.yaml'), 'utf8')) as {
     config: { 'swarm:environment': ShippedEnvironment };
   };
-  const shipped = file.config['swarm:environment'];
+  return file.config['swarm:environment'];
+}
+
+/** Returns the environment of Pulumi.odroid.yaml, but for these boards and with the lab's key. */
+export function odroidEnvironment(machines: LabMachines, boards: number[]): ShippedEnvironment {
+  const shipped = shippedOdroid();
   return {
     ...shipped,
     ssh: { ...shipped.ssh, privateKeyFile: labKeyFile },
@@ -50,11 +55,5 @@ export function odroidEnvironment(machines: LabMachines, boards: number[]): Ship
       const { address, forward, hostKey } = machines.get(number);
       return { ...shipped.nodes[index], address, host: forward, hostKey };
     }),
-    stacks: {
-      home: {
-        ...shipped.stacks.home,
-        variables: { HTTPD_IMAGE: labImage('httpd:1'), VISUALIZER_IMAGE: labImage('visualizer:1') },
-      },
-    },
   } as ShippedEnvironment;
 }

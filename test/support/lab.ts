@@ -71,13 +71,13 @@ export class Shell {
   private pool = new ConnectionPool();
   private readonly former: ConnectionPool[] = [];
 
-  async run(machine: LabMachine, command: string, timeoutSeconds = 120): Promise<string> {
+  async run(machine: LabMachine, command: string, timeoutSeconds = 120, stdin?: Buffer): Promise<string> {
     const connection: Connection = {
       ...{ host: machine.forward, hostKey: machine.hostKey },
       privateKey: readFileSync(labKeyFile, 'utf8'),
     };
     const ssh = await this.pool.get(machine.name, connection);
-    return ssh.run(command, command, { timeoutSeconds });
+    return ssh.run(command, command, { timeoutSeconds, stdin });
   }
 
   /** Uses new connections from now on. Needed after a power cut, as the old connections would hang. */

@@ -20,6 +20,7 @@ export const DURATIONS: Durations = {
   languages: 300,
   membership: 570,
   'no-checkpoints': 150,
+  'node-images': 500,
   odroid: 1800,
   quorum: 220,
   power: 600,

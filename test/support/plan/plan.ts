@@ -164,6 +164,8 @@ function readable(struct: Struct | undefined): Record<string, unknown> {
   const walk = (item: Value | undefined, at: string): unknown => {
     if (secretPaths.has(at)) return '[secret]';
     if (item === UNKNOWN) return '[unknown]';
+    // The tag of a built image is a hash of files and their permissions, which may change.
+    if (typeof item === 'string') return item.replace(/:[0-9a-f]{16}\b/, ':[content]');
     if (Array.isArray(item)) return item.map((one, index) => walk(one, childPath(at, index)));
     if (typeof item !== 'object' || item === null) return item;
     return Object.fromEntries(Object.entries(item).map(([key, child]) => [key, walk(child, childPath(at, key))]));
@@ -183,8 +185,6 @@ const ABBREVIATIONS: Record<string, (value: Value | undefined) => unknown> = {
       : sharedManagers(value),
   stdin: (value) => (typeof value === 'string' ? setUpVariables(value) : undefined),
   compose: () => '[compose file]',
-  // The tag is a hash of files and their permissions, which may change.
-  imageName: (value) => (typeof value === 'string' ? value.replace(/:[0-9a-f]{16}/, ':[content]') : undefined),
 };
 
 function sharedManagers(text: Value | undefined): string | undefined {

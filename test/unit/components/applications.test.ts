@@ -32,7 +32,7 @@ function declaredByGuide(): Declared {
     config: Record<'swarm:environment', object>;
   };
   const guide = fs.readFileSync(path.join(root, 'docs/images.md'), 'utf8');
-  const example = parse(/```yaml\n([^]*?)```/.exec(guide)?.[1] ?? '') as object;
+  const example = parse(/## With a registry[^]*?```yaml\n([^]*?)```/.exec(guide)?.[1] ?? '') as object;
   const ssh = { privateKeyFile: path.join(home, 'key'), knownHostsFile: path.join(home, 'known_hosts') };
   const value = { ...file.config['swarm:environment'], ssh, ...example };
   return readEnvironment({ name: 'odroid', file: 'Pulumi.odroid.yaml', fileText: '', value });

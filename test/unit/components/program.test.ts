@@ -117,7 +117,7 @@ describe('the environment odroid', () => {
   it('makes a swarm of five boards with one manager, and makes or removes no board', async () => {
     const recording = await run('odroid', odroid, { outputs: deployed });
     expect(recording.ids.filter((id) => id.startsWith('local:Command'))).toEqual([]);
-    expect(recording.ids.filter((id) => id.startsWith('Node'))).toHaveLength(5);
+    expect(recording.ids.filter((id) => id.startsWith('Node '))).toHaveLength(5);
     expect(recording.get('Node c2-swarm-00').inputs).toMatchObject({ role: 'manager', address: '192.168.1.100' });
     expect(recording.get('HostKey c2-swarm-04').inputs).toMatchObject({
       connection: { host: '192.168.1.104' },

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import * as fc from 'fast-check';
-import { contentTag, readContext, type ImageContent } from '../../../../components/images/content';
+import { contentTag, readContext, type ImageContent } from '../../../../core/docker/build-context';
 
 let folder: string;
 beforeEach(() => {

@@ -46,14 +46,23 @@ export function contentTag({ files, dockerfile, args, platforms, settings = {} }
  * @throws Error of the file system
  */
 export function readContext(folder: string, dockerfile: string): Pick<ImageContent, 'files' | 'dockerfile'> {
-  const rules = readRules(folder, dockerfile);
-  // Docker's patterns are case-sensitive. Exceptions (`!`) may include files of an ignored folder.
-  const ignored = dockerignore({ ignorecase: false }).add(rules);
-  const hasExceptions = /^!/m.test(rules);
   return {
-    files: walk(folder, '', ignored, hasExceptions),
+    files: includedPaths(folder, dockerfile).flatMap((place) => readFile(folder, place)),
     dockerfile: fs.readFileSync(path.join(folder, dockerfile), 'utf8'),
   };
+}
+
+/** Lists the files and folders that a builder needs: those of the context, and its instructions even if they are ignored. */
+export function contextPaths(folder: string, dockerfile: string): string[] {
+  const instructions = [path.posix.normalize(dockerfile), '.dockerignore'];
+  const existing = instructions.filter((place) => fs.existsSync(path.join(folder, place)));
+  return [...new Set([...includedPaths(folder, dockerfile), ...existing])];
+}
+
+function includedPaths(folder: string, dockerfile: string): string[] {
+  const rules = readRules(folder, dockerfile);
+  // Docker's patterns are case-sensitive. Exceptions (`!`) may include files of an ignored folder.
+  return walk(folder, '', dockerignore({ ignorecase: false }).add(rules), /^!/m.test(rules));
 }
 
 function readRules(folder: string, dockerfile: string): string {
@@ -69,17 +78,17 @@ function readRules(folder: string, dockerfile: string): string {
   return lines.map((line) => (line.startsWith('#') ? '' : line.trim().replace(/^#/, '\\#'))).join('\n');
 }
 
-function walk(folder: string, below: string, ignored: Ignore, hasExceptions: boolean): ContextFile[] {
+function walk(folder: string, below: string, ignored: Ignore, hasExceptions: boolean): string[] {
   const entries = fs.readdirSync(path.join(folder, below), { withFileTypes: true });
   return entries.flatMap((entry) => {
     const place = below === '' ? entry.name : `${below}/${entry.name}`;
     const isIgnored = ignored.ignores(place);
-    if (entry.isDirectory()) return isIgnored && !hasExceptions ? [] : walk(folder, place, ignored, hasExceptions);
-    return isIgnored ? [] : readFile(folder, place);
+    const isEntered = entry.isDirectory() && (!isIgnored || hasExceptions);
+    return [...(isIgnored ? [] : [place]), ...(isEntered ? walk(folder, place, ignored, hasExceptions) : [])];
   });
 }
 
-/** Returns the file with its digest. Sockets, pipes and devices are left out. */
+/** Returns the file with its digest. Folders, sockets, pipes and devices are left out. */
 function readFile(folder: string, place: string): ContextFile[] {
   const file = path.join(folder, place);
   const status = fs.lstatSync(file);

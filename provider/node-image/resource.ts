@@ -1,0 +1,127 @@
+/** `swarm:index:NodeImage`: an image that a machine builds for itself. */
+import { messageOf } from '../../core/errors';
+import { nodeImage } from '../../core/settings/node-image';
+import { type NodeImageInputs } from '../../core/settings/values';
+import { isImageReference } from '../../core/swarm/compose/image';
+import {
+  type CheckResult,
+  type Diff,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../protocol/resource';
+import { type Access } from '../shared/access';
+import {
+  assertNotImported,
+  connectionFailures,
+  hostKeyDiff,
+  isPresent,
+  SHORT_TIMEOUTS,
+  valueDiff,
+} from '../shared/inputs';
+import { limitFailures, withDefaultLimits } from '../shared/limits';
+import { isUnreachable } from '../shared/unreachable';
+import { packContext } from './archive';
+import { buildImage, removeOldVersions, versionsOf } from './docker';
+
+export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'> {
+  /** True if a refresh hasn't found the image on the machine. */
+  isMissing?: boolean;
+}
+
+type Built = Existing<NodeImageInputs, NodeImageOutputs>;
+
+export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOutputs> {
+  readonly token = 'swarm:index:NodeImage';
+
+  /** Build contexts, packed once for all machines. */
+  private readonly archives = new Map<string, Promise<Buffer>>();
+
+  constructor(private readonly access: Access) {}
+
+  check({ connection, limits, image }: PreviewInputs<NodeImageInputs>): CheckResult {
+    const failures = [...connectionFailures(connection, 'connection'), ...limitFailures(limits)];
+    if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
+      failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
+    }
+    return { failures };
+  }
+
+  diff({ inputs, outputs }: Built, news: PreviewInputs<NodeImageInputs>): Diff {
+    return {
+      changes: {
+        ...valueDiff('name', outputs.name, news.name),
+        ...valueDiff('image', outputs.image, news.image),
+        ...hostKeyDiff(inputs.connection, news.connection),
+        ...valueDiff('isMissing', outputs.isMissing, undefined, { input: false }),
+      },
+    };
+  }
+
+  describe(_news: PreviewInputs<NodeImageInputs>, old: Built | undefined): string[] {
+    return old?.outputs.isMissing ? [`${old.outputs.image} was not found on the machine`] : [];
+  }
+
+  preview({ name, image }: PreviewInputs<NodeImageInputs>): WithUnknowns<NodeImageOutputs> {
+    return { name, image };
+  }
+
+  async create(inputs: NodeImageInputs, context: OperationContext): Promise<{ id: string; outputs: NodeImageOutputs }> {
+    return { id: inputs.name, outputs: await this.build(inputs, context) };
+  }
+
+  async update(old: Built, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
+    const outputs = await this.build(inputs, context);
+    await removeOldVersions(await this.access.ssh(inputs, context), inputs.image, old.outputs.image, context.signal);
+    return outputs;
+  }
+
+  async read(
+    old: Found<NodeImageInputs, Partial<NodeImageOutputs>>,
+    context: OperationContext,
+  ): Promise<Found<NodeImageInputs, NodeImageOutputs>> {
+    assertNotImported(this.token, old.inputs);
+    const { name, image, connection } = old.inputs;
+    const machine = { name, connection: { ...connection, ...SHORT_TIMEOUTS } };
+    if (await isUnreachable(this.access, machine, 'its images were not checked', context)) {
+      return { ...old, outputs: old.outputs as NodeImageOutputs };
+    }
+    const ssh = await this.access.ssh(machine, context);
+    // The refresh has to succeed while Docker is stopped: the update that follows starts it, and then looks again.
+    const versions = await versionsOf(ssh, image, context.signal).catch((error: unknown): string[] => {
+      context.signal.throwIfAborted();
+      context.warn(messageOf(error));
+      return [];
+    });
+    return { ...old, outputs: { name, image, ...(!versions.includes(image) && { isMissing: true }) } };
+  }
+
+  /** The image stays: after a node was renamed, another resource stands for it. */
+  delete(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** Builds the image unless the machine has it. */
+  private async build(inputs: NodeImageInputs, operation: OperationContext): Promise<NodeImageOutputs> {
+    const { name, image, context, dockerfile = nodeImage.inputs.dockerfile.default, args = {}, limits } = inputs;
+    const { signal } = operation;
+    const ssh = await this.access.ssh(inputs, operation);
+    if ((await versionsOf(ssh, image, signal)).includes(image)) return { name, image };
+    const build = { image, context, dockerfile, args };
+    const key = JSON.stringify(build);
+    const archive = this.archives.get(key) ?? packContext(build);
+    this.archives.set(key, archive);
+    operation.status(`building ${context}`);
+    await buildImage(ssh, build, await archive, {
+      signal,
+      timeoutSeconds: withDefaultLimits(limits).installSeconds,
+      onStdout: (line) => {
+        if (/^(Step \d|#\d+ \[)/.test(line)) operation.status(line);
+      },
+    });
+    return { name, image };
+  }
+}

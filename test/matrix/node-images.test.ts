@@ -1,0 +1,116 @@
+/**
+ * The stack home as Pulumi.odroid.yaml and Pulumi.aws.yaml ship it, with images that every node builds for itself, and a
+ * login that may use Docker only through sudo. Each test goes on from where the one before has left the swarm.
+ */
+import * as fs from 'node:fs';
+import * as os from 'node:os';
+import * as path from 'node:path';
+import { packGo, provideBaseImages } from '../support/base-images';
+import { shippedOdroid } from '../support/boards';
+import { changesOf, Environment, succeed } from '../support/environment';
+import { existingEnvironment, LabMachines } from '../support/existing';
+import { fetchText, labKeyFile } from '../support/lab';
+import { projectRoot } from '../support/plugin';
+
+const PASSWORD = 'open sesame';
+const ADD_USER = `set -e
+  apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
+  useradd --create-home --shell /bin/bash --groups sudo deploy
+  echo 'deploy:${PASSWORD}' | chpasswd --crypt-method SHA256 --sha-rounds 1000
+  cp -r /root/.ssh /home/deploy && chown -R deploy /home/deploy/.ssh`;
+
+describe('images without a registry', () => {
+  const machines = LabMachines.withDocker('nodeimages', '10.96.0', '22 80 8080', 768);
+  const httpd = fs.mkdtempSync(path.join(os.tmpdir(), 'my httpd-'));
+  let environment: Environment;
+  let go: Buffer;
+
+  const answer = (number: number, port: number, page = ''): Promise<string> =>
+    fetchText(`http://${machines.get(number).forward}:${port}/${page}`);
+  const imagesOn = async (number: number): Promise<string[]> =>
+    (await machines.run(number, "docker image ls --format '{{.Repository}}:{{.Tag}}' 'localhost:0/*'")).sort();
+
+  async function prepare(number: number): Promise<void> {
+    await machines.run(number, ADD_USER);
+    await provideBaseImages(machines, number, go);
+  }
+
+  async function declare(...numbers: number[]): Promise<void> {
+    const { images, stacks } = shippedOdroid();
+    const nodes = numbers.map((number) => machines.node(number, number === 1 ? 'manager' : 'worker'));
+    const ssh = { user: 'deploy', sudo: true, privateKeyFile: labKeyFile };
+    environment.configure(
+      existingEnvironment(nodes, { ssh, stacks, images: { ...images, httpd: { context: httpd } } }),
+    );
+    await environment.encrypt('ssh.sudoPassword', PASSWORD);
+  }
+
+  beforeAll(async () => {
+    fs.cpSync(path.join(projectRoot, 'stacks/home/httpd'), httpd, { recursive: true });
+    environment = await Environment.create('e2e-node-images', {});
+    await machines.start();
+    [go] = await Promise.all([packGo('amd64'), machines.boot(1, 2)]);
+    await Promise.all([1, 2].map(prepare));
+  });
+
+  afterAll(async () => {
+    await machines.end();
+    environment.forget();
+    fs.rmSync(httpd, { recursive: true });
+  });
+
+  it('runs the project’s web server and visualizer, which hands out no join tokens', async () => {
+    await declare(1);
+    succeed(await environment.up());
+    expect(await answer(1, 80, 'cgi-bin/lbtest')).toContain('container: ');
+    expect(await answer(1, 8080)).toContain('<html');
+    await expect(answer(1, 8080, 'apis/swarm')).rejects.toThrow('answered 404');
+    expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
+  });
+
+  it('builds them on a new node before it joins, and leaves the stack alone', async () => {
+    await declare(1, 2);
+    const done = succeed(await environment.up()).done.filter((step) => / (Node|NodeImage|Stack) /.test(step));
+    expect(done.pop()).toBe('create Node node2');
+    expect(done.sort()).toEqual(['create NodeImage node2/httpd', 'create NodeImage node2/visualizer']);
+    expect(await imagesOn(2)).toEqual(await imagesOn(1));
+  });
+
+  it('shows why a build fails, and keeps the services running', async () => {
+    fs.appendFileSync(path.join(httpd, 'Dockerfile'), 'RUN cat /www/new.html\n');
+    const { succeeded, text } = await environment.up();
+    expect(succeeded).toBe(false);
+    expect(text).toContain("can't open '/www/new.html'");
+    expect(await machines.services(1)).toContain('home_httpd 3/3');
+  });
+
+  it('rolls a changed source out to all nodes', async () => {
+    fs.writeFileSync(path.join(httpd, 'www/new.html'), 'new');
+    const { operations } = succeed(await environment.up());
+    expect(operations.sort()).toEqual([
+      'update NodeImage node1/httpd',
+      'update NodeImage node2/httpd',
+      'update Stack home',
+    ]);
+    const read = 'docker exec "$(docker ps -q -f name=home_httpd | head -n 1)" cat /www/new.html';
+    for (const number of [1, 2]) expect(await machines.run(number, read)).toEqual(['new']);
+  });
+
+  it('keeps them in the documented clean-up, and builds one again that was removed by hand', async () => {
+    const images = await imagesOn(2);
+    const holdBase = 'docker image ls -q golang | xargs docker create';
+    await machines.run(2, `${holdBase} && docker image prune --all --force --filter label!=pulumi-swarm.built`);
+    expect(await imagesOn(2)).toEqual(images);
+    await machines.run(2, `docker image rm ${images.at(-1) ?? ''}`);
+    expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual(['update NodeImage node2/visualizer']);
+    expect(await imagesOn(2)).toEqual(images);
+  });
+
+  it('builds them on a machine that was reinstalled', async () => {
+    await machines.recreate(2);
+    await prepare(2);
+    await declare(1, 2);
+    succeed(await environment.up());
+    expect(await imagesOn(2)).toEqual((await machines.run(1, "docker service ls --format '{{.Image}}'")).sort());
+  });
+});
