@@ -1,18 +1,27 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { commandLine, page } from '../core/command-line';
-import { parseResult, RESULT_FILE, RUNNING_FILE } from '../operations/backup/result';
-import { BACKUP_PROGRAM } from '../provider/backup/program';
-import { parseSnapshots, restorationsOf } from '../provider/backup/snapshots';
+import { isConnectionFailure, messageOf } from '../core/errors';
+import { ConnectionPool } from '../core/ssh/pool';
+import { backupList } from '../operations/backup/list';
+import { type BackupResult, parseResult, unmentionedVolumes } from '../operations/backup/result';
+import startScript from '../operations/backup/start.sh';
+import { BACKUP_PROGRAM, listSnapshots, restoreStep } from '../provider/backup/program';
+import { formatTime, restorationsOf, type Snapshot } from '../provider/backup/snapshots';
+import { type BackupNode, backupNodesAmong, connectTo } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
-import { nodesOf, resourcesOf, runOn, textOf, type Resource, type Target as Node } from './nodes';
+import { resourcesOf, runOn, textOf, type Target as Node } from './nodes';
 import type { Project } from './project';
 import { tellAbout } from './swarm';
 
-/** Waits for a backup that is being made already. One that was killed leaves only the result of the backup before it. */
-const BACK_UP = `systemctl start --wait swarm-backup; test ! -e ${RUNNING_FILE} && cat ${RESULT_FILE}`;
+/** The nodes that make backups, and the connections to them. */
+interface Fleet {
+  nodes: readonly BackupNode[];
+  pool: ConnectionPool;
+  signal: AbortSignal;
+}
 
 /** Parts of a project that can be made again. */
 const LEFT_OUT = ['./node_modules', './.git', './dist', './coverage'];
@@ -24,24 +33,61 @@ export function addBackup(program: Command): void {
       '--verify',
       'then restore the newest backups into a temporary folder of another node, and compare the files',
     )
-    .action(async (name: string | undefined, { verify }: { verify?: true }) => {
+    .addOption(new Option('--list', 'only list the backups that there are').conflicts('verify'))
+    .action(async (name: string | undefined, { verify, list }: { verify?: true; list?: true }) => {
       const target = targetOf(name);
-      const nodes = nodesWithBackups(target);
-      const failures = [
-        await backUpNodes(nodes),
-        await storeProject(target, nodes),
-        verify ? await verifyBackups(nodes) : 0,
-      ];
-      const failed = failures.reduce((sum, count) => sum + count, 0);
-      if (failed > 0) throw new Error(`${failed} of the steps failed, see above\n  fix: ${page('backups.md')}`);
+      // Ctrl-C ends the process: the nodes finish their backups on their own.
+      const fleet = {
+        nodes: nodesWithBackups(target),
+        pool: new ConnectionPool(),
+        signal: new AbortController().signal,
+      };
+      await (list ? listBackups(fleet) : backUp(target, fleet, verify ?? false)).finally(() => fleet.pool.close());
     });
 }
 
+async function backUp(target: Target, fleet: Fleet, verify: boolean): Promise<void> {
+  const failures = [
+    await backUpNodes(fleet),
+    await storeProject(target, fleet.nodes),
+    verify ? await verifyBackups(fleet) : 0,
+  ];
+  const failed = failures.reduce((sum, count) => sum + count, 0);
+  if (failed > 0) throw new Error(`${failed} of the steps failed, see above\n  fix: ${page('backups.md')}`);
+}
+
+async function listBackups(fleet: Fleet): Promise<void> {
+  console.log(backupList(await readSnapshots(fleet), [...new Set(fleet.nodes.flatMap(declaredOn))], new Date()));
+}
+
+/** Returns `volume <name>` and `folder <path>` of everything that a node backs up if it has it. */
+function declaredOn({ backup: { volumes = {}, folders = {} } }: BackupNode): string[] {
+  return [
+    ...Object.keys(volumes).map((name) => `volume ${name}`),
+    ...Object.keys(folders).map((name) => `folder ${name}`),
+  ];
+}
+
+/** Asks the first node that answers; all of them if the repository is a folder, which may be on each node's own disk. */
+async function readSnapshots({ nodes, pool, signal }: Fleet): Promise<Snapshot[]> {
+  const lists: Snapshot[][] = [];
+  for (const node of nodes) {
+    try {
+      lists.push(await listSnapshots(await connectTo(pool, node), signal));
+      if (!node.backup.repository.startsWith('/')) break;
+    } catch (error) {
+      if (!isConnectionFailure(error)) throw error;
+      console.error(`warning: ${error.message}`);
+    }
+  }
+  if (lists.length === 0) throw new Error("the backups can't be listed, as no node answers");
+  return [...new Map(lists.flat().map((snapshot) => [snapshot.id, snapshot])).values()];
+}
+
 /** @throws Error with the settings to add, if the environment has no backups */
-function nodesWithBackups(target: Target): Node[] {
-  const resources = resourcesOf(target);
-  const names = new Set(resources.filter(isBackup).map(({ inputs }) => (inputs as { name: string }).name));
-  if (names.size > 0) return nodesOf(target, resources).filter(({ name }) => names.has(name));
+function nodesWithBackups(target: Target): BackupNode[] {
+  const nodes = backupNodesAmong(resourcesOf(target));
+  if (nodes.length > 0) return nodes;
   throw new Error(
     `${target.environment} has no backups yet\n` +
       `  fix: say in Pulumi.${target.environment}.yaml where they go, then run: ${commandLine('up', target.environment)}\n` +
@@ -50,23 +96,35 @@ function nodesWithBackups(target: Target): Node[] {
   );
 }
 
-function isBackup({ type }: Resource): boolean {
-  return type === 'swarm:index:Backup';
+/** Backs up all nodes side by side. @returns the number of nodes where something failed, or else of missing volumes */
+async function backUpNodes(fleet: Fleet): Promise<number> {
+  const results = await Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node)));
+  const complete = results.flatMap((result) => (result?.succeeded ? [result] : []));
+  if (complete.length < results.length) return results.length - complete.length;
+  const volumes = new Set(fleet.nodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {})));
+  const missing = unmentionedVolumes([...volumes], complete);
+  for (const name of missing) console.log(`volume ${name}: failed: no node has it, or has it mounted`);
+  return missing.length;
 }
 
-/** Backs up all nodes side by side. @returns the number of nodes where something failed */
-async function backUpNodes(nodes: readonly Node[]): Promise<number> {
-  const tell = tellAbout(nodes);
-  const results = await runOn(nodes, BACK_UP, (result) => {
-    const lines = parseResult(result.stdout)?.lines ?? [textOf(result)];
-    tell(result.name, lines.join('\n') || 'has none of the volumes and folders');
-  });
-  return results.filter(({ stdout }) => !parseResult(stdout)?.succeeded).length;
+async function backUpNode({ nodes, pool, signal }: Fleet, node: Node): Promise<BackupResult | undefined> {
+  const tell = tellAbout(nodes).bind(undefined, node.name);
+  try {
+    const ssh = await connectTo(pool, node);
+    const options = { stdin: startScript, onStderr: tell, timeoutSeconds: Infinity, signal };
+    const result = parseResult(await ssh.run('backing up', 'bash --norc -s', options));
+    tell(result ? result.lines.join('\n') || 'has none of the volumes and folders' : "its result can't be read");
+    return result;
+  } catch (error) {
+    tell(messageOf(error));
+    return undefined;
+  }
 }
 
 /** Stores the project with the state of its environments, through the first node that takes it. @returns 0 or 1 */
 async function storeProject({ project, environment }: Target, nodes: readonly Node[]): Promise<number> {
   const archive = archiveOf(project, environment);
+  let refusals = 0;
   for (const node of nodes) {
     const [result] = await runOn([node], `${BACKUP_PROGRAM} store`, () => undefined, archive);
     if (result?.status === 0) {
@@ -74,6 +132,8 @@ async function storeProject({ project, environment }: Target, nodes: readonly No
       return 0;
     }
     if (result) tellAbout(nodes)(node.name, `the project could not be stored: ${textOf(result)}`);
+    // Then it is the storage, for which every other node would wait as well.
+    if (result?.failure === undefined && ++refusals === 2) break;
   }
   return 1;
 }
@@ -105,24 +165,24 @@ function archiveOf(project: Project, environment: string): Buffer {
 }
 
 /** Restores the newest backups of each node on the next one. @returns how many could not be restored */
-async function verifyBackups(nodes: readonly Node[]): Promise<number> {
-  const [first] = nodes;
-  const [list] = first ? await runOn([first], `${BACKUP_PROGRAM} snapshots`, () => undefined) : [];
-  if (list?.status !== 0) throw new Error(`the backups can't be listed: ${list ? textOf(list) : 'no node'}`);
-  const snapshots = parseSnapshots(list.stdout);
+async function verifyBackups(fleet: Fleet): Promise<number> {
+  const { nodes, pool, signal } = fleet;
+  const snapshots = await readSnapshots(fleet);
   const tell = tellAbout(nodes);
   let failed = 0;
   await Promise.all(
-    nodes.map(async ({ name }, index) => {
-      const other = nodes[(index + 1) % nodes.length];
-      for (const { kind, name: item, snapshot } of restorationsOf(name, snapshots)) {
-        const [result] = other ? await runOn([other], `${BACKUP_PROGRAM} verify ${snapshot}`, () => undefined) : [];
-        const isGood = result?.status === 0;
-        if (!isGood) failed++;
-        const end = isGood
-          ? `${result.stdout.trim()} restored and compared`
-          : `failed: ${result ? textOf(result) : ''}`;
-        tell(name, `${kind} ${item}, on ${other?.name ?? ''}: ${end}`);
+    nodes.map(async (node, index) => {
+      const other = nodes[(index + 1) % nodes.length] ?? node;
+      for (const backup of restorationsOf(node.name, snapshots)) {
+        const item = `${backup.kind} ${backup.name}`;
+        if (!declaredOn(node).includes(item)) continue;
+        try {
+          const size = await restoreStep(await connectTo(pool, other), 'verify', 'verify', backup, signal);
+          tell(node.name, `${item}, on ${other.name}: ${size} restored and compared (${formatTime(backup.time)})`);
+        } catch (error) {
+          failed++;
+          tell(node.name, messageOf(error));
+        }
       }
     }),
   );

@@ -1,11 +1,15 @@
-/** Shows nodes, quorum and services of a running swarm, with reasons for problems. */
+/** Shows nodes, quorum, services and backups of a running swarm, with reasons for problems. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { messageOf } from '../core/errors';
+import { ConnectionPool } from '../core/ssh/pool';
 import { healthOf, type SwarmHealth } from '../core/swarm/health';
 import { healthText } from '../core/swarm/health/text';
+import { type BackupHealth, backupHealthText } from '../operations/backup/health';
 import type { ConnectedMachine, RunOnManager } from '../provider/shared/access';
+import { backupNodesAmong, readBackupHealth } from './backup-nodes';
 import { environmentCommand, targetOf } from './environment';
+import { nodesOf, resourcesOf } from './nodes';
 import { interruption, withSwarm } from './swarm';
 
 /** Lines of a failed task's log: enough for the reason, few enough to keep the table visible. */
@@ -17,17 +21,23 @@ const WATCH_MILLISECONDS = 2000;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 export function addStatus(program: Command): void {
-  environmentCommand(program, 'status', 'show nodes, quorum and services, with the reasons for problems')
+  environmentCommand(program, 'status', 'show nodes, quorum, services and backups, with the reasons for problems')
     .option('--json', 'print the status as JSON')
     .option('--watch', 'refresh every two seconds')
     .action(async (name: string | undefined, { json, watch }: { json?: true; watch?: true }) => {
       const target = targetOf(name);
       const signal = interruption();
-      await withSwarm(target, signal, async (onManager) => {
-        const show = (): Promise<boolean> => showStatus(target.environment, onManager, json ? 'json' : 'text');
+      const resources = resourcesOf(target);
+      const pool = new ConnectionPool();
+      const readBackups = (): Promise<BackupHealth[]> =>
+        Promise.all(backupNodesAmong(resources).map((node) => readBackupHealth(pool, node, signal)));
+      const work = async (onManager: RunOnManager): Promise<void> => {
+        const show = (): Promise<boolean> =>
+          showStatus(target.environment, onManager, readBackups(), json ? 'json' : 'text');
         if (watch) await repeat(show, signal);
         else if (!(await show())) process.exitCode = 1;
-      });
+      };
+      await withSwarm(target, signal, work, nodesOf(target, resources)).finally(() => pool.close());
     });
 }
 
@@ -42,13 +52,22 @@ async function repeat(show: () => Promise<unknown>, signal: AbortSignal): Promis
 }
 
 /** Prints the state of the swarm. @returns true if it is healthy */
-async function showStatus(environment: string, onManager: RunOnManager, format: 'text' | 'json'): Promise<boolean> {
-  const { health, logs } = await onManager(async (manager) => {
+async function showStatus(
+  environment: string,
+  onManager: RunOnManager,
+  pendingBackups: Promise<BackupHealth[]>,
+  format: 'text' | 'json',
+): Promise<boolean> {
+  const { swarm, logs } = await onManager(async (manager) => {
     const seen = await readHealth(manager);
-    return { health: seen, logs: format === 'text' ? await failureLogs(manager, seen) : undefined };
+    return { swarm: seen, logs: format === 'text' ? await failureLogs(manager, seen) : undefined };
   });
+  const backups = await pendingBackups;
+  const isHealthy = swarm.isHealthy && backups.every(({ problems }) => problems.length === 0);
+  const health = { ...swarm, isHealthy, ...(backups.length > 0 && { backups }) };
   console.log(logs ? healthText(environment, health, logs) : JSON.stringify(health, undefined, 2));
-  return health.isHealthy;
+  if (logs && backups.length > 0) console.log(`\n${backupHealthText(environment, backups)}`);
+  return isHealthy;
 }
 
 async function readHealth({ api }: ConnectedMachine): Promise<SwarmHealth> {

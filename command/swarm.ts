@@ -10,14 +10,16 @@ const QUORUM_SECONDS = 15;
 
 /**
  * Opens connections to an environment's managers for the duration of `work`.
+ * @param nodes of the environment, if its state has been read already
  * @throws Error if the environment has no nodes
  */
 export async function withSwarm<T>(
   target: Target,
   signal: AbortSignal,
   work: (onManager: RunOnManager) => Promise<T>,
+  nodes: readonly Node[] = nodesOf(target),
 ): Promise<T> {
-  const swarm = { managers: managersAmong(nodesOf(target)), limits: { quorumSeconds: QUORUM_SECONDS } };
+  const swarm = { managers: managersAmong(nodes), limits: { quorumSeconds: QUORUM_SECONDS } };
   const access = new Access();
   const context = { isRefresh: true, status: (): void => undefined, signal };
   try {

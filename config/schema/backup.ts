@@ -8,6 +8,7 @@ import { about, text, texts } from './values';
 
 const { inputs } = definition;
 const count = z.int().min(0).optional();
+const seconds = z.int().min(1).optional();
 
 const volume = z.strictObject({
   before: text.optional().meta(about(volumeBackup.properties.before)),
@@ -40,6 +41,8 @@ export const backup = z.strictObject({
     })
     .optional()
     .meta(about(inputs.keep)),
+  pauseSeconds: seconds.meta(about(inputs.pauseSeconds)),
+  hookSeconds: seconds.meta(about(inputs.hookSeconds)),
   volumes: z.record(textLike(volumeName), volume).default({}).meta(about(inputs.volumes)),
   folders: z.record(textLike(folderRule), folder).default({}).meta(about(inputs.folders)),
   onFailure: text.optional().meta(about(inputs.onFailure)),

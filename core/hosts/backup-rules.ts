@@ -41,8 +41,13 @@ export function checkBackup(settings: Partial<BackupInputs>, at: string): Proble
   ];
   const broken = tried.filter(([, value, rule]) => value !== undefined && !rule.isGood(value));
   const counts = Object.entries(keep).filter(([, count]) => !Number.isInteger(count) || Number(count) < 0);
+  const limits = (['pauseSeconds', 'hookSeconds'] as const).filter((name) => {
+    const seconds = settings[name] ?? 1;
+    return !Number.isInteger(seconds) || seconds < 1;
+  });
   return [
     ...broken.map(([path, , { error }]) => ({ path: `${at}${path}`, message: error })),
     ...counts.map(([name]) => ({ path: `${at}keep.${name}`, message: 'must be a whole number, at least 0' })),
+    ...limits.map((name) => ({ path: `${at}${name}`, message: 'must be a whole number, at least 1' })),
   ];
 }

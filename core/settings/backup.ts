@@ -3,14 +3,14 @@ import { ownConnection } from './connection';
 import { boolean, integer, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
 
-const before = setting(text, 'Command to run before, such as a dump of a database.', {
+const before = setting(text, 'Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`.', {
   example: 'mariadb-dump --all-databases > /backup/all.sql',
 });
 const after = setting(text, 'Command to run after, even if the backup has failed.', { example: 'rm /backup/all.sql' });
 
 export const volumeBackup = object(
   'VolumeBackup',
-  'How a volume is backed up. Commands run in a container that uses the volume, with its `sh`.',
+  'How a volume is backed up. Commands run in a container that uses the volume.',
   {
     before,
     after,
@@ -82,8 +82,17 @@ export const backup = {
       default: '03:00',
       example: 'Mon,Thu 02:30',
     }),
-    keep: setting(keep, 'How many backups to keep.'),
-    volumes: setting(map(volumeBackup), 'Volumes to back up, by name. Machines without the volume leave it out.'),
+    keep: setting(keep, 'How many backups to keep, besides all of the last 48 hours.'),
+    pauseSeconds: setting(
+      integer,
+      'Longest pause of containers. After it, they go on, and the backup of their volume has failed.',
+      { default: 30, example: 120 },
+    ),
+    hookSeconds: setting(integer, 'Time limit of each command under `before` and `after`.', {
+      default: 3600,
+      example: 600,
+    }),
+    volumes: setting(map(volumeBackup), 'Volumes to back up, by name. One that no machine has fails the backup.'),
     folders: setting(map(folderBackup), 'Folders to back up, by path.'),
     onFailure: setting(text, 'URL that gets a POST request with the reason when a backup has failed.', {
       secret: true,

@@ -99,9 +99,9 @@ export interface HostFolders {
   service?: NfsService;
 }
 
-/** How a volume is backed up. Commands run in a container that uses the volume, with its `sh`. */
+/** How a volume is backed up. Commands run in a container that uses the volume. */
 export interface VolumeBackup {
-  /** Command to run before, such as a dump of a database. */
+  /** Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`. */
   before?: string;
   /** Command to run after, even if the backup has failed. */
   after?: string;
@@ -111,7 +111,7 @@ export interface VolumeBackup {
 
 /** How a folder of a machine is backed up. Commands run on the machine, as root. */
 export interface FolderBackup {
-  /** Command to run before, such as a dump of a database. */
+  /** Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`. */
   before?: string;
   /** Command to run after, even if the backup has failed. */
   after?: string;
@@ -426,9 +426,13 @@ export interface BackupInputs {
   hostKey?: string;
   /** When to back up, in the time of the machine: `03:00`, `Sun 03:00` or `hourly`. Default: 03:00. */
   schedule?: string;
-  /** How many backups to keep. */
+  /** How many backups to keep, besides all of the last 48 hours. */
   keep?: BackupRetention;
-  /** Volumes to back up, by name. Machines without the volume leave it out. */
+  /** Longest pause of containers. After it, they go on, and the backup of their volume has failed. Default: 30. */
+  pauseSeconds?: number;
+  /** Time limit of each command under `before` and `after`. Default: 3600. */
+  hookSeconds?: number;
+  /** Volumes to back up, by name. One that no machine has fails the backup. */
   volumes?: Record<string, VolumeBackup>;
   /** Folders to back up, by path. */
   folders?: Record<string, FolderBackup>;

@@ -1,17 +1,22 @@
-/** Result of a machine's last backup, as provider/backup/scripts/program/save.sh stores it. */
-export const RESULT_FILE = '/var/lib/pulumi-swarm/backup/result';
-/** Exists from the start of a backup until its result is stored. */
-export const RUNNING_FILE = '/var/lib/pulumi-swarm/backup/running';
+/** Result of a machine's last backup, as provider/backup/scripts/program/run.sh stores it. */
 
 export interface BackupResult {
+  finished: Date;
   succeeded: boolean;
   /** One for each volume and folder. */
   lines: string[];
 }
 
-/** @returns undefined if the text is no result: the machine has made no backup yet */
+/** @returns undefined if the text is no result */
 export function parseResult(text: string): BackupResult | undefined {
-  const [time, failures, ...lines] = text.trimEnd().split('\n');
-  if (time === undefined || !/^\d+$/.test(failures ?? '')) return undefined;
-  return { succeeded: failures === '0', lines };
+  const [time = '', failures = '', ...lines] = text.trimEnd().split('\n');
+  const finished = new Date(time);
+  if (Number.isNaN(finished.getTime()) || !/^\d+$/.test(failures)) return undefined;
+  return { finished, succeeded: failures === '0', lines };
+}
+
+/** Returns the volumes that no result mentions. Machines can't find that out if each has a repository of its own. */
+export function unmentionedVolumes(volumes: readonly string[], results: readonly BackupResult[]): string[] {
+  const lines = results.flatMap((result) => result.lines);
+  return volumes.filter((name) => !lines.some((line) => line.startsWith(`volume ${name}: `)));
 }

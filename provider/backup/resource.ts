@@ -5,7 +5,7 @@ import { restoreRequest } from '../../core/restore-request';
 import { type BackupInputs } from '../../core/settings/values';
 import { type SshConnection } from '../../core/ssh/session';
 import { readSettings } from '../host/read-settings';
-import { setUp } from '../host/set-up';
+import { runScripts, setUp } from '../host/set-up';
 import {
   type CheckResult,
   type Diff,
@@ -33,9 +33,8 @@ import {
 import { limitFailures, withDefaultLimits } from '../shared/limits';
 import { Mutex } from '../shared/mutex';
 import { isUnreachable } from '../shared/unreachable';
-import { BACKUP_PROGRAM } from './program';
 import { restoreMachine } from './restore';
-import { backupPart, noBackup } from './settings';
+import { backupPackages, backupPart, noBackup, trySettings } from './settings';
 
 export interface BackupOutputs {
   name: string;
@@ -46,7 +45,18 @@ export interface BackupOutputs {
 }
 
 /** Inputs whose values are compared as a whole. */
-const TEXTS = ['environment', 'repository', 'password', 'privateKey', 'hostKey', 'schedule', 'onFailure', 'onSuccess'];
+const VALUES = [
+  'environment',
+  'repository',
+  'password',
+  'privateKey',
+  'hostKey',
+  'schedule',
+  'pauseSeconds',
+  'hookSeconds',
+  'onFailure',
+  'onSuccess',
+];
 /** Inputs of which each key is compared. */
 const GROUPS = ['credentials', 'keep', 'volumes', 'folders'];
 
@@ -84,7 +94,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const changes = [
       valueDiff('name', outputs.name, news.name, { replace: true }),
       hostKeyDiff(inputs.connection, news.connection),
-      ...TEXTS.map((key) => valueDiff(key, old[key], wanted[key])),
+      ...VALUES.map((key) => valueDiff(key, old[key], wanted[key])),
       ...GROUPS.map((key) => deepDiff(key, old[key], wanted[key])),
       valueDiff('hasChanged', outputs.hasChanged, undefined, { input: false }),
       request && valueDiff('restored', outputs.restored, request.id, { input: false }),
@@ -163,14 +173,12 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   private async converge(inputs: BackupInputs, context: OperationContext, restored?: string): Promise<BackupOutputs> {
     const { name, limits } = inputs;
     const ssh = await this.access.ssh(inputs, context);
-    await setUp(ssh, [backupPart(inputs)], withDefaultLimits(limits).installSeconds, context);
+    const { installSeconds } = withDefaultLimits(limits);
+    await runScripts(ssh, [backupPackages], installSeconds, context);
     context.status('looking for the repository of the backups');
-    await this.preparing.run(context.signal, () =>
-      ssh.run('finding or creating the repository of its backups', `${BACKUP_PROGRAM} prepare`, {
-        timeoutSeconds: REPOSITORY_SECONDS,
-        signal: context.signal,
-      }),
-    );
+    // First, so that a wrong password or key doesn't replace one that works.
+    await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));
+    await setUp(ssh, [backupPart(inputs)], installSeconds, context);
     const request = restoreRequest(environmentOf(context.urn));
     if (request && request.id !== restored) {
       const { members } = this.access.run;

@@ -6,16 +6,17 @@ import { type BackupInputs } from '../../core/settings/values';
 import { quote } from '../../core/ssh/shell';
 import { type Part } from '../host/parts';
 import { packages } from '../host/packages';
-import { BACKUP_PROGRAM } from './program';
+import { BACKUP_PROGRAM, PROGRAM_TEXT } from './program';
 import inspectScript from './scripts/inspect.sh';
 import installScript from './scripts/install.sh';
 import paths from './scripts/paths.sh';
-import common from './scripts/program/common.sh';
-import main from './scripts/program/main.sh';
-import restore from './scripts/program/restore.sh';
-import save from './scripts/program/save.sh';
 import removeScript from './scripts/remove.sh';
+import trySettingsScript from './scripts/try-settings.sh';
+import writeSettings from './scripts/write-settings.sh';
 
+const HOUR_SECONDS = 3600;
+
+/** Has a time limit, as the timer starts no backup while an earlier one hangs. */
 const SERVICE = `# Written by Pulumi.
 [Unit]
 Description=Back up volumes and folders
@@ -26,6 +27,7 @@ After=network-online.target docker.service
 Type=oneshot
 ExecStart=${BACKUP_PROGRAM} run
 ExecStopPost=${BACKUP_PROGRAM} resume
+TimeoutStartSec=23h
 Nice=10
 IOSchedulingClass=idle`;
 
@@ -40,22 +42,39 @@ Persistent=true
 [Install]
 WantedBy=timers.target`;
 
+/** Installs the programs that backups need. */
+export const backupPackages: HostScript = packages(['restic', 'curl']);
+
+/** Returns the script that opens or creates the repository with these settings, without installing them. */
+export function trySettings(inputs: BackupInputs): HostScript {
+  return { script: paths + writeSettings + trySettingsScript, variables: filesOf(inputs) };
+}
+
 /** Returns the set-up of a machine's backups. */
 export function backupPart(inputs: BackupInputs): Part {
+  return {
+    name: 'backup',
+    inspectScript: paths + inspectScript,
+    setupScripts: [{ script: paths + writeSettings + installScript, variables: filesOf(inputs) }],
+  };
+}
+
+function filesOf(inputs: BackupInputs): Record<string, string> {
   const { schedule = backup.inputs.schedule.default } = inputs;
-  const variables = {
-    PROGRAM: [common, save, restore, main].join('\n').trimEnd(),
+  return {
+    PROGRAM: PROGRAM_TEXT,
     SETTINGS: settingsFile(inputs, schedule),
     SERVICE,
     TIMER: timer(schedule),
     SSH_KEY: (inputs.privateKey ?? '').trimEnd(),
     SSH_HOST_KEY: inputs.hostKey ?? '',
   };
-  return {
-    name: 'backup',
-    inspectScript: paths + inspectScript,
-    setupScripts: [packages(['restic', 'curl']), { script: paths + installScript, variables }],
-  };
+}
+
+/** Returns the time after which a schedule repeats. */
+function intervalSeconds(schedule: string): number {
+  if (schedule === 'hourly') return HOUR_SECONDS;
+  return (schedule.includes(' ') ? 7 : 1) * 24 * HOUR_SECONDS;
 }
 
 /** Ends the schedule. */
@@ -64,7 +83,6 @@ export const noBackup: HostScript = { script: paths + removeScript };
 /** Returns the settings as assignments in bash. */
 function settingsFile({ name, environment, repository, password, ...inputs }: BackupInputs, schedule: string): string {
   const { credentials = {}, volumes = {}, folders = {}, onFailure = '', onSuccess = '' } = inputs;
-  const { daily, weekly, monthly } = { ...defaultsOf(retention), ...inputs.keep };
   const exported = { ...credentials, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
   const volumeWords = sorted(volumes).flatMap(([volume, { before = '', after = '', pause = true }]) => {
     return [volume, before, after, pause ? 'yes' : 'no'];
@@ -76,12 +94,22 @@ function settingsFile({ name, environment, repository, password, ...inputs }: Ba
     `ENVIRONMENT=${quote(environment)}`,
     `SCHEDULE=${quote(schedule)}`,
     ...sorted(exported).map(([variable, value]) => `export ${variable}=${quote(value)}`),
-    `KEEP=(--keep-daily ${daily} --keep-weekly ${weekly} --keep-monthly ${monthly})`,
+    `INTERVAL_SECONDS=${intervalSeconds(schedule)}`,
+    `PAUSE_SECONDS=${inputs.pauseSeconds ?? backup.inputs.pauseSeconds.default}`,
+    `HOOK_SECONDS=${inputs.hookSeconds ?? backup.inputs.hookSeconds.default}`,
+    `KEEP=(${keepOptions(inputs.keep)})`,
     `VOLUMES=(${volumeWords.map(quote).join(' ')})`,
     `FOLDERS=(${folderWords.map(quote).join(' ')})`,
     `ON_FAILURE=${quote(onFailure)}`,
     `ON_SUCCESS=${quote(onSuccess)}`,
   ].join('\n');
+}
+
+/** Returns the options of `restic forget`. As in restic, nothing is deleted if all counts are 0. */
+function keepOptions(keep: BackupInputs['keep']): string {
+  const { daily, weekly, monthly } = { ...defaultsOf(retention), ...keep };
+  if (daily + weekly + monthly === 0) return '';
+  return `--keep-within 48h --keep-daily ${daily} --keep-weekly ${weekly} --keep-monthly ${monthly}`;
 }
 
 /** Returns the entries in the order of their names, so that the order in the file has no effect. */

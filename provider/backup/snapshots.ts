@@ -1,4 +1,4 @@
-/** Chooses the snapshots to restore. */
+/** Reads the list of snapshots. */
 import { isRecord } from '../../core/records';
 
 /** A snapshot, as `restic snapshots --json` lists it. */
@@ -20,19 +20,46 @@ export interface Restoration {
   snapshot: string;
   /** Where the files are in the snapshot. */
   source: string;
+  /** Name of the machine that made the backup. */
+  machine: string;
+  time: Date;
+  /** Whether a container ran on the volume. Unknown for folders, and for backups of earlier releases. */
+  usage: 'in use' | 'not in use' | 'unknown';
 }
 
-/** @throws SyntaxError if the text is no JSON */
+/** The snapshot of a volume has its definition in this folder, beside its files. */
+const DEFINITIONS = '/var/lib/pulumi-swarm/backup/definitions/';
+
+/** Returns the complete snapshots of a list. @throws SyntaxError if the text is no JSON */
 export function parseSnapshots(json: string): Snapshot[] {
   const list: unknown = JSON.parse(json);
   // restic prints null if there are none.
-  return (Array.isArray(list) ? list : []).filter(isRecord).map((entry) => ({
+  const all = (Array.isArray(list) ? list : []).filter(isRecord).map((entry) => ({
     id: String(entry.id),
     time: String(entry.time),
     hostname: String(entry.hostname),
     tags: Array.isArray(entry.tags) ? entry.tags.map(String) : [],
     paths: Array.isArray(entry.paths) ? entry.paths.map(String) : [],
   }));
+  // See `reject_incomplete` in scripts/program/save.sh. Older versions of restic give only the start of an id.
+  const rejected = all.flatMap((snapshot) => tagValues(snapshot, 'rejects'));
+  return all.filter(({ id, tags }) => !tags.includes('unfinished') && !rejected.some((start) => id.startsWith(start)));
+}
+
+/** Returns the values of a snapshot's tags of the form `<key>:<value>`. */
+export function tagValues({ tags }: Snapshot, key: string): string[] {
+  return tags.flatMap((tag) => (tag.startsWith(`${key}:`) && tag.slice(key.length + 1)) || []);
+}
+
+export function oldestFirst(snapshots: readonly Snapshot[]): Snapshot[] {
+  return [...snapshots].sort(
+    (one, other) => Date.parse(one.time) - Date.parse(other.time) || one.id.localeCompare(other.id),
+  );
+}
+
+/** Formats the time of a backup. It is rounded up to a second, so that `--before` with this text includes the backup. */
+export function formatTime(time: Date): string {
+  return new Date(Math.ceil(time.getTime() / 1000) * 1000).toISOString().replace('.000', '');
 }
 
 /** Returns the snapshots made until a time. Default: all */
@@ -41,55 +68,30 @@ export function snapshotsUntil(snapshots: readonly Snapshot[], before?: Date): S
   return snapshots.filter(({ time }) => Date.parse(time) <= limit);
 }
 
-/** Returns the newest snapshot of each volume and folder of a machine. */
-export function restorationsOf(machine: string, snapshots: readonly Snapshot[]): Restoration[] {
-  const newestLast = snapshots
-    .filter(({ hostname }) => hostname === machine)
-    .sort((one, other) => Date.parse(one.time) - Date.parse(other.time));
-  const found = newestLast.flatMap(({ id, tags, paths: [source] }) =>
-    tags.flatMap((tag): [string, Restoration][] => {
-      const [, kind, name] = /^(volume|folder):(.+)$/.exec(tag) ?? [];
-      if (source === undefined || name === undefined) return [];
-      return [[tag, { kind: kind as Restoration['kind'], name, snapshot: id, source }]];
-    }),
-  );
-  // Later entries replace earlier ones with the same tag.
-  return [...new Map(found).values()];
+/** Returns undefined for a snapshot of neither a volume nor a folder. */
+export function restorationOf(snapshot: Snapshot): Restoration | undefined {
+  const has = (key: string): boolean => tagValues(snapshot, key).length > 0;
+  const kind = has('volume') ? 'volume' : 'folder';
+  const [name] = tagValues(snapshot, kind);
+  const source = snapshot.paths.find((path) => !path.startsWith(DEFINITIONS));
+  if (name === undefined || source === undefined) return undefined;
+  const withoutContainer = has('written') ? 'not in use' : 'unknown';
+  const usage = has('live') ? 'in use' : withoutContainer;
+  return {
+    kind,
+    name,
+    snapshot: snapshot.id,
+    source,
+    machine: snapshot.hostname,
+    time: new Date(snapshot.time),
+    usage,
+  };
 }
 
-/** The volumes and folders that a machine backs up, by kind and name. */
-export type Declared = Record<Restoration['kind'], object>;
-
-/**
- * Returns why a restore would leave data behind without notice; undefined if it wouldn't. Backups are found by the names of
- * their machines, so those of another swarm, or of a renamed node, would be restored nowhere.
- * @param machines names of all machines of the environment
- */
-export function mismatchOf(
-  snapshots: readonly Snapshot[],
-  machines: ReadonlySet<string>,
-  declared: Declared,
-): { cause: string; fix: string } | undefined {
-  const strangers = (some: readonly Snapshot[]): string =>
-    some.some(({ hostname }) => machines.has(hostname))
-      ? ''
-      : [...new Set(some.map(({ hostname }) => hostname))].sort().join(', ');
-  const others = strangers(snapshots.filter(({ tags }) => !tags.includes('project')));
-  if (others) {
-    return {
-      cause: `the backups are of another swarm, with the nodes ${others}`,
-      fix: 'correct backup.repository, or give the nodes these names',
-    };
-  }
-  for (const [kind, items] of Object.entries(declared)) {
-    for (const name of Object.keys(items)) {
-      const owners = strangers(snapshots.filter(({ tags }) => tags.includes(`${kind}:${name}`)));
-      if (!owners) continue;
-      return {
-        cause: `the ${kind} ${name} was backed up on ${owners}, but the environment has no such node`,
-        fix: `give a node that name, or take the ${kind} out of backup.${kind}s`,
-      };
-    }
-  }
-  return undefined;
+/** Returns the newest snapshot of each volume and folder of a machine. */
+export function restorationsOf(machine: string, snapshots: readonly Snapshot[]): Restoration[] {
+  const own = oldestFirst(snapshots.filter(({ hostname }) => hostname === machine));
+  const found = own.flatMap((snapshot) => restorationOf(snapshot) ?? []);
+  // Later entries replace earlier ones with the same key.
+  return [...new Map(found.map((one) => [`${one.kind}:${one.name}`, one])).values()];
 }

@@ -1,6 +1,6 @@
 /** Sets up the missing parts of a host. */
 import { StepError } from '../../core/errors';
-import { joinScripts, shellWithin } from '../../core/hosts/script';
+import { type HostScript, joinScripts, shellWithin } from '../../core/hosts/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type OperationContext } from '../protocol/resource';
 import { readSettings, unfinishedParts } from './read-settings';
@@ -31,6 +31,17 @@ export async function setUp(
   if (unfinished.length === 0) return before.found;
   context.status(`setting up ${unfinished.map(({ name }) => name).join(', ')}`);
   const scripts = unfinished.flatMap((part) => part.setupScripts);
+  await runScripts(ssh, scripts, limitSeconds, context);
+  return (await readSettings(ssh, parts, context.signal)).found;
+}
+
+/** Runs set-up scripts, with their output as the status. @throws StepError with the machine, the step, the cause and a fix */
+export async function runScripts(
+  ssh: SshConnection,
+  scripts: readonly HostScript[],
+  limitSeconds: number,
+  context: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<void> {
   const { code, stderr } = await ssh.exec(shellWithin(limitSeconds), {
     step: 'setting up the host',
     // Sent through standard input, as it contains private keys, which must not appear in the process list.
@@ -41,7 +52,6 @@ export async function setUp(
     onStderr: context.status,
   });
   if (code !== 0) throw failureIn(ssh.machine, stderr, code);
-  return (await readSettings(ssh, parts, context.signal)).found;
 }
 
 /** Parses the last output of a script: see `stop` and `failed` in core/hosts/common.sh. */

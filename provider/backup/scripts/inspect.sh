@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
 found=''
-if command -v restic >/dev/null && systemctl is-enabled --quiet swarm-backup.timer 2>/dev/null; then
+if command -v restic >/dev/null && systemctl is-enabled --quiet swarm-backup.timer 2>/dev/null &&
+  systemctl is-active --quiet swarm-backup.timer; then
   found=$(contents "$folder/settings" && contents "$program" && contents "$units/swarm-backup.service" &&
     contents "$units/swarm-backup.timer" && contents "$folder/key" && contents "$folder/known_hosts")
 fi

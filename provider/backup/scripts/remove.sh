@@ -6,4 +6,4 @@ if [ -e "$units/swarm-backup.timer" ]; then
   rm -f "$units"/swarm-backup.{timer,service}
   systemctl daemon-reload
 fi
-rm -rf "$folder" "$program"
+rm -rf "$folder" "$program" /var/lib/pulumi-swarm/backup/{due,result,running}

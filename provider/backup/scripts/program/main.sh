@@ -1,9 +1,6 @@
 # shellcheck shell=bash
 case ${1:-} in
-  run | prepare | resume | plan) "$1" ;;
-  snapshots) repository snapshots --json --tag "$ENVIRONMENT" ;;
-  place_folder | place_volume | verify) "$@" ;;
-  store) "$1" ;;
-  restic) "$@" ;;
+  run | prepare | resume | plan | snapshots | store) "$1" ;;
+  require_no_swarm | place_folder | fetch_volume | place_volume | verify | restic) "$@" ;;
   *) stop 'use: swarm-backup run, snapshots or restic ARGUMENT...' ;;
 esac

@@ -1,65 +1,176 @@
 # shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
-# Restores and verifies backups.
+# Restores and verifies backups. The commands take RESTORE SNAPSHOT SOURCE NAME: the id of the restore, the snapshot, the
+# path of the files in it, and the volume or folder. Each records its steps, so that it goes on when it is run again.
 
-# has_room SNAPSHOT FOLDER
-has_room() {
-  local size free
-  size=$(repository stats --json --mode restore-size "$1" | grep -o '"total_size":[0-9]*' | cut -d : -f 2) || return
-  free=$(df --output=avail --block-size=1 "$2" | tail -n 1)
-  [ "${size:-0}" -lt "$free" ] ||
-    stop "the backup needs $((size / 1000000)) MB, but $2 has only $((free / 1000000)) MB free"
-}
-
-# place_folder RESTORE SNAPSHOT SOURCE TARGET: replaces a folder by the one in a snapshot. What the folder contained is kept
-# beside it. RESTORE identifies the restore: when it is continued, a folder that is in place is left alone.
-place_folder() {
-  local snapshot=$2 source=$3 target=$4 stage=$4.restore record=$state/restored/$1-$2 is_mounted=''
-  if [ -e "$record" ]; then echo 'was restored before' && return; fi
-  [ "$(docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null)" != active ] ||
-    stop 'this machine is in a swarm, whose containers may use the files: take it out first (docker swarm leave --force)'
-  mkdir -p "$target" "$state/restored"
-  # On the same disk, so that moving the files takes no time.
-  ! mountpoint --quiet "$target" || is_mounted=yes stage=$target/.restore
-  if [ ! -e "$record.read" ]; then
-    rm -rf "$stage"
-    [ -z "$is_mounted" ] || [ -z "$(ls -A --ignore=lost+found "$target")" ] ||
-      stop "$target is a mounted disk with data: empty it first"
-    has_room "$snapshot" "$target"
-    repository restore "$snapshot" --quiet --target "$stage" >/dev/null || stop 'the backup could not be read'
-    note_step "$record.read" "$target"
-  fi
-  [ ! -d "$stage$source" ] || move_files "$stage$source" "$target" "$is_mounted" || stop 'its files could not be moved into place'
-  rm -rf "$stage"
-  note_step "$record" "$target"
-  echo 'restored'
+# begin_restore RESTORE SNAPSHOT: sets `record`, the prefix of the files that record the steps, and `key`, for folder names.
+begin_restore() {
+  record=$state/restored/$1-$2 key=${1//[^A-Za-z0-9]/}-${2:0:8}
+  # The process of an interrupted command may still be at work.
+  mkdir -p "$state/restored" && exec 9>"$record.lock" && flock 9 || exit
 }
 
 # note_step FILE FOLDER: records a finished step once the folder's files are on the disk. Otherwise a power cut could leave
 # the record with empty files.
 note_step() { { sync --file-system "$2" && : >"$1" && sync "$1"; } || stop 'its files could not be written to the disk'; }
 
-# move_files FROM TARGET IS_MOUNTED
-move_files() {
-  if [ -n "$3" ]; then
-    find "$1" -mindepth 1 -maxdepth 1 -exec mv --target-directory="$2" {} +
-    return
+# remember NAME VALUE: prints the value of the first try.
+remember() { { [ -s "$record.$1" ] || { echo "$2" >"$record.$1" && sync "$record.$1"; }; } && cat "$record.$1"; }
+
+# require_room BYTES FOLDER
+require_room() {
+  local free
+  free=$(df --output=avail --block-size=1 "$2" | tail -n 1)
+  [ "$1" -lt "$free" ] || stop "$(($1 / 1000000)) MB are needed, but $2 has only $((free / 1000000)) MB free" 'make room there'
+}
+
+# download SNAPSHOT SOURCE STAGE: reads a snapshot into a new folder, and compares the files with the repository.
+download() {
+  local size
+  open_repository
+  rm -rf "$3" && mkdir -p "$3" || exit
+  size=$(restic stats --no-lock --json --mode restore-size "$1" | field total_size) || stop 'the backup could not be read'
+  require_room "$size" "$3"
+  restic restore "$1" --no-lock --quiet --verify --target "$3" >/dev/null || stop 'the backup could not be read'
+  if [ -L "$3$2" ] || [ ! -d "$3$2" ]; then
+    stop "the backup has no files of $2, at most a link to them" 'to restore the rest, take it out of the section backup'
   fi
-  if [ -n "$(ls -A "$2")" ]; then mv "$2" "$2.before-restore-$(date +%Y%m%d-%H%M%S)"; else rmdir "$2"; fi && mv "$1" "$2"
 }
 
-# place_volume RESTORE SNAPSHOT SOURCE NAME
+# download_once SNAPSHOT SOURCE STAGE
+download_once() { [ -e "$record.fetched" ] || { download "$@" && note_step "$record.fetched" "$3"; }; }
+
+has_files() { [ -n "$(ls -A --ignore=lost+found --ignore=.restore "$1" 2>/dev/null)" ]; }
+
+# copy_mode FROM TO
+copy_mode() { chown --reference="$1" "$2" && chmod --reference="$1" "$2"; }
+
+# make_parents PATH STAGE: creates the missing parents of a path, with the owners and modes that they have in the backup.
+make_parents() {
+  local parent=${1%/*}
+  [ ! -d "$parent/" ] || return 0
+  make_parents "$parent" "$2" && install --directory --mode 755 "$parent.restore" &&
+    { [ ! -d "$2$parent" ] || copy_mode "$2$parent" "$parent.restore"; } && mv -T "$parent.restore" "$parent"
+}
+
+# swap_folder FROM TARGET: replaces a folder by another one of the same disk. The old one is kept beside it.
+swap_folder() {
+  local kept
+  [ -d "$1" ] || return 0
+  if [ -n "$(ls -A "$2" 2>/dev/null)" ]; then
+    kept=$(remember kept "$2.before-restore-$(date +%Y%m%d-%H%M%S)") || return
+    # A container may have filled the folder again since an interruption.
+    [ ! -e "$kept" ] || kept=$(mktemp --directory "$kept.XXXX")
+    mv -T "$2" "$kept" || return
+  fi
+  mv -T "$1" "$2"
+}
+
+# move_entries FROM TARGET: for a target that can't be renamed.
+move_entries() {
+  [ -d "$1" ] || return 0
+  find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv --target-directory="$2" {} + && copy_mode "$1" "$2"
+}
+
+# swap_contents FROM TARGET KEPT: replaces the contents of a folder on another file system. Deletes nothing until the old
+# files are in KEPT and the new ones on that file system. KEPT is outside, as a service would read or publish the old files.
+swap_contents() {
+  if [ ! -e "$record.copied" ]; then
+    rm -rf "$2/.restore" "$3"
+    if has_files "$2"; then
+      require_room "$(du --summarize --block-size=1 "$2" | cut -f 1)" "${3%/*}"
+      cp -aT "$2" "$3" && sync --file-system "$3" && remember kept "$3" >/dev/null || return
+    fi
+    cp -aT "$1" "$2/.restore" || { rm -rf "$2/.restore"; return 1; }
+    note_step "$record.copied" "$2"
+  fi
+  if [ ! -e "$record.emptied" ]; then
+    find "$2" -mindepth 1 -maxdepth 1 ! -name .restore ! -name lost+found -exec rm -rf {} + || return
+    note_step "$record.emptied" "$2"
+  fi
+  move_entries "$2/.restore" "$2" && rm -rf "$2/.restore"
+}
+
+# end_restore STAGE: prints where the replaced files are, if there were any.
+end_restore() { rm -rf "$1" && { [ ! -e "$record.kept" ] || cat "$record.kept"; }; }
+
+# require_no_swarm: for the restore of a whole environment.
+require_no_swarm() {
+  [ -e "$state/restored/$1-$2" ] || [ "$(docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null)" != active ] ||
+    stop 'this machine is in a swarm, whose containers may use the files' 'take it out first: docker swarm leave --force'
+}
+
+place_folder() {
+  local source=$3 target=$3 disk stage put=swap_folder
+  begin_restore "$1" "$2"
+  # SOURCE differs from NAME if that was a link. A link or folder that this machine has decides where the files go.
+  if [ -e "$4" ] || [ -L "$4" ]; then target=$4; fi
+  target=$(remember target "$(readlink --canonicalize-missing "$target")") || exit
+  # On the same disk, so that moving the files takes no time.
+  disk=${target%/*}
+  until [ -d "$disk/" ]; do disk=${disk%/*}; done
+  stage=$disk/.restore-$key
+  ! mountpoint --quiet "$target" || put=move_entries stage=$target/.restore
+  stage=$(remember stage "$stage") || exit
+  if [ ! -e "$record" ]; then
+    [ "$put" = swap_folder ] || [ -e "$record.fetched" ] || ! has_files "$target" ||
+      stop "$target is a mounted disk with data" 'empty it first'
+    download_once "$2" "$source" "$stage"
+    { make_parents "$target" "$stage" && "$put" "$stage$source" "$target"; } || stop 'its files could not be moved into place'
+    [ -e "$4" ] || { make_parents "$4" "$stage" && ln -s "$target" "$4"; } || exit
+    note_step "$record" "$target"
+  fi
+  end_restore "$stage"
+}
+
+# volume_stage: prints a folder on the disk of Docker's volumes, so that moving the files takes no time.
+volume_stage() { docker info --format "{{.DockerRootDir}}/restore/$key"; }
+
+fetch_volume() {
+  local stage
+  begin_restore "$1" "$2"
+  stage=$(volume_stage) || exit
+  [ ! -e "$record" ] || return 0
+  [ -d "$stage" ] || rm -f "$record.fetched"
+  download_once "$2" "$3" "$stage"
+}
+
 place_volume() {
-  local folder
-  docker volume create "$4" >/dev/null && folder=$(docker volume inspect --format '{{.Mountpoint}}' "$4") || exit
-  place_folder "$1" "$2" "$3" "$folder"
+  local name=$4 stage users target mounted=/run/swarm-backup/$4
+  fetch_volume "$@" && stage=$(volume_stage) || exit
+  if [ ! -e "$record" ]; then
+    users=$(users_of "$name" | xargs) || exit
+    [ -z "$users" ] || stop "it is in use by $users" 'stop that first'
+    has_volume "$name" || recreate_volume "$name" "$stage$state/definitions/$name" || stop 'the volume could not be created'
+    case $(volume_kind "$name") in
+      plugin)
+        stop "only a container can mount a volume of the driver $(volume_field "$name" Driver)" \
+          "copy $stage$3 into it with a container; to restore the rest, take it out of backup.volumes"
+        ;;
+      mount) mount_volume "$name" "$mounted" && target=$mounted ;;
+      *) target=$(volume_folder "$name") && make_parents "$target" "$stage" && mkdir -p "$target" ;;
+    esac || exit
+    (swap_volume "$stage$3" "$target" "${stage%/*}/$name.before-restore-$key" && note_step "$record" "$target")
+    [ "$target" != "$mounted" ] || { umount "$mounted" && rmdir "$mounted"; }
+    [ -e "$record" ] || stop 'its files could not be moved into place'
+  fi
+  end_restore "$stage"
 }
 
-# verify SNAPSHOT: restores a snapshot into a temporary folder, compares the files with the repository, and prints their size.
+# recreate_volume NAME DEFINITION: backups of earlier releases have no definition.
+recreate_volume() { if [ -e "$2" ]; then create_volume <"$2"; else docker volume create "$1" >/dev/null; fi; }
+
+# swap_volume FROM TARGET KEPT
+swap_volume() {
+  if [ "$(findmnt --output TARGET --target "${1%/*}")" = "$(findmnt --output TARGET --target "$2")" ]; then
+    swap_folder "$1" "$2"
+  else
+    swap_contents "$@"
+  fi
+}
+
+# verify: restores a snapshot into a temporary folder, compares the files with the repository, and prints their size.
 verify() {
-  local stage=$state/verify
-  rm -rf "$stage" && mkdir -p "$stage"
-  trap 'rm -rf "$state/verify"' EXIT
-  has_room "$1" "$stage"
-  repository restore "$1" --quiet --verify --target "$stage" >/dev/null || exit
-  du --summarize --human-readable "$stage" | cut -f 1
+  trap 'rm -rf "$state/verify" "$scratch"' EXIT
+  download "$2" "$3" "$state/verify"
+  if has_files "$state/verify$3"; then du --summarize --human-readable "$state/verify$3" | cut -f 1; else echo 'no files'; fi
 }

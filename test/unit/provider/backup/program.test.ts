@@ -1,160 +1,165 @@
-/** The program that backs up a machine, with restic's own repository; Docker is played by scripts. */
-import { randomBytes } from 'node:crypto';
-import * as fs from 'node:fs';
-import * as path from 'node:path';
-import type { BackupInputs } from '../../../../core/settings/values';
-import { backupPart, noBackup } from '../../../../provider/backup/settings';
-import { parseSnapshots, restorationsOf } from '../../../../provider/backup/snapshots';
-import { settingsScript } from '../../../../provider/host/read-settings';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+/** The program that backs up a machine, with real restic. test/matrix/backup-restic.test.ts repeats this with other versions. */
+import { BackupRoot, VOLUME } from '../../../support/backup-root';
 
-describe('a machine that backs itself up', () => {
-  let root: MachineRoot;
+let root: BackupRoot;
 
-  const inside = (name: string): string => path.join(root.folder, name);
-  const settings = (more: Partial<BackupInputs> = {}): BackupInputs => ({
-    name: 'node1',
-    connection: { host: 'node1' },
-    environment: 'home',
-    repository: inside('repository'),
-    password: `it's "secret" $HOME`,
-    volumes: { shop_database: { before: 'echo dump' }, elsewhere: {} },
-    folders: { [inside('photos')]: {} },
-    ...more,
-  });
-  const setUp = (more?: Partial<BackupInputs>): RunResult => root.apply(...backupPart(settings(more)).setupScripts);
-  const program = (words: string): RunResult => root.run(`swarm-backup ${words}`);
+beforeEach(() => {
+  root = new BackupRoot();
+  root.becomeWorker();
+});
+afterEach(() => {
+  root.remove();
+});
 
-  beforeEach(() => {
-    root = new MachineRoot();
-    // Packages are there, and so is systemd.
-    root.install('dpkg-query', `printf 'installed restic, \\ninstalled curl, \\n'`);
-    root.install('systemctl', 'echo "$*" >>$LOG/systemctl');
-    root.install('curl', 'cat >>$LOG/reports');
-    root.install(
-      'docker',
-      `case "$1 $2" in
-        'volume inspect') case "$*" in *shop_database*) echo ${inside('database')} ;; *) exit 1 ;; esac ;;
-        'ps --quiet') echo 1234abcd ;;
-        'exec --interactive') cat >>$LOG/commands ;;
-        'pause 1234abcd' | 'unpause 1234abcd') echo "$1" >>$LOG/pauses ;;
-      esac`,
+/** Runs a backup that must fail and say so. @returns its output */
+function failedRun(command = 'swarm-backup run'): string {
+  const { status, stdout } = root.run(`rm -f $LOG/reports; ${command}`);
+  expect({ status, stdout }).toMatchObject({ status: 1 });
+  expect(root.log('reports').filter((line) => line.startsWith('home, '))).toEqual(['home, node1: backup failed']);
+  return stdout;
+}
+
+describe('a backup', () => {
+  it('saves a volume between its hooks with containers paused, although a folder is missing', () => {
+    const hooks = { before: 'cat; echo before >>$LOG/pauses', after: 'echo after >>$LOG/pauses # done' };
+    root.setUp({ volumes: { shop_database: hooks }, folders: { '/nowhere': {} } });
+    expect(failedRun()).toMatch(
+      /^volume shop_database: saved in \d+ s \(\d+B\)\nfolder \/nowhere: failed: there is no such folder\n$/,
     );
-    for (const folder of ['database', 'photos']) fs.mkdirSync(inside(folder));
-    fs.writeFileSync(inside('database/table'), 'rows');
-    fs.writeFileSync(inside('photos/cat'), 'picture');
-  });
-  afterEach(() => {
-    root.remove();
-  });
-
-  it('stores its volumes and folders, with containers paused, and puts them back', () => {
-    const missing = '/nowhere/at/all';
-    setUp({ onFailure: 'https://ntfy.example.org/topic', folders: { [missing]: {}, [inside('photos')]: {} } });
-    expect(program('prepare')).toEqual(SILENT_SUCCESS);
-    const result = program('run');
-    expect(result.status).toBe(1);
-    const lines = [
-      'volume shop_database: saved in \\d+ s',
-      `folder ${missing}: failed: there is no such folder`,
-      'folder \\S+photos: saved in \\d+ s',
-    ];
-    expect(result.stdout).toMatch(new RegExp(`^${lines.join('\\n')}\\n$`));
-    expect(root.log('reports')[0]).toBe('home, node1: backup failed');
+    expect(root.log('pauses')).toEqual(['before', 'pause', 'unpause', 'after']);
     expect(root.log('reports').join('\n')).not.toMatch(/secret/);
-    expect(root.log('commands')).toEqual(['echo dump']);
-    expect(root.log('pauses')).toEqual(['pause', 'unpause']);
-
-    const saved = restorationsOf('node1', parseSnapshots(program('snapshots').stdout));
-    expect(saved.map(({ kind, name }) => [kind, name])).toEqual([
-      ['volume', 'shop_database'],
-      ['folder', inside('photos')],
+    expect(root.snapshots().map(({ tags }) => tags)).toEqual([
+      ['home', 'volume:shop_database', 'live:shop_database.1'],
     ]);
-    fs.writeFileSync(inside('photos/cat'), 'changed');
-    const photos = { snapshot: '', source: '', name: '', ...saved[1] };
-    const place = `place_folder today ${photos.snapshot} ${photos.source} ${photos.name}`;
-    expect(program(place)).toEqual({ ...SILENT_SUCCESS, stdout: 'restored\n' });
-    expect(fs.readFileSync(inside('photos/cat'), 'utf8')).toBe('picture');
-    const [before = ''] = fs.readdirSync(root.folder).filter((name) => name.startsWith('photos.before-restore-'));
-    expect(fs.readFileSync(inside(`${before}/cat`), 'utf8')).toBe('changed');
-    // Continued, it leaves alone what containers may have changed since.
-    fs.writeFileSync(inside('photos/cat'), 'newer');
-    expect(program(place).stdout).toBe('was restored before\n');
-    expect(fs.readFileSync(inside('photos/cat'), 'utf8')).toBe('newer');
-    expect(program(`verify ${photos.snapshot}`)).toMatchObject({ status: 0, stderr: '' });
+  });
 
-    setUp({ password: 'another' });
-    expect(program('prepare')).toMatchObject({ status: 1, stderr: expect.stringMatching(/wrong password/) as string });
+  it('records when a volume without a container was last written to', () => {
+    root.setUp();
+    root.shell(`cd ${VOLUME}; rm user; touch -d @1700000000 _data/table; touch -d 'next year' _data/wrong-clock`);
+    expect(root.shell('swarm-backup run')).toContain('not in use');
+    expect(root.snapshots()[0]?.tags).toContain('written:1700000000');
+  });
+
+  it('fails for a volume that no node has or has mounted, but not for one that another node has now', () => {
+    root.setUp({ volumes: { shop_database: {}, typo: {}, elsewhere: {}, lost: {} } }, 'INVENTORY_SECONDS=0');
+    const inventory = 'swarm-backup restic backup /etc/hosts --tag inventory:home';
+    root.shell(`echo :/share >${VOLUME}/device
+      ${inventory},has:typo --host node2
+      ${inventory},has:elsewhere --host node2
+      ${inventory},has:lost --host node3 --time "$(date -d yesterday '+%F %T')"`);
+    expect(failedRun().match(/^[^;\n]+/gm)).toEqual([
+      'volume lost: failed: no node has it',
+      'volume shop_database: failed: it is not mounted on any node',
+      'volume typo: failed: no node has it',
+    ]);
+    expect(root.snapshots()).toEqual([]);
   });
 
   it('refuses a storage without room before it pauses a container, and half an archive of the project', () => {
-    setUp({ folders: {} });
-    fs.writeFileSync(inside('database/table'), randomBytes(8e6));
-    const disk = inside('repository');
-    const { stdout } = root.run(`mkdir ${disk} && mount -t tmpfs -o size=55000000 none ${disk}
-      swarm-backup prepare
+    root.setUp({ repository: '/var/lib/small' });
+    const { stdout } = root.run(`head -c 8000000 /dev/urandom >${VOLUME}/_data/table
+      cd /var/lib && mkdir small && mount -t tmpfs -o size=55000000 none small && cp -r repository/* small
       swarm-backup run
       seq 9999 | gzip | head -c 99 | swarm-backup store || echo refused
-      ls ${disk}/snapshots`);
+      swarm-backup snapshots`);
     expect(stdout).toMatch(
-      /^volume shop_database: failed: the storage has 5\d MB free, but 58 MB are needed: make room there\nrefused\n$/,
+      /^volume shop_database: failed: the storage has 5\d MB free, but 58 MB are needed: make room there\nrefused\n(null|\[\])\n$/,
     );
-    expect([...root.log('commands'), ...root.log('pauses')]).toEqual([]);
+    expect(root.log('pauses')).toEqual([]);
   });
 
-  it('continues the restore of a mounted disk that was killed while it read, and while it moved files', () => {
-    setUp();
-    const disk = inside('photos');
-    const dieOnce = (step: string): string => `if mkdir $LOG/${step} 2>/dev/null; then kill -KILL 0; fi`;
+  it('unpauses containers, runs `after` and reports a failure when it is killed', () => {
+    root.setUp({ volumes: { shop_database: { after: 'echo after >>$LOG/pauses' } } });
+    root.install('on-pause', 'kill -KILL 0');
+    expect(failedRun('TMPDIR=$LOG setsid bash swarm-backup run; swarm-backup resume')).toContain(
+      'ended before it was complete',
+    );
+    expect(root.log('pauses')).toEqual(['pause', 'unpause', 'after']);
+  });
+});
+
+describe('a hook', () => {
+  const runWith = (before: string, hookSeconds?: number): string[] => {
+    const hooks = { before, after: 'echo after >>$LOG/hooks' };
+    root.setUp({ volumes: { shop_database: hooks }, folders: { '/etc/ssh': hooks }, hookSeconds });
+    const causes = failedRun().match(/(?<=: failed: ).*/g) ?? [];
+    expect(root.log('hooks')).toEqual(['after', 'after']);
+    expect(root.snapshots()).toEqual([]);
+    return causes;
+  };
+
+  it('fails the backup with its own message if it fails in a pipe, and `after` runs', () => {
+    const cause = 'the command before it failed with exit status 2: Access denied';
+    expect(runWith('(echo Access denied >&2; exit 2) | gzip >/dev/null\necho done')).toEqual([cause, cause]);
+  });
+
+  it('is ended at its time limit, also in a container', () => {
+    const cause = 'the command before it was ended; its limit is 2 s (backup.hookSeconds)';
+    expect(runWith('flock --shared $LOG/held sleep 100', 2)).toEqual([cause, cause]);
+    expect(root.run('flock --timeout 5 $LOG/held true').status).toBe(0);
+  });
+});
+
+describe('containers', () => {
+  it('are not paused if the storage does not answer', () => {
+    root.setUp({}, 'ANSWER_SECONDS=1');
+    root.install('restic', 'exec sleep 100');
+    expect(failedRun()).toContain('opening the repository: failed: the storage did not answer within 1 s');
+    expect(root.log('pauses')).toEqual([]);
+  });
+
+  it('go on at the limit if the storage stops answering during the pause', () => {
+    root.setUp({ pauseSeconds: 1 });
     root.install(
-      'restic',
-      `[ $1 = restore ] || exit 0; mkdir -p $5/a; touch $5/a/cat; ${dieOnce('read')}; touch $5/a/dog`,
+      'on-pause',
+      `printf '#!/bin/sh\\ntrap "" INT; sleep 100' | install /dev/stdin $LOG/bin/restic; date +%s >>$LOG/times`,
     );
-    root.install('mv', `/bin/mv "$1" "$2"; ${dieOnce('moved')}`);
-    const { stdout } = root.run(`mount -t tmpfs none ${disk} && mkdir ${disk}/lost+found
-      for try in 1 2 3; do setsid bash swarm-backup place_folder today 1234 /a ${disk} || echo killed; done
-      ls -A ${disk}`);
-    expect(stdout).toBe('killed\nkilled\nrestored\ncat\ndog\nlost+found\n');
+    root.install('on-unpause', 'date +%s >>$LOG/times');
+    expect(failedRun()).toContain('failed: it could not be saved within a pause of 1 s');
+    const [paused, unpaused] = root.log('times');
+    expect(Number(unpaused) - Number(paused)).toBeLessThan(10);
   });
 
-  it('notes when the next backup is due, for alarms', () => {
-    const due = (): string => fs.readFileSync(path.join(root.folder, 'lib/pulumi-swarm/backup/due'), 'utf8');
-    const plan = (lines: string): void => {
-      root.install('systemd-analyze', `[ "$*" = 'calendar Mon 03:00' ] && echo '${lines}'`);
-    };
-    plan(
-      '    Next elapse: Mon 2026-12-28 03:00:00 IST\n       (in UTC): Sun 2026-12-27 21:30:00 UTC\n       From now: 5 days left',
-    );
-    setUp({ schedule: 'Mon 03:00' });
-    expect(due()).toBe(`${Date.UTC(2026, 11, 27, 21, 30) / 1000}\n`);
-    plan('    Next elapse: Mon 2026-12-28 03:00:00 UTC');
-    program('plan');
-    expect(due()).toBe(`${Date.UTC(2026, 11, 28, 3) / 1000}\n`);
-    plan('    Next elapse: never');
-    program('plan');
-    expect(due).toThrow(/ENOENT/);
+  it('run while the backup waits for a lock that appeared during the pause', () => {
+    root.setUp();
+    root.shell(`cd /var/lib/repository
+      until compgen -G "$LOG/locks/$(printf '?%.0s' {1..64})"; do
+        rm -rf $LOG/locks; swarm-backup restic check & until [ -n "$(ls locks)" ] || ! kill -0 $!; do :; done
+        sleep 0.05; cp -r locks $LOG/ || true; wait
+      done`);
+    root.install('on-pause', 'mv $LOG/locks/* /var/lib/repository/locks; rm $0');
+    expect(root.shell('swarm-backup run')).toContain('saved');
+    expect(root.log('pauses')).toEqual(['pause', 'unpause', 'pause', 'unpause']);
+  });
+});
+
+describe('old backups', () => {
+  const tidy = (): void => {
+    root.install('docker', 'true');
+    root.setUp({ volumes: {}, keep: { daily: 1, weekly: 0, monthly: 0 } });
+    root.shell('swarm-backup run');
+  };
+
+  it('are all kept for 48 hours, and deleted later whatever their other tags are', () => {
+    root.setUp();
+    root.shell(`for hours in 100 49 47 1 0; do
+      swarm-backup restic backup /etc/hosts --tag home,volume:a,written:$hours --time "$(date -d "-$hours hours" '+%F %T')"
+    done`);
+    tidy();
+    expect(root.snapshots().map(({ tags }) => tags[2])).toEqual(['written:47', 'written:1', 'written:0']);
   });
 
-  it('keeps passwords where only root can read them', () => {
-    setUp({ privateKey: 'a key', hostKey: 'ssh-ed25519 AAAA' });
-    const folder = root.etc('pulumi-swarm/backup');
-    for (const file of ['settings', 'key']) expect(fs.statSync(path.join(folder, file)).mode & 0o077).toBe(0);
-    expect(fs.readFileSync(path.join(folder, 'known_hosts'), 'utf8')).toBe('backup ssh-ed25519 AAAA\n');
-  });
-
-  it('has a refresh see changes by hand, and removes everything but the backups', () => {
-    const look = (): string[] =>
-      root
-        .run(settingsScript('node1', [backupPart(settings())]))
-        .stdout.trim()
-        .split('\t');
-    setUp();
-    const [name, is, wanted] = look();
-    expect([name, is]).toEqual(['backup', wanted]);
-    fs.appendFileSync(root.etc('systemd/system/swarm-backup.timer'), '# by hand\n');
-    expect(look()[1]).not.toBe(wanted);
-    expect(root.apply(noBackup)).toEqual(SILENT_SUCCESS);
-    expect(fs.existsSync(root.etc('pulumi-swarm/backup'))).toBe(false);
-    expect(root.log('systemctl')).toContain('disable --quiet --now swarm-backup.timer');
+  it('are not replaced by an incomplete snapshot', () => {
+    root.setUp({ volumes: {}, folders: { '/etc/ssh': {} } });
+    root.shell('swarm-backup run; install -m 0 /etc/hosts /etc/ssh/unreadable');
+    const good = root.snapshots();
+    expect(good).toHaveLength(1);
+    expect(
+      failedRun('setpriv --bounding-set -dac_override,-dac_read_search --inh-caps -all bash swarm-backup run'),
+    ).toContain('ssh/unreadable');
+    expect(root.snapshots()).toEqual(good);
+    tidy();
+    expect(root.snapshots()).toEqual(good);
+    expect(root.shell('swarm-backup restic snapshots --tag incomplete:home')).toContain('1 snapshots');
   });
 });

@@ -1,11 +1,6 @@
 import fc from 'fast-check';
-import {
-  mismatchOf,
-  parseSnapshots,
-  restorationsOf,
-  snapshotsUntil,
-  type Snapshot,
-} from '../../../../provider/backup/snapshots';
+import { mismatchOf } from '../../../../provider/backup/restore-plan';
+import { parseSnapshots, restorationsOf, snapshotsUntil, type Snapshot } from '../../../../provider/backup/snapshots';
 
 const snapshot = (id: string, time: string, hostname: string, ...tags: string[]): Snapshot => ({
   ...{ id, time, hostname, tags: ['home', ...tags] },
@@ -22,7 +17,7 @@ const SNAPSHOTS = [
 
 describe('snapshots to restore', () => {
   it('are the newest of each volume and folder of the machine', () => {
-    expect(restorationsOf('node1', SNAPSHOTS)).toEqual([
+    expect(restorationsOf('node1', SNAPSHOTS)).toMatchObject([
       { kind: 'volume', name: 'shop_db', snapshot: 'c', source: '/data/c' },
       { kind: 'folder', name: '/srv/photos', snapshot: 'b', source: '/data/b' },
     ]);

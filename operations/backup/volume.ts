@@ -1,0 +1,38 @@
+/** Restores one volume on a node of a running swarm: list the snapshots, choose one, fetch it, place it. */
+import { type BackupMachine, restoreStep } from '../../provider/backup/program';
+import { type Restoration } from '../../provider/backup/snapshots';
+
+export { liveBackupsOf } from '../../provider/backup/live-copies';
+export { listSnapshots } from '../../provider/backup/program';
+export { formatTime, type Restoration, type Snapshot } from '../../provider/backup/snapshots';
+
+/**
+ * Downloads a backup into a staging folder on Docker's disk, and compares it with the repository. Neither creates nor
+ * changes the volume, so its service may run. Does nothing if this restore has downloaded it before.
+ * @param restoreId part of a file name; the same for all tries of one restore, and another for the next restore
+ * @throws StepError if the backup can't be read, or the disk has no room
+ */
+export async function fetchVolume(
+  ssh: BackupMachine,
+  restoreId: string,
+  restoration: Restoration,
+  signal: AbortSignal,
+): Promise<void> {
+  await restoreStep(ssh, 'fetch_volume', restoreId, restoration, signal);
+}
+
+/**
+ * Replaces the files of a volume by those that `fetchVolume` has downloaded. A missing volume is created with the driver,
+ * options and labels of the backup. With the same `restoreId`, it goes on after an interruption, and leaves a restored volume
+ * alone. After a failure, the volume may be incomplete until then.
+ * @returns the folder of the machine that has the replaced files; undefined if there were none
+ * @throws StepError if a running container of this machine uses the volume, or it can't be mounted
+ */
+export async function placeVolume(
+  ssh: BackupMachine,
+  restoreId: string,
+  restoration: Restoration,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  return (await restoreStep(ssh, 'place_volume', restoreId, restoration, signal)) || undefined;
+}

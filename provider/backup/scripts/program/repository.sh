@@ -1,0 +1,119 @@
+# shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
+# Opens, creates and tidies the repository. Everything works with restic 0.12.1, which Ubuntu 22.04 has.
+
+# when_unlocked COMMAND...: repeats a command while another process has locked the repository, and removes stale locks.
+# The command's messages are shown only if it fails.
+when_unlocked() {
+  local end=$((SECONDS + LOCK_SECONDS)) tries=0 messages status holder
+  messages=$(mktemp --tmpdir="$scratch")
+  until ("$@") 2>"$messages"; do
+    status=$?
+    holder=$(grep -o -m 1 'already locked.*' "$messages") || { cat "$messages" >&2 && return "$status"; }
+    [ "$SECONDS" -lt "$end" ] ||
+      stop "the repository is $holder" 'if that process has ended, run: swarm-backup restic unlock --remove-all'
+    # Short waits are usual, as all machines start together.
+    [ "$((tries += 1))" != 3 ] || progress "waiting: the repository is $holder"
+    restic_within "$ANSWER_SECONDS" unlock >/dev/null 2>&1
+    sleep "$((tries < 30 ? tries : 30))"
+  done
+}
+
+# repository ARG...: runs restic once the repository isn't locked.
+repository() { when_unlocked restic "$@"; }
+
+# restic_within SECONDS ARG...: SIGINT is the only signal on which every version removes its lock.
+restic_within() { timeout --signal INT --kill-after 2 "$1" restic "${@:2}"; }
+
+# open_repository: fails soon, with the reason, unless the repository can be read.
+open_repository() {
+  local status messages fix='check the storage, backup.repository and the credentials for it'
+  restic_within "$ANSWER_SECONDS" cat config --no-lock >/dev/null 2>"$scratch/open" && return
+  status=$?
+  messages=$(sed '/^Is there a repository/,$d' "$scratch/open" | last_lines)
+  case $messages in
+    *'wrong password'*)
+      stop 'wrong password: backup.password does not open the repository' \
+        'set the password that it has; for a new one, see "Change the password" in backups.md'
+      ;;
+    *'unsupported repository version'*)
+      stop "$(restic version | cut -d ' ' -f 1,2) can't read the repository, which a newer restic has made" \
+        'put restic 0.14 or later into /usr/local/bin of this machine, or set a new backup.repository'
+      ;;
+  esac
+  ! is_timeout "$status" || stop "the storage did not answer within $ANSWER_SECONDS s${messages:+: ${messages%%; *}}" "$fix"
+  stop "$messages" "$fix"
+}
+
+# prepare: creates the repository if there is none, in the format that every version of restic reads.
+prepare() {
+  local messages format=()
+  messages=$(open_repository 2>&1) && return
+  [[ $(restic init --help) != *--repository-version* ]] || format=(--repository-version 1)
+  restic_within "$ANSWER_SECONDS" init "${format[@]}" >/dev/null 2>&1 || stop "$messages"
+}
+
+# snapshots: takes no lock, like everything that a restore does: a lost machine may have left one behind.
+snapshots() { open_repository && restic snapshots --no-lock --json --tag "$ENVIRONMENT"; }
+
+# leave_note TAGS: tells the other machines something, as the tags of a snapshot without data.
+leave_note() { echo note >"$state/note" && repository backup --quiet --host "$MACHINE" --tag "$1" "$state/note" >/dev/null; }
+
+# storage_free: prints the free bytes of the repository's disk; nothing for storage that doesn't tell, such as S3.
+storage_free() {
+  local place=${RESTIC_REPOSITORY#sftp:}
+  case $RESTIC_REPOSITORY in
+    /*) df --output=avail --block-size=1 "$place" | tail -n 1 ;;
+    sftp://*) sftp_free "$RESTIC_REPOSITORY" ;;
+    sftp:*) sftp_free "$place" ;;
+  esac 2>/dev/null
+}
+
+# sftp_free DESTINATION
+sftp_free() {
+  echo df | timeout 60 sftp -q -S "$(command -v ssh)" -b - -- "$1" | awk '$3 ~ /^[0-9]+$/ { printf "%.0f\n", $3 * 1024 }'
+}
+
+# require_storage PATH: fails if the repository has no room for what a backup of the path adds, counted without compression.
+# On a full disk, restic can't even write the lock that it needs to delete old backups.
+require_storage() {
+  local free added
+  free=$(storage_free)
+  [ -n "$free" ] && [ "$(du --summarize --bytes "$1" 2>/dev/null | cut -f 1)" -ge "$((free - RESERVE))" ] || return 0
+  added=$(restic backup --dry-run --no-lock --json --quiet --host "$MACHINE" -- "$1" 2>/dev/null | field data_added)
+  [ -n "$added" ] || added=$(changed_bytes "$1")
+  [ "$((added + RESERVE))" -le "$free" ] ||
+    stop "the storage has $((free / 1000000)) MB free, but $(((added + RESERVE) / 1000000)) MB are needed: make room there"
+}
+
+# changed_bytes PATH: prints the size of the files that have changed since their last backup. For restic before 0.13, which
+# has no --dry-run.
+changed_bytes() {
+  local last
+  last=$(restic snapshots --no-lock --json --host "$MACHINE" --path "$1" | field time | tail -n 1)
+  find "$1" -type f -newerct "${last:-@0}" -printf '%s\n' | awk '{ sum += $1 } END { printf "%.0f\n", sum }'
+}
+
+# tidy: deletes old backups of all machines.
+tidy() {
+  local list ids names name
+  list=$(repository snapshots --json --tag "$ENVIRONMENT" | sed 's/{"time"/\n&/g') || return
+  # An incomplete snapshot must not take the place of a day's good one. It stays for a while, as it may be all there is.
+  mapfile -t ids < <(grep -oP '"rejects:\K[0-9a-f]+' <<<"$list")
+  if [ ${#ids[@]} -gt 0 ]; then
+    repository tag --set "incomplete:$ENVIRONMENT" "${ids[@]}" || return
+    repository forget --tag "incomplete:$ENVIRONMENT" --keep-within 48h || return
+  fi
+  mapfile -t ids < <(grep '"tags":[^]]*,"unfinished"' <<<"$list" | field short_id)
+  if [ ${#ids[@]} -gt 0 ]; then repository forget "${ids[@]}" || return; fi
+  repository forget --tag "inventory:$ENVIRONMENT" --keep-last 1 || return
+  # Name by name, as the other tags and the paths of a volume change over time.
+  mapfile -t names < <(grep -oP '"tags":[^]]*?,"\K(volume|folder):[^"]+' <<<"$list" | sort --unique)
+  for name in "${names[@]}"; do forget_old --tag "$ENVIRONMENT,$name" --group-by host || return; done
+  forget_old --tag "$ENVIRONMENT" --path "$state/swarm" || return
+  forget_old --tag "$ENVIRONMENT" --path "$state/project.tar" || return
+  [ -z "$(find "$state/pruned" -mtime "-$PRUNE_DAYS" 2>/dev/null)" ] || return 0
+  repository prune && touch "$state/pruned"
+} >/dev/null
+
+# forget_old OPTION...: applies `keep` to the snapshots that the options select.
+forget_old() { [ ${#KEEP[@]} = 0 ] || repository forget "$@" "${KEEP[@]}"; }

@@ -1,0 +1,130 @@
+# shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
+# A whole backup of this machine, and its result.
+
+results=()
+failures=0
+
+# is_first: true on one machine of the swarm, which does what is needed once: the first manager by its id that isn't the
+# leader, or the leader if there is no other. A manager whose engine stands still for a moment (see save_swarm) counts as
+# unreachable, but as Ready. Also true outside a swarm.
+is_first() {
+  local role own
+  read -r role own < <(docker info --format '{{.Swarm.ControlAvailable}} {{.Swarm.NodeID}}')
+  [ -n "$own" ] || return 0
+  [ "$role" = true ] || return 1
+  [ "$own" = "$(docker node ls --filter role=manager --format '{{.Status}} {{.ID}} {{.ManagerStatus}}' |
+    awk '$1 == "Ready" { print ($3 == "Leader") + 0, $2 }' | sort | sed -n '1s/.* //p')" ]
+}
+
+add_result() { results+=("$1") && printf '%s\n' "$1"; }
+
+# add_failure NAME CAUSE
+add_failure() { failures=$((failures + 1)) && add_result "$1: failed: $2"; }
+
+# step NAME COMMAND...: runs a command in a subshell, and adds its failure to the results. Its output is in $scratch/output.
+step() {
+  ("${@:2}") >"$scratch/output" 2>"$scratch/messages" && return
+  add_failure "$1" "$(last_lines <"$scratch/messages")"
+  return 1
+}
+
+# attempt NAME COMMAND...: a step that saves something.
+attempt() {
+  local seconds=$SECONDS
+  progress "saving the $1"
+  step "$@" && add_result "$1: saved in $((SECONDS - seconds)) s ($(<"$scratch/output"))"
+}
+
+# report URL: sends the results. The URL may contain a key, so it is no argument.
+report() {
+  [ -n "$1" ] || return 0
+  printf '%s\n' "$ENVIRONMENT, $MACHINE: $2" "${results[@]}" |
+    curl --silent --show-error --fail --max-time 30 --config <(printf 'url = "%s"\n' "$1") --data-binary @- >/dev/null ||
+    echo 'the report could not be sent' >&2
+}
+
+# plan: notes when the schedule wants the next backup, for `status` and for alarms (stacks/home/visualizer).
+plan() {
+  local next
+  # In UTC, as `date` doesn't know all names of time zones.
+  next=$(systemd-analyze calendar "$SCHEDULE" 2>/dev/null | sed -n 's/^ *\(Next elapse\|(in UTC)\): [A-Za-z]* \(.* UTC\)$/\2/p' | tail -n 1)
+  if [ -n "$next" ]; then date --date="$next" +%s >"$state/due"; else rm -f "$state/due"; fi
+}
+
+# save_volumes: saves the volumes that this machine has, and adds the others to `elsewhere`.
+save_volumes() {
+  local index name own=()
+  for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
+    name=${VOLUMES[index]}
+    if volume_folder "$name" >/dev/null 2>&1; then own[index]=$name; else elsewhere+=("$name"); fi
+  done
+  step 'listing its volumes' publish_inventory "${own[@]}"
+  for index in "${!own[@]}"; do attempt "volume ${own[index]}" save_volume "${VOLUMES[@]:index:4}"; done
+}
+
+# require_elsewhere START NAME...: adds a failure for each volume that no other machine backs up either.
+require_elsewhere() {
+  # Machines in other time zones have started earlier, but after this machine's previous backup.
+  local since=$(($1 - INTERVAL_SECONDS + 300)) end=$((SECONDS + INVENTORY_SECONDS)) tries=0 name
+  while :; do
+    step 'looking for the volumes of other nodes' unclaimed_volumes "$since" "${@:2}" || return
+    if [ ! -s "$scratch/output" ] || [ "$SECONDS" -ge "$end" ]; then break; fi
+    [ "$((tries += 1))" != 2 ] || progress "waiting for a node that has $(xargs <"$scratch/output")"
+    sleep "$((tries * 3))"
+  done
+  while read -r name; do
+    if has_volume "$name"; then
+      add_failure "volume $name" 'it is not mounted on any node; fix: start a service that uses it'
+    else
+      add_failure "volume $name" 'no node has it; fix: start its node and service, or correct backup.volumes (<stack>_<volume>)'
+    fi
+  done <"$scratch/output"
+}
+
+save_everything() {
+  local start index first='' elsewhere=()
+  start=$(date +%s)
+  # Other machines can't tell for half an hour that a lock of this one is stale.
+  restic_within "$ANSWER_SECONDS" unlock >/dev/null 2>&1
+  step 'marking incomplete snapshots' reject_incomplete
+  if docker info >/dev/null 2>&1; then
+    [ ${#VOLUMES[@]} = 0 ] || save_volumes
+    if is_first; then first=yes; fi
+    if [ -n "$first" ] && [ -n "$(docker info --format '{{.Swarm.NodeID}}')" ]; then attempt 'state of the swarm' save_swarm; fi
+  elif [ ${#VOLUMES[@]} -gt 0 ]; then
+    add_failure volumes 'Docker does not run'
+  fi
+  for ((index = 0; index < ${#FOLDERS[@]}; index += 3)); do
+    attempt "folder ${FOLDERS[index]}" save_folder "${FOLDERS[@]:index:3}"
+  done
+  if [ ${#elsewhere[@]} -gt 0 ] && sees_all_inventories; then require_elsewhere "$start" "${elsewhere[@]}"; fi
+  [ -z "$first" ] || step 'deleting old backups' tidy
+}
+
+# finish: stores and reports the result.
+finish() {
+  { date --utc +%FT%TZ && printf '%s\n' "$failures" "${results[@]}"; } >"$state/result.new" &&
+    mv "$state/result.new" "$state/result" && rm "$state/running"
+  plan
+  if [ "$failures" = 0 ]; then report "$ON_SUCCESS" 'backup complete'; else report "$ON_FAILURE" 'backup failed'; fi
+  [ "$failures" = 0 ]
+}
+
+run() {
+  : >"$state/progress"
+  if [ -e "$state/running" ]; then
+    add_result 'continued the backup that was interrupted'
+    clean_up
+  fi
+  : >"$state/running" && sync "$state/running"
+  if step 'opening the repository' open_repository; then save_everything; fi
+  finish
+}
+
+# resume: runs whenever the service has ended. If it was stopped, killed or has timed out, that is a failed backup.
+resume() {
+  clean_up
+  [ -e "$state/running" ] || return 0
+  add_failure backup "it was ended before it was complete${SERVICE_RESULT:+ ($SERVICE_RESULT)}"
+  finish
+}

@@ -1,0 +1,98 @@
+# shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
+# Finds the files of volumes, the containers that use them, and the machines that have them.
+
+has_volume() { docker volume inspect "$1" >/dev/null 2>&1; }
+
+# volume_field NAME FIELD
+volume_field() { docker volume inspect "$1" --format "{{.$2}}"; }
+
+# volume_option NAME KEY
+volume_option() { docker volume inspect "$1" --format "{{with .Options}}{{or (index . \"$2\") \"\"}}{{end}}"; }
+
+# volume_kind NAME: prints plain, bind, mount (NFS and other file systems) or plugin.
+volume_kind() {
+  if [ "$(volume_field "$1" Driver)" != local ]; then
+    echo plugin
+  elif [ -z "$(volume_option "$1" device)" ]; then
+    echo plain
+  elif [[ ,$(volume_option "$1" o), =~ ,r?bind, ]]; then
+    echo bind
+  else
+    echo mount
+  fi
+}
+
+# volume_folder NAME: prints the folder with a volume's files. Fails if they aren't mounted: Docker mounts them only for
+# containers, and has an empty folder otherwise.
+volume_folder() {
+  local folder
+  folder=$(volume_field "$1" Mountpoint) || return
+  case $(volume_kind "$1") in
+    bind) folder=$(volume_option "$1" device) ;;
+    mount) findmnt --mountpoint "$folder" >/dev/null || return ;;
+    plugin) [ -n "$(containers_of "$1")$(ls -A "$folder" 2>/dev/null)" ] || return ;;
+  esac
+  readlink --canonicalize-missing "$folder"
+}
+
+# mount_volume NAME FOLDER: mounts a volume as Docker's driver `local` does: without helper programs, and with the address
+# of its server. The options go through a file, as they may contain a password.
+mount_volume() {
+  local device options address end=$((SECONDS + MOUNT_SECONDS))
+  device=$(volume_option "$1" device) options=$(volume_option "$1" o)
+  if [[ ,$options =~ ,addr=([^,]+) ]] && read -r address _ < <(getent ahosts "${BASH_REMATCH[1]}"); then
+    options=${options/"addr=${BASH_REMATCH[1]}"/addr=$address}
+  fi
+  options=${options:-defaults}
+  printf '%s %s %s %s\n' "${device// /\\040}" "$2" "$(volume_option "$1" type)" "${options// /\\040}" >"$scratch/fstab"
+  mkdir -p "$2"
+  until mountpoint --quiet "$2" || timeout 60 mount --internal-only --fstab "$scratch/fstab" "$2" 2>"$scratch/mount"; do
+    [ "$SECONDS" -lt "$end" ] ||
+      stop "$device can't be mounted: $(last_lines <"$scratch/mount")" 'check that its server runs and has this folder'
+    sleep 3
+  done
+}
+
+# containers_of NAME: prints the ids of the running containers that use a volume.
+containers_of() { docker ps --quiet --filter "volume=$1" --filter status=running; }
+
+# users_of NAME: prints the names of the running and paused containers that use a volume. Those of tasks lose their id,
+# which leaves <service>.<slot>, or <service>.<node id> for a global service.
+users_of() { docker ps --format '{{.Names}}' --filter "volume=$1" | sed -E 's/\.[a-z0-9]{25}$//'; }
+
+# usage_tags NAME FOLDER: prints the tags by which a restore finds the live copy, each after a comma (live-copies.ts).
+usage_tags() {
+  local users
+  mapfile -t users < <(users_of "$1")
+  if is_shared "$2"; then printf ,shared; fi
+  if [ ${#users[@]} -gt 0 ]; then
+    printf ',live:%s' "${users[@]}"
+  else
+    find "$2" -type f ! -newermt now -printf '%Ts\n' | awk '$1 > last { last = $1 } END { printf ",written:%.0f", last }'
+  fi
+}
+
+# publish_inventory NAME...: tells the other machines which volumes this one backs up. Docker knows only its own volumes,
+# and the repository is all that the machines share.
+publish_inventory() {
+  local name tags=inventory:$ENVIRONMENT
+  for name; do tags+=,has:$name; done
+  leave_note "$tags"
+}
+
+# sees_all_inventories: false if each machine of a swarm has a repository on its own disk.
+sees_all_inventories() {
+  [[ $RESTIC_REPOSITORY != /* ]] || is_shared "$RESTIC_REPOSITORY" ||
+    [[ $(docker info --format '{{.Swarm.NodeID}}:{{.Swarm.Nodes}}') =~ ^:|:1$ ]]
+}
+
+# unclaimed_volumes SINCE NAME...: prints the volumes that are in no machine's last inventory. Inventories before the time
+# SINCE don't count, as their machines may be gone.
+unclaimed_volumes() {
+  local list line current='' name
+  list=$(repository snapshots --json --latest 1 --tag "inventory:$ENVIRONMENT" --group-by host) || return
+  while read -r line; do
+    [[ $line != *'"has:'* ]] || [ "$(date --date="$(field time <<<"$line")" +%s)" -lt "$1" ] || current+=$line
+  done <<<"${list//'"time"'/$'\n"time"'}"
+  for name in "${@:2}"; do [[ $current == *"\"has:$name\""* ]] || echo "$name"; done
+}

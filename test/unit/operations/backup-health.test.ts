@@ -1,0 +1,51 @@
+import fc from 'fast-check';
+import { backupHealthOf, backupHealthText, unknownBackup } from '../../../operations/backup/health';
+import { unmentionedVolumes } from '../../../operations/backup/result';
+
+const NOW = Date.parse('2026-12-20T12:00:00Z') / 1000;
+const GOOD = '2026-12-20T03:00:00Z\n0\nvolume a: saved in 1 s\n';
+const BAD = '2026-12-20T03:00:00Z\n1\nvolume a: saved in 1 s\nvolume b: failed: no node has it\n';
+const output = (dueInHours: number, result: string, activity = 'idle', timer = 'active'): string =>
+  [NOW, NOW + dueInHours * 3600, timer, activity, result].join('\n');
+
+describe('the backups of a node', () => {
+  it.each([
+    ['complete', 'after a good one', output(15, GOOD)],
+    ['complete', 'while the next one runs', output(-1, GOOD, 'running')],
+    ['scheduled', 'before the first is due', output(1, '')],
+    ['overdue', 'if the first is missing', output(-1, '')],
+    ['overdue', 'if the next is missing', output(-1, GOOD)],
+    ['overdue', 'if one hangs', output(-13, GOOD, 'running')],
+    ['failed', 'after a bad one', output(15, BAD)],
+    ['failed', 'after a power cut', output(15, GOOD, 'interrupted')],
+    ['stopped', 'without a timer', output(15, GOOD, 'idle', 'inactive')],
+    ['unknown', 'with a damaged result', output(15, 'text')],
+  ])('are %s %s', (state, _, text) => {
+    const health = backupHealthOf('node1', text);
+    expect(health.state).toBe(state);
+    expect(health.problems.length === 0).toBe(state === 'complete' || state === 'scheduled');
+  });
+
+  it('are never healthy by arbitrary output', () => {
+    fc.assert(
+      fc.property(fc.array(fc.oneof(fc.string(), fc.nat().map(String))), (lines) => {
+        expect(backupHealthOf('node1', lines.join('\n')).problems).not.toEqual([]);
+      }),
+      { numRuns: 500, seed: 1 },
+    );
+  });
+
+  it('are shown with age, result and reason', () => {
+    const text = backupHealthText('home', [
+      backupHealthOf('node1', output(15, BAD)),
+      unknownBackup('node2', 'it is off'),
+    ]);
+    expect(text).toMatch(/^node1 +9 h ago +failed\nnode2 +unknown +unknown$/m);
+    expect(text).toContain('node1: backup failed\n  volume b: failed: no node has it\n  fix: ');
+  });
+
+  it('lack the volumes that no result mentions', () => {
+    const result = { finished: new Date(0), succeeded: true, lines: ['volume shop_db: saved in 1 s'] };
+    expect(unmentionedVolumes(['shop', 'shop_db'], [result])).toEqual(['shop']);
+  });
+});
