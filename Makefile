@@ -20,6 +20,7 @@ WATCH =
 CHECK =
 # For backup and restore.
 VERIFY =
+LIST =
 BEFORE =
 export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE
 
@@ -73,8 +74,8 @@ off: ## stop all services in order and switch all machines off
 on: ## switch the machines on that can be woken, and bring the swarm and its services back
 	@exec tools/command on '$(ENV)'
 
-backup: ## back up volumes, folders, the swarm's state and this project now; VERIFY=1 proves it by restoring elsewhere
-	@exec tools/command backup '$(ENV)' $(if $(VERIFY),--verify)
+backup: ## back up volumes, folders, the swarm's state and this project now; VERIFY=1 proves it by restoring elsewhere, LIST=1 only lists backups
+	@exec tools/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
 
 restore: ## set up the environment on new machines, with its data from the last backups, or those until BEFORE=2026-12-20
 	@exec tools/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE")
