@@ -72,7 +72,7 @@ async function update(
   const rebooted = updated.filter(({ updates }) => updates.rebootFor.length > 0);
   const failed = [...found, ...results].filter((node) => !hasSucceeded(node)).length;
   console.log(
-    `\n${updated.length} of ${found.length} nodes updated, ${rebooted.length} of them rebooted; ${failed} failed`,
+    `\n${updated.length} of ${found.length} nodes updated, ${rebooted.length} of them rebooted; ${failed} failed${heldBackNote([...found, ...results])}`,
   );
   return failed === 0;
 }
@@ -98,17 +98,26 @@ function needsUpdate(node: NodeUpdate): boolean {
   return hasSucceeded(node) && node.updates.packages.length + node.updates.rebootFor.length > 0;
 }
 
-/** Returns a line for each node: how many packages have newer versions, and why it has to reboot. */
+/** Returns a line for each node: how many packages have newer versions, and why it has to reboot; then the errors. */
 export function updatesTable(found: readonly NodeUpdate[]): string {
-  return align(found.map((node) => [node.name, ...updateCells(node)]));
+  const errors = found.flatMap((node) => (hasSucceeded(node) ? [] : [`error: ${messageOf(node.failure)}`]));
+  return [align(found.map((node) => [node.name, ...updateCells(node)])), ...errors].join('\n');
 }
 
 function updateCells(node: NodeUpdate): string[] {
-  if (!hasSucceeded(node)) return [messageOf(node.failure).replaceAll('\n', ' ')];
-  const { packages, rebootFor } = node.updates;
-  if (packages.length + rebootFor.length === 0) return ['up to date'];
-  const count = `${packages.length} package${packages.length === 1 ? '' : 's'}`;
-  return [count, rebootFor.length > 0 ? `reboots for ${shortList(rebootFor)}` : 'no reboot'];
+  if (!hasSucceeded(node)) return ['unknown'];
+  const { packages, rebootFor, heldBack = [] } = node.updates;
+  const held = heldBack.length > 0 ? [`held back: ${shortList(heldBack)}`] : [];
+  if (packages.length + rebootFor.length + held.length === 0) return ['up to date'];
+  const count =
+    packages.length === 0 ? 'nothing to install' : `${packages.length} package${packages.length === 1 ? '' : 's'}`;
+  return [count, rebootFor.length > 0 ? `reboots for ${shortList(rebootFor)}` : 'no reboot', ...held];
+}
+
+/** Returns the end of the last line, which names the packages that are still outdated; empty if there are none. */
+function heldBackNote(nodes: readonly NodeUpdate[]): string {
+  const names = new Set(nodes.filter(hasSucceeded).flatMap(({ updates }) => updates.heldBack ?? []));
+  return names.size > 0 ? `; held back: ${shortList([...names])}` : '';
 }
 
 function shortList(names: readonly string[]): string {

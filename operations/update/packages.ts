@@ -10,6 +10,8 @@ export interface PackageUpdates {
   packages: { name: string; version: string }[];
   /** Packages whose old version stays in use until the machine reboots. */
   rebootFor: string[];
+  /** Packages that don't get their newer version: held, excluded, phased, or with unmet dependencies. */
+  heldBack?: string[];
 }
 
 type Action = 'look' | 'download' | 'update';
@@ -27,7 +29,8 @@ const LAST_LINES = 5;
 
 /**
  * Looks for updates, downloads them or installs them.
- * @returns the available updates for `look`; for `update`, only the reasons to reboot; for `download`, nothing
+ * @returns the available updates for `look`; for `update`, held-back packages and the reasons to reboot; for
+ * `download`, nothing
  * @throws StepError with the package manager's last lines
  */
 export async function managePackages(
@@ -42,7 +45,9 @@ export async function managePackages(
     signal: context.signal,
   });
   if (code === 0) return parseUpdates(stdout);
-  const words = stderr.trim().split('\n').slice(-LAST_LINES).join('\n');
+  const lines = stderr.trim().split('\n');
+  const errors = lines.filter((line) => line.startsWith('E: '));
+  const words = (action === 'look' && errors.length > 0 ? errors : lines).slice(-LAST_LINES).join('\n');
   throw new StepError({
     machine: ssh.machine,
     step: STEPS[action],
@@ -55,6 +60,8 @@ export async function managePackages(
 export function parseUpdates(output: string): PackageUpdates {
   const lines = output.split('\n').map((line) => line.split(' '));
   const packages = lines.flatMap(([kind, name = '', version = '']) => (kind === 'package' ? [{ name, version }] : []));
-  const rebootFor = lines.flatMap(([kind, name = '']) => (kind === 'reboot' ? [name] : []));
-  return { packages, rebootFor: [...new Set(rebootFor)] };
+  const namesOf = (wanted: string): string[] => [
+    ...new Set(lines.flatMap(([kind, name = '']) => (kind === wanted ? [name] : []))),
+  ];
+  return { packages, rebootFor: namesOf('reboot'), heldBack: namesOf('held') };
 }

@@ -22,6 +22,10 @@ export function aptFailure(stdout: string, stderr: string): Failure {
     /^E: |^dpkg: error|No space left|has version|in no repository/.test(line);
   // dpkg prints the reason on the line after its error.
   const telling = lines.filter((line, at) => isTelling(line) || /^dpkg: error .*:$/.test(lines[at - 1] ?? ''));
+  // apt only warns of a mirror that it can't reach, and then misses its packages.
+  const unreachable = lines.find((line) => line.startsWith('W: Failed to fetch'));
+  const missing = telling.find((line) => NOT_OFFERED.test(line));
+  if (unreachable && missing) return { cause: `${unreachable}; ${missing}`, fix: `${NETWORK}; or ${VERSION}` };
   return explain(
     telling,
     lines,
@@ -61,6 +65,8 @@ function explain(telling: string[], lines: string[], fixes: Fixes, otherwise: st
 
 const SPACE = 'free some space or give the machine a larger disk; the next run completes the installation';
 const VERSION = 'choose a version that the machine’s repositories contain, or set engine.source to one that does';
+const NETWORK = 'check the machine’s network, DNS and apt sources';
+const NOT_OFFERED = /has version|in no repository|Unable to locate|no installation candidate/;
 
 const APT_FIXES: Fixes = [
   {
@@ -72,14 +78,14 @@ const APT_FIXES: Fixes = [
     pattern: /is not signed|NO_PUBKEY|couldn't be verified|invalid signature/i,
     fix: 'set the fingerprint and key of engine.source to those that the repository is signed with',
   },
-  { pattern: /has version|in no repository|Unable to locate|no installation candidate/, fix: VERSION },
+  { pattern: NOT_OFFERED, fix: VERSION },
   {
     pattern: /does not have a Release file|404 +Not Found/,
     fix: 'check the address, suite and components of engine.source: the repository does not contain them',
   },
   {
     pattern: /Temporary failure resolving|Could not connect|Unable to fetch|Failed to fetch/,
-    fix: 'check the machine’s network, DNS and apt sources',
+    fix: NETWORK,
   },
   { pattern: /lock/, fix: 'another apt is running on the machine; run it again when it has finished' },
 ];

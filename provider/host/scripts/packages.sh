@@ -26,7 +26,13 @@ apt_install() {
   apt_get install --no-install-recommends "$@" && return
   patiently dpkg --configure -a --force-confold || true
   apt_get install --fix-broken --no-install-recommends || true
-  apt_get update && apt_get install --no-install-recommends "$@"
+  apt_get update || return
+  # apt only warns of a mirror that it can't reach. That is the cause if the others lack a package.
+  local unreachable
+  unreachable=$(sed -n '/^W: Failed to fetch/ { s/^W/E/p; q; }' <<<"$output")
+  apt_get install --no-install-recommends "$@" && return
+  output=${unreachable:+$unreachable$'\n'}$output
+  return 1
 }
 
 # why: prints the errors of the package manager on one line; without any, the end of its output.

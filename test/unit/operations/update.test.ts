@@ -13,6 +13,7 @@ describe('updates of a machine', () => {
         { name: 'curl', version: '8.15.0-1' },
       ],
       rebootFor: ['libc6', 'reboot-required'],
+      heldBack: [],
     });
   });
 
@@ -22,13 +23,16 @@ describe('updates of a machine', () => {
       { name: 'node2', updates: { packages: [{ name: 'curl', version: '8' }], rebootFor: [] } },
       { name: 'node3', updates: { packages: [], rebootFor: [] } },
       { name: 'node4', failure: new Error('node4: no answer') },
+      { name: 'node5', updates: parseUpdates('held docker.io\n') },
     ];
     expect(updatesTable(found)).toBe(
       [
-        'node1  2 packages        reboots for libc6, reboot-required',
-        'node2  1 package         no reboot',
+        'node1  2 packages          reboots for libc6, reboot-required',
+        'node2  1 package           no reboot',
         'node3  up to date',
-        'node4  node4: no answer',
+        'node4  unknown',
+        'node5  nothing to install  no reboot                           held back: docker.io',
+        'error: node4: no answer',
       ].join('\n'),
     );
   });
