@@ -2,10 +2,12 @@ import type { Command } from 'commander';
 import { commandLine, isPackaged } from '../core/command-line';
 import { selectNodes, nodesOf, runOn, textOf, prefixLines } from './nodes';
 import { Project, UsageError } from './project';
+import { remoteCommand } from './remote-command';
 
 interface Options {
   nodes: string;
   json?: true;
+  literal?: true;
 }
 
 export function addRun(program: Command): void {
@@ -13,11 +15,13 @@ export function addRun(program: Command): void {
     .command('run')
     .description('run a command as root on all or some nodes of an environment, in parallel')
     .argument('<environment>', 'name of the environment')
-    .argument('<command...>', "command for the node's shell; put -- before it if it has options")
+    .argument('<command...>', "command for the node's shell; after --, no word is taken for an option of run")
     .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
     .option('--json', 'print the results as JSON')
-    .action(async (environment: string, words: string[], { nodes, json }: Options) => {
-      const command = words.join(' ');
+    .option('--literal', "pass each word as one argument, without the node's shell splitting or expanding it")
+    .action(async (environment: string, words: string[], { nodes, json, literal }: Options) => {
+      const { command, splitsWords } = remoteCommand(words, literal);
+      if (splitsWords) console.error("warning: the node's shell splits words with spaces; --literal keeps them whole");
       const sample = isPackaged() ? `${commandLine('run', environment)} uptime` : "make run CMD='uptime'";
       if (command.trim() === '') throw new UsageError(`no command is given\n  fix: add one, as in: ${sample}`);
       const chosen = selectNodes(nodesOf({ project: Project.find(), environment }), nodes);

@@ -1,4 +1,5 @@
 /** Entry point of the command for tools/start.js. */
 import { main } from './main';
+import { separateRemoteCommand } from './remote-command';
 
-void main(process.argv.slice(2));
+void main(separateRemoteCommand(process.argv.slice(2)));
