@@ -1,7 +1,7 @@
 /** Prints the logs of all tasks of a service. */
 import type { Command } from 'commander';
 import type { LogLine } from '../core/docker/service-log';
-import { hostnameOf } from '../core/swarm/membership/nodes';
+import { hostnameOf, isReady } from '../core/swarm/membership/nodes';
 import type { ConnectedMachine } from '../provider/shared/access';
 import { targetOf } from './environment';
 import { UsageError } from './project';
@@ -50,6 +50,12 @@ async function printLog(
     0,
     ...tasks.map(({ ID, NodeID = '' }) => placeOf({ task: ID, node: NodeID }, names, slots).length),
   );
+  // Each node keeps the logs of its own tasks. This comes first, as the engine may wait for such a node.
+  const down = nodes.filter((node) => !isReady(node) && tasks.some(({ NodeID }) => NodeID === node.ID));
+  if (down.length > 0) {
+    console.error(`error: the log lacks the lines of nodes that are down: ${down.map(hostnameOf).join(', ')}`);
+    process.exitCode = 1;
+  }
   try {
     for await (const line of api.serviceLog(id, options, signal)) {
       console.log(`${placeOf(line, names, slots).padEnd(width)}  ${line.text}`);

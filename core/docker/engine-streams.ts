@@ -3,6 +3,9 @@
 /** Size of a frame's header. For containers without a terminal, the engine multiplexes stdout and stderr in frames. */
 export const HEADER_BYTES = 8;
 
+/** First byte of a frame with an error of the engine itself. Source: moby, stdcopy.Systemerr. */
+export const ERROR_STREAM = 3;
+
 /** Returns the text of a log answer, with or without frames. */
 export function unpackLog(log: Buffer): string {
   const parts: Buffer[] = [];
@@ -20,7 +23,8 @@ export function unpackLog(log: Buffer): string {
  * ContainerAttach, "Stream format".
  */
 export function frameEnd(log: Buffer, at: number): number | undefined {
-  const isFrame = log.length >= at + HEADER_BYTES && (log[at] ?? 3) <= 2 && log.readUIntBE(at + 1, 3) === 0;
+  const isFrame =
+    log.length >= at + HEADER_BYTES && log.readUInt8(at) <= ERROR_STREAM && log.readUIntBE(at + 1, 3) === 0;
   return isFrame ? at + HEADER_BYTES + log.readUInt32BE(at + 4) : undefined;
 }
 

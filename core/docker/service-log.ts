@@ -1,5 +1,5 @@
 /** Parses the log of a service into lines, each with its task. */
-import { frameEnd, HEADER_BYTES } from './engine-streams';
+import { ERROR_STREAM, frameEnd, HEADER_BYTES } from './engine-streams';
 
 /** A line printed by a task. */
 export interface LogLine {
@@ -13,25 +13,29 @@ export interface LogLine {
 /**
  * @param chunks the answer to `GET /services/<id>/logs?details=true`, split anywhere: frames, or plain text if the
  * service has a terminal
+ * @throws Error after the last line if the engine reports that the log is incomplete
  */
 export async function* logLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<LogLine> {
   let rest: Buffer = Buffer.alloc(0);
   // Output without a line break arrives in several frames.
   const begun = new Map<string, LogLine>();
+  const errors: string[] = [];
   for await (const chunk of chunks) {
     rest = Buffer.concat([rest, chunk]);
     for (let piece = firstPiece(rest); piece; piece = firstPiece(rest)) {
+      if (rest[0] === ERROR_STREAM) errors.push(piece.text.trim());
+      else yield* completed(parseDetails(piece.text), begun);
       rest = rest.subarray(piece.end);
-      yield* completed(parseDetails(piece.text), begun);
     }
   }
   if (rest.length > 0) yield { text: rest.toString('utf8').replace(/\r?\n$/, '') };
   yield* begun.values();
+  if (errors.length > 0) throw new Error(`the log is incomplete: ${errors.join('; ')}`);
 }
 
 /** Returns the first frame, or the first line of plain text, if it has arrived completely. */
 function firstPiece(bytes: Buffer): { text: string; end: number } | undefined {
-  const isText = (bytes[0] ?? 0) > 2;
+  const isText = (bytes[0] ?? 0) > ERROR_STREAM;
   const end = isText ? bytes.indexOf('\n') + 1 : (frameEnd(bytes, 0) ?? 0);
   if (end === 0 || end > bytes.length) return undefined;
   return { text: bytes.toString('utf8', isText ? 0 : HEADER_BYTES, end), end };

@@ -1,8 +1,8 @@
 /** Formats the tasks of a service as a table: the current ones, and their predecessors. */
 import { align } from '../../columns';
 import type { ApiNode, ApiTask } from '../../docker/types';
-import { compareNames } from '../membership/nodes';
-import { isWanted, nodeNameOf, reasonOf } from '../services/tasks';
+import { compareNames, isReady } from '../membership/nodes';
+import { isEnded, isWanted, nodeNameOf, reasonOf } from '../services/tasks';
 
 /** @param now milliseconds since 1970 */
 export function taskTable(tasks: readonly ApiTask[], nodes: readonly ApiNode[], now: number): string {
@@ -11,13 +11,16 @@ export function taskTable(tasks: readonly ApiTask[], nodes: readonly ApiNode[], 
   const sorted = [...tasks].sort(
     (one, other) => compareNames(place(one), place(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1),
   );
+  // The swarm keeps the last state that a node has reported.
+  const ready = new Set(nodes.filter(isReady).map(({ ID }) => ID));
+  const isUnknown = (task: ApiTask): boolean => !isEnded(task) && !!task.NodeID && !ready.has(task.NodeID);
   const rows = sorted.map((task) => [
     isWanted(task) ? place(task) : `  ${place(task)}`,
     nodeNameOf(task, byId) ?? 'not assigned',
-    task.Status.State,
+    isUnknown(task) ? 'unknown' : task.Status.State,
     ago(task.Status.Timestamp, now),
     (task.Spec.ContainerSpec?.Image ?? '').replace(/@sha256:.*/, ''),
-    reasonOf(task) ?? '',
+    isUnknown(task) ? `its node is down; last state: ${task.Status.State}` : (reasonOf(task) ?? ''),
   ]);
   return align([['TASK', 'NODE', 'STATE', 'SINCE', 'IMAGE', 'REASON'], ...rows]);
 }

@@ -34,7 +34,9 @@ export function isFailed(task: ApiTask): boolean {
 
 /** Returns why the task ended or can't start, if swarm knows it. */
 export function reasonOf({ Status: { Err, ContainerStatus } }: ApiTask): string | undefined {
-  return Err ?? (ContainerStatus?.ExitCode ? `exit code ${ContainerStatus.ExitCode}` : undefined);
+  // Docker reports -1 where it has no exit code, also for running tasks.
+  const code = ContainerStatus?.ExitCode ?? 0;
+  return Err ?? (code > 0 ? `exit code ${code}` : undefined);
 }
 
 /** Returns the newest task. */

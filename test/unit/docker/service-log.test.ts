@@ -53,3 +53,8 @@ test('the log of a service with a terminal is text alone', async () => {
     { text: 'three' },
   ]);
 });
+
+it('fails if the engine reports that a part of the log is missing', async () => {
+  const error = frame('Error grabbing logs: node n2 is not available\n', 3);
+  await expect(linesIn([LOG, error])).rejects.toThrow(/^the log is incomplete: .*n2 is not available$/);
+});
