@@ -6,6 +6,12 @@ export function addEnv(program: Command): void {
     .command('env')
     .description(`print shell settings for running pulumi directly: eval "$(npx ${program.name()} env)"`)
     .action(async () => {
-      process.exitCode = await Project.find().run('env');
+      process.exitCode = 1;
+      try {
+        process.exitCode = await Project.find().run('env');
+      } finally {
+        // `eval` ignores the exit status, and the next `pulumi` would use another state.
+        if (process.exitCode !== 0) console.log('false');
+      }
     });
 }

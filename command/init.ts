@@ -38,6 +38,7 @@ export function addInit(program: Command): void {
       for (const file of kept) console.log(`kept  ${file} (exists already)`);
       if (kept.includes('.gitignore'))
         console.log(`      make sure that it contains the lines ${IGNORED.join(' and ')}`);
+      checkKept(process.cwd(), kept, settings);
       console.log(nextSteps(settings));
     });
 }
@@ -125,6 +126,30 @@ function write(folder: string, files: Readonly<Record<string, string>>): { writt
     writeFileSync(path.join(folder, file), files[file] ?? '', { flag: 'wx' });
   }
   return { written, kept };
+}
+
+/** @throws Error if files that existed keep the project from being the one that was asked for */
+function checkKept(
+  folder: string,
+  kept: readonly string[],
+  { environment, kind, managers, workers }: ProjectSettings,
+): void {
+  const examples = listed(`${MANAGERS} ${WORKERS}`);
+  const needed: Record<string, string[]> = {
+    'Pulumi.yaml': ['providers'],
+    // In an existing project, the program may be the user's own, in any file.
+    'index.js': kept.includes('Pulumi.yaml') ? [] : [PACKAGE],
+    [`Pulumi.${environment}.yaml`]:
+      kind === 'aws' ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
+  };
+  for (const file of kept) {
+    const text = readFileSync(path.join(folder, file), 'utf8');
+    const missing = (needed[file] ?? []).filter((word) => !text.includes(word));
+    if (missing.length === 0) continue;
+    throw new Error(
+      `${file} exists already, and does not mention ${missing.join(', ')}\n  fix: edit it; or move it away, then run this again`,
+    );
+  }
 }
 
 function nextSteps({ environment, kind }: ProjectSettings): string {

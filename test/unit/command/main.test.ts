@@ -57,6 +57,11 @@ describe('a wrong command line', () => {
   });
 });
 
+it('env prints a failing command for eval if it has no settings', async () => {
+  expect(await run('env')).toBe(2);
+  expect(said[0]).toBe('false');
+});
+
 describe('init', () => {
   const FILES = ['.gitignore', 'Pulumi.home.yaml', 'Pulumi.yaml', 'index.js', 'stacks/web/compose.yaml'];
   const filesThere = (): string[] => {
@@ -97,6 +102,19 @@ describe('init', () => {
     expect([read('index.js'), read('.gitignore')]).toEqual(['mine', 'mine']);
     expect(said.join('\n')).toContain('kept  index.js (exists already)');
     expect(said.join('\n')).toContain('make sure that it contains the lines /node_modules/ and /.state/');
+  });
+
+  it('fails if the environment exists without the given machines, and succeeds if it has them', async () => {
+    await run('init', 'home', '--managers', '192.0.2.1');
+    expect([await run('init', 'home', '--managers', '192.0.2.1'), await run('init', 'home')]).toEqual([0, 0]);
+    expect(await run('init', 'home', '--managers', '192.0.2.7')).toBe(1);
+    expect(said.at(-1)).toContain('Pulumi.home.yaml exists already, and does not mention 192.0.2.7');
+  });
+
+  it.each(['Pulumi.yaml', 'index.js'])('fails if %s belongs to another project', async (file) => {
+    write(file, 'other');
+    expect(await run('init', 'home')).toBe(1);
+    expect(said.at(-1)).toContain(`${file} exists already`);
   });
 
   it('writes a module where package.json says that the files are', async () => {
