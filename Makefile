@@ -4,6 +4,9 @@
 ENV = dev
 # Additional options of pulumi for up, preview and down, such as: ARGS='--target ...'
 ARGS =
+# YES=1 agrees beforehand where up, down, off and on would ask.
+YES =
+YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
 # Parts of the tests. Default: all of lint unit provider visualizer browser e2e. Also parts of the benchmark.
 PARTS =
 # Test files for test-all, such as: ONLY='quorum storage'
@@ -40,7 +43,7 @@ help: ## list these targets
 	@echo 'ENV=<name> chooses the environment (Pulumi.<name>.yaml); currently $(ENV)'
 
 up: ## create or update the environment and show a summary; installs missing tools first
-	@exec tools/change up '$(ENV)' $(ARGS)
+	@exec tools/change up '$(ENV)' $(YES_OPTION) $(ARGS)
 	@exec tools/change summary '$(ENV)'
 
 preview: ## show what `make up` would change, without connecting to any machine
@@ -54,7 +57,7 @@ drift: ## report manual changes (drift) without changing anything
 	@exec node --import tsx tools/review/drift.ts '$(ENV)'
 
 down: ## delete the environment, its state and the machines created for it; ARGS can select single resources
-	@exec tools/destroy '$(ENV)' $(ARGS)
+	@exec tools/destroy $(YES_OPTION) '$(ENV)' $(ARGS)
 
 status: ## show nodes, quorum and services, with the reasons for problems, which make it fail; JSON=1, WATCH=1
 	@exec tools/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)
@@ -69,10 +72,10 @@ update: ## update the operating systems of all nodes, one at a time, services go
 	@exec tools/command update '$(ENV)' $(if $(CHECK),--check) --nodes "$$NODES"
 
 off: ## stop all services in order and switch all machines off
-	@exec tools/command off '$(ENV)'
+	@exec tools/command off '$(ENV)' $(YES_OPTION)
 
 on: ## switch the machines on that can be woken, and bring the swarm and its services back
-	@exec tools/command on '$(ENV)'
+	@exec tools/command on '$(ENV)' $(YES_OPTION)
 
 backup: ## back up volumes, folders, the swarm's state and this project now; VERIFY=1 proves it by restoring elsewhere, LIST=1 only lists backups
 	@exec tools/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
@@ -81,7 +84,7 @@ restore: ## set up the environment on new machines, with its data from the last 
 	@exec tools/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE")
 
 outputs: ## print the environment's outputs as JSON
-	@exec tools/run pulumi stack output --json --stack '$(ENV)'
+	@exec tools/command outputs '$(ENV)' --json
 
 # Keeps the command as typed; make would expand its dollar signs.
 override CMD := $(value CMD)
@@ -91,7 +94,7 @@ run: ## run a command as root on all nodes or some: CMD='uptime' NODES='node1 wo
 	@exec tools/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
 
 env: ## print shell settings for running pulumi directly: eval "$(make env)"
-	@exec tools/env
+	@tools/env || { echo false; exit 1; }
 
 setup: ## only install what the environment needs on this computer: npm packages, Pulumi, the lab's machine image
 	@exec tools/change setup '$(ENV)'

@@ -80,6 +80,14 @@ export function nodesAmong(resources: readonly Resource[]): Target[] {
     .sort((one, other) => compareNames(one.name, other.name));
 }
 
+/** Returns the outputs of an environment as `pulumi stack output` shows them, with its secrets hidden. */
+export function outputsIn(exported: string): object {
+  const hide = (_: string, value: unknown): unknown =>
+    isRecordOrList(value) && SIGNATURE_KEY in value ? '[secret]' : value;
+  const { deployment } = JSON.parse(exported, hide) as { deployment?: { resources?: Resource[] } };
+  return deployment?.resources?.find(({ type }) => type === 'pulumi:pulumi:Stack')?.outputs ?? {};
+}
+
 function decrypted(value: unknown): unknown {
   if (!isRecordOrList(value)) return value;
   if (Array.isArray(value)) return value.map(decrypted);

@@ -8,6 +8,7 @@ import { wake } from '../operations/power/wake';
 import { environmentCommand, targetOf } from './environment';
 import { nodesAmong, resourcesOf, runOn, type Target as Node } from './nodes';
 import { home } from './project';
+import { yesOption } from './question';
 import { interruption } from './swarm';
 
 /** Time for machines to boot, and for the user to press their power buttons, in seconds. */
@@ -16,34 +17,36 @@ const BETWEEN_LOOKS_MS = 3000;
 
 export function addOn(program: Command): void {
   const description = 'switch on the machines that can be woken, and bring the swarm and its services back';
-  environmentCommand(program, 'on', description).action(async (name: string | undefined) => {
-    const { project, environment } = targetOf(name);
-    const resources = resourcesOf({ project, environment });
-    const machines = nodesAmong(resources);
-    const signal = interruption();
-    const record = readRecord(project.folder, environment);
-    const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
-    const cards = machines.flatMap(({ name: node }) => declared.get(node) ?? record.hardwareAddresses[node] ?? []);
-    if (record.unfinished === 'on' && project.isUnfinished(environment)) {
-      console.log('continuing the start that was interrupted');
-    }
-    project.noteUnfinished(environment);
-    writeRecord(project.folder, environment, { ...record, unfinished: 'on' });
-    const place = { home, project: project.folder };
-    const { mayHaveMoved } = await wake(resources, place, cards);
-    // Machines of a cloud may have another public address after a stop. The refresh finds it.
-    if (!mayHaveMoved) await waitForMachines(machines, record.lastManager, signal);
-    if (signal.aborted) throw new Error(`interrupted\n  fix: to continue, run: ${commandLine('on', environment)}`);
-    const status = await project.run('change', ['up', environment, '--refresh']);
-    if (status === 0) {
-      writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
-      process.exitCode = await project.run('change', ['summary', environment]);
-      return;
-    }
-    const again = commandLine('on', environment);
-    console.error(`error: the swarm is not complete, see above\n  fix: correct that, then continue with: ${again}`);
-    process.exitCode = status;
-  });
+  environmentCommand(program, 'on', description)
+    .addOption(yesOption())
+    .action(async (name: string | undefined, { yes }: { yes?: true }) => {
+      const { project, environment } = targetOf(name);
+      const resources = resourcesOf({ project, environment });
+      const machines = nodesAmong(resources);
+      const signal = interruption();
+      const record = readRecord(project.folder, environment);
+      const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
+      const cards = machines.flatMap(({ name: node }) => declared.get(node) ?? record.hardwareAddresses[node] ?? []);
+      if (record.unfinished === 'on' && project.isUnfinished(environment)) {
+        console.log('continuing the start that was interrupted');
+      }
+      project.noteUnfinished(environment);
+      writeRecord(project.folder, environment, { ...record, switchedOff: [], unfinished: 'on' });
+      const place = { home, project: project.folder };
+      const { mayHaveMoved } = await wake(resources, place, cards);
+      // Machines of a cloud may have another public address after a stop. The refresh finds it.
+      if (!mayHaveMoved) await waitForMachines(machines, record.lastManager, signal);
+      if (signal.aborted) throw new Error(`interrupted\n  fix: to continue, run: ${commandLine('on', environment)}`);
+      const status = await project.run('change', ['up', environment, '--refresh', ...(yes ? ['--yes'] : [])]);
+      if (status === 0) {
+        writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
+        process.exitCode = await project.run('change', ['summary', environment, '--all-nodes']);
+        return;
+      }
+      const again = commandLine('on', environment);
+      console.error(`error: the swarm is not complete, see above\n  fix: correct that, then continue with: ${again}`);
+      process.exitCode = status;
+    });
 }
 
 /** Waits until all machines answer, but not longer than BOOT_SECONDS. */

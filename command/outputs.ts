@@ -8,6 +8,9 @@ export function addOutputs(program: Command): void {
     .option('--show-secrets', 'print secrets in plain text')
     .action(async (name: string | undefined, more: string[], { json, showSecrets }: Options) => {
       const { project, environment, options } = targetOf(name, more);
+      if (project.isUnfinished(environment)) {
+        console.error(`warning: ${environment} is off or its last run is unfinished, so its outputs may be outdated`);
+      }
       const chosen = [...(json ? ['--json'] : []), ...(showSecrets ? ['--show-secrets'] : [])];
       const args = ['pulumi', 'stack', 'output', ...chosen, '--stack', environment, ...options];
       process.exitCode = await project.run('run', args);

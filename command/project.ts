@@ -1,5 +1,5 @@
 /** The project folder of a command, and the scripts in tools/ that it runs, like the Makefile of a clone does. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import * as path from 'node:path';
@@ -63,15 +63,21 @@ export class Project {
    * @throws Error with Pulumi's error message
    */
   pulumi(args: readonly string[]): string {
-    const { status, stdout, stderr, error } = spawnSync('pulumi', args, {
+    const { status, stdout, stderr } = this.tryPulumi(args);
+    if (status !== 0) throw new Error(stderr.trim().replace(/^error: /, ''));
+    return stdout;
+  }
+
+  /** Runs `pulumi` with the project's settings, and returns its output even if it fails. */
+  tryPulumi(args: readonly string[]): SpawnSyncReturns<string> {
+    const result = spawnSync('pulumi', args, {
       cwd: this.folder,
       env: { ...this.variables, ...this.settings() },
       encoding: 'utf8',
       maxBuffer: 2 ** 30,
     });
-    if (error) throw error;
-    if (status !== 0) throw new Error(stderr.trim().replace(/^error: /, ''));
-    return stdout;
+    if (result.error) throw result.error;
+    return result;
   }
 
   /** Makes the next `up` refresh the state first, as after an unfinished run (note_begin in tools/state.sh). */

@@ -1,24 +1,96 @@
 import type { Command } from 'commander';
 import { commandLine } from '../core/command-line';
+import { messageOf } from '../core/errors';
+import { needsSudo } from '../core/ssh/shell';
+import { Access } from '../provider/shared/access';
+import { withDefaultLimits } from '../provider/shared/limits';
+import { pollUntilDone } from '../provider/shared/wait';
+import { nodesAmong, outputsIn, resourcesIn, type Target as Node } from './nodes';
+import { nodeProblems, serviceOutcomes, type ServiceOutcome, type SwarmView } from './outcome';
 import { Project } from './project';
+import { stacksAmong, type StoredStack } from './stacks';
 import { askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
+import { managersAmong } from './swarm';
 
-/** Prints the summary that is shown after `up`. */
-export function addSummary(program: Command): void {
-  program.command('summary <environment>', { hidden: true }).action(async (environment: string) => {
-    const outputs = readOutputs(Project.find(), environment);
-    const [answers, managers] = await Promise.all([askEndpoints(outputs), askManagers(outputs.dockerHosts ?? [])]);
-    console.log(`\n${renderSummary(environment, outputs, answers, managers)}`);
-  });
+/** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
+const RECOVERY_SECONDS = 120;
+
+interface Findings {
+  services: ServiceOutcome[];
+  /** A line for each node that isn't ready. */
+  nodes: string[];
+  /** Why the swarm couldn't be asked. */
+  failure?: string;
 }
 
-function readOutputs(project: Project, environment: string): Outputs {
+/** Prints the summary that is shown after `up`, and fails unless the services run. */
+export function addSummary(program: Command): void {
+  program
+    .command('summary <environment>', { hidden: true })
+    .option('--all-nodes', 'also fail if a node is down')
+    .action(async (environment: string, { allNodes = false }: { allNodes?: boolean }) => {
+      const exported = exportState(Project.find(), environment);
+      const outputs: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
+      const resources = resourcesIn(exported);
+      const nodes = nodesAmong(resources);
+      const [findings, managers] = await Promise.all([
+        askSwarm(nodes, stacksAmong(resources), allNodes),
+        askManagers(outputs.dockerHosts ?? []),
+      ]);
+      const answers = await askEndpoints(outputs);
+      const usesSudo = managersAmong(nodes).some(({ connection }) => needsSudo(connection));
+      const details = { services: findings.services, usesSudo };
+      console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
+      assertRunning(environment, findings, allNodes);
+    });
+}
+
+function assertRunning(environment: string, { services, nodes, failure }: Findings, allNodes: boolean): void {
+  if (failure !== undefined) throw new Error(`it is unknown whether ${environment} is running: ${failure}`);
+  if (!allNodes) for (const line of nodes) console.error(`warning: ${line}`);
+  const problems = [...(allNodes ? nodes : []), ...services.flatMap(({ problem }) => problem ?? [])];
+  if (problems.length === 0) return;
+  const fix = `fix: correct the cause, then run: ${commandLine('up', environment, '--refresh')}`;
+  throw new Error([`not everything in ${environment} is running`, ...problems, fix].join('\n  '));
+}
+
+/** Asks a manager what runs, and waits for services that may still be starting. */
+async function askSwarm(nodes: readonly Node[], stacks: readonly StoredStack[], allNodes: boolean): Promise<Findings> {
+  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [] };
+  // A program may deploy stacks to a swarm that it doesn't manage.
+  if (nodes.length === 0) return unknown;
+  const access = new Access();
+  const swarm = { managers: managersAmong(nodes), limits: nodes[0]?.limits };
+  const context = { isRefresh: true, signal: new AbortController().signal, status: console.error };
+  const limits = new Map(stacks.map(({ name, convergeTimeoutSeconds }) => [name, convergeTimeoutSeconds]));
+  const begin = Date.now();
+  const isWithin = (seconds = RECOVERY_SECONDS): boolean => Date.now() - begin < seconds * 1000;
+  const readSwarm = (): Promise<SwarmView> =>
+    access.onManager(swarm, context, async ({ api }) => {
+      const [members, services, tasks] = await Promise.all([api.nodes(), api.services(), api.tasks()]);
+      return { nodes: members, services, tasks };
+    });
   try {
-    const text = project.pulumi(['stack', 'output', '--json', '--stack', environment]);
-    return { nodes: [], endpoints: {}, ...(JSON.parse(text) as Partial<Outputs>) };
+    return await pollUntilDone<Findings>({ step: 'the swarm', intervalMs: 1000 }, context, async () => {
+      const view = await readSwarm();
+      const found: Findings = { services: serviceOutcomes(stacks, view), nodes: nodeProblems(nodes, view) };
+      const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
+      const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);
+      const pending = service?.problem ?? (waitsForNodes ? found.nodes[0] : undefined);
+      return pending === undefined ? { done: found } : { pending };
+    });
   } catch (error) {
-    const cause = error instanceof Error ? error.message : String(error);
+    return { ...unknown, failure: messageOf(error) };
+  } finally {
+    await access.close();
+  }
+}
+
+function exportState(project: Project, environment: string): string {
+  try {
+    return project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
+  } catch (error) {
     const fix = `if the environment doesn't exist yet, run: ${commandLine('up', environment)}`;
-    throw new Error(`the outputs of ${environment} can't be read: ${cause}\n  fix: ${fix}`, { cause: error });
+    throw new Error(`the state of ${environment} can't be read: ${messageOf(error)}\n  fix: ${fix}`, { cause: error });
   }
 }

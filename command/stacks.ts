@@ -1,4 +1,4 @@
-/** The stacks of an environment in the order in which they start. */
+/** The stacks of an environment, and the order in which they start. */
 import type { StackModel } from '../core/swarm/compose/model';
 import { wavesOf } from '../core/swarm/compose/order';
 import type { StackOrder } from '../operations/power/stop-order';
@@ -8,15 +8,31 @@ import type { Resource } from './nodes';
 
 const STACK = 'swarm:index:Stack';
 
+/** A stack as recorded in the state. */
+export interface StoredStack {
+  name: string;
+  model?: StackModel;
+  convergeTimeoutSeconds?: number;
+  /** Names of the stacks that it depends on. */
+  needs: string[];
+}
+
 /** @param resources of an environment's state */
-export function stackOrders(resources: readonly Resource[]): StackOrder[] {
+export function stacksAmong(resources: readonly Resource[]): StoredStack[] {
   const stacks = resources.filter(({ type }) => type === STACK);
   const names = new Map(stacks.map(({ urn, inputs }) => [urn, nameOf(inputs)]));
   return stacks.map(({ inputs, dependencies = [] }) => {
-    const name = nameOf(inputs);
-    const { model } = stackEncoding.decode(inputs as PropertyMap) as { model?: StackModel };
+    const { model, convergeTimeoutSeconds } = stackEncoding.decode(inputs as PropertyMap) as Partial<StoredStack>;
+    const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
+    return { name: nameOf(inputs), model, convergeTimeoutSeconds, needs };
+  });
+}
+
+/** @param resources of an environment's state */
+export function stackOrders(resources: readonly Resource[]): StackOrder[] {
+  return stacksAmong(resources).map(({ name, model, needs }) => {
     const startGroups = wavesOf(model?.services ?? {}).map((services) => services.map((each) => `${name}_${each}`));
-    return { name, needs: dependencies.flatMap((urn) => names.get(urn) ?? []), startGroups };
+    return { name, needs, startGroups };
   });
 }
 

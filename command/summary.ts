@@ -1,5 +1,5 @@
 /**
- * The summary after `up`: tables of nodes and services from the environment's outputs, with the result of a request to
+ * The summary after `up`: tables of nodes and services, with their running tasks, the result of a request to
  * each local endpoint, and addresses to open in a browser.
  */
 import * as http from 'node:http';
@@ -8,6 +8,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { align } from '../core/columns';
 import { commandLine } from '../core/command-line';
+import type { ServiceOutcome } from './outcome';
 
 /** The outputs of an environment that the summary uses; see environment/environment.ts. */
 export interface Outputs {
@@ -32,7 +33,15 @@ export interface Timeouts {
 const TIMEOUTS: Timeouts = { answer: 5000, connect: 20_000 };
 const RETRY_INTERVAL_MS = 500;
 
-const NOT_ASKED = 'not asked';
+const NO_ANSWER = 'no answer';
+
+/** What the swarm and the state add to the outputs. */
+export interface Details {
+  /** All services of the stacks. The outputs only have those with a published port. */
+  services?: readonly ServiceOutcome[];
+  /** True if the login isn't root, and so may have no access to Docker's socket. */
+  usesSudo?: boolean;
+}
 
 /**
  * Returns the summary of an environment as text, with one table for nodes and one for services.
@@ -43,21 +52,29 @@ export function renderSummary(
   outputs: Outputs,
   answers: Answers,
   managers: readonly boolean[] = [],
+  details: Details = {},
 ): string {
-  const services = listServices(outputs);
+  const services = listServices(outputs, details.services);
   const sections = [
     `Environment ${environment}: ${counted(outputs.nodes.length, 'node')}, ${counted(services.length, 'service')}`,
   ];
   if (outputs.nodes.length > 0) sections.push(table(['NODE', 'ROLE', 'ADDRESS', 'LABELS'], outputs.nodes.map(nodeRow)));
-  if (services.length > 0) sections.push(table(['SERVICE', 'URL', 'ANSWER'], services.flatMap(serviceRows(answers))));
+  const heading = ['SERVICE', 'TASKS', 'URL', answers.size > 0 ? 'ANSWER' : ''];
+  if (services.length > 0) sections.push(table(heading, services.flatMap(serviceRows(answers))));
+  if (services.some(({ urls }) => urls.some((url) => !answers.has(url)))) {
+    sections.push('URLs on other computers were not tested: a firewall may keep this one out.');
+  }
   const unreachable = unreachableManagers(outputs, managers);
   if (unreachable.length > 0) {
     const refresh = commandLine('up', undefined, '--refresh');
     sections.push(`No SSH connection to ${unreachable.join(', ')}: start these machines, then run: ${refresh}`);
   }
   const dockerHost = answeringManager(outputs.dockerHosts ?? [], managers);
-  if (dockerHost !== undefined) sections.push(`Docker on a manager:  DOCKER_HOST=${dockerHost}`);
-  const open = services.filter(({ urls }) => urls.length > 0);
+  const condition = details.usesSudo ? '  (if that user is in the group docker)' : '';
+  if (dockerHost !== undefined) sections.push(`Docker on a manager:  DOCKER_HOST=${dockerHost}${condition}`);
+  const open = services.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
+  const mute = services.filter((service) => service.urls.length > 0 && !open.includes(service));
+  if (mute.length > 0) sections.push(`No answer over HTTP from ${mute.map(({ name }) => name).join(', ')}`);
   if (open.length > 0) {
     const rows = open.map(({ name, urls }) => [name, addressToOpen(urls, answers)]);
     sections.push(`Open in a browser:\n${indent(align(rows))}`);
@@ -67,13 +84,19 @@ export function renderSummary(
 
 interface Service {
   name: string;
+  tasks: string;
   urls: string[];
 }
 
-function listServices({ endpoints }: Outputs): Service[] {
-  return Object.entries(endpoints).flatMap(([stack, services]) =>
-    Object.entries(services).map(([name, urls]) => ({ name: `${stack} ${name}`, urls })),
+function listServices({ endpoints }: Outputs, outcomes: readonly ServiceOutcome[] = []): Service[] {
+  const tasks = new Map(outcomes.map((one) => [`${one.stack} ${one.service}`, one.tasks]));
+  const urls = new Map<string, string[]>(
+    Object.entries(endpoints).flatMap(([stack, services]) =>
+      Object.entries(services).map(([name, own]) => [`${stack} ${name}`, own] as const),
+    ),
   );
+  const names = new Set([...urls.keys(), ...tasks.keys()]);
+  return [...names].map((name) => ({ name, tasks: tasks.get(name) ?? 'unknown', urls: urls.get(name) ?? [] }));
 }
 
 function nodeRow({ name, role, address, labels = {} }: Outputs['nodes'][number]): string[] {
@@ -82,10 +105,10 @@ function nodeRow({ name, role, address, labels = {} }: Outputs['nodes'][number])
 }
 
 function serviceRows(answers: Answers) {
-  return ({ name, urls }: Service): string[][] =>
+  return ({ name, tasks, urls }: Service): string[][] =>
     urls.length === 0
-      ? [[name, 'no published port', '']]
-      : urls.map((url, index) => [index === 0 ? name : '', url, answers.get(url) ?? NOT_ASKED]);
+      ? [[name, tasks, 'no published port', '']]
+      : urls.map((url, index) => [...(index === 0 ? [name, tasks] : ['', '']), url, answers.get(url) ?? '']);
 }
 
 /** Returns the first URL that answered, or else the first one. */
@@ -121,7 +144,7 @@ async function ask(url: string, timeouts: Timeouts, until: number): Promise<stri
       const status = await statusOf(url, timeouts.answer);
       return status < 400 ? 'ok' : `answers with HTTP ${status}`;
     } catch (error) {
-      if (!isConnectionFailure(error) || Date.now() > until) return `no answer: ${(error as Error).message}`;
+      if (!isConnectionFailure(error) || Date.now() > until) return `${NO_ANSWER}: ${(error as Error).message}`;
     }
     await sleep(RETRY_INTERVAL_MS);
   }

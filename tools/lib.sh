@@ -145,7 +145,7 @@ environments() { node "$ROOT/tools/start.js" environments "$@"; }
 environment_names() { read_environments && printf '%s\n' "$environment_list" | cut -f 1 | xargs; }
 
 # field_of <environment> <number>: prints a field: 2 is the kind of machines, 3 the lab, 4 autolock, 5 why the file is
-# invalid, 6 checkpoints.
+# invalid, 6 checkpoints, 7 confirm.
 field_of() { read_environments && printf '%s\n' "$environment_list" | awk -F '\t' -v name="$1" -v field="$2" '$1 == name { print $field }'; }
 
 # require_environment <environment>: exits if the environment has no file or an invalid one.
@@ -164,6 +164,17 @@ uses_lab() { [ "$(field_of "$1" 2)" = uml ]; }
 uses_aws() { [ "$(field_of "$1" 2)" = aws ]; }
 makes_machines() { case $(field_of "$1" 2) in uml | aws | virtualbox) ;; *) return 1 ;; esac; }
 uses_autolock() { [ "$(field_of "$1" 4)" = yes ]; }
+
+# must_ask <environment> [option of pulumi]...: true if the environment has `confirm`, and no option agrees beforehand.
+must_ask() {
+  local env=$1 option
+  shift
+  for option; do case $option in --yes | -y) return 1 ;; esac; done
+  [ "$(field_of "$env" 7)" = yes ]
+}
+
+# subcommand <name> [argument]...: see command/main.ts
+subcommand() { node "$ROOT/tools/start.js" command "$@"; }
 
 # lab_of <environment>: prints the name of its lab.
 lab_of() { field_of "$1" 3; }

@@ -28,4 +28,5 @@ jobs:
         with:
           persist-credentials: false
       - name: Deploy
-        run: make up ENV="$ENVIRONMENT"
+        # The approval stands in for the question of an environment with `confirm`.
+        run: make up ENV="$ENVIRONMENT" YES=1

@@ -30,4 +30,5 @@ deploy:
   interruptible: false
   environment: production
   script:
-    - make up ENV=production
+    # Starting the job stands in for the question of an environment with `confirm`.
+    - make up ENV=production YES=1

@@ -7,6 +7,8 @@ export interface PowerRecord {
   unfinished?: 'off' | 'on';
   /** Name of the manager that was switched off last: it has the newest state of the swarm. */
   lastManager?: string;
+  /** Names of the machines that have taken the command to power off, so that no answer from them means that they are off. */
+  switchedOff?: string[];
   /** Addresses of the network cards for Wake-on-LAN, by name of the machine. */
   hardwareAddresses: Record<string, string[]>;
 }

@@ -1,7 +1,7 @@
 /** Switches the machines of a swarm off: workers first, then managers, the leader last. */
 import { type ApiNode } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
-import { hostnameOf, isManager } from '../../core/swarm/membership/nodes';
+import { hostnameOf, isManager, isReady } from '../../core/swarm/membership/nodes';
 import { type OperationContext } from '../../provider/protocol/resource';
 import { type Access } from '../../provider/shared/access';
 import { type MachineEndpoint } from '../../provider/shared/endpoints';
@@ -31,35 +31,61 @@ export function shutDownGroups<Machine extends { name: string; role: string }>(
   return groups.filter(({ length }) => length > 0);
 }
 
-/**
- * Switches machines off, all at the same time, and waits until none of them answers. Machines that were off already count as
- * switched off.
- * @returns why machines could not be switched off, each with its name
- */
+/** The machines that this run or an earlier one has told to power off. */
+export interface PowerLog {
+  switchedOff: readonly string[];
+  noteSwitchedOff: (name: string) => void;
+}
+
+export interface ShutDownResult {
+  /** Why machines could not be switched off, each with its name. */
+  failures: string[];
+  /** Names of the machines that never got the command, and may be running. */
+  unreachable: string[];
+}
+
+/** Switches machines off, all at the same time, and waits until none of them answers. */
 export async function shutDown(
   access: Access,
   machines: readonly MachineEndpoint[],
+  log: PowerLog,
   signal: AbortSignal,
   tell: Tell,
-): Promise<string[]> {
-  const failures = await Promise.all(
-    machines.map(async (machine): Promise<string[]> => {
+): Promise<ShutDownResult> {
+  const result: ShutDownResult = { failures: [], unreachable: [] };
+  await Promise.all(
+    machines.map(async (machine) => {
       const { name } = machine;
-      const context = operationContext(name, signal, tell);
       try {
-        tell(name, await powerOff(access, machine, context));
-        return [];
+        const isOff = await powerOff(access, machine, log, operationContext(name, signal, tell));
+        tell(name, isOff ? 'is off' : "can't be reached");
+        if (!isOff) result.unreachable.push(name);
       } catch (error) {
         signal.throwIfAborted();
-        return [messageOf(error)];
+        result.failures.push(messageOf(error));
       }
     }),
   );
-  return failures.flat();
+  return result;
 }
 
-/** Switches a machine off. @returns the result, for the user */
-async function powerOff(access: Access, machine: MachineEndpoint, context: OperationContext): Promise<string> {
+/** Returns the error message for machines that never got the command. @param nodes as a manager saw them before */
+export function unreachableError(names: readonly string[], nodes: readonly ApiNode[]): string {
+  const ready = new Set(nodes.filter(isReady).map(hostnameOf));
+  const listed = names.map((name) => (ready.has(name) ? `${name} (the swarm saw it running)` : name));
+  return (
+    `it is unknown whether these machines are off, as they can't be reached: ${listed.join(', ')}\n` +
+    '  fix: check them before you cut the power; or make them reachable over SSH, then run this again'
+  );
+}
+
+/** Switches a machine off. @returns false if it is unreachable, and no earlier run has switched it off */
+async function powerOff(
+  access: Access,
+  machine: MachineEndpoint,
+  log: PowerLog,
+  context: OperationContext,
+): Promise<boolean> {
   const run = async (endpoint: MachineEndpoint, step: string, command: string): Promise<void> => {
     const ssh = await access.ssh(endpoint, { ...context, status: () => undefined });
     await ssh.run(step, command, { signal: context.signal, timeoutSeconds: ANSWER_SECONDS });
@@ -68,10 +94,11 @@ async function powerOff(access: Access, machine: MachineEndpoint, context: Opera
     await run(machine, 'switching it off', powerCommand('poweroff'));
   } catch (error) {
     const kind = error instanceof StepError ? error.kind : 'failed';
-    if (kind === 'unreachable') return "was off already, or can't be reached from here";
+    if (kind === 'unreachable') return log.switchedOff.includes(machine.name);
     // Without an answer, the machine may be shutting down already. A refused login or another host key is an error.
     if (kind !== 'dropped' && kind !== 'time-limit') throw error;
   }
+  log.noteSwitchedOff(machine.name);
   const wait = {
     machine: machine.name,
     step: 'it to be off',
@@ -91,5 +118,5 @@ async function powerOff(access: Access, machine: MachineEndpoint, context: Opera
       return isOff ? { done: true } : { pending: 'it is shutting down' };
     }
   });
-  return 'is off';
+  return true;
 }

@@ -153,7 +153,8 @@ export class Access {
     const first = preferred
       ? this.askManager(preferred, clusterId, context)
       : Promise.reject(new Error('there is no manager'));
-    const headStart = Promise.race([first.catch(() => undefined), sleep(HEAD_START_MS)]);
+    // The timer must not keep a command from ending.
+    const headStart = Promise.race([first.catch(() => undefined), sleep(HEAD_START_MS, undefined, { ref: false })]);
     const rest = others.map(async (manager) => {
       if ((await headStart) !== undefined) throw new Error('not needed');
       return this.askManager(manager, clusterId, context);

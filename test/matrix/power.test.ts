@@ -67,7 +67,9 @@ describe('a swarm that is switched off and on', () => {
     const cutPower = () => lab(['machine', 'off'], { ...LAB, ...machineSettings('node1', `${LAB.LAB_SUBNET}.11`) });
     await environment.cutOff('off', /^shop_page +stopped$/m, 'SIGKILL');
     const text = await environment.cutOff('off', /^shop_page +stopped$/m, cutPower);
-    expect(text).toMatch(/continuing the shutdown[^]*shop_store +stopped[^]*All 3 machines are off/);
+    expect(text).toMatch(
+      /continuing the shutdown[^]*shop_store +stopped[^]*unknown whether these machines are off.*: node1/,
+    );
     expect(await lasting(async () => (await lab(['status'], LAB)).match(/up, node\d/g) ?? [])).toEqual([]);
     await environment.cutOff('on', /refreshing/, 'SIGKILL');
     expect(await environment.cutOff('on', /refreshing/, cutPower)).toContain(

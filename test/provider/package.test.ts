@@ -107,6 +107,32 @@ describe('the npm package', () => {
     expect(state).not.toContain('library.js');
   });
 
+  it('passes the options of a command to the nodes', async () => {
+    const { text } = await installation.command([
+      'run',
+      'home',
+      'docker',
+      'swarm',
+      'leave',
+      '--force',
+      '--nodes',
+      'n2',
+    ]);
+    expect(text).toMatch(/^n2 .* command: docker swarm leave --force\n[^]*1 of 1 nodes/);
+  });
+
+  it('with confirm, removes a node or the environment only after an answer or with --yes', async () => {
+    const file = parse(installation.read('Pulumi.home.yaml')) as object;
+    const config = { 'swarm:environment': { ...environmentOf('n1'), confirm: true } };
+    installation.write('Pulumi.home.yaml', stringify({ ...file, config }));
+    const refused = await installation.command(['down']);
+    expect([refused.status, refused.text]).toEqual([1, expect.stringContaining('to agree, add --yes')]);
+    const asked = await installation.answer(['up'], 'home\n');
+    expect([asked.status, asked.text]).toEqual([0, expect.stringMatching(/remove +node n2[^]*home: 1 node,/)]);
+    expect(await installation.command(['down', '--yes'])).toMatchObject({ status: 0 });
+    expect(simulation.machines.filter(({ membership }) => membership)).toEqual([]);
+  });
+
   it('asks for the package of AWS, and with it plans the same as a clone', async () => {
     expect(await installation.command(['init', 'cloud', '--kind', 'aws'])).toMatchObject({ status: 0 });
     const { config } = parse(installation.read('Pulumi.cloud.yaml')) as { config: { 'swarm:environment': object } };

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from './plugin';
+import { answering } from './terminal';
 
 const run = promisify(execFile);
 
@@ -89,6 +90,11 @@ export class Installation {
   /** Runs the package's command directly, as npx takes another second of processor time. */
   async command(args: readonly string[], environment: Record<string, string> = {}): Promise<Result> {
     return this.run(path.join(this.folder, 'node_modules/.bin/pulumi-swarm'), args, environment);
+  }
+
+  /** Runs the package's command on a terminal, and types `keys` at its question. */
+  async answer(args: readonly string[], keys: string): ReturnType<typeof answering> {
+    return answering(keys, ['node_modules/.bin/pulumi-swarm', ...args], { cwd: this.folder, env: this.variables });
   }
 
   /** Runs a program in the project's folder. */

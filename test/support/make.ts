@@ -5,7 +5,7 @@ import { projectRoot } from './plugin';
 type Variables = Readonly<Record<string, string>>;
 
 /** Without the settings of the `make` that runs the tests. */
-const optionsWith = (environment: Variables) => ({
+export const optionsWith = (environment: Variables) => ({
   cwd: projectRoot,
   env: { ...process.env, ...environment, MAKEFLAGS: '', MAKELEVEL: '' },
 });

@@ -1,8 +1,8 @@
 /**
  * Reads environment files for scripts, and changes the encryption salt in them.
  * `list <folder>`: prints one line for each environment, with tabs between name, kind of machines, lab, autolock, the
- * reason if the file is invalid, and checkpoints. `parts <file>`: prints its nodes and stacks. `add-salt <file> <other>`:
- * copies the salt from the other file. `remove-salt <file>`.
+ * reason if the file is invalid, checkpoints and confirm. `parts <file>`: prints its nodes and stacks.
+ * `add-salt <file> <other>`: copies the salt from the other file. `remove-salt <file>`.
  */
 import { readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,8 +24,8 @@ function describe(file: string): string[] {
   const read = readText(file);
   if ('failure' in read) return ['-', '-', 'no', read.failure];
   try {
-    const { kind, lab, autolock, checkpoints } = settingsIn(read.text);
-    return [kind || '-', lab || '-', autolock ? 'yes' : 'no', '', checkpoints ? 'yes' : 'no'];
+    const { kind, lab, autolock, checkpoints, confirm } = settingsIn(read.text);
+    return [kind || '-', lab || '-', autolock ? 'yes' : 'no', '', checkpoints ? 'yes' : 'no', confirm ? 'yes' : 'no'];
   } catch (error) {
     return ['-', '-', 'no', error instanceof Error ? error.message : String(error)];
   }

@@ -1,4 +1,5 @@
 /** Reads the settings that scripts need before Pulumi runs. */
+import { wantsConfirmation } from '../../config/file/confirm';
 import {
   CONFIG_KEY,
   environmentIn,
@@ -16,6 +17,7 @@ export interface Settings {
   autolock: boolean;
   /** False if the state is only written at the end of a run. */
   checkpoints: boolean;
+  confirm: boolean;
 }
 
 /** Maximum size of an environment variable on Linux, including its name. Source: execve(2), MAX_ARG_STRLEN. */
@@ -51,6 +53,7 @@ export function settingsIn(text: string): Settings {
     lab: kind === 'uml' && lab.success ? lab.data : '',
     autolock: section('cluster').autolock === true,
     checkpoints: !isRecord(environment) || environment.checkpoints !== false,
+    confirm: wantsConfirmation(environment),
   };
 }
 

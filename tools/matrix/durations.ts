@@ -8,6 +8,7 @@ export const DURATIONS: Durations = {
   alarms: 200,
   backup: 600,
   cluster: 270,
+  commands: 180,
   dev: 640,
   docker: 150,
   'engine-roll': 560,

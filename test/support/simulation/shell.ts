@@ -34,6 +34,18 @@ export function scriptOf(command: string, stdin: string): Script | undefined {
 const READS_SCRIPT = 'sh -c "$(cat)"';
 
 const SCRIPTS: Script[] = [
+  { name: 'true', matches: (command) => command === 'true', run: () => '' },
+  {
+    name: 'poweroff',
+    matches: (command) => command.includes('systemctl poweroff'),
+    run: (machine) => {
+      // The command answers first.
+      setTimeout(() => {
+        machine.setPower('off');
+      }, 100);
+      return '';
+    },
+  },
   {
     name: 'facts',
     matches: (command, stdin) =>

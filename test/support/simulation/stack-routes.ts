@@ -25,6 +25,8 @@ export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>>
   'GET /services': ({ swarm, filters: { label } }) =>
     [...swarm.workload.services.values()].filter(({ Spec }) => isLabelled(Spec.Labels, label)),
   'GET /tasks/*/logs': () => undefined,
+  'GET /services/*': ({ swarm, id }) => swarm.workload.find(id),
+  'GET /services/*/logs': () => undefined,
   'POST /services/create': ({ swarm, body }) => {
     const spec = swarm.objects.resolve(body as ServiceSpec);
     return { ID: swarm.workload.deploy(spec, swarm.nextVersion()).ID };

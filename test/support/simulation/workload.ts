@@ -135,6 +135,7 @@ export class Workload {
     if (!member || !task.isRunning) return;
     if (!members.includes(member) || member.state === 'down') task.endsAt = Date.now();
     else if (member.spec.Availability === 'drain') task.stop(this.pace.stop);
+    else if (!matchesConstraints(member.entry(false), constraintsOf(service))) task.stop(this.pace.stop);
   }
 
   private refusalOf({ image }: Task): string | undefined {

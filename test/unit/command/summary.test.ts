@@ -9,18 +9,24 @@ const outputs: Outputs = {
     { name: 'w1', role: 'worker', address: '10.77.0.14', nodeId: 'x4' },
   ],
   endpoints: {
-    home: { httpd: ['http://127.77.0.11/', 'http://127.77.0.14/'], visualizer: ['http://127.77.0.11:8080/'], idle: [] },
+    home: { httpd: ['http://127.77.0.11/', 'http://127.77.0.14/'], visualizer: ['http://127.77.0.11:8080/'] },
   },
   dockerHosts: ['ssh://root@127.77.0.11:22'],
 };
 
 describe('the summary', () => {
-  const text = renderSummary('dev', outputs, new Map([['http://127.77.0.14/', 'ok']]));
+  const text = renderSummary('dev', outputs, new Map([['http://127.77.0.14/', 'ok']]), [], {
+    services: [
+      { stack: 'home', service: 'httpd', tasks: '2/2' },
+      { stack: 'home', service: 'idle', tasks: '1/1' },
+    ],
+    usesSudo: true,
+  });
   const lines = text.split('\n');
 
   test('says how much there is, services without a published port included', () => {
     expect(lines[0]).toBe('Environment dev: 2 nodes, 3 services');
-    expect(lines).toContain('home idle        no published port');
+    expect(lines).toContain('home idle        1/1      no published port');
   });
 
   test('lists nodes in aligned columns, with their labels', () => {
@@ -30,8 +36,9 @@ describe('the summary', () => {
   });
 
   test('marks each address with what it said, and names a service once', () => {
-    expect(lines).toContain('home httpd       http://127.77.0.11/       not asked');
-    expect(lines).toContain('                 http://127.77.0.14/       ok');
+    expect(lines).toContain('home httpd       2/2      http://127.77.0.11/');
+    expect(text).toContain('URLs on other computers were not tested');
+    expect(lines).toContain('                          http://127.77.0.14/       ok');
   });
 
   test('ends with one address for each service, one that answers if there is any', () => {
@@ -49,6 +56,16 @@ describe('the summary', () => {
       'No SSH connection to manager1: start these machines, then run: make up ARGS=--refresh',
     );
     expect(of(false, false) + of(true, true)).not.toContain('No SSH connection');
+  });
+
+  test('offers no address of a service that answers nowhere', () => {
+    const answers = new Map([['http://127.77.0.11:8080/', 'no answer: connect ECONNREFUSED']]);
+    expect(renderSummary('dev', outputs, answers)).toContain('No answer over HTTP from home visualizer\n');
+    expect(renderSummary('dev', outputs, answers).split('Open in a browser')[1]).not.toContain('visualizer');
+  });
+
+  test('says what DOCKER_HOST needs with a sudo login', () => {
+    expect(text).toMatch(/DOCKER_HOST=.*if that user is in the group docker/);
   });
 
   test('of an environment without stacks shows its nodes only', () => {

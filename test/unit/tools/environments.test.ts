@@ -43,7 +43,7 @@ test.each([
   ['[]', { kind: '', lab: '', autolock: false, checkpoints: true }],
 ])('of %s only what stands in its place counts', (environment, settings) => {
   const braces = /^[[{]/.test(environment) ? environment : `{ ${environment} }`;
-  expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual(settings);
+  expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual({ ...settings, confirm: false });
 });
 
 test('an environment that is too large for Pulumi to start the program is told so, with what to leave out', () => {

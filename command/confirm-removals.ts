@@ -1,0 +1,74 @@
+/** Asks before `up` or `down` removes something. tools/change and tools/destroy call it for environments with `confirm`. */
+import type { Command } from 'commander';
+import { restoreRequest } from '../core/restore-request';
+import { targetOf, type Target } from './environment';
+import { resourcesOf } from './nodes';
+import { confirm, yesFlag } from './question';
+import { describeRemovals, removalsIn, type Removals, type Step } from './removals';
+
+/** Options of a run that its preview rejects, or that would change the format of its output. */
+const NOT_FOR_PREVIEW = /^(-f|--(skip-preview|continue-on-error|strict|diff|yes)(=.*)?)$/;
+
+interface Preview {
+  steps?: Step[];
+  diagnostics?: { severity: string; message: string }[];
+}
+
+export function addConfirmUp(program: Command): void {
+  program
+    .command('confirm-up <environment> [pulumi-options...]', { hidden: true })
+    .action(async (environment: string, options: string[]) => {
+      // A restore only runs once the swarm is lost.
+      if (restoreRequest(environment)) return;
+      const target = targetOf(environment, options);
+      await confirmRemovals(target, previewRemovals(target, ['preview']));
+    });
+}
+
+export function addConfirmDown(program: Command): void {
+  program
+    .command('confirm-down <environment> [pulumi-options...]', { hidden: true })
+    .action(async (environment: string, options: string[]) => {
+      const target = targetOf(environment, options);
+      if (options.length > 0) await confirmRemovals(target, previewRemovals(target, ['destroy', '--preview-only']));
+      else await confirmDeletion(target);
+    });
+}
+
+async function confirmRemovals(target: Target, removals: Removals): Promise<void> {
+  const text = removals.size > 0 ? describeRemovals(resourcesOf(target), removals) : undefined;
+  if (text !== undefined) await confirm(target.environment, `This removes parts of ${target.environment}:\n${text}`);
+}
+
+async function confirmDeletion(target: Target): Promise<void> {
+  const resources = resourcesOf(target);
+  const lines = [
+    `This deletes the environment ${target.environment} with its swarm and its state:`,
+    describeRemovals(resources, new Map(resources.map(({ urn }) => [urn, 'remove']))) ?? '  it has no nodes or stacks',
+    'The environment file stays, and so does the passphrase while an encrypted value or another environment needs it.',
+  ];
+  await confirm(target.environment, lines.join('\n'));
+}
+
+/** @throws Error if the preview fails, as the run could still remove something */
+function previewRemovals({ project, environment, options }: Target, command: readonly string[]): Removals {
+  console.error(`environment ${environment}: checking whether nodes or stacks would be removed`);
+  const passed = options.filter((option) => !NOT_FOR_PREVIEW.test(option));
+  const { status, stdout, stderr } = project.tryPulumi([...command, '--stack', environment, ...passed, '--json']);
+  const preview = parsePreview(stdout);
+  if (status === 0 && preview) return removalsIn(preview.steps ?? []);
+  const errors = (preview?.diagnostics ?? []).filter(({ severity }) => severity === 'error');
+  console.error([...new Set(errors.map(({ message }) => message.trim())), stderr].join('\n').trim());
+  throw new Error(
+    `the preview failed, so it is unknown what would be removed; nothing was changed\n` +
+      `  fix: correct the error above; or add ${yesFlag()} to run without this check`,
+  );
+}
+
+function parsePreview(output: string): Preview | undefined {
+  try {
+    return JSON.parse(output.slice(output.search(/^\{/m))) as Preview;
+  } catch {
+    return undefined;
+  }
+}

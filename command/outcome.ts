@@ -1,0 +1,59 @@
+/** Compares what runs in the swarm with the state: an `up` without changes has asked no machine. */
+import { healthOf } from '../core/swarm/health';
+import { groupTasks, lastOf } from '../core/swarm/services/tasks';
+import type { StoredStack } from './stacks';
+
+/** The nodes, services and tasks that a manager lists. */
+export type SwarmView = Parameters<typeof healthOf>[0];
+
+export interface ServiceOutcome {
+  stack: string;
+  service: string;
+  /** Running and desired tasks, as in `1/2`; or `complete`, `missing` or `unknown`. */
+  tasks: string;
+  problem?: string;
+  /** True if the swarm may solve the problem by itself. */
+  mayRecover?: boolean;
+}
+
+/** Returns the outcome for each service of the stacks. @param view undefined if no manager answers */
+export function serviceOutcomes(stacks: readonly StoredStack[], view: SwarmView | undefined): ServiceOutcome[] {
+  const health = view && healthOf(view);
+  const byName = new Map(health?.services.map((service) => [service.name, service]));
+  return stacks.flatMap(({ name: stack, model }) =>
+    Object.entries(model?.services ?? {}).map(([service, { deploy }]): ServiceOutcome => {
+      if (!view) return { stack, service, tasks: 'unknown' };
+      const name = `${stack}_${service}`;
+      const found = byName.get(name);
+      if (!found) return { stack, service, tasks: 'missing', problem: `${name}: is not in the swarm` };
+      const { running, desired, problems } = found;
+      const outcome = { stack, service, tasks: `${running}/${desired}` };
+      if (running < desired) {
+        const mayEnd = (deploy.restart_policy?.condition ?? 'any') !== 'any';
+        if (mayEnd && running + completedReplicas(name, view) >= desired) return { ...outcome, tasks: 'complete' };
+        return { ...outcome, problem: `${name}: ${problems.join('; ')}`, mayRecover: true };
+      }
+      const isStopped = desired === 0 && deploy.mode === 'replicated' && deploy.replicas !== 0;
+      return isStopped ? { ...outcome, problem: `${name}: was scaled to 0` } : outcome;
+    }),
+  );
+}
+
+/** Counts the replicas whose last task has ended successfully, as those of a migration do. */
+function completedReplicas(name: string, { services, tasks }: SwarmView): number {
+  const id = services.find(({ Spec }) => Spec.Name === name)?.ID;
+  const own = tasks.filter(({ ServiceID }) => ServiceID === id);
+  const replicas = groupTasks(own, ({ Slot, NodeID }) => String(Slot ?? NodeID));
+  return [...replicas.values()].filter((history) => lastOf(history)?.Status.State === 'complete').length;
+}
+
+/** Returns a line for each of the nodes that isn't ready. */
+export function nodeProblems(nodes: readonly { name: string; address: string }[], view: SwarmView): string[] {
+  const health = healthOf({ ...view, services: [] });
+  return nodes.flatMap(({ name, address }) => {
+    // A machine may have lost its host name, or have a stale entry besides its own.
+    const entries = health.nodes.filter((node) => node.name === name || node.address === address);
+    const isReady = entries.some(({ problem }) => problem === undefined);
+    return isReady ? [] : [`${name}: ${entries[0]?.problem ?? 'is not in the swarm'}`];
+  });
+}

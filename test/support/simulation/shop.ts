@@ -1,0 +1,56 @@
+/** An environment with `confirm` and a stack on simulated machines, for tests of the Makefile's targets. */
+import { rmSync } from 'node:fs';
+import * as path from 'node:path';
+import { type Environment, succeed } from '../environment';
+import { optionsWith } from '../make';
+import { projectRoot } from '../plugin';
+import { answering } from '../terminal';
+import { simulatedEnvironment, type SimulatedNode } from './environment';
+import { machinesForPulumi } from './for-pulumi';
+
+const STACKS = { shop: { compose: 'test/support/compose/shop.yaml', convergeTimeoutSeconds: 3 } };
+
+export const NODES: Record<string, SimulatedNode> = {
+  n1: { role: 'manager' },
+  n2: { role: 'worker' },
+  n3: { role: 'worker' },
+};
+
+/** Brings the environment up before the tests of the current file, and removes it after them. */
+export class Shop {
+  private readonly machines = machinesForPulumi();
+  readonly simulation = this.machines.simulation;
+  environment!: Environment;
+
+  constructor(private readonly name: string) {
+    beforeAll(async () => {
+      this.simulation.addMachines(3);
+      await this.machines.lan.connect();
+      this.environment = await this.machines.createEnvironment(name, {});
+      this.configure();
+      succeed(await this.environment.up());
+    });
+    afterAll(() => {
+      rmSync(path.join(projectRoot, '.state/off', `${name}.json`), { force: true });
+    });
+  }
+
+  /** @param settings replace those of the environment file */
+  configure(nodes = NODES, settings: object = {}): void {
+    const { lan, key } = this.machines;
+    const base = simulatedEnvironment(lan.machines, key.path, new Map(Object.entries(nodes)));
+    this.environment.configure({ ...base, confirm: true, limits: { downSeconds: 2 }, stacks: STACKS, ...settings });
+  }
+
+  /** Runs a target on a terminal, and types `keys` at its question. */
+  async answer(target: string, keys: string): ReturnType<typeof answering> {
+    return answering(keys, ['make', target, `ENV=${this.name}`], optionsWith(this.environment.variables));
+  }
+
+  /** Runs a target without a terminal. @returns its output @throws Error if it succeeds */
+  async failure(...args: Parameters<Environment['make']>): Promise<string> {
+    return this.environment.make(...args).then((text) => {
+      throw new Error(`make ${args.join(' ')} succeeded:\n${text}`);
+    }, String);
+  }
+}
