@@ -60,6 +60,8 @@ describe('a swarm that is backed up and lost', () => {
     await on('node5', 'mkdir -p /srv/photos && echo picture >/srv/photos/cat');
     succeed(await environment.up());
     await on('node1', 'echo notes | docker config create by-hand -');
+    // As after a move of the volume.
+    await on('node5', 'docker volume create shop_data && echo old >/var/lib/docker/volumes/shop_data/_data/file');
   });
 
   afterAll(async () => {
@@ -79,11 +81,12 @@ describe('a swarm that is backed up and lost', () => {
     const begin = Date.now();
     const text = await environment.make('backup', 'VERIFY=1');
     process.stderr.write(`  backup after ${Math.round((Date.now() - begin) / 1000)} s\n${text}`);
-    expect(text).toMatch(/^node4 +volume shop_data: saved in \d+ s$/m);
-    expect(text).toMatch(/^node5 +folder \/srv\/photos: saved in \d+ s$/m);
+    expect(text).toMatch(/^node4 +volume shop_data: saved in \d+ s \(\S+B\)$/m);
+    expect(text).toMatch(/^node5 +volume shop_data: saved in \d+ s \(\S+B, not in use\)$/m);
+    expect(text).toMatch(/^node5 +folder \/srv\/photos: saved in \d+ s \(8B\)$/m);
     expect(text.match(/state of the swarm: saved/g)).toHaveLength(1);
     expect(text).toMatch(/^project: \d+ MB saved/m);
-    expect(text).toMatch(/^node4 +volume shop_data, on node5: \S+ restored and compared$/m);
+    expect(text).toMatch(/^node4 +volume shop_data, on node5: \S+ restored and compared \(\S+Z\)$/m);
     await expect(environment.make('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
   });
 
@@ -112,7 +115,7 @@ describe('a swarm that is backed up and lost', () => {
     environment.configure(configuration());
     const begin = Date.now();
     // This computer loses power, and so does the database's machine right after it has got its data.
-    await environment.cutOff('restore', /volume shop_data: restored/, 'SIGKILL');
+    await environment.cutOff('restore', /volume shop_data: restored from the backup of/, 'SIGKILL');
     await lab(['machine', 'off'], settings('node4', 34));
     await machineUp(settings('node4', 34));
     expect(await environment.make('restore')).toContain('continuing the restore that was interrupted');
@@ -124,6 +127,7 @@ describe('a swarm that is backed up and lost', () => {
     process.stderr.write(`  restored after ${seconds} s\n`);
     expect(seconds).toBeLessThan(LIMIT);
     expect(await on('node5', 'cat /srv/photos/cat')).toBe('picture');
+    expect(await on('node5', 'docker volume ls --quiet')).not.toContain('shop_data');
     expect(succeed(await environment.up({ refresh: true })).changes).toEqual({ same: expect.any(Number) as number });
   });
 

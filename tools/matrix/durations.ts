@@ -7,6 +7,8 @@ import { type Durations } from './plan';
 export const DURATIONS: Durations = {
   alarms: 200,
   backup: 600,
+  'backup-restic': 320,
+  'backup-volumes': 480,
   cluster: 270,
   commands: 180,
   dev: 640,

@@ -30,7 +30,8 @@ RESERVE=50000000
 # Holds an `ssh` with the key and host key for the repository, if they are set.
 PATH=$etc/bin:$PATH:/usr/sbin:/sbin
 
-mkdir -p "$state" && scratch=$(mktemp --directory) || exit
+# A full disk must not keep containers paused.
+mkdir -p "$state" && scratch=$(mktemp --directory || mktemp --directory --tmpdir=/run) || exit
 trap 'rm -rf "$scratch"' EXIT
 
 # stop CAUSE [FIX]: ends the program, or the subshell of one volume or folder.
