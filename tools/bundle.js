@@ -31,6 +31,7 @@ const entries = {
   'provider-swarm': { source: 'provider/main.ts', minify: true },
   'provider-command': { source: 'tools/command-plugin/main.ts', minify: true },
   environments: { source: 'tools/environments/main.ts', external: ['@pulumi/pulumi'], minify: true },
+  review: { source: 'tools/review/main.ts', external: ['@pulumi/pulumi'] },
   command: { source: 'command/start.ts', external: ['@pulumi/pulumi'], minify: true },
 };
 

@@ -26,6 +26,8 @@ jobs:
       - name: Preview
         env:
           BASE: ${{ github.event.pull_request.base.sha }}
+          # Without credentials of AWS, the comment says that its changes are unknown.
+          MAY_FAIL: aws
           # Empty in forks and until they are set: the preview then does without the state.
           PULUMI_BACKEND_URL: ${{ secrets.PULUMI_BACKEND_URL }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

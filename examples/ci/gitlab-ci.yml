@@ -11,6 +11,8 @@ preview:
   interruptible: true
   variables:
     GIT_DEPTH: '0'
+    # Without credentials of AWS, the comment says that its changes are unknown.
+    MAY_FAIL: aws
   script:
     - OUTPUT=review.md make review BASE="$CI_MERGE_REQUEST_DIFF_BASE_SHA"
   after_script:

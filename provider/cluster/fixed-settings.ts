@@ -17,7 +17,8 @@ const DEFAULTS: FixedSettings = {
   dataPathPort: dataPathPort.default,
 };
 
-const CONSEQUENCE =
+/** What it means to replace a swarm. */
+export const CONSEQUENCE =
   'all nodes leave and join again, and all services stop; volumes are kept; nodes joined by hand are not moved';
 
 /** Returns the fixed settings of a running swarm. */

@@ -1,5 +1,5 @@
 /** `swarm:index:Host`: prepares the operating system of a machine for the swarm, part by part. */
-import { isConnectionFailure, StepError } from '../../core/errors';
+import { StepError } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
 import {
   type CheckResult,
@@ -114,7 +114,8 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     } catch (error) {
       if (context.signal.aborted || !(error instanceof StepError)) throw error;
       const { message } = error;
-      if (!isConnectionFailure(error)) context.warn(`${message}\n  showing the last known state`);
+      // The engine's refresh reports a machine that can't be reached.
+      if (error.kind !== 'unreachable') context.warn(`${message}\n  showing the last known state`);
       return { ...old, outputs };
     }
   }

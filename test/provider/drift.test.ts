@@ -15,7 +15,7 @@ afterAll(() => {
 
 const EXAMPLES = path.join(projectRoot, 'examples', 'ci');
 
-it('deploys, opens an issue about a label that somebody took off a node, and closes it when the label is back', async () => {
+it('deploys, opens an issue about a label that somebody took off a node, and closes it only when it has seen the label back', async () => {
   simulation.addMachines(1);
   await lan.connect();
   const nodes = new Map([['n1', { role: 'manager' as const, labels: { zone: 'a' } }]]);
@@ -43,6 +43,18 @@ it('deploys, opens an issue about a label that somebody took off a node, and clo
   expect(forge.issues).toMatchObject([{ title: 'Environment e2e-drift was changed by hand', isOpen: true }]);
   expect(forge.issues[0]?.body).toContain('labels.zone');
   simulation.swarm.change(member, spec);
+  // The refresh succeeds and finds no difference, but hasn't seen the host.
+  simulation.faults.add({
+    request: 'exec host look',
+    happens: (machine) => {
+      machine.dropConnections();
+    },
+  });
+  expect(await run('github-drift.yml')).toMatch(/drift is unknown[^]*n1: [^]*Error 2/);
+  simulation.machine('n1').setPower('off');
+  expect(await run('github-drift.yml')).toMatch(/drift is unknown.*\nnone of the managers answers/);
+  expect(forge.issues.map(({ isOpen }) => isOpen)).toEqual([true]);
+  simulation.machine('n1').setPower('on');
   expect(await run('github-drift.yml')).toContain('e2e-drift: nothing was changed by hand');
   expect(forge.issues.map(({ isOpen }) => isOpen)).toEqual([false]);
   // On another computer, such as a reviewer's.

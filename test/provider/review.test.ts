@@ -6,6 +6,8 @@ import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { FakeForge } from '../support/fake-forge';
 import { projectRoot } from '../support/plugin';
+import { simulatedEnvironment } from '../support/simulation/environment';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { runStep, runWorkflow } from '../support/workflow';
 
 const GOLDEN = path.join(projectRoot, 'test', 'golden', 'review.md');
@@ -33,6 +35,7 @@ const image = (name: string): object => ({ image: `registry.example.org/${name}`
 describe('a pull request', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'repository-'));
   const forge = new FakeForge();
+  const { simulation, lan, key } = machinesForPulumi();
   const git = (...args: string[]): void => {
     const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.org', '-c', 'commit.gpgsign=false'];
     execFileSync('git', [...author, ...args], { cwd: folder, stdio: 'ignore' });
@@ -40,7 +43,7 @@ describe('a pull request', () => {
   const write = (file: string, value: object): void => {
     writeFileSync(path.join(folder, file), stringify(value));
   };
-  const writeEnvironment = (name: string, settings: Settings): void => {
+  const writeEnvironment = (name: string, settings: object): void => {
     write(`Pulumi.${name}.yaml`, { config: { 'swarm:environment': settings } });
   };
   /** Fifty services. */
@@ -120,10 +123,66 @@ describe('a pull request', () => {
     expect([status, forge.requests.at(-1)]).toEqual([0, 'PUT /api/projects/3/merge_requests/7/notes/2']);
   });
 
-  it('is compared with the state where that is shared', async () => {
-    writeEnvironment('home', { ...swarm({}), nodes: swarm({}).nodes.slice(0, 3) });
-    const state = { PULUMI_BACKEND_URL: `file://${folder}`, PULUMI_CONFIG_PASSPHRASE: 'of a test' };
-    const { output } = await runStep('make review BASE=main', folder, state);
-    expect(output).toContain('- **Nodes that join**: `n1`, `n2`, `n3`');
+  it('fails for an environment that can’t be previewed at either revision, unless it may', async () => {
+    git('rm', 'Pulumi.home.yaml');
+    const { status, output } = await runStep('make review BASE=HEAD', folder, { PULUMI_BACKEND_URL: '' });
+    expect(output).toMatch(/`home`\n\nIts file is deleted[^]*`wrong`\n\n❓ \*\*Unknown/);
+    expect(status).toBe(2);
+    expect((await runStep('make review BASE=HEAD MAY_FAIL=wrong', folder, { PULUMI_BACKEND_URL: '' })).status).toBe(0);
+  });
+
+  it('gets the same comment without a state as from a real preview of the deployed swarm', async () => {
+    simulation.addMachines(3);
+    await lan.connect();
+    const nodes = new Map(lan.machines.map(({ name }) => [name, { role: 'manager' as const }]));
+    const stacks = { site: { compose: 'site.yaml' } };
+    writeEnvironment('live', { ...simulatedEnvironment(lan.machines, key.path, nodes), stacks });
+    const services = {
+      app: { ...image('app:1'), env_file: 'app.env' },
+      proxy: { ...image('proxy:1'), configs: ['site'] },
+      db: { ...image('db:1'), secrets: ['token'] },
+      idle: image('idle:1'),
+    };
+    write('site.yaml', {
+      services,
+      configs: { site: { file: 'site.conf' } },
+      secrets: { token: { file: 'token.txt' } },
+    });
+    const writeContents = (value: string): void => {
+      for (const file of ['app.env', 'site.conf', 'token.txt'])
+        writeFileSync(path.join(folder, file), `LEVEL=${value}\n`);
+    };
+    writeContents('private-before');
+    git('rm', '--ignore-unmatch', 'Pulumi.home.yaml', 'Pulumi.wrong.yaml');
+    const state = { PULUMI_BACKEND_URL: `file://${folder}/.git`, PULUMI_CONFIG_PASSPHRASE: 'of a test' };
+    expect(await runStep('make up ENV=live', folder, state)).toMatchObject({ status: 0 });
+    git('add', '.');
+    git('commit', '-m', 'deployed');
+
+    writeContents('private-after');
+    const file = parse(readFileSync(path.join(folder, 'Pulumi.live.yaml'), 'utf8')) as {
+      config: { 'swarm:environment': Settings };
+    };
+    const live = file.config['swarm:environment'];
+    live.nodes = live.nodes.slice(0, 2).map((node, index) => ({ ...node, role: index === 0 ? 'manager' : 'worker' }));
+    Object.assign(live, {
+      cluster: { taskHistoryLimit: 2 },
+      engine: { daemon: { 'log-driver': 'local' } },
+      hosts: { packages: ['curl'] },
+    });
+    write('Pulumi.live.yaml', file);
+    const review = async (variables: Record<string, string>): Promise<string> =>
+      (await runStep('make -s review BASE=HEAD 2>/dev/null', folder, variables)).output;
+    const [real, assumed] = [await review(state), await review({ PULUMI_BACKEND_URL: '' })];
+    expect(assumed).toBe(real);
+    expect(real).toContain('- **Managers**: 3 → 1.');
+    expect(real).toContain('- **New tasks** for `app`, `db`, `proxy` in stack `site`\n');
+    expect(real).not.toContain('private-');
+
+    live.cluster = { defaultAddressPools: ['10.120.0.0/16'], protect: false };
+    write('Pulumi.live.yaml', file);
+    expect(await review(state)).toMatch(
+      /3 → 1.*\n.*formed again.*\n.*leave\*\*: `n3`.*\n.*join again\*\*: `n1`, `n2`\n/,
+    );
   });
 });

@@ -2,26 +2,28 @@
  * Writes the comment for a pull request: the effects on each environment, followed by all changes in a collapsed block.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { changesBetween, type ResourceChange } from './changes';
+import { diffLines, worthShowing } from './changes';
 import { effectsOf } from './effects';
 import { codeBlock, md } from './markdown';
-import { type Plan } from './plan';
+import { type Plan, type ResourceChange } from './plan';
 
 /** Plans of an environment at two revisions. */
 export interface Reviewed extends Plan {
   environment: string;
   /** Errors of the preview at the earlier revision. */
   baseErrors?: readonly string[];
+  /** Places in the environment file whose value changed. */
+  settings?: readonly string[];
   /** Places in the environment file whose encrypted value changed. */
   secrets?: readonly string[];
   /** True if the environment file was deleted. */
   isForgotten?: boolean;
 }
 
-type Environment = Reviewed & { changes: readonly ResourceChange[] };
-
 /** Identifies the comment, so that a new one replaces it. */
 export const MARK = '<!-- pulumi-swarm: what this changes -->';
+
+const TITLE = `${MARK}\n## What this changes in the swarm`;
 
 /** Maximum length of a comment. GitHub allows 65,536 characters, GitLab a million. */
 const LONGEST = 60_000;
@@ -31,24 +33,21 @@ const MOST_EFFECTS = 25;
 const FRAME = 150;
 
 /** Returns true if the preview fails in the same way as before the change. */
-export function failedBefore({ errors, baseErrors = [] }: Reviewed): boolean {
+export function failedBefore({ errors, baseErrors = [] }: Pick<Reviewed, 'errors' | 'baseErrors'>): boolean {
   return errors.length > 0 && isDeepStrictEqual(errors, baseErrors);
 }
 
 export function renderComment(reviewed: readonly Reviewed[]): string {
-  const failing = reviewed.filter(failedBefore).map(({ environment }) => environment);
-  const rest = failing.length === 0 ? [] : [md`Not previewed, as that fails without this change too: ${failing}`];
+  const rank = (one: Reviewed): number => (failedBefore(one) ? 2 : Number(one.errors.length === 0));
   const environments = reviewed
-    .filter((one) => !failedBefore(one))
-    .map((one) => ({ ...one, changes: changesOf(one) }))
+    .map((one) => ({ ...one, changes: one.errors.length > 0 ? [] : worthShowing(one.changes) }))
     .filter(
-      ({ errors, changes, secrets = [], isForgotten }) =>
-        errors.length + changes.length + secrets.length > 0 || isForgotten,
+      ({ errors, changes, settings = [], isForgotten }) =>
+        errors.length + changes.length + settings.length > 0 || isForgotten,
     )
-    .sort((one, other) => Number(other.errors.length > 0) - Number(one.errors.length > 0));
-  const title = `${MARK}\n## What this changes in the swarm`;
-  if (environments.length === 0) return [title, 'Nothing: no environment changes.', ...rest].join('\n\n') + '\n';
-  let room = LONGEST - title.length - rest.join().length;
+    .sort((one, other) => rank(one) - rank(other));
+  if (environments.length === 0) return `${TITLE}\n\nNothing: no environment changes.\n`;
+  let room = LONGEST - TITLE.length;
   const sections: string[] = [];
   for (const [index, environment] of environments.entries()) {
     const head = headOf(environment);
@@ -56,41 +55,48 @@ export function renderComment(reviewed: readonly Reviewed[]): string {
     const share = Math.floor(room / (environments.length - index));
     const section = head + foldedChanges(environment.changes, share - head.length - FRAME);
     if (section.length > room) {
-      sections.push(md`${environments.length - index} more environments change.`);
+      sections.push(md`${environments.length - index} more environments change, or can’t be previewed.`);
       break;
     }
     room -= section.length + 2;
     sections.push(section);
   }
-  return `${[title, ...sections, ...rest].join('\n\n')}\n`;
+  return `${[TITLE, ...sections].join('\n\n')}\n`;
 }
 
-function changesOf({ before, after, errors, isForgotten }: Reviewed): readonly ResourceChange[] {
-  return errors.length > 0 || isForgotten ? [] : changesBetween(before, after);
+/** Returns the comment for a review that couldn't be made, which replaces that of an earlier push. */
+export function renderFailure(message: string): string {
+  return `${TITLE}\n\n❓ **Unknown**: the review failed\n\n${errorBlock([message])}\n`;
 }
 
 function headOf({
   environment,
   errors,
   baseErrors = [],
+  settings = [],
   secrets = [],
   isForgotten,
   before,
   after,
   changes,
-}: Environment): string {
+}: Reviewed): string {
   const title = md`### Environment ${environment}`;
+  if (failedBefore({ errors, baseErrors })) {
+    return `${title}\n\n❓ **Unknown**: the preview fails, also without this change\n\n${errorBlock(errors)}`;
+  }
   if (errors.length > 0) return `${title}\n\n❌ **The preview fails**\n\n${errorBlock(errors)}`;
   if (isForgotten) {
     return `${title}\n\nIts file is deleted, its machines and services are not: run \`make down\` before this is merged.`;
   }
-  const effects = effectsOf(before, after, changes);
-  if (secrets.length > 0)
-    effects.push(md`**Secrets that change**: ${secrets}. The tasks of services that use them are replaced.`);
+  const effects = effectsOf({ before, after, changes });
+  if (secrets.length > 0) effects.push(md`**Secrets that change**: ${secrets}`);
   const rest = effects.length - MOST_EFFECTS;
   const list = effects.slice(0, MOST_EFFECTS).map((line) => `- ${line}`);
   if (rest > 0) list.push(`- and ${String(rest)} more, see below`);
-  const text = list.length > 0 ? list.join('\n') : 'No task, node or Docker engine is affected.';
+  if (settings.length > 0) list.push(md`- **Settings that change**: ${settings}`);
+  if (changes.length === 0)
+    list.push('\nThe preview shows no effect on a resource; later runs and commands use the new settings.');
+  const text = list.join('\n');
   const note = `The revision before can’t be previewed, so everything is shown as new.\n\n${errorBlock(baseErrors)}\n\n`;
   return `${title}\n\n${baseErrors.length > 0 ? note : ''}${text}`;
 }
@@ -110,14 +116,6 @@ function foldedChanges(changes: readonly ResourceChange[], room: number): string
   if (lines.length === 0 || room < FRAME) return '';
   const summary = changes.length === 1 ? '1 resource changes' : `${String(changes.length)} resources change`;
   return `\n\n<details><summary>${summary}</summary>\n\n${codeBlock(fitting(lines, room), 'diff')}\n\n</details>`;
-}
-
-/** GitHub and GitLab color lines of a diff that begin with one of these characters. */
-const SIGNS = { add: '+', update: '!', delete: '-' };
-
-function diffLines({ kind, resource: { type, name }, lines }: ResourceChange): string[] {
-  const title = `${SIGNS[kind]} ${type.split(':').pop() ?? type} ${name}`;
-  return [title, ...lines.map((line) => `!   ${line}`)].map((line) => line.replaceAll(/\s*\n\s*/g, ' '));
 }
 
 /** Returns as many lines as fit, and the number of remaining ones. */

@@ -1,40 +1,32 @@
 /**
  * Finds manual changes of an environment (drift), and prints them. With a token of GitHub or GitLab, it also maintains
  * an issue: opens it, updates it, and closes it when there is no drift any more. Exit status: 0 without drift, 1 with
- * drift, 2 after a failure.
+ * drift, 2 if not everything could be checked.
  */
-import { codeBlock } from './markdown';
+import { findDrift } from './find-drift';
 import { forgeOf } from './forge';
-import { makePreview } from './preview';
+import { codeBlock } from './markdown';
+import { preview } from './preview';
 import { publishDrift } from './publish';
-
-/** Pulumi's message if --expect-no-changes finds changes. */
-const FOUND = /no changes were expected .*but changes were proposed/;
 
 /** Maximum length of an issue. GitHub allows 65,536 characters. */
 const LONGEST = 60_000;
 
-/** @returns the changes as printed by `pulumi preview`; undefined if there are none */
-async function findDrift(environment: string): Promise<string | undefined> {
-  const options = ['--refresh', '--expect-no-changes', '--color=never', '--non-interactive'];
-  const { hasFailed, stdout, stderr } = await makePreview(environment, options);
-  if (!hasFailed) return undefined;
-  if (FOUND.test(`${stdout}${stderr}`)) return withoutProgress(stdout);
-  throw new Error(`the preview failed:\n${stdout}${stderr}`);
-}
-
-/** Returns Pulumi's summary of the changes, if there is one. */
-function withoutProgress(output: string): string {
-  return output.slice(Math.max(0, output.indexOf('Diagnostics:'))).trim();
-}
+const ADVICE = '`make up ARGS=--refresh` puts this back. To keep a change, write it into the environment file.';
 
 async function main([environment = '']: readonly string[]): Promise<void> {
-  const drift = await findDrift(environment);
-  console.log(drift ?? `${environment}: nothing was changed by hand`);
-  if (drift !== undefined) process.exitCode = 1;
+  const stored = await preview(process.cwd(), environment);
+  const { lines, unknown } = findDrift(stored, await preview(process.cwd(), environment, ['--refresh']));
+  const note = stored.changes.length > 0 ? ['This includes changes that have not been deployed yet.'] : [];
+  const drift = lines.length > 0 ? [...lines, ...note].join('\n') : undefined;
+  if (drift !== undefined) console.log(drift);
+  if (unknown.length > 0) {
+    throw new Error([`${environment}: drift is unknown, as not everything could be checked:`, ...unknown].join('\n'));
+  }
+  if (drift === undefined) console.log(`${environment}: nothing was changed by hand`);
+  else process.exitCode = 1;
   if (!process.env.GITHUB_TOKEN && !process.env.GITLAB_TOKEN) return;
-  const advice = 'The next `make up` puts this back. To keep a change, write it into the environment file.';
-  const text = drift && `${advice}\n\n${codeBlock(drift.slice(0, LONGEST))}\n`;
+  const text = drift && `${ADVICE}\n\n${codeBlock(drift.slice(0, LONGEST), 'diff')}\n`;
   await publishDrift(forgeOf(process.env), environment, text);
 }
 

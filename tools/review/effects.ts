@@ -1,30 +1,106 @@
 /** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
 import { tolerates } from '../../core/swarm/membership/quorum';
-import { isSameSource } from '../../provider/engine/diff';
-import { needsRestart } from '../../provider/engine/plan';
-import { type EngineInputs } from '../../provider/engine/properties';
-import { modelChanges, type ResourceChange } from './changes';
+import { CONSEQUENCE } from '../../provider/cluster/fixed-settings';
+import { expectedRank } from '../../provider/engine/diff';
+import { type EngineInputs, type EngineOutputs } from '../../provider/engine/properties';
+import { titleOf } from './changes';
 import { md } from './markdown';
-import { type PlannedResource, type Resources } from './plan';
+import { ofType, type Plan, type ResourceChange, type Resources } from './plan';
+import { serviceLines } from './service-effects';
 
-/** Returns an empty list if nothing that runs is affected. */
-export function effectsOf(before: Resources, after: Resources, changes: readonly ResourceChange[]): string[] {
+type Test = (change: ResourceChange) => boolean;
+
+/** Changes that share a line. */
+interface Group {
+  has: Test;
+  line: (names: string[]) => string;
+  /** The only property of a change that the line accounts for. Default: all. */
+  property?: string;
+}
+
+function is(type: string, ...kinds: ResourceChange['kind'][]): Test {
+  return ({ resource, kind }) => resource.type === `swarm:index:${type}` && kinds.includes(kind);
+}
+
+function nodeGets(property: string, value: string): Omit<Group, 'line'> {
+  return {
+    property,
+    has: (change) =>
+      is('Node', 'update')(change) && property in change.diff && change.resource.inputs[property] === value,
+  };
+}
+
+const GROUPS: readonly Group[] = [
+  { has: is('Cluster', 'replace'), line: (names) => md`⚠️ **The swarm is formed again** for ${names}: ` + CONSEQUENCE },
+  { has: is('Node', 'add'), line: (names) => md`**Nodes that join**: ${names}` },
+  { has: is('Node', 'delete'), line: (names) => md`**Nodes that leave**: ${names}; their tasks move to other nodes` },
+  { has: is('Node', 'replace'), line: (names) => md`**Nodes that leave and join again**: ${names}` },
+  { ...nodeGets('role', 'manager'), line: (names) => md`**Promoted to manager**: ${names}` },
+  { ...nodeGets('role', 'worker'), line: (names) => md`**Demoted to worker**: ${names}` },
+  { ...nodeGets('availability', 'drain'), line: (names) => md`**Drained**: ${names}; their tasks move to other nodes` },
+  { has: restartsDocker, line: (names) => md`**Docker restarts** on ${names}, one drained node after another` },
+  { has: is('Host', 'update'), line: (names) => md`**Host settings change** on ${names}` },
+  { has: is('Backup', 'delete'), line: (names) => md`**Backups end** on ${names}` },
+  { has: buildsImage, line: (names) => md`**Images that are built**: ${names}; services that run them get new tasks` },
+  { has: is('Stack', 'add'), line: (names) => md`**New stacks**: ${names}` },
+  { has: is('Stack', 'replace'), line: (names) => md`**Stacks that are removed and deployed again**: ${names}` },
+  { has: is('Stack', 'delete'), line: (names) => md`**Removed stacks**, with all of their services: ${names}` },
+];
+
+const OTHERS = { delete: 'deleted', replace: 'replaced', update: 'changed', add: 'created' };
+
+/** Accounts for every change: one whose effect isn't known here is named as it is. */
+export function effectsOf({ before, after, changes: all }: Pick<Plan, 'before' | 'after' | 'changes'>): string[] {
+  const changes = all.filter((change) => !goesWithItsNode(change, all));
+  const stacks = changes.filter((change) => is('Stack', 'update')(change) && Object.keys(change.diff).length > 0);
+  const others = changes.filter((change) => !stacks.includes(change) && !isInGroups(change));
   return [
     ...managerLines(before, after),
-    ...nodeLines(changes),
-    ...engineLines(changes),
-    ...hostLines(changes),
-    ...serviceLines(changes),
+    ...GROUPS.flatMap(({ has, line }) => (changes.some(has) ? line(namesOf(changes.filter(has))) : [])),
+    ...stacks.flatMap(serviceLines),
     ...handoverLines(before, after),
+    ...Object.entries(OTHERS).flatMap(([kind, word]) => {
+      const titles = others.filter((change) => change.kind === kind).map(titleOf);
+      return titles.length === 0 ? [] : `**Resources that are ${word}**, see below: ` + md`${titles}`;
+    }),
   ];
 }
 
-function ofType(resources: Resources, type: string): PlannedResource[] {
-  return [...resources.values()].filter((resource) => resource.type === `swarm:index:${type}`);
+function isInGroups(change: ResourceChange): boolean {
+  const covered = GROUPS.filter(({ has }) => has(change)).map(({ property }) => property);
+  return (
+    covered.includes(undefined) ||
+    (covered.length > 0 && Object.keys(change.diff).every((path) => covered.includes(path)))
+  );
+}
+
+/** Returns true for the host, engine and so on of a node that joins or leaves. */
+function goesWithItsNode({ kind, resource }: ResourceChange, changes: readonly ResourceChange[]): boolean {
+  if (!['add', 'delete'].includes(kind) || !/^swarm:index:(Host|Engine|Backup|NodeImage)$/.test(resource.type))
+    return false;
+  return changes.some((node) => is('Node', kind)(node) && node.resource.name === resource.inputs.name);
 }
 
 function namesOf(changes: readonly ResourceChange[]): string[] {
-  return changes.map(({ resource }) => resource.name).sort();
+  // A host has a second resource, `n1-members`, and an image one for each node, `n1/web`.
+  const names = changes.map(({ resource: { type, name } }) =>
+    name.replace(type.endsWith(':Host') ? /-members$/ : /^.*\//, ''),
+  );
+  return [...new Set(names)].sort();
+}
+
+function restartsDocker(change: ResourceChange): boolean {
+  const { before, resource, diff } = change;
+  if (!before || !is('Engine', 'update')(change)) return false;
+  return (
+    expectedRank(before.outputs as unknown as EngineOutputs, resource.inputs as unknown as EngineInputs, diff) !==
+    undefined
+  );
+}
+
+function buildsImage({ kind, resource, diff }: ResourceChange): boolean {
+  const isImage = ['swarm:index:NodeImage', 'docker:index/image:Image'].includes(resource.type);
+  return isImage && (kind === 'add' || 'image' in diff || 'imageName' in diff);
 }
 
 function managerLines(before: Resources, after: Resources): string[] {
@@ -35,67 +111,6 @@ function managerLines(before: Resources, after: Resources): string[] {
   return [
     md`**Managers**: ${old} → ${next}. The swarm survives the loss of ${tolerates(next)} (before: ${tolerates(old)}).`,
   ];
-}
-
-function nodeLines(changes: readonly ResourceChange[]): string[] {
-  const nodes = changes.filter(({ resource }) => resource.type === 'swarm:index:Node');
-  const joining = nodes.filter(({ kind }) => kind === 'add');
-  const leaving = nodes.filter(({ kind }) => kind === 'delete');
-  const becoming = (role: string): ResourceChange[] =>
-    nodes.filter(({ before, resource }) => before && before.inputs.role !== role && resource.inputs.role === role);
-  const draining = nodes.filter(
-    ({ before, resource }) =>
-      before && before.inputs.availability !== 'drain' && resource.inputs.availability === 'drain',
-  );
-  const groups: [readonly ResourceChange[], (names: string[]) => string][] = [
-    [joining, (names) => md`**Nodes that join**: ${names}`],
-    [leaving, (names) => md`**Nodes that leave**: ${names}; their tasks move to other nodes`],
-    [becoming('manager'), (names) => md`**Promoted to manager**: ${names}`],
-    [becoming('worker'), (names) => md`**Demoted to worker**: ${names}`],
-    [draining, (names) => md`**Drained**: ${names}; their tasks move to other nodes`],
-  ];
-  return groups.filter(([members]) => members.length > 0).map(([members, describe]) => describe(namesOf(members)));
-}
-
-function engineLines(changes: readonly ResourceChange[]): string[] {
-  const restarted = changes.filter(({ resource, before }) => {
-    if (resource.type !== 'swarm:index:Engine' || !before) return false;
-    const [old, next] = [before, resource].map(({ inputs }) => inputs) as unknown as [EngineInputs, EngineInputs];
-    return !isSameSource(old, next) || old.version !== next.version || needsRestart(next.daemon, old.daemon);
-  });
-  if (restarted.length === 0) return [];
-  return [md`**Docker restarts** on ${namesOf(restarted)}, one drained node after another`];
-}
-
-function hostLines(changes: readonly ResourceChange[]): string[] {
-  const hosts = changes.filter(({ resource, kind }) => resource.type === 'swarm:index:Host' && kind === 'update');
-  // Settings that depend on other hosts are in a separate resource of the host.
-  const names = [...new Set(namesOf(hosts).map((name) => name.replace(/-members$/, '')))];
-  return names.length === 0 ? [] : [md`**Host settings change** on ${names}`];
-}
-
-function serviceLines(changes: readonly ResourceChange[]): string[] {
-  const stacks = changes.filter(({ resource }) => resource.type === 'swarm:index:Stack');
-  return stacks.flatMap(({ kind, resource, before }) => {
-    const { name } = resource;
-    if (kind === 'add') return [md`**New stack** ${name}`];
-    if (kind === 'delete') return [md`**Removed stack** ${name}, with all of its services`];
-    const services = modelChanges(before ?? resource, resource).filter(({ keys }) => keys[0] === 'services');
-    const having = (isOne: (change: (typeof services)[number]) => boolean): string[] => [
-      ...new Set(services.filter(isOne).map(({ keys }) => keys[1] ?? '')),
-    ];
-    const isWhole = (kinds: string) => (change: (typeof services)[number]) =>
-      change.keys.length === 2 && change.kind === kinds;
-    const [added, removed] = [having(isWhole('add')), having(isWhole('delete'))];
-    const replaced = having(({ effect, keys }) => keys.length > 2 && /^(restartsTasks|replacesService)$/.test(effect));
-    const scaled = having(({ keys }) => keys.slice(2).join('.') === 'deploy.replicas');
-    return [
-      ...(replaced.length > 0 ? [md`**New tasks** for ${replaced} in stack ${name}`] : []),
-      ...(scaled.length > 0 ? [md`**Scaled**: ${scaled} in stack ${name}`] : []),
-      ...(added.length > 0 ? [md`**New services** in stack ${name}: ${added}`] : []),
-      ...(removed.length > 0 ? [md`**Removed services** of stack ${name}: ${removed}`] : []),
-    ];
-  });
 }
 
 /** Lists ports, volumes and networks that move to another stack. */

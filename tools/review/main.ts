@@ -3,83 +3,91 @@
  * Arguments: the revision to compare with, such as origin/main; and `shared` if the state is in a shared backend
  * (tools/pull-request), in which case the preview is that of `make preview`. Otherwise both revisions are previewed
  * with an empty state and compared, which needs no secrets. The variable OUTPUT sets the output file; default: standard
- * output.
+ * output. The exit status is 1 if a preview fails, unless it did so before and MAY_FAIL names its environment.
  */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { messageOf } from '../../core/errors';
 import { readText } from '../../core/read-text';
-import { failedBefore, renderComment, type Reviewed } from './comment';
-import { type Plan } from './plan';
-import { preview } from './preview';
-import { changedSecrets } from './secrets';
-import { affectedBy, environmentsIn, prepareCopy, Repository } from './revisions';
-
-const NOTHING: Plan = { before: new Map(), after: new Map(), errors: [] };
+import { failedBefore, renderComment, renderFailure, type Reviewed } from './comment';
+import { planBetween } from './compare';
+import { NO_PLAN } from './plan';
+import { declaredIn, preview } from './preview';
+import { affectedBy, environmentsAmong, environmentsIn, prepareCopy, Repository } from './revisions';
+import { changedSecrets, changedSettings } from './settings';
 
 async function withState(folder: string, environments: readonly string[]): Promise<Reviewed[]> {
   const reviewed: Reviewed[] = [];
-  for (const environment of environments) {
-    reviewed.push({ environment, ...(await preview(folder, environment, true)) });
-  }
+  for (const environment of environments) reviewed.push({ environment, ...(await preview(folder, environment)) });
   return reviewed;
 }
 
 /** Previews both revisions in parallel, one environment after another. */
-async function withoutState(base: string, work: string, environments: readonly string[]): Promise<Reviewed[]> {
-  const reviewed: Reviewed[] = [];
-  for (const environment of environments) {
-    const hasFile = (folder: string): boolean => existsSync(path.join(folder, `Pulumi.${environment}.yaml`));
-    if (!hasFile(work)) {
-      reviewed.push({ environment, ...NOTHING, isForgotten: true });
-      continue;
+async function withoutState(
+  repository: Repository,
+  fork: string,
+  environments: readonly string[],
+): Promise<Reviewed[]> {
+  const copies = mkdtempSync(path.join(tmpdir(), 'review-'));
+  try {
+    const [base, work] = [path.join(copies, 'base'), path.join(copies, 'work')];
+    repository.copyCommit(fork, base);
+    repository.copyWork(work);
+    for (const copy of [base, work]) prepareCopy(copy, repository.folder);
+    const reviewed: Reviewed[] = [];
+    // Environments that git ignores are no part of the change.
+    for (const environment of environmentsIn(work).filter((name) => environments.includes(name))) {
+      const [old, next] = await Promise.all([
+        environmentsIn(base).includes(environment) ? declaredIn(base, environment) : NO_PLAN,
+        declaredIn(work, environment),
+      ]);
+      const plan = next.errors.length > 0 ? next : planBetween(old.after, next.after);
+      reviewed.push({ environment, ...plan, baseErrors: old.errors });
     }
-    const [old, next] = await Promise.all([
-      hasFile(base) ? preview(base, environment, false) : NOTHING,
-      preview(work, environment, false),
-    ]);
-    reviewed.push({ environment, before: old.after, after: next.after, errors: next.errors, baseErrors: old.errors });
+    return reviewed;
+  } finally {
+    rmSync(copies, { recursive: true, force: true });
   }
-  return reviewed;
 }
 
-async function main([revision = 'origin/main', state]: readonly string[]): Promise<void> {
-  const folder = process.cwd();
+async function review(folder: string, revision: string, hasState: boolean): Promise<Reviewed[]> {
   const repository = new Repository(folder);
   const fork = repository.forkPoint(revision);
   const changed = repository.changedSince(fork);
-  const { OUTPUT } = process.env;
-  let reviewed: Reviewed[];
-  if (state === 'shared') {
-    reviewed = await withState(folder, affectedBy(changed, environmentsIn(folder)));
-  } else {
-    const copies = mkdtempSync(path.join(tmpdir(), 'review-'));
-    try {
-      const [base, work] = [path.join(copies, 'base'), path.join(copies, 'work')];
-      repository.copyCommit(fork, base);
-      repository.copyWork(work);
-      for (const copy of [base, work]) prepareCopy(copy, folder);
-      const environments = new Set([...environmentsIn(base), ...environmentsIn(work)]);
-      reviewed = await withoutState(base, work, affectedBy(changed, [...environments]));
-    } finally {
-      rmSync(copies, { recursive: true, force: true });
-    }
-  }
-  const textOf = (environment: string): string => {
-    const read = readText(path.join(folder, `Pulumi.${environment}.yaml`));
-    return 'text' in read ? read.text : '';
+  const affected = affectedBy(changed, environmentsIn(folder));
+  const forgotten = environmentsAmong(changed).filter((name) => !affected.includes(name));
+  const previewed = await (hasState ? withState(folder, affected) : withoutState(repository, fork, affected));
+  const withSettings = (one: Reviewed): Reviewed => {
+    const file = `Pulumi.${one.environment}.yaml`;
+    const read = readText(path.join(folder, file));
+    const texts = [repository.textAt(fork, file), 'text' in read ? read.text : ''] as const;
+    return { ...one, settings: changedSettings(...texts), secrets: changedSecrets(...texts) };
   };
-  for (const one of reviewed) {
-    const before = repository.textAt(fork, `Pulumi.${one.environment}.yaml`);
-    one.secrets = changedSecrets(before, textOf(one.environment));
-  }
+  return [
+    ...previewed.map(withSettings),
+    ...forgotten.map((environment) => ({ environment, ...NO_PLAN, isForgotten: true })),
+  ];
+}
+
+async function main([revision = 'origin/main', state]: readonly string[]): Promise<void> {
+  const { OUTPUT, MAY_FAIL = '' } = process.env;
+  const reviewed = await review(process.cwd(), revision, state === 'shared').catch((error: unknown) => {
+    if (OUTPUT) writeFileSync(OUTPUT, renderFailure(messageOf(error)));
+    throw error;
+  });
   const comment = renderComment(reviewed);
   if (OUTPUT) writeFileSync(OUTPUT, comment);
   else process.stdout.write(comment);
-  if (reviewed.some((one) => one.errors.length > 0 && !failedBefore(one))) process.exitCode = 1;
+  for (const one of reviewed.filter(({ errors }) => errors.length > 0)) {
+    if (failedBefore(one) && MAY_FAIL.split(/[\s,]+/).includes(one.environment)) continue;
+    const accept = failedBefore(one) ? `, or accept that with MAY_FAIL=${one.environment}` : '';
+    console.error(`error: the preview of ${one.environment} fails\n  fix: correct what the review shows${accept}`);
+    process.exitCode = 1;
+  }
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {
-  console.error(`error: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`error: ${messageOf(error)}`);
   process.exitCode = 2;
 });

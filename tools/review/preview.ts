@@ -1,43 +1,59 @@
 /** Runs `make preview` and parses its output. */
 import { execFile } from 'node:child_process';
-import { readPlan, type Plan } from './plan';
+import { readFileSync, rmSync } from 'node:fs';
+import * as path from 'node:path';
+import { promisify } from 'node:util';
+import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
 
 /** Variables to remove, so that the folder has its own empty state and its own passphrase. */
 const STATE_VARIABLES = /^PULUMI_(BACKEND_URL|ACCESS_TOKEN|CONFIG_PASSPHRASE|CONFIG_PASSPHRASE_FILE|HOME)$/;
 
+const SAVED_PLAN = '.review-plan.json';
+
 /** Timeout, long enough for an environment with many nodes on a busy runner. */
 const LONGEST_MS = 20 * 60_000;
 
-export interface Output {
-  hasFailed: boolean;
-  stdout: string;
-  stderr: string;
-}
-
-/** Runs `make preview` in a folder. @param options additional options for Pulumi */
-export async function makePreview(
+/**
+ * Previews an environment. Failures are returned as part of the plan.
+ * @param options additional options for Pulumi
+ */
+export async function preview(
+  cwd: string,
   environment: string,
-  options: readonly string[],
-  { cwd = process.cwd(), env = process.env } = {},
-): Promise<Output> {
-  const args = ['--no-print-directory', 'preview', `ENV=${environment}`, `ARGS=${options.join(' ')}`];
-  return new Promise((resolve) => {
-    execFile('make', args, { cwd, env, maxBuffer: 2 ** 30, timeout: LONGEST_MS }, (error, stdout, stderr) => {
-      resolve({ hasFailed: error !== null, stdout, stderr: stderr || (error?.message ?? '') });
-    });
-  });
+  options: readonly string[] = [],
+  env = process.env,
+): Promise<Plan> {
+  const args = [
+    '--no-print-directory',
+    'preview',
+    `ENV=${environment}`,
+    `ARGS=--json --show-sames --show-replacement-steps ${options.join(' ')}`,
+  ];
+  return promisify(execFile)('make', args, { cwd, env, maxBuffer: 2 ** 30, timeout: LONGEST_MS }).then(
+    ({ stdout }) => readPlan(stdout),
+    (error: unknown) => {
+      const { stdout, stderr, message } = error as Error & Record<'stdout' | 'stderr', string>;
+      return failedPlan(stdout, stderr || message);
+    },
+  );
 }
 
 /**
- * Previews an environment. Failures are returned as part of the plan.
- * @param hasState true to use the environment's own state, false for an empty one
+ * Returns the resources that an environment declares, with their secrets: Pulumi's JSON shows every secret as the same
+ * text, which would hide a changed env file.
+ * @param copy a copy of the project without a state, in a folder that only this user can read
  */
-export async function preview(cwd: string, environment: string, hasState: boolean): Promise<Plan> {
-  const env = hasState
-    ? process.env
-    : Object.fromEntries(Object.entries(process.env).filter(([name]) => !STATE_VARIABLES.test(name)));
-  const { hasFailed, stdout, stderr } = await makePreview(environment, ['--json'], { cwd, env });
-  return hasFailed ? failedPlan(stdout, stderr) : readPlan(stdout);
+export async function declaredIn(copy: string, environment: string): Promise<Plan> {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !STATE_VARIABLES.test(name)));
+  const file = path.join(copy, SAVED_PLAN);
+  try {
+    const { errors } = await preview(copy, environment, ['--show-secrets', `--save-plan=${SAVED_PLAN}`], env);
+    // Errors of two copies have to be comparable.
+    if (errors.length > 0) return { ...NO_PLAN, errors: errors.map((error) => error.replaceAll(`${copy}/`, '')) };
+    return { ...NO_PLAN, after: readSavedPlan(readFileSync(file, 'utf8')) };
+  } finally {
+    rmSync(file, { force: true });
+  }
 }
 
 /** Returns the errors of a failed preview: from Pulumi's JSON, or from standard error if Pulumi didn't start. */
@@ -49,5 +65,5 @@ function failedPlan(stdout: string, stderr: string): Plan {
     // The output contains no JSON.
   }
   const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !/^make(\[\d+\])?: \*\*\*/.test(line));
-  return { before: new Map(), after: new Map(), errors: [lines.slice(-40).join('\n') || 'make preview failed'] };
+  return { ...NO_PLAN, errors: [lines.slice(-40).join('\n') || 'make preview failed'] };
 }

@@ -3,19 +3,24 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { parseDocument, visit, isMap, isScalar } from 'yaml';
+import { parseDocument, visit, isMap, isPair, isScalar } from 'yaml';
 import { readText } from '../../core/read-text';
 
 const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
 
 /** Lists the environments in a folder. */
 export function environmentsIn(folder: string): string[] {
-  return readdirSync(folder).flatMap((file) => ENVIRONMENT_FILE.exec(file)?.[1] ?? []);
+  return environmentsAmong(readdirSync(folder));
+}
+
+/** Lists the environments whose files are among these. */
+export function environmentsAmong(files: readonly string[]): string[] {
+  return files.flatMap((file) => ENVIRONMENT_FILE.exec(file)?.[1] ?? []);
 }
 
 /** A repository, as seen from one of its folders. */
 export class Repository {
-  constructor(private readonly folder: string) {}
+  constructor(readonly folder: string) {}
 
   /**
    * Returns the last common commit of the current branch and `revision`.
@@ -25,12 +30,17 @@ export class Repository {
     return this.git('merge-base', '--end-of-options', revision, 'HEAD').trim();
   }
 
-  /** Lists files that differ between a commit and this folder, including uncommitted and new ones. */
+  /**
+   * Lists files that differ from a commit, including uncommitted and new ones, relative to this folder. Those outside of
+   * it count too, as a compose file or a build context may be there.
+   */
   changedSince(commit: string): string[] {
-    const changed = this.git('diff', '--name-only', '--no-renames', '--relative', '-z', commit);
-    return [...changed.split('\0'), ...this.git('ls-files', '--others', '--exclude-standard', '-z').split('\0')].filter(
-      (file) => file !== '',
-    );
+    const changed = this.git('diff', '--name-only', '--no-renames', '--no-relative', '-z', commit);
+    const added = this.git('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/');
+    const here = this.git('rev-parse', '--show-prefix').trim();
+    return `${changed}${added}`
+      .split('\0')
+      .flatMap((file) => (file === '' ? [] : path.posix.relative(`/${here}`, `/${file}`)));
   }
 
   /** Returns the text of a file at a commit; empty if it doesn't exist there. */
@@ -81,6 +91,8 @@ export function affectedBy(files: readonly string[], environments: readonly stri
  * Prepares a copy for previews: links its packages, and removes the need for a passphrase from its environment files.
  */
 export function prepareCopy(copy: string, packages: string): void {
+  // Permissions count for the tag of an image, and git only stores whether a file is executable.
+  execFileSync('chmod', ['-R', 'u=rwX,go=rX', copy]);
   const lockOf = (folder: string): string => {
     const file = path.join(folder, 'package-lock.json');
     return existsSync(file) ? readFileSync(file, 'utf8') : '';
@@ -98,6 +110,9 @@ export function prepareCopy(copy: string, packages: string): void {
 /** Keys in which Pulumi stores how values are encrypted. */
 const ENCRYPTION_KEYS = ['encryptionsalt', 'encryptedkey', 'secretsprovider'];
 
+/** Keys that may be encrypted, and whose value has to be a URL. */
+const URL_KEYS = ['onFailure', 'onSuccess'];
+
 /**
  * Replaces encrypted values in an environment file by hashes, so that changes are visible without decrypting them.
  * Invalid YAML stays unchanged; the preview reports it.
@@ -107,11 +122,15 @@ export function withoutEncryption(text: string): string {
   if (document.errors.length > 0 || !isMap(document.contents)) return text;
   for (const key of ENCRYPTION_KEYS) document.delete(key);
   visit(document, {
-    Map(_, { items }) {
+    Map(_, { items }, parents) {
       const [only] = items;
       if (items.length !== 1 || !only || !isScalar(only.key) || only.key.value !== 'secure') return undefined;
       const encrypted = isScalar(only.value) ? String(only.value.value) : '';
-      return document.createNode(`encrypted-${createHash('sha256').update(encrypted).digest('hex').slice(0, 16)}`);
+      const pair = parents.at(-1);
+      const scheme = isPair(pair) && URL_KEYS.includes(String(pair.key)) ? 'https://' : '';
+      return document.createNode(
+        `${scheme}encrypted-${createHash('sha256').update(encrypted).digest('hex').slice(0, 16)}`,
+      );
     },
   });
   return document.toString({ lineWidth: 0 });

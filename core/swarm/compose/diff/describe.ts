@@ -130,7 +130,7 @@ function restartOf(section: string, name: string, { services }: ChangeContext): 
 }
 
 /** Returns true if a service uses a volume, config or secret, as far as it is known. */
-function uses(service: unknown, section: string, name: string): boolean {
+export function uses(service: unknown, section: string, name: string): boolean {
   const used = isRecord(service) ? service[section] : undefined;
   return Array.isArray(used) && used.some((entry: unknown) => isRecord(entry) && entry.source === name);
 }

@@ -1,19 +1,28 @@
 /** What a comment for a pull request says of plans. */
 import * as fc from 'fast-check';
+import { mapValues } from '../../../../core/records';
 import { renderComment, type Reviewed } from '../../../../tools/review/comment';
+import { planBetween } from '../../../../tools/review/compare';
 import { codeBlock, codeSpan, md } from '../../../../tools/review/markdown';
-import { type PlannedResource, type Resources } from '../../../../tools/review/plan';
+import { NO_PLAN, type PlannedResource, type Resources } from '../../../../tools/review/plan';
 
 const resource = (type: string, name: string, inputs: object = {}): [string, PlannedResource] => [
   `${type}::${name}`,
-  { type: type.includes(':') ? type : `swarm:index:${type}`, name, inputs: inputs as PlannedResource['inputs'] },
+  {
+    type: type.includes(':') ? type : `swarm:index:${type}`,
+    name,
+    inputs: { name, ...inputs },
+    outputs: {},
+    secretPaths: new Set(),
+  },
 ];
 const plan = (...resources: [string, PlannedResource][]): Resources => new Map(resources);
 const node = (name: string, inputs: object = {}) => resource('Node', name, { role: 'worker', ...inputs });
 const manager = (name: string) => node(name, { role: 'manager' });
-const stack = (name: string, services: object) => resource('Stack', name, { model: { services } });
+const stack = (name: string, services: Record<string, object>) =>
+  resource('Stack', name, { model: { services: mapValues(services, (service) => ({ deploy: {}, ...service })) } });
 const review = (before: Resources, after: Resources, more: Partial<Reviewed> = {}): string =>
-  renderComment([{ environment: 'home', before, after, errors: [], ...more }]);
+  renderComment([{ environment: 'home', ...planBetween(before, after), ...more }]);
 
 describe('the comment says', () => {
   it('that nothing changes', () => {
@@ -48,14 +57,14 @@ describe('the comment says', () => {
       plan(engine('a', { debug: true }), engine('b', { 'log-driver': 'local' })),
     );
     expect(text).toContain('- **Docker restarts** on `b`, one drained node after another');
-    expect(text).toContain('!   daemon.debug: false => true');
+    expect(text).toContain('!   daemon.json: debug changes');
   });
 
   it('which port goes to another stack, and which hosts change', () => {
     const host = (swappiness: number) => resource('Host', 'a', { name: 'a', sysctl: { 'vm.swappiness': swappiness } });
     const text = review(
-      plan(resource('Claim', 'port 80/tcp', { stack: 'web' }), host(60)),
-      plan(resource('Claim', 'port 80/tcp', { stack: 'proxy' }), host(10)),
+      plan(resource('Claim', 'port 80/tcp', { stack: 'web', stacks: {} }), host(60)),
+      plan(resource('Claim', 'port 80/tcp', { stack: 'proxy', stacks: {} }), host(10)),
     );
     expect(text).toContain(
       '- **Host settings change** on `a`\n- **Handover**: `port 80/tcp` goes from stack `web` to `proxy`',
@@ -64,19 +73,34 @@ describe('the comment says', () => {
   });
 
   it('errors first, and why the revision before can’t be compared', () => {
-    const good = { environment: 'good', before: plan(), after: plan(manager('a')), errors: [] };
-    const bad = { environment: 'bad', before: plan(), after: plan(), errors: ['nodes: there is none'] };
+    const good = { environment: 'good', ...planBetween(plan(), plan(manager('a'))) };
+    const bad = { environment: 'bad', ...NO_PLAN, errors: ['nodes: there is none'] };
     const text = renderComment([{ ...good, baseErrors: ['no key'] }, bad]);
     expect(text.indexOf('`bad`')).toBeLessThan(text.indexOf('`good`'));
     expect(text).toContain('❌ **The preview fails**\n\n```\nnodes: there is none\n```');
     expect(text).toContain('everything is shown as new.\n\n```\nno key\n```');
   });
 
-  it('which environments could not be previewed before either, in a line', () => {
+  it('unknown, not nothing, where the preview failed before too', () => {
     const errors = ['no credentials of AWS'];
-    expect(review(plan(), plan(), { errors, baseErrors: errors })).toMatch(
-      /no environment changes\.\n\nNot previewed, .*: `home`\n$/,
+    const text = review(plan(), plan(), { errors, baseErrors: errors });
+    expect(text).toMatch(/`home`\n\n❓ \*\*Unknown\*\*[^]*no credentials of AWS/);
+    expect(text).not.toContain('Nothing');
+  });
+
+  it('that another address pool is refused, or ends all services', () => {
+    const cluster = (inputs: object) => plan(resource('Cluster', 'home', { managers: [], ...inputs }));
+    const pool = { defaultAddressPools: ['10.120.0.0/16'] };
+    expect(review(cluster({}), cluster(pool))).toMatch(
+      /The preview fails[^]*this replaces the swarm[^]*protect: false/,
     );
+    expect(review(cluster({}), cluster({ ...pool, protect: false }))).toMatch(/formed again.*all services stop/);
+    expect(review(cluster({}), cluster({ defaultAddressPools: ['10.0.0.0/8'] }))).not.toContain('fails');
+  });
+
+  it('that a resource changes whose type it doesn’t know', () => {
+    const disk = (size: number) => plan(resource('cloud:index:Disk', 'a', { size }));
+    expect(review(disk(1), disk(2))).toMatch(/are changed.*`Disk a`[^]*size: 1 => 2/);
   });
 
   it('that machines stay where an environment’s file is deleted', () => {
@@ -91,11 +115,12 @@ describe('whatever is in the plans', () => {
     const names = fc.array(fc.string({ maxLength: 300 }), { maxLength: 400 });
     const sizes = fc.integer({ min: 1, max: 60 });
     const plans = fc.tuple(names, sizes, fc.boolean()).map(([list, environments, fails]) => {
-      const after = plan(...list.map((name) => node(name)));
+      const planned = planBetween(plan(), plan(...list.map((name) => node(name))));
       const errors = fails ? (list.length > 0 ? list : ['error']) : [];
       return Array.from({ length: environments }, (_, index) => ({
         environment: `environment-${String(index)}`,
-        ...{ before: plan(), after, errors },
+        ...planned,
+        errors,
       }));
     });
     fc.assert(

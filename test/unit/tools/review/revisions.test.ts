@@ -1,6 +1,6 @@
 /** Which environments a change concerns, and what becomes of encrypted values. */
 import { affectedBy, withoutEncryption } from '../../../../tools/review/revisions';
-import { changedSecrets } from '../../../../tools/review/secrets';
+import { changedSecrets } from '../../../../tools/review/settings';
 
 const file = (encrypted: string): string => `encryptionsalt: v1:salt
 config:
@@ -29,6 +29,7 @@ it('encrypted values become hashes of themselves, and need no salt', () => {
   const [one, same, other] = ['v1:a', 'v1:a', 'v1:b'].map((text) => withoutEncryption(file(text)));
   expect(one).toMatch(/^config:[^]*# A comment stays\.[^]*PASSWORD: encrypted-[0-9a-f]{16} /);
   expect([one === same, one === other]).toEqual([true, false]);
+  expect(withoutEncryption('onFailure: { secure: a }')).toMatch(/^onFailure: https:\/\/encrypted-/);
   expect(withoutEncryption('a: [')).toBe('a: [');
 });
 

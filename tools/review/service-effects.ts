@@ -1,0 +1,54 @@
+/** Finds out what a changed property of a stack does to its services. */
+import { isRecord } from '../../core/records';
+import { effectOf } from '../../core/swarm/compose/diff';
+import { uses } from '../../core/swarm/compose/diff/describe';
+import { type PropertyChange } from '../../provider/protocol/resource';
+import { stackEncoding } from '../../provider/stack/state-encoding';
+import { keysOf } from './changes';
+import { md } from './markdown';
+import { type ResourceChange } from './plan';
+
+const LINES = {
+  replacesService: (names, stack) => md`**Deleted and created again**: ${names} in stack ${stack}`,
+  restartsTasks: (names, stack) => md`**New tasks** for ${names} in stack ${stack}`,
+  moves: (names, stack) => md`**Tasks may move**: ${names} in stack ${stack}`,
+  scaled: (names, stack) => md`**Scaled**: ${names} in stack ${stack}`,
+  add: (names, stack) => md`**New services** in stack ${stack}: ${names}`,
+  delete: (names, stack) => md`**Removed services** of stack ${stack}: ${names}`,
+  pull: (_, stack) => md`**Tags are looked up again** in stack ${stack}; services with a newer image get new tasks`,
+  rebalance: (_, stack) => md`**Tasks are rebalanced** in stack ${stack}`,
+  other: (paths, stack) => md`**Other changes** in stack ${stack}: ${paths}`,
+} satisfies Record<string, (names: string[], stack: string) => string>;
+
+type Effect = readonly [keyof typeof LINES, names: readonly string[]];
+
+/** Returns lines of Markdown that account for every changed property of a stack. */
+export function serviceLines({ resource, diff }: ResourceChange): string[] {
+  const { model } = stackEncoding.decode({ model: resource.inputs.model });
+  const services = isRecord(model) && isRecord(model.services) ? model.services : {};
+  const effects = Object.entries(diff).map(([path, { kind }]): Effect => {
+    const [input] = keysOf(path);
+    if (input === 'pull' || input === 'rebalance') return [input, [path]];
+    const place = path.replace(/^model\./, '');
+    const isOfCompose = place !== path || input === 'configs' || input === 'secrets';
+    return (isOfCompose ? effectAt(keysOf(place), kind, services) : undefined) ?? ['other', [place]];
+  });
+  return Object.entries(LINES).flatMap(([effect, line]) => {
+    const names = new Set(effects.flatMap(([one, affected]) => (one === effect ? affected : [])));
+    return names.size === 0 ? [] : [line([...names].sort(), resource.name)];
+  });
+}
+
+/** @param keys a place in the compose file */
+function effectAt(keys: string[], kind: PropertyChange['kind'], services: object): Effect | undefined {
+  const [section = '', name, ...inside] = keys;
+  if (name === undefined) return undefined;
+  const effect = effectOf({ keys, kind });
+  if (section !== 'services') {
+    const users = Object.entries(services).filter(([, service]) => uses(service, section, name));
+    return effect === 'restartsTasks' && users.length > 0 ? [effect, users.map(([user]) => user)] : undefined;
+  }
+  if (inside.length === 0) return kind === 'update' ? undefined : [kind, [name]];
+  if (inside.join('.') === 'deploy.replicas') return ['scaled', [name]];
+  return effect === 'inPlace' || effect === 'notApplied' ? undefined : [effect, [name]];
+}
