@@ -13,7 +13,7 @@ const LABEL = 'pulumi-swarm.built';
 /** Versions of an image that stay on a machine, for rollbacks. */
 const KEPT_VERSIONS = 5;
 /** Lines of a failed build's output to show. */
-const SHOWN_LINES = 15;
+const SHOWN_LINES = 10;
 const LIST_SECONDS = 60;
 
 /** @param archive the build context @throws StepError with the end of the builder's output */
@@ -34,10 +34,15 @@ export async function buildImage(
   const { code, stdout, stderr } = await ssh.exec(command, { ...options, step, stdin: archive });
   if (code === 0) return;
   const output = stripVTControlCharacters(stdout + stderr).trim();
+  // Without buildx, the output has all steps, and the ids of their layers.
+  const lines = output
+    .slice(output.lastIndexOf('\nStep ') + 1)
+    .split('\n')
+    .filter((line) => !/^ *(--|$)/.test(line));
   throw new StepError({
     machine: ssh.machine,
     step,
-    cause: ['docker build failed:', ...output.split('\n').slice(-SHOWN_LINES)].join('\n    '),
+    cause: lines.slice(-SHOWN_LINES).join('\n') || `docker build ended with status ${code}`,
     fix: output.includes('requires BuildKit')
       ? 'add docker-buildx (from Docker’s repository: docker-buildx-plugin) to hosts.packages'
       : `correct ${context}/${dockerfile} or its files, and check that ${ssh.machine} can pull its base images`,
