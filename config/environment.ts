@@ -10,6 +10,7 @@ import type {
   RegistryLoginArgs,
 } from '../components/resources';
 import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
+import { type VolumePolicies } from '../core/swarm/volumes/local';
 import type { EnvironmentFile } from './schema';
 
 /**
@@ -25,6 +26,8 @@ export interface Environment {
   hosts: HostSettings;
   /** Default: none. */
   backup?: BackupSettings;
+  /** Default: none. */
+  volumes?: VolumePolicies;
   limits: EnvironmentFile['limits'];
   cluster: Omit<ClusterArgs, 'name' | 'managers'>;
   preflight: Omit<PreflightArgs, 'machines'>;

@@ -30,6 +30,7 @@ import { withNetworkDependencies } from './stacks/network-dependencies';
 import { withRegistryDependencies } from './stacks/registry-dependencies';
 import { imagesByService, repositoryOf } from './stacks/stack-images';
 import { unusedRegistries } from './stacks/unused';
+import { volumePolicies } from './stacks/volumes';
 
 /** The value of `swarm:environment`, and where it comes from. */
 export interface EnvironmentSource {
@@ -106,6 +107,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     registries: registryLogins(entries.registries),
     hosts: hostSettings(entries),
     backup: backupSettings(entries, name),
+    volumes: volumePolicies(entries),
     limits: entries.limits,
     cluster: { spec, protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort },
     preflight: {

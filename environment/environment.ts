@@ -46,7 +46,7 @@ export class Environment {
   readonly outputs: EnvironmentOutputs;
   readonly swarm: Swarm;
   /** Arguments for {@link ComposeStack}s that the program deploys itself. */
-  readonly target: Pick<ComposeStackArgs, 'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits'>;
+  readonly target: Pick<ComposeStackArgs, 'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes'>;
 
   /** Creates the environment described in the file of the Pulumi stack, `Pulumi.<stack>.yaml`. */
   constructor();
@@ -59,7 +59,7 @@ export class Environment {
   constructor(...given: [] | [string, EnvironmentArgs]) {
     prepareRun();
     const environment = given.length === 0 ? loadEnvironment() : environmentOf(...given);
-    const { name, engine, limits, hosts: settings, registries } = environment;
+    const { name, engine, limits, hosts: settings, registries, volumes } = environment;
     compileLess(environment.nodes.length);
     collectLess(environment.nodes.length);
 
@@ -72,7 +72,7 @@ export class Environment {
       environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) })),
     );
     // The preflight checks all machines before any of them is changed.
-    const { preflight, machines } = findFit(name, declared, environment.preflight);
+    const { preflight, machines } = findFit(name, declared, { ...environment.preflight, volumes });
     const managers = managerEndpoints(machines);
     shareManagers(managers);
     const members = declarePerNode(() =>
@@ -97,7 +97,7 @@ export class Environment {
       () => new Swarm(name, { members: joining, managers, cluster: environment.cluster, after, limits }),
     );
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
-    this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits };
+    this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits, volumes };
 
     const applications = new Applications(
       {

@@ -269,6 +269,9 @@ export interface ClusterSpec {
   snapshotInterval?: pulumi.Input<number>;
 }
 
+/** `pinned` keeps services on the node that has the volume. `disposable` lets them start on an empty one. */
+export type VolumePolicy = 'pinned' | 'disposable';
+
 /** Inputs of the resource `KeyPair`. */
 export interface KeyPairArgs {
   /** Comment at the end of the public key: who the key is for. A change creates a new key pair. */
@@ -323,6 +326,8 @@ export interface PreflightArgs {
   publishedPorts?: pulumi.Input<pulumi.Input<string>[]>;
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: pulumi.Input<string>;
+  /** Policies of volumes, as for stacks. A machine may leave with `disposable` ones. */
+  volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
 }
 
 /** Inputs of the resource `Host`. */
@@ -527,6 +532,8 @@ export interface StackArgs {
   pull?: pulumi.Input<string>;
   /** Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long. Default: 300. */
   convergeTimeoutSeconds?: pulumi.Input<number>;
+  /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
+  volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
   /** All managers of the swarm, in any order. */
   managers: readonly ManagerEndpoint[];
   /** How long to wait, in seconds. Only `quorumSeconds` is used. */

@@ -5,7 +5,7 @@ import { Image, ImageBuilder } from '../images';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
 /** Arguments that are the same for all stacks. */
-type SharedArgs = 'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'stacks';
+type SharedArgs = 'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'stacks';
 
 /** A compose application of an environment, with the names of what it depends on. */
 export interface StackDeclaration extends Omit<ComposeStackArgs, SharedArgs | 'rebalance'> {
@@ -77,7 +77,7 @@ export class Applications {
 
   private stack(name: string): ComposeStack {
     return once(this.stacks, name, () => {
-      const { clusterId, registries, managers, endpoints, limits } = this.args;
+      const { clusterId, registries, managers, endpoints, limits, volumes } = this.args;
       const { images, serviceImages, dependsOn, variables, overrides, rebalance, ...declared } = find(
         this.args.stacks,
         name,
@@ -101,6 +101,7 @@ export class Applications {
           managers,
           endpoints,
           limits,
+          volumes,
           stacks: this.stackDependencies(),
         },
         // With the images among the dependencies, another stack releases its exclusive resources only when they are

@@ -28,7 +28,7 @@ export interface EndpointArgs {
   openPorts?: readonly number[];
 }
 
-export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey> {
+export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes'> {
   clusterId: pulumi.Input<string>;
   /**
    * Path of the compose file or its folder; a list of paths, merged like `docker stack deploy -c a -c b`; or the
@@ -103,6 +103,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         managers,
         limits: args.limits,
         rebalance: args.rebalance,
+        volumes: args.volumes,
         ...(claims.length > 0 && { claims }),
         ...pickUnchanged(args),
       },

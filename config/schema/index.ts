@@ -1,6 +1,7 @@
 /** The schema of an environment file. */
 import { z } from 'zod';
 import { limitsType } from '../../core/settings/limits';
+import { volumes } from '../../core/settings/volumes';
 import { backup } from './backup';
 import { build } from './build';
 import { cluster, membership } from './cluster';
@@ -15,6 +16,7 @@ import { virtualBoxMachines } from './machines-virtualbox';
 import { node } from './node';
 import { registries } from './registries';
 import { stack, stackName } from './stack';
+import { about, text } from './values';
 
 export type { JumpHostEntry, Login } from './login';
 export type { NodeEntry } from './node';
@@ -50,6 +52,10 @@ export const environmentSchema = z.strictObject({
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),
   membership: membership.default({}).meta({ description: 'Settings for all nodes.' }),
   nodes: z.array(node).min(1).meta({ description: 'The nodes of the swarm, in any order.' }),
+  volumes: z
+    .record(text, z.enum(['pinned', 'disposable']))
+    .optional()
+    .meta(about(volumes)),
   backup: backup.optional().meta({
     description: 'Backups of volumes, folders, the state of the swarm and this project, made by restic. Default: none.',
   }),

@@ -99,11 +99,16 @@ function findUnplaceableServices({ model, root }: ParsedStack, nodes: readonly D
     // A global service runs on all matching nodes, which may be none.
     if (deploy.replicas === 0 || deploy.mode.startsWith('global')) return [];
     const { constraints } = deploy.placement;
-    const known = parseAll(constraints);
-    const idle = nodes.filter((node) => known.every((constraint) => mayMatch(node, constraint)));
-    if (known.length === 0 || idle.some(({ availability }) => availability === 'active')) return [];
+    const idle = nodesMatching(constraints, nodes);
+    if (parseAll(constraints).length === 0 || idle.some(({ availability }) => availability === 'active')) return [];
     return [{ constraints, idle, list: root.at('services').at(name).at('deploy').at('placement').at('constraints') }];
   });
+}
+
+/** Returns the nodes that may meet all constraints. */
+export function nodesMatching(constraints: readonly string[], nodes: readonly DeclaredNode[]): DeclaredNode[] {
+  const known = parseAll(constraints);
+  return nodes.filter((node) => known.every((constraint) => mayMatch(node, constraint)));
 }
 
 function isInMaintenance({ availability, hasOwnAvailability }: DeclaredNode): boolean {

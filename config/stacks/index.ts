@@ -19,6 +19,7 @@ import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
 import { unusedByStack } from './unused';
+import { unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
 
 /** Findings in the compose files that affect the rest of the environment. */
 export interface ComposeFindings {
@@ -42,11 +43,12 @@ export interface ComposeFindings {
   composeProblems: string[];
   /** Settings of stacks without effect, with their place in the environment file. */
   unused: Problem[];
-  /** Problems that are probably temporary, one line each with file and line number. */
+  /** Problems that don't prevent a deployment, one line each with file and line number. */
   warnings: string[];
 }
 
-type Declared = Pick<EnvironmentFile, 'stacks' | 'images' | 'build' | 'nodes' | 'membership' | 'engine'>;
+type Declared = Pick<EnvironmentFile, 'stacks' | 'images' | 'build' | 'nodes' | 'membership' | 'engine'> &
+  VolumeSettings;
 
 /** Checks all compose files of an environment. */
 export function inspectStacks(environment: Declared, load: LoadCompose): ComposeFindings {
@@ -103,6 +105,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
   const inMesh = all.flatMap(({ published: port, protocol, mode }) =>
     port !== undefined && mode === 'ingress' ? [`${protocol}/${port}`] : [],
   );
+  const policies = volumePolicies(environment);
   return {
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
@@ -113,8 +116,10 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     claims: exclusiveResources(read),
     problems,
     composeProblems,
-    unused,
-    warnings: read.flatMap((stack) => placementWarnings(stack, declared)).map(formatProblem),
+    unused: [...unused, ...unknownVolumes(environment, read)],
+    warnings: read
+      .flatMap((stack) => [...placementWarnings(stack, declared), ...unpinnedWarnings(stack, declared, policies)])
+      .map(formatProblem),
   };
 }
 

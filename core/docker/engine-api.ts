@@ -9,6 +9,7 @@ import {
   type ApiInfo,
   type ApiNode,
   type ApiSwarm,
+  type ApiVolume,
   type NodeSpec,
   type SwarmSpec,
 } from './types';
@@ -135,6 +136,25 @@ export class EngineApi extends WorkloadApi {
   async nodeRemove(id: string, force: boolean, options?: CallOptions): Promise<void> {
     const call = { step: 'removing a node', method: 'DELETE', path: `/nodes/${id}` } as const;
     await this.client.bytes({ ...call, query: { force } }, options);
+  }
+
+  /** Lists the volumes of this machine. */
+  async volumes(options?: CallOptions): Promise<ApiVolume[]> {
+    const call = { step: 'listing the volumes', path: '/volumes' };
+    return (await this.client.json<{ Volumes: ApiVolume[] | null }>(call, options)).Volumes ?? [];
+  }
+
+  /** Creates a volume like the given one. If the machine has one of that name, returns it unchanged. */
+  volumeCreate({ Name, Driver, Options, Labels }: ApiVolume, options?: CallOptions): Promise<ApiVolume> {
+    const call = { step: `creating the volume ${Name}`, method: 'POST', path: '/volumes/create' } as const;
+    return this.client.json({ ...call, body: { Name, Driver, DriverOpts: Options, Labels } }, options);
+  }
+
+  /** Lists the running and paused containers of this machine. */
+  async containerNames(filter?: ApiFilter, options?: CallOptions): Promise<string[]> {
+    const call = { step: 'listing the containers', path: '/containers/json', filter };
+    const containers = await this.client.json<{ Names: string[] }[]>(call, options);
+    return containers.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
   }
 
   /** Streams events from now on, until the signal is aborted. */

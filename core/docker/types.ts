@@ -94,10 +94,27 @@ export interface ApiNode {
     Hostname: string;
     Platform: { Architecture: string; OS: string };
     Engine: { EngineVersion: string };
+    Resources?: ApiResources;
   };
   Status: { State: 'unknown' | 'down' | 'ready' | 'disconnected'; Message?: string; Addr: string };
   /** Only on managers. */
   ManagerStatus?: { Leader?: boolean; Reachability: 'unknown' | 'unreachable' | 'reachable'; Addr: string };
+}
+
+export interface ApiResources {
+  NanoCPUs?: number;
+  MemoryBytes?: number;
+  GenericResources?: object[];
+}
+
+/** A volume on one machine. */
+export interface ApiVolume {
+  Name: string;
+  Driver: string;
+  /** Folder of its files. */
+  Mountpoint: string;
+  Options: Record<string, string> | null;
+  Labels: Record<string, string> | null;
 }
 
 export interface ApiMount {
@@ -106,7 +123,7 @@ export interface ApiMount {
   Target: string;
   ReadOnly?: boolean;
   BindOptions?: object;
-  VolumeOptions?: object;
+  VolumeOptions?: { DriverConfig?: { Name?: string; Options?: Record<string, string> }; [more: string]: unknown };
   TmpfsOptions?: object;
 }
 
@@ -126,10 +143,15 @@ export interface ContainerSpec {
 
 export interface TaskSpec {
   ContainerSpec?: ContainerSpec;
-  Resources?: object;
+  Resources?: { Reservations?: ApiResources; [more: string]: unknown };
   /** The delay is in nanoseconds. */
   RestartPolicy?: { Condition?: string; Delay?: number; [more: string]: unknown };
-  Placement?: { Constraints?: string[]; [more: string]: unknown };
+  Placement?: {
+    Constraints?: string[];
+    MaxReplicas?: number;
+    Platforms?: { Architecture?: string }[];
+    [more: string]: unknown;
+  };
   Networks?: { Target: string; Aliases?: string[] }[];
   ForceUpdate?: number;
   [more: string]: unknown;

@@ -13,6 +13,7 @@ import { addressToCome, hostKey, keyPair, preflight, preflightMachine, staticAdd
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
 import { nodeImage } from './node-image';
 import { claim, composeLayer, registryLogin, serviceOverride, stack } from './stack';
+import { volumePolicy } from './volumes';
 
 export const resources: Readonly<Record<string, ResourceDefinition>> = {
   KeyPair: keyPair,
@@ -58,4 +59,5 @@ export const types: readonly NamedType[] = [
   serviceOverride,
   registryLogin,
   clusterSpec,
+  volumePolicy,
 ];

@@ -3,6 +3,7 @@ import { DATA_PATH_PORT } from './cluster';
 import { connection, firstContact, ownConnection } from './connection';
 import { any, boolean, integer, list, object, type ResourceDefinition, setting, text } from './definition';
 import { nodeRole } from './node';
+import { volumes } from './volumes';
 
 /** Docker's default. Source: Docker documentation, "Daemon data directory". */
 export const DATA_ROOT = '/var/lib/docker';
@@ -124,6 +125,10 @@ export const preflight = {
     names: setting(list(text), 'Host names that machines must be able to resolve, such as those of registries.'),
     publishedPorts: setting(list(text), 'Ports that services publish on every node, such as `tcp/80`.'),
     dataRoot: setting(text, 'Folder where Docker stores its data.', { default: DATA_ROOT }),
+    volumes: {
+      ...volumes,
+      description: 'Policies of volumes, as for stacks. A machine may leave with `disposable` ones.',
+    },
   },
   outputs: {
     found: setting(any, 'What was found on each machine, by name.'),

@@ -3,6 +3,7 @@ import { mapValues } from '../records';
 import { managers } from './connection';
 import { any, document, integer, list, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
+import { volumes } from './volumes';
 
 export const composeLayer = object(
   'ComposeLayer',
@@ -110,6 +111,7 @@ export const stack = {
     ),
     claims: setting(list(text), 'Names of the claims of this stack, as their outputs give them.'),
     ...unchanged,
+    volumes,
     managers,
     limits: { ...limits, description: 'How long to wait, in seconds. Only `quorumSeconds` is used.' },
   },

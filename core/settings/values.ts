@@ -296,6 +296,9 @@ export interface ClusterSpec {
   snapshotInterval?: number;
 }
 
+/** `pinned` keeps services on the node that has the volume. `disposable` lets them start on an empty one. */
+export type VolumePolicy = 'pinned' | 'disposable';
+
 /** Inputs of the resource `KeyPair`. */
 export interface KeyPairInputs {
   /** Comment at the end of the public key: who the key is for. A change creates a new key pair. */
@@ -350,6 +353,8 @@ export interface PreflightInputs {
   publishedPorts?: string[];
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: string;
+  /** Policies of volumes, as for stacks. A machine may leave with `disposable` ones. */
+  volumes?: Record<string, VolumePolicy>;
 }
 
 /** Inputs of the resource `Host`. */
@@ -554,6 +559,8 @@ export interface StackInputs {
   pull?: string;
   /** Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long. Default: 300. */
   convergeTimeoutSeconds?: number;
+  /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
+  volumes?: Record<string, VolumePolicy>;
   /** All managers of the swarm, in any order. */
   managers: ManagerEndpoint[];
   /** How long to wait, in seconds. Only `quorumSeconds` is used. */

@@ -1,14 +1,13 @@
-import { isNotFound } from '../../core/docker/engine-api';
 import { type ServiceSpec } from '../../core/docker/types';
 import { isGlobal, isJob } from '../../core/swarm/services/mode';
 import { unfinished } from '../../core/swarm/services/tasks';
 import { type OperationContext } from '../../provider/protocol/resource';
 import { type RunOnManager } from '../../provider/shared/access';
-import { changeVersioned } from '../../provider/shared/versioned';
+import { changeService } from '../../provider/shared/services';
 import { waitUntil, type Observation } from '../../provider/shared/wait';
 
 /** No node has this id, so a service with this constraint runs nowhere. */
-const NOWHERE = 'node.id==none';
+export const NOWHERE = 'node.id==none';
 
 /** Time that Docker gives a container to stop if its service has no `stop_grace_period`. */
 const DEFAULT_GRACE_SECONDS = 10;
@@ -16,32 +15,22 @@ const DEFAULT_GRACE_SECONDS = 10;
 const NOTICE_SECONDS = 60;
 
 /**
- * Stops services and waits until their containers have ended. Only for services of the environment's stacks: an `up` with
+ * Stops services and waits until their containers have ended. For services of the environment's stacks, an `up` with
  * refresh finds the difference and starts them again.
  * @param names of services on the swarm
+ * @param stop returns the spec of a stopped service
  * @throws StepError if containers don't end
  */
 export async function stopServices(
   on: RunOnManager,
   names: readonly string[],
   context: Pick<OperationContext, 'signal' | 'status'>,
+  stop = stopped,
 ): Promise<void> {
   const { signal } = context;
   const all = await on(({ api }) => api.services({}, { signal }));
   const services = all.filter(({ Spec }) => names.includes(Spec.Name) && !isJob(Spec.Mode));
-  await Promise.all(
-    services.map(async ({ ID }) =>
-      on(({ api }) =>
-        changeVersioned(async () => {
-          const { Version: version, Spec: spec } = await api.service(ID, { signal });
-          await api.serviceUpdate(ID, version.Index, { spec: stopped(spec) }, { signal });
-        }),
-      ).catch((error: unknown) => {
-        // Somebody has removed it meanwhile.
-        if (!isNotFound(error)) throw error;
-      }),
-    ),
-  );
+  await Promise.all(services.map(({ ID }) => changeService(on, ID, context, stop)));
   const graces = services.map(({ Spec }) => graceSecondsOf(Spec));
   const wait = {
     machine: names.join(', '),

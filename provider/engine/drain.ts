@@ -1,7 +1,7 @@
 /** Drains a node before a change and restores its availability afterwards. */
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { AVAILABILITY_LABEL, userLabels } from '../../core/swarm/membership/labels';
+import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../core/swarm/membership/labels';
 import { managersOf } from '../../core/swarm/membership/plan';
 import { afterStep } from '../../core/swarm/membership/quorum';
 import {
@@ -16,7 +16,9 @@ import { changeNode, waitReady } from '../node/members';
 import { type OperationContext } from '../protocol/resource';
 import { type RunOnManager } from '../shared/access';
 import { type Limits } from '../shared/limits';
+import { readSwarm } from '../shared/services';
 import { waitUntil, type Observation } from '../shared/wait';
+import { holdOnNode, release, withDataOn } from '../volumes/holds';
 
 /** Milliseconds between two checks of all services and tasks. */
 const LOOK_INTERVAL_MS = 500;
@@ -35,7 +37,8 @@ export async function fullyReplicatedServices(
 }
 
 /**
- * Drains a node and waits until its tasks run elsewhere. A label on the node stores the previous availability.
+ * Drains a node and waits until its tasks run elsewhere; those with local volumes wait for it. A label on the node
+ * stores the previous availability.
  * @throws StepError before anything changes if the remaining managers would have no quorum
  */
 export async function drain(
@@ -48,7 +51,8 @@ export async function drain(
 ): Promise<void> {
   const before = await readSwarm(onManager, context);
   assertQuorumWithout(before.nodes, nodeId, machine, context);
-  const pausing = servicesOnlyOn(before, nodeId).filter(() => before.nodes.length > 1);
+  const held = await holdOnNode(onManager, before, nodeId, context);
+  const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !held.includes(name));
   if (pausing.length > 0) {
     context.warn(
       `${machine}: all replicas of ${pausing.join(', ')} run on this node; they are down until other nodes start them`,
@@ -87,7 +91,7 @@ export async function restoreAvailability(
   if (isDrainedByProvider(node)) {
     await changeNode(onManager, nodeId, context, (spec) => ({
       ...spec,
-      Labels: userLabels(spec.Labels),
+      Labels: { ...userLabels(spec.Labels), ...volumeLabels(spec.Labels) },
       Availability: previousAvailability(spec),
     }));
   }
@@ -98,6 +102,7 @@ export async function restoreAvailability(
     fix: 'find the cause with `docker service ps`, fix it and run it again',
   };
   await waitForReplicas(wait, onManager, context, (seen) => judgeRestored(seen, fullyReplicated));
+  await release(onManager, withDataOn(nodeId), context, limits.readySeconds);
 }
 
 /**
@@ -118,17 +123,6 @@ async function waitForReplicas(
   await waitUntil({ ...wait, intervalMs: LOOK_INTERVAL_MS }, context, async (): Promise<Observation<true>> => {
     const verdict = judge(await readSwarm(onManager, context));
     return verdict.done ? { done: true } : { pending: verdict.missing };
-  });
-}
-
-function readSwarm(onManager: RunOnManager, { signal }: OperationContext): Promise<SwarmLook> {
-  return onManager(async ({ api }) => {
-    const [services, tasks, nodes] = await Promise.all([
-      api.services({}, { signal }),
-      api.tasks({}, { signal }),
-      api.nodes({}, { signal }),
-    ]);
-    return { services, tasks, nodes };
   });
 }
 

@@ -8,8 +8,10 @@ import { applyDaemonFile } from '../engine/daemon';
 import { type Existing, type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type ConnectedMachine } from '../shared/access';
 import { withDefaultLimits } from '../shared/limits';
+import { readSwarm } from '../shared/services';
 import { isUnreachable } from '../shared/unreachable';
 import { waitUntil, type Observation } from '../shared/wait';
+import { holdOnNode, release, withDataOn } from '../volumes/holds';
 import { allowedSteps, isLost, mayRestart, wantedNode } from './decide';
 import { executeSteps } from './execute';
 import { hasFailedToJoin, joinSwarm } from './join';
@@ -33,6 +35,9 @@ export async function changeMember(
     return joinSwarm(access, inputs, context, formerly);
   }
   if (old.outputs.role === 'manager' && inputs.role === 'worker') await waitForManagers(access, inputs, context);
+  const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
+  const [wasDrained, isDrained] = [found?.Spec.Availability === 'drain', inputs.availability === 'drain'];
+  if (isDrained && !wasDrained) await holdOnNode(onManager, await readSwarm(onManager, context), nodeId, context);
   const change = async (known?: ApiNode[]): Promise<void> => {
     const observed = known ?? (await listManagersAndNode(access, nodeId, inputs, context));
     const entry = observed.find(({ ID }) => ID === nodeId);
@@ -43,6 +48,9 @@ export async function changeMember(
   // The list was read before the wait, so it is outdated if there was one.
   const known = found && isReady(found) ? before : undefined;
   await (inputs.role === old.outputs.role ? change(known) : changeManagersAlone(access, inputs, context, change));
+  if (wasDrained && !isDrained) {
+    await release(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
+  }
   if (hasFailedToJoin(old.outputs)) await cleanUpAfterFailedJoin(access, inputs, context);
   return nodeId;
 }

@@ -1,7 +1,7 @@
 /** Executes the steps of a membership plan (core/swarm/membership/plan.ts). */
 import { type ApiNode, type NodeSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { AVAILABILITY_LABEL, userLabels } from '../../core/swarm/membership/labels';
+import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../core/swarm/membership/labels';
 import { type MembershipStep } from '../../core/swarm/membership/steps';
 import { type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type ConnectedMachine, type SwarmTarget } from '../shared/access';
@@ -107,9 +107,9 @@ async function executeByManager(
   }
 }
 
-/** Returns the spec after a step. The provider's own label is kept until the step that sets the availability. */
+/** Returns the spec after a step. The label of a rolling update is kept until the step that sets the availability. */
 function specAfter(spec: NodeSpec, { labels, availability }: Extract<MembershipStep, { kind: 'setSpec' }>): NodeSpec {
-  const own = labels ?? userLabels(spec.Labels);
+  const own = { ...(labels ?? userLabels(spec.Labels)), ...volumeLabels(spec.Labels) };
   if (availability !== undefined) return { ...spec, Labels: own, Availability: availability };
   const mark = spec.Labels?.[AVAILABILITY_LABEL];
   return { ...spec, Labels: mark === undefined ? own : { ...own, [AVAILABILITY_LABEL]: mark } };

@@ -13,6 +13,7 @@ import { executeSteps } from './execute';
 import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
 import { changeManagersAlone, listBeforeJoin, listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
+import { prepareDeparture, restorePins } from './volumes';
 
 /** Makes a machine a node with the wanted settings. Managers join one at a time. @returns the node id */
 export async function joinSwarm(
@@ -23,6 +24,7 @@ export async function joinSwarm(
 ): Promise<string> {
   const machine = await access.connect(inputs, context);
   const { readySeconds } = withDefaultLimits(inputs.limits);
+  const volumes = new Set((await machine.api.volumes({ signal: context.signal })).map(({ Name }) => Name));
   const join = async (): Promise<string> => {
     const local = await waitForMembership(machine, readySeconds / 3, context);
     const isOutside = ['inactive', ''].includes(local.LocalNodeState);
@@ -35,6 +37,9 @@ export async function joinSwarm(
     }
     const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
     const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
+    const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
+    const returns = (volume: string): boolean => volumes.has(volume);
+    await prepareDeparture(access, inputs, { nodeIds, step: 'replacing the node by a new machine', returns }, context);
     const target = { ...inputs, machine, nodeId: own?.ID, entry: own, remotes: reachableManagers(observed) };
     const execute = (): Promise<string | undefined> => executeSteps(access, steps, target, context);
     const joined = await (steps.some(({ kind }) => kind === 'join')
@@ -46,7 +51,9 @@ export async function joinSwarm(
     if (joined === undefined) throw new Error(`${inputs.name}: the plan to join had no join in it`);
     return joined;
   };
-  return inputs.role === 'manager' ? changeManagersAlone(access, inputs, context, join) : join();
+  const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(access, inputs, context, join) : join());
+  await restorePins(access, inputs, nodeId, volumes, context);
+  return nodeId;
 }
 
 /** Timeout in milliseconds for checking a machine after a failed join. */

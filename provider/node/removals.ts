@@ -13,6 +13,7 @@ import { executeSteps } from './execute';
 import { waitDown } from './members';
 import { changeManagersAlone, listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
+import { prepareRemoval } from './volumes';
 
 /** Drains, demotes and removes nodes. An unreachable machine is removed once the swarm reports it as Down. */
 export class Removals {
@@ -55,6 +56,7 @@ export class Removals {
       if (machine) await executeSteps(this.access, [{ kind: 'leave', force: true }], target, context);
       return;
     }
+    await prepareRemoval(this.access, inputs, [...this.leaving], context);
     const { downSeconds, drainSeconds } = withDefaultLimits(inputs.limits);
     // If the machine was just switched off, the swarm takes a moment to notice it.
     const onManager: RunOnManager = (work) => this.access.onManager(inputs, context, work);

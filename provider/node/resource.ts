@@ -1,4 +1,5 @@
 /** `swarm:index:Node`: a machine as a member of the swarm, with its role, labels and availability. */
+import { canonicalAddress } from '../../core/ip-addresses';
 import { checkLabels } from '../../core/swarm/membership/labels';
 import { checkAddress, checkNodeName } from '../../core/swarm/rules';
 import { type Importer } from '../import/importer';
@@ -53,7 +54,11 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
 
   check(given: PreviewInputs<NodeInputs>, { urn }: CheckContext): CheckResult {
     const inputs = withLogins(given);
-    const { name, address, labels = {}, role, availability, clusterId, managers } = inputs;
+    const { name, address, labels = {}, role, availability, clusterId, managers, connection } = inputs;
+    this.access.run.isUpdate = true;
+    if (isPresent(address) && isPresent(name) && isPresent(connection)) {
+      this.access.run.nodesByAddress.set(canonicalAddress(address), { name, connection });
+    }
     if (isPresent(clusterId) && isPresent(managers)) this.access.run.declareManagers(clusterId, managers);
     if (isPresent(address)) this.access.run.registerResource(nodeAt(address), urn);
     const problems = [
@@ -69,13 +74,14 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
       ...oneOf('availability', availability, ['active', 'pause', 'drain', undefined]),
       ...limitFailures(inputs.limits),
       ...oneOf('otherLabels', inputs.otherLabels, ['remove', 'keep', undefined]),
-      ...connectionFailures(inputs.connection, 'connection'),
+      ...connectionFailures(connection, 'connection'),
     ];
     return { failures };
   }
 
   /** @throws StepError for a new address of a running manager */
   diff({ inputs, outputs }: Existing<NodeInputs, NodeOutputs>, news: PreviewInputs<NodeInputs>): Diff {
+    this.access.run.isUpdate = true;
     const wanted = withDefaults(news);
     const identity = {
       ...valueDiff('clusterId', outputs.clusterId, news.clusterId, { replace: true }),

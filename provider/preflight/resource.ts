@@ -21,7 +21,8 @@ import {
 import { UNKNOWN } from '../protocol/values';
 import { type Access } from '../shared/access';
 import { PowerCheck } from '../shared/power-check';
-import { assertNotImported, SHORT_TIMEOUTS, machineFailures } from '../shared/inputs';
+import { assertNotImported, SHORT_TIMEOUTS, machineFailures, getResolved } from '../shared/inputs';
+import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examine, type MachineToCheck } from './examine';
 import { readState } from './machine-state';
@@ -45,13 +46,16 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     private readonly power = new PowerCheck(access),
   ) {}
 
-  check({ machines }: PreviewInputs<PreflightInputs>): CheckResult {
+  check({ machines, volumes }: PreviewInputs<PreflightInputs>): CheckResult {
+    this.access.run.isUpdate = true;
+    this.access.run.volumePolicies = getResolved(volumes);
     if (Array.isArray(machines)) this.access.run.machineCount = machines.length;
     compileLess(this.access.run.machineCount);
     return { failures: machineFailures(machines, 'machines') };
   }
 
   diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
+    this.access.run.isUpdate = true;
     for (const name of Object.keys(old.outputs.found)) this.access.run.foundBefore.add(name);
     const changes = preflightChanges(old, news);
     if (Object.keys(changes).length === 0) this.declare(news.machines, old.outputs.found);
@@ -79,7 +83,9 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     context: OperationContext,
   ): Promise<PreflightOutputs> {
     if (old.outputs.areOff) await this.power.assertSomeOn(managersAmong(inputs.machines), context);
-    return this.checkMachines(inputs, old.outputs, context);
+    const outputs = await this.checkMachines(inputs, old.outputs, context);
+    await checkDepartures(this.access, old, { inputs, outputs }, context);
+    return outputs;
   }
 
   /** Machines that can't be reached keep their result; their engines and nodes report them. */

@@ -1,10 +1,17 @@
-/** Environment variables that let one run continue without managers that can't be reached. */
+/** Environment variables that let one run continue without managers that can't be reached, or without volumes. */
 import { commandLine } from '../../core/command-line';
 import { type OperationContext } from '../protocol/resource';
 import { environmentOf } from '../protocol/urn';
 
 /** Set to the name of the environment, so that it can't apply to another one by accident. */
 export const OVERRIDE = 'SWARM_ALLOW_QUORUM_LOSS';
+
+/** Set to the name of the environment to let nodes leave with the only copy of a volume. */
+export const VOLUME_OVERRIDE = 'SWARM_ALLOW_VOLUME_LOSS';
+
+export function allowsVolumeLoss(urn: string): boolean {
+  return process.env[VOLUME_OVERRIDE] === environmentOf(urn);
+}
 
 /** Set by `make down` to the name of an environment whose machines are deleted too. */
 const MACHINES_GO = 'SWARM_MACHINES_GO';

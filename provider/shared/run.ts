@@ -1,8 +1,9 @@
 /** Data that the resources of one run share: Pulumi gives each resource only its own properties. */
 import { type ApiNode } from '../../core/docker/types';
+import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type MemberHost } from '../host/member-host';
 import { type Unknown } from '../protocol/values';
-import { type ManagerEndpoint } from './endpoints';
+import { type MachineEndpoint, type ManagerEndpoint } from './endpoints';
 
 type Managers = Map<string, Map<string, ManagerEndpoint>>;
 
@@ -41,6 +42,12 @@ export class Run {
   private readonly neededStacks = new Map<string, readonly string[]>();
   /** Names of the machines that passed preflight in an earlier run. */
   readonly foundBefore = new Set<string>();
+  /** The declared nodes that were checked so far, by advertise address in its canonical spelling. */
+  readonly nodesByAddress = new Map<string, MachineEndpoint>();
+  /** The policies that the environment declares; undefined until Preflight has been checked. */
+  volumePolicies: VolumePolicies | undefined;
+  /** True once Pulumi has checked or compared a node or Preflight, which it doesn't in a destroy. */
+  isUpdate = false;
 
   /** Sets the managers that the environment declares. A resource that is being deleted knows only the old ones. */
   declareManagers(clusterId: string, managers: readonly ManagerEndpoint[]): void {

@@ -21,6 +21,7 @@ import { type StackInputs, type StackOutputs } from './properties';
 import { pullLines } from './pull';
 import { rebalanceLines } from './rebalance';
 import { secretPlaces } from './secrets';
+import { volumeLines } from './volume-changes';
 
 type ExistingStack = Existing<StackInputs, StackOutputs>;
 
@@ -98,6 +99,7 @@ export function describeStack(
     ...loginLines(inputs.registries, news.registries),
     ...rebalanceLines(old, news),
     ...pullLines(old, news),
+    ...volumeLines(inputs, news),
   ];
   return limited([...new Set(lines)]);
 }

@@ -10,16 +10,18 @@ import { type Cursor } from '../../core/swarm/compose/yaml/cursor';
 import { excludes } from '../../core/swarm/services/change';
 import { type Convergence, judgeConvergence } from '../../core/swarm/services/convergence';
 import { type Fingerprint } from '../../core/swarm/services/fingerprint';
-import { forceUpdateOf, servicesToRebalance } from '../../core/swarm/services/rebalance';
-import { waitingServices } from '../../core/swarm/services/refusals';
+import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../core/swarm/services/rebalance';
+import { waitingServices, stackOf } from '../../core/swarm/services/refusals';
 import { type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type SwarmTarget } from '../shared/access';
+import { release } from '../volumes/holds';
 import { type Deployment } from './deployment';
 import { explainFailures } from './failures';
 import { findImages, loginsFor, type Logins, type ServiceImage, withImage } from './images';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { createObjects, findIds, removeUnused } from './objects';
 import { nameInStack, observeStack, type StackView, viewStack } from './observe';
+import { assertNoneLost, pinServices, waitingForVolumes } from './pins';
 import { rollBackFailed } from './roll-back';
 import { applyServices, assertUnchanged, pruneServices, type Wave } from './services';
 import { waitForServices } from './wait';
@@ -48,12 +50,15 @@ export async function deploy(
       return findIds(manager, model, objects, context);
     }),
   ]);
-  for (const [service, reason] of waitingServices(model, name, before)) context.warn(`${service}: ${reason}`);
+  const declared = Object.entries(serviceSpecs(model, name, ids));
+  const resolved = declared.map(([service, spec]) => withImage(spec, images.get(service)));
+  const toPin = { name, specs: resolved, policies: deployment.volumes };
+  const { specs, placements } = await pinServices(toPin, access.shared, onManager, context);
+  const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
+  for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);
   await removeChangedNetworks(deployment, onManager, context);
   await onManager((manager) => createNetworks(manager, networksOf(model, name).own, context));
-  const specs = serviceSpecs(model, name, ids);
-  const resolved = Object.entries(specs).map(([service, spec]) => withImage(spec, images.get(service)));
-  const wanted = { specs: resolved, logins };
+  const wanted = { specs, logins, waiting: new Set(waiting.keys()) };
   const all = await deployOnce(deployment, wanted, before, onManager, context).catch(async (error: unknown) => {
     if (!(error instanceof EarlyTasksError)) throw error;
     context.info('retrying: tasks started on a node before their network was ready there');
@@ -65,18 +70,23 @@ export async function deploy(
       context,
     );
   });
-  return onManager(async (manager) => {
+  const deployed = await onManager(async (manager) => {
     await assertUnchanged(manager, all, context);
     await pruneServices(manager, name, isUnwantedIn(deployment), context);
     await removeUnused(manager, name, [...objects.values()], context);
     return observeStack(manager.api, deployment, signal);
   });
+  if (placements.some(({ kind }) => kind === 'held')) {
+    await release(onManager, ({ service }) => stackOf(service.Spec) === name, context);
+  }
+  assertNoneLost(name, placements, context);
+  return deployed;
 }
 
 /** Deploys all services once. */
 async function deployOnce(
   deployment: Deployment,
-  { specs, logins }: Pick<Wave, 'specs' | 'logins'>,
+  { specs, logins, waiting }: Pick<Wave, 'specs' | 'logins' | 'waiting'>,
   found: StackView,
   onManager: RunOnManager,
   context: OperationContext,
@@ -86,6 +96,7 @@ async function deployOnce(
     stack,
     specs,
     logins,
+    waiting,
     forced: forceUpdateValues(found, deployment),
     previousVersions: new Map(),
     created: new Set(),
@@ -116,9 +127,10 @@ async function imagesFor(
  */
 function forceUpdateValues(
   { services, tasks, nodes }: StackView,
-  { name, model, rebalance }: Deployment,
+  { name, model, rebalance, volumes }: Deployment,
 ): Map<string, number> {
-  const toSpread = rebalance ? servicesToRebalance(model) : [];
+  const staying = servicesWithData(name, model, volumes);
+  const toSpread = rebalance ? servicesToRebalance(model).filter((service) => !staying.includes(service)) : [];
   const ended = judgeConvergence(services, tasks, nodes).services.filter((service) => service.ended);
   const toForce = [...toSpread.map((service) => `${name}_${service}`), ...ended.map((service) => service.name)];
   return new Map(
@@ -142,7 +154,6 @@ async function deployWaves(
   const { name, model, root, limitSeconds } = deployment;
   const isUnwanted = isUnwantedIn(deployment);
   const before = new Set(found.tasks.map(({ ID }) => ID));
-  const waiting = waitingServices(model, name, found);
   const services = new Set<string>();
   const waves = wavesOf(model.services);
   for (const [index, names] of waves.entries()) {
@@ -154,7 +165,7 @@ async function deployWaves(
     await onManager((manager) => applyServices(manager, { ...all, specs }, context)).catch(async (error: unknown) => {
       throw error instanceof ApiError ? await rollBackFailed(all, new Set(), error, onManager, context) : error;
     });
-    for (const service of names.filter((one) => !waiting.has(one))) services.add(`${name}_${service}`);
+    for (const service of names.filter((one) => !all.waiting.has(one))) services.add(`${name}_${service}`);
     const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
     const convergence = await waitForServices(
       { stack: name, services, touched: all.previousVersions, ...terms },

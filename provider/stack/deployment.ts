@@ -3,6 +3,7 @@ import { type StackModel } from '../../core/swarm/compose/model';
 import { type Contents } from '../../core/swarm/compose/objects';
 import { type Cursor } from '../../core/swarm/compose/yaml/cursor';
 import { type Fingerprint } from '../../core/swarm/services/fingerprint';
+import { type VolumePolicies } from '../../core/swarm/volumes/local';
 
 /** A stack and everything that its deployment needs. */
 export interface Deployment {
@@ -20,6 +21,8 @@ export interface Deployment {
   looksUpTags?: boolean;
   /** True if running tasks are redistributed over the nodes. */
   rebalance: boolean;
+  /** Default: none. */
+  volumes?: VolumePolicies;
   contents: Contents;
   /** Logins by registry host. If empty, those of the user on the manager are used. */
   registries: Readonly<Record<string, RegistryLogin>>;

@@ -11,6 +11,7 @@ import { type StackModel } from '../../core/swarm/compose/model';
 import { STACK_LABEL } from '../../core/swarm/compose/objects';
 import { networksOf } from '../../core/swarm/compose/swarm-spec';
 import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../core/swarm/services/fingerprint';
+import { pinOf, withoutMarks } from '../../core/swarm/volumes/marks';
 
 export const stackFilter = (stack: string) => ({ label: [`${STACK_LABEL}=${stack}`] });
 
@@ -84,11 +85,17 @@ export async function observeStack(
   if (services.length === 0) return {};
   const own = model ? networksOf(model, name).own : [];
   const prints = [
-    ...services.map(({ Spec }) => [nameInStack(name, Spec), fingerprintService(Spec, networkNames)] as const),
+    ...services.map(({ Spec }) => [nameInStack(name, Spec), declaredPrint(Spec, networkNames)] as const),
     ...own.flatMap(({ Name, IPAM }) => {
       const network = networks.find((one) => one.Name === Name);
       return network ? [[networkKey(network), fingerprintNetwork(network, IPAM !== undefined)] as const] : [];
     }),
   ];
   return Object.fromEntries(prints.sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+/** A move or a drain changes a service's marks, which is no drift. The loss of its pin is. */
+function declaredPrint(spec: ServiceSpec, networkNames: ServicesView['networkNames']): Fingerprint {
+  const print = fingerprintService(withoutMarks(spec), networkNames);
+  return pinOf(spec)?.kind === 'pinned' ? { ...print, pinned: 'true' } : print;
 }

@@ -3,12 +3,13 @@ import type { StackModel } from '../../core/swarm/compose/model';
 import {
   changedTriggers,
   servicesToRebalance,
+  servicesWithData,
   commonTriggers,
   type Triggers,
 } from '../../core/swarm/services/rebalance';
 import { type Diff, type Existing, type PreviewInputs } from '../protocol/resource';
 import { childPath, UNKNOWN } from '../protocol/values';
-import { isResolved } from '../shared/inputs';
+import { getResolved, isResolved } from '../shared/inputs';
 import { type StackInputs, type StackOutputs } from './properties';
 
 type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
@@ -35,8 +36,12 @@ export function rebalanceLines(before: Before, news: PreviewInputs<StackInputs>)
   const known = Object.entries(model.services).filter(
     ([, service]) => service !== UNKNOWN && isResolved(service.deploy),
   );
-  return servicesToRebalance({ services: Object.fromEntries(known) as StackModel['services'] }).map(
-    (service) => `services.${service}: rebalancing its tasks over the nodes`,
+  const { name, model: deployed } = before.inputs;
+  const staying = deployed ? servicesWithData(name, deployed, getResolved(news.volumes)) : [];
+  return servicesToRebalance({ services: Object.fromEntries(known) as StackModel['services'] }).map((service) =>
+    staying.includes(service)
+      ? `services.${service}: not rebalanced, as it stays with its volumes`
+      : `services.${service}: rebalancing its tasks over the nodes`,
   );
 }
 

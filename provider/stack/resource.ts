@@ -37,6 +37,7 @@ import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
 import { summarize } from './summary';
 import { assertDeployable } from './survey';
+import { volumeChanges } from './volume-changes';
 
 /** A stack. The id of the resource is the name of the stack. */
 export class StackResource implements Resource<StackInputs, StackOutputs> {
@@ -90,6 +91,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       ...stackChanges(old, news, secretPaths),
       ...rebalanceChanges(old, news),
       ...pullChanges(old, news),
+      ...volumeChanges(old.inputs, news),
       // A failed deployment is repeated even without any change.
       ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
     };
@@ -179,6 +181,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           root,
           previous: old?.inputs.model,
           deployed: old?.outputs.deployed ?? {},
+          volumes: inputs.volumes,
           contents,
           registries: inputs.registries ?? {},
           nameKey,

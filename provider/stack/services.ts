@@ -19,6 +19,8 @@ export interface Wave {
   stack: string;
   specs: readonly ServiceSpec[];
   logins: Logins;
+  /** Services that can't run until a node is back, by their names in the compose file. */
+  waiting: ReadonlySet<string>;
   /** New values of `ForceUpdate`, which restarts all tasks, by service name. */
   forced: ReadonlyMap<string, number>;
   /** Previous versions of updated services, by service id; extended during the deployment. */

@@ -4,11 +4,13 @@ import { Progress, type ProgressOptions } from '../../core/swarm/services/progre
 import { TaskHistory } from '../../core/swarm/services/task-history';
 import { type OperationContext } from '../protocol/resource';
 import { type RunOnManager } from '../shared/access';
+import { readSwarm } from '../shared/services';
 import { pollUntilDone } from '../shared/wait';
 import { viewStack } from './observe';
 
 export interface ServicesToWaitFor extends ProgressOptions {
-  stack: string;
+  /** Default: the services may belong to any stack. */
+  stack?: string;
   /** Service names in the swarm. */
   services: ReadonlySet<string>;
   /** Previous versions of updated services, by service id. */
@@ -27,7 +29,9 @@ export async function waitForServices(
   const progress = new Progress(terms);
   const history = new TaskHistory();
   return pollUntilDone({ step: 'its services', intervalMs: LOOK_INTERVAL }, context, async () => {
-    const view = await onManager(({ api }) => viewStack(api, stack, context.signal));
+    const view = await (stack === undefined
+      ? readSwarm(onManager, context)
+      : onManager(({ api }) => viewStack(api, stack, context.signal)));
     const wanted = view.services.filter(({ Spec }) => services.has(Spec.Name));
     const { before } = terms;
     return progress.judge(

@@ -11,7 +11,8 @@ import { pulumi } from './pulumi';
 import { keeperVariables, SECRETS_PROVIDER } from './secrets-keeper';
 
 /** Targets of the Makefile that act on an environment. */
-type Action = 'up' | 'run' | 'status' | 'logs' | 'tasks' | 'update' | 'off' | 'on' | 'backup' | 'restore' | 'down';
+type Action =
+  'up' | 'run' | 'status' | 'logs' | 'tasks' | 'update' | 'off' | 'on' | 'volumes' | 'backup' | 'restore' | 'down';
 
 /** Result of an operation. */
 export interface Outcome {
@@ -126,8 +127,8 @@ export class Environment {
   }
 
   /** Runs a command like `make update`, and interrupts it when its output matches, see {@link cutOff}. */
-  async cutOff(target: Action, at: RegExp, by: Interruption): Promise<string> {
-    return cutOff([target, `ENV=${this.name}`], this.variables, at, by);
+  async cutOff(target: Action, at: RegExp, by: Interruption, ...variables: string[]): Promise<string> {
+    return cutOff([target, `ENV=${this.name}`, ...variables], this.variables, at, by);
   }
 
   async outputs<Shape>(): Promise<Shape> {

@@ -3,6 +3,8 @@ import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { addressOf, compareNames, isManager, isReady, nameOf } from '../membership/nodes';
 import { quorumOf } from '../membership/quorum';
 import { judgeConvergence, type ServiceConvergence } from '../services/convergence';
+import { reasonToWait, type StatefulService, statefulServices } from '../volumes/location';
+import { replicasBeforeStop } from '../volumes/marks';
 
 export interface NodeHealth {
   name: string;
@@ -28,6 +30,8 @@ export interface ServiceHealth {
   problems: string[];
   /** Id of a failed task, whose log may contain the cause. */
   failedTask?: string;
+  /** A volume that it waits for, whose node is down or has left the swarm. */
+  missingVolume?: string;
 }
 
 export interface SwarmHealth {
@@ -43,6 +47,8 @@ export interface SwarmHealth {
   services: ServiceHealth[];
 }
 
+const STOPPED = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
+
 /** @param look the current state; services need the status from `GET /services?status=true` */
 export function healthOf(look: {
   nodes: readonly ApiNode[];
@@ -54,7 +60,15 @@ export function healthOf(look: {
   const reachable = members.filter(({ ManagerStatus }) => ManagerStatus?.Reachability === 'reachable').length;
   const updates = new Map(look.services.map(({ ID, UpdateStatus }) => [ID, UpdateStatus]));
   const judged = judgeConvergence(look.services, look.tasks, look.nodes);
-  const services = judged.services.map((service) => serviceHealth(service, updates.get(service.id)));
+  const stateful = new Map(statefulServices(look).map((one) => [one.service.ID, one]));
+  const stopped = new Set(
+    look.services.filter(({ Spec }) => replicasBeforeStop(Spec) !== undefined).map(({ ID }) => ID),
+  );
+  const services = judged.services.map((service) => ({
+    ...serviceHealth(service, updates.get(service.id)),
+    ...volumeProblem(service, stateful.get(service.id)),
+    ...(stopped.has(service.id) && { problems: [STOPPED] }),
+  }));
   return {
     isHealthy:
       nodes.every(({ problem }) => problem === undefined) && services.every(({ problems }) => problems.length === 0),
@@ -97,4 +111,12 @@ function serviceHealth(judged: ServiceConvergence, update: ApiService['UpdateSta
     problems: [...(isShort ? [line.replace(`${name} `, ''), ...errors] : []), ...paused],
     ...(isShort && lastFailed !== undefined && { failedTask: lastFailed }),
   };
+}
+
+/** Explains a service that waits for its data: swarm only says that no node meets its constraints. */
+function volumeProblem({ running, desired }: ServiceConvergence, stateful?: StatefulService): Partial<ServiceHealth> {
+  const reason = stateful && running < desired ? reasonToWait(stateful.service.Spec, stateful) : undefined;
+  if (!stateful || reason === undefined) return {};
+  const isMissing = !stateful.nodes.some(isReady);
+  return { problems: [reason], failedTask: undefined, ...(isMissing && { missingVolume: stateful.volumes[0] }) };
 }

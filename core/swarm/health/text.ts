@@ -1,5 +1,6 @@
 /** Formats the health of a swarm for the user. */
 import { align } from '../../columns';
+import { lostVolumeFix } from '../volumes/advice';
 import type { NodeHealth, ServiceHealth, SwarmHealth } from '.';
 
 /** @param logs by name of a service, the last log lines of its failed task */
@@ -16,7 +17,9 @@ export function healthText(
   if (services.length > 0) sections.push(align([['SERVICE', 'RUNNING', 'ON'], ...services.map(serviceRow)]));
   const problems = [
     ...nodes.filter(({ problem }) => problem !== undefined).map((node) => nodeProblem(node)),
-    ...services.filter(({ problems: own }) => own.length > 0).map((service) => serviceProblem(service, logs)),
+    ...services
+      .filter(({ problems: own }) => own.length > 0)
+      .map((service) => serviceProblem(environment, service, logs)),
   ];
   return [...sections, ...problems].join('\n\n');
 }
@@ -38,12 +41,17 @@ function nodeProblem({ name, role, problem = '' }: NodeHealth): string {
   const fix =
     role === 'manager'
       ? 'start the machine; if it is lost for good, remove it from the environment file and make another node a manager'
-      : 'start the machine; its tasks run on other nodes in the meantime';
+      : 'start the machine; its tasks run on other nodes in the meantime, unless they are pinned to it';
   return `${name}: ${problem}\n  fix: ${fix}`;
 }
 
-function serviceProblem({ name, problems }: ServiceHealth, logs: ReadonlyMap<string, string>): string {
+function serviceProblem(
+  environment: string,
+  { name, problems, missingVolume }: ServiceHealth,
+  logs: ReadonlyMap<string, string>,
+): string {
   const log = logs.get(name)?.trimEnd().split('\n') ?? [];
   const lines = [...problems, ...(log.length > 0 ? ['last log lines:', ...log.map((line) => `  ${line}`)] : [])];
+  if (missingVolume) lines.push(`fix: bring that node back, or ${lostVolumeFix(environment, missingVolume)}`);
   return `${name}: ${lines.join('\n  ')}`;
 }

@@ -1,4 +1,5 @@
 import type { Problem } from '../../problem';
+import { isVolumeLabel } from '../volumes/marks';
 
 /**
  * Label namespaces that are reserved for Docker.
@@ -14,7 +15,14 @@ export const AVAILABILITY_LABEL = 'pulumi-swarm.availability-before-change';
 
 /** Returns a node's labels without those that the provider manages. */
 export function userLabels(labels: Record<string, string> | null | undefined): Record<string, string> {
-  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => key !== AVAILABILITY_LABEL));
+  return Object.fromEntries(
+    Object.entries(labels ?? {}).filter(([key]) => key !== AVAILABILITY_LABEL && !isVolumeLabel(key)),
+  );
+}
+
+/** Returns the labels that say which volumes a node has. Every change of a node keeps them. */
+export function volumeLabels(labels: Record<string, string> | null | undefined): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => isVolumeLabel(key)));
 }
 
 /** What to do with labels that were set outside the environment. */

@@ -1,7 +1,8 @@
 /** Decides how to change a service to a new spec. */
 import type { ApiService, ServiceSpec, TaskSpec } from '../../docker/types';
-import { fingerprintService, isSame } from './fingerprint';
-import { modeName } from './mode';
+import { withoutMarks } from '../volumes/marks';
+import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
+import { isJob, modeName } from './mode';
 import { forceUpdateOf } from './rebalance';
 
 /**
@@ -27,9 +28,10 @@ export function changeOf(
   // service.
   if (running.UpdateStatus?.State.endsWith('paused')) return 'update';
   if (forceUpdateOf(running) < forced) return 'update';
-  return isSame(fingerprintService(running.Spec, networkNames), fingerprintService(wanted, networkNames))
-    ? 'keep'
-    : 'update';
+  // An update runs a job again, so a job gets its pin with its next change.
+  const printOf = (spec: ServiceSpec): Fingerprint =>
+    fingerprintService(isJob(spec.Mode) ? withoutMarks(spec) : spec, networkNames);
+  return isSame(printOf(running.Spec), printOf(wanted)) ? 'keep' : 'update';
 }
 
 /**

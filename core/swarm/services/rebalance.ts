@@ -1,6 +1,7 @@
 /** Rebalances tasks over the nodes. Swarm never moves running tasks by itself. */
 import type { ApiService } from '../../docker/types';
-import type { StackModel } from '../compose/model';
+import type { ServiceModel, StackModel } from '../compose/model';
+import { declaredMounts, localNames, policyOf, type VolumePolicies } from '../volumes/local';
 
 /** Triggers for rebalancing, by any names, such as the ids of the nodes that accept tasks. */
 export type Triggers = Readonly<Record<string, unknown>>;
@@ -21,6 +22,15 @@ export function commonTriggers(one: Triggers = {}, other: Triggers = {}): Trigge
 export function servicesToRebalance({ services }: Pick<StackModel, 'services'>): string[] {
   return Object.entries(services)
     .filter(([, { deploy }]) => deploy.mode === 'replicated' && deploy.replicas !== 0)
+    .map(([name]) => name);
+}
+
+/** Returns the services that rebalancing leaves alone, as their data is on their node; by their names in the file. */
+export function servicesWithData(stack: string, model: StackModel, policies: VolumePolicies | undefined): string[] {
+  const hasData = (service: ServiceModel): boolean =>
+    localNames(declaredMounts(stack, model, service)).some((volume) => policyOf(volume, policies) !== 'disposable');
+  return Object.entries(model.services)
+    .filter(([, service]) => hasData(service))
     .map(([name]) => name);
 }
 

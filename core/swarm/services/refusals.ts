@@ -7,6 +7,7 @@ import { networkName, networksOf } from '../compose/swarm-spec';
 import type { Path } from '../compose/yaml/source';
 import { isReady, nameOf, isStaleJoin, takesTasks } from '../membership/nodes';
 import { overlap, parseNetwork } from '../../ip-addresses';
+import { ownConstraints } from '../volumes/marks';
 import { idleNodesMessage, matchesConstraints } from './constraints';
 
 /** Everything in a swarm, whether or not it belongs to a stack. */
@@ -131,8 +132,7 @@ function strandedServices(
     if (fitting.some(takesTasks)) return [];
     if (fitting.length === 0) return [{ name, constraints, mayWait: false }];
     const there = services.find(({ Spec }) => Spec.Name === `${stack}_${name}`);
-    const wasSo =
-      [...(there?.Spec.TaskTemplate.Placement?.Constraints ?? [])].sort().join() === [...constraints].sort().join();
+    const wasSo = (there ? ownConstraints(there.Spec) : []).sort().join() === [...constraints].sort().join();
     const isSetAside = fitting.some(({ Spec }) => Spec.Availability !== 'active');
     const reasons = fitting.map((node) => ({
       name: nameOf(node),

@@ -70,6 +70,7 @@ function routeOf(route: string): { handle: Handler; id: string } | undefined {
 
 const ROUTES: Partial<Record<string, Handler>> = {
   'GET /info': ({ machine }) => machine.info(),
+  'GET /volumes': ({ machine }) => ({ Volumes: [...machine.volumes.values()] }),
   'GET /swarm': (call) => swarmOf(call).inspect(),
   'POST /swarm/init': ({ simulation, machine, body }) => init(simulation, machine, body as InitRequest),
   'POST /swarm/join': ({ simulation, machine, body }) => {

@@ -1,6 +1,6 @@
 /** A simulated machine: its installed Docker, whether it answers, and the swarm to which its engine belongs. */
 import { randomUUID } from 'node:crypto';
-import { type ApiInfo, type ApiSwarmInfo } from '../../../core/docker/types';
+import { type ApiInfo, type ApiSwarmInfo, type ApiVolume } from '../../../core/docker/types';
 import { type Member } from './member';
 import { LEADERLESS, type SimulatedSwarm } from './swarm';
 
@@ -47,6 +47,8 @@ export class SimulatedMachine {
   clockAheadSeconds = 0;
   /** Addresses and ports that a firewall blocks, such as `10.64.1.2 udp/4789`. */
   readonly reachesNot = new Set<string>();
+  /** Volumes on its disk, by name. */
+  readonly volumes = new Map<string, ApiVolume>();
   /** Open connections. */
   readonly connections = new Set<Closable>();
   /** Open connections to the engine. */
@@ -105,6 +107,7 @@ export class SimulatedMachine {
     this.daemonFile = undefined;
     this.hostname = 'localhost';
     this.settings = {};
+    this.volumes.clear();
   }
 
   info(): ApiInfo {
@@ -152,3 +155,7 @@ export const DOCKER = '26.1.5+dfsg1-9+b3';
 const OUTSIDE: ApiSwarmInfo = {
   ...{ NodeID: '', NodeAddr: '', LocalNodeState: 'inactive', ControlAvailable: false, Error: '', RemoteManagers: null },
 };
+
+export function volumeNamed(Name: string, Options: ApiVolume['Options'] = null): ApiVolume {
+  return { Name, Driver: 'local', Mountpoint: `/var/lib/docker/volumes/${Name}/_data`, Options, Labels: null };
+}

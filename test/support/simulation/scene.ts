@@ -20,6 +20,7 @@ const MANAGERS = ['n1', 'n2', 'n3'];
 /** A simulated swarm and its stacks. */
 export class Scene {
   readonly simulation = new Simulation(QUICK);
+  readonly nodes = new Deployment(this.simulation);
   readonly statuses: string[] = [];
   readonly warnings: string[] = [];
   /** Access to the machines, shared by all resources of a run. */
@@ -44,7 +45,7 @@ export class Scene {
     for (const machine of scene.simulation.addMachines(5)) machine.prepare();
     const names = scene.simulation.machines.map(({ name }) => name);
     const roleOf = (name: string) => ({ role: MANAGERS.includes(name) ? ('manager' as const) : ('worker' as const) });
-    const refusals = await new Deployment(scene.simulation).up(new Map(names.map((name) => [name, roleOf(name)])));
+    const refusals = await scene.nodes.up(new Map(names.map((name) => [name, roleOf(name)])));
     expect(refusals).toEqual([]);
     return scene;
   }

@@ -24,6 +24,7 @@ export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>>
       .map((task) => ({ ...task, labels: undefined })),
   'GET /services': ({ swarm, filters: { label } }) =>
     [...swarm.workload.services.values()].filter(({ Spec }) => isLabelled(Spec.Labels, label)),
+  'GET /services/*': ({ swarm, id }) => swarm.workload.find(id),
   'GET /tasks/*/logs': () => undefined,
   'GET /services/*': ({ swarm, id }) => swarm.workload.find(id),
   'GET /services/*/logs': () => undefined,

@@ -2,6 +2,7 @@
 import { type ApiService, type ApiTask, type TaskSpec } from '../../../core/docker/types';
 import { isJob } from '../../../core/swarm/services/mode';
 import { canonical } from '../../../core/swarm/services/tasks';
+import { volumeNamed } from './machine';
 import { type Member, randomId } from './member';
 import { type Pace } from './pace';
 
@@ -67,7 +68,16 @@ export class Task {
     this.startedAt = Date.now();
     this.refusal = refusal;
     if (refusal) this.fail('rejected');
-    else this.state = 'running';
+    else this.run(member);
+  }
+
+  /** Like Docker, creates the volumes that the machine lacks. */
+  private run({ machine: { volumes } }: Member): void {
+    this.state = 'running';
+    for (const { Type, Source: Name, VolumeOptions } of this.spec.ContainerSpec?.Mounts ?? []) {
+      if (Type !== 'volume' || !Name || volumes.has(Name)) continue;
+      volumes.set(Name, volumeNamed(Name, VolumeOptions?.DriverConfig?.Options));
+    }
   }
 
   stop(milliseconds: number): void {

@@ -159,7 +159,11 @@ export class Workload {
     const fitting = members.filter((one) => matchesConstraints(one.entry(false), constraintsOf(service)));
     const lack = fitting.length === 0 ? 'scheduling constraints not satisfied' : 'insufficient resources';
     task.obstacle = `no suitable node (${lack} on ${members.length} nodes)`;
+    const limit = service.Spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
+    const replicasOn = (one: Member): number =>
+      this.tasksOf(service).filter((other) => other.member === one && other.endsAt === undefined).length;
     const [member] = fitting
+      .filter((one) => limit === 0 || replicasOn(one) < limit)
       .filter((one) => (typeof place === 'number' || one.id === place) && canTake(one, service))
       .sort((one, other) => this.runningOn(one) - this.runningOn(other));
     if (member) task.start(member, this.refusalOf(task));

@@ -133,7 +133,7 @@ function restartOf(policy: DeployModel['restart_policy']): TaskSpec['RestartPoli
   };
 }
 
-function resourcesOf({ limits, reservations }: DeployModel['resources']): object {
+function resourcesOf({ limits, reservations }: DeployModel['resources']): TaskSpec['Resources'] {
   const isSet = (part: ResourceModel): boolean => Object.values(part).some((value) => value !== undefined);
   const amounts = ({ cpus, memory }: ResourceModel) => ({
     NanoCPUs: cpus === undefined ? undefined : Math.round(Number(cpus) * NANO) || undefined,

@@ -1,8 +1,12 @@
 /** Returns the candidate that is most similar to a mistyped word, ignoring case. Undefined if none is similar. */
 export function suggest(word: string, known: readonly string[]): string | undefined {
-  const normal = (text: string): string => text.toLowerCase().replaceAll('-', '_');
   // At most a third of the letters may differ. For a word with one letter, every other letter would match.
-  const most = Math.min(Math.max(1, Math.floor(word.length / 3)), word.length - 1);
+  return nearest(word, known, Math.min(Math.max(1, Math.floor(word.length / 3)), word.length - 1));
+}
+
+/** Returns the most similar candidate. @param most letters that may differ. Default: all */
+export function nearest(word: string, known: readonly string[], most = Infinity): string | undefined {
+  const normal = (text: string): string => text.toLowerCase().replaceAll('-', '_');
   const ranked = known
     .map((candidate) => ({ candidate, distance: distance(normal(word), normal(candidate)) }))
     .filter((entry) => entry.distance <= most)

@@ -1,0 +1,66 @@
+/** The policies of volumes, and warnings about data that nothing keeps with its service. */
+import type { Problem } from '../../core/problem';
+import { mapValues } from '../../core/records';
+import type { ComposeProblem } from '../../core/swarm/compose/yaml/source';
+import { nearest } from '../../core/swarm/compose/yaml/suggest';
+import { policyLine } from '../../core/swarm/volumes/advice';
+import { declaredMounts, DEFAULT_KEY, localNames, policyOf, type VolumePolicies } from '../../core/swarm/volumes/local';
+import type { EnvironmentFile } from '../schema';
+import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
+
+export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'backup'>;
+
+/** Returns the policies of the file. A volume that is backed up is pinned, unless it has a policy of its own. */
+export function volumePolicies({ volumes, backup }: VolumeSettings): VolumePolicies | undefined {
+  const policies = { ...mapValues(backup?.volumes ?? {}, () => 'pinned' as const), ...volumes };
+  return Object.keys(policies).length > 0 ? policies : undefined;
+}
+
+/** Warns of services that write to a local volume without a policy, and fit several nodes. */
+export function unpinnedWarnings(
+  { name: stack, model, root }: ParsedStack,
+  nodes: readonly DeclaredNode[],
+  policies: VolumePolicies | undefined,
+): ComposeProblem[] {
+  return Object.entries(model.services).flatMap(([name, service]) => {
+    const written = localNames(declaredMounts(stack, model, service).filter(({ isWritable }) => isWritable));
+    const isPinned = written.some((volume) => policyOf(volume, policies) === 'pinned');
+    if (written.length === 0 || isPinned || service.deploy.mode.startsWith('global')) return [];
+    const fitting = nodesMatching(service.deploy.placement.constraints, nodes).filter(
+      ({ availability, hasOwnAvailability }) => availability === 'active' || hasOwnAvailability,
+    );
+    if (fitting.length < 2) return [];
+    const unset = written.filter((volume) => policyOf(volume, policies) === undefined);
+    return unset.map((volume) =>
+      root.source.problemAt(
+        ['services', name, 'volumes'],
+        `${stack}_${name} fits ${fitting.length} nodes, and on another one its volume ${volume} would be empty; ` +
+          `in the environment file, keep it with its data by ${policyLine(volume, 'pinned')}, ` +
+          `or allow that by ${policyLine(volume, 'disposable')}`,
+      ),
+    );
+  });
+}
+
+/** Warns of names of volumes that no stack has. They are no errors, as a service made by hand may have them. */
+export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks: readonly ParsedStack[]): Problem[] {
+  const known = stacks.flatMap(({ name, model }) =>
+    Object.values(model.services).flatMap((service) =>
+      declaredMounts(name, model, service).map(({ volume }) => volume),
+    ),
+  );
+  const unknownAmong = (names: string[], section: string, consequence: string): Problem[] =>
+    names
+      .filter((name) => !known.includes(name))
+      .map((name) => {
+        // The usual mistake is to leave out the stack's prefix.
+        const meant = known.find((volume) => volume.endsWith(`_${name}`)) ?? nearest(name, known);
+        const hint = meant === undefined ? '' : `; the nearest name is ${meant}`;
+        return { path: `${section}.${name}`, message: `no stack has this volume, ${consequence}${hint}` };
+      });
+  const withPolicy = Object.keys(volumes).filter((name) => name !== DEFAULT_KEY);
+  return [
+    ...unknownAmong(withPolicy, 'volumes', 'so this pins nothing'),
+    ...unknownAmong(Object.keys(backup?.volumes ?? {}), 'backup.volumes', 'and backups fail unless a node has it'),
+  ];
+}

@@ -1,0 +1,16 @@
+/** What happens to services with local volumes. */
+import { choice, map, setting } from './definition';
+
+export const volumePolicy = choice(
+  'VolumePolicy',
+  '`pinned` keeps services on the node that has the volume. `disposable` lets them start on an empty one.',
+  'pinned',
+  'disposable',
+);
+
+export const volumes = setting(
+  map(volumePolicy),
+  'Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the ' +
+    'node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one.',
+  { example: { default: 'pinned', shop_cache: 'disposable' } },
+);

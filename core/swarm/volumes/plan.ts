@@ -1,0 +1,203 @@
+/** Decides to which nodes the services of a stack are pinned. */
+import type { ApiNode, ApiService, ApiVolume, ServiceSpec } from '../../docker/types';
+import { grouped } from '../../records';
+import { isStaleJoin, nameOf } from '../membership/nodes';
+import { matchesConstraints } from '../services/constraints';
+import { isGlobal, isJob } from '../services/mode';
+import { stackOf } from '../services/refusals';
+import type { SwarmLook } from '../services/replicas';
+import { isWanted } from '../services/tasks';
+import { type Load, nodesNeeded, rankNodes, replicasOf } from './choose-nodes';
+import { connected, isLocal, localNames, mounts, policyOf, type VolumePolicies, volumeMounts, writesTo } from './local';
+import { dataVolumes, liveNodes, nodesWithDataOf } from './location';
+import { ownConstraints, type Pin, pinOf, withDisposable, withPin } from './marks';
+
+/** The volumes on the machines, by node id. Machines that didn't answer are missing. */
+export type Copies = ReadonlyMap<string, readonly ApiVolume[]>;
+
+/** A service that has to stay with its volumes. */
+interface Demand {
+  spec: ServiceSpec;
+  kind: Pin['kind'];
+  volumes: string[];
+  /** The service as it is now. */
+  running?: ApiService;
+}
+
+export interface Placement extends Demand {
+  /** Empty if the nodes with its data have left the swarm. */
+  nodes: ApiNode[];
+}
+
+/** Why a service can't be pinned. `elsewhere`: it can't run where the data is. `ambiguous`: any copy may be the live one. */
+export interface PinRefusal {
+  reason: 'elsewhere' | 'ambiguous';
+  service: string;
+  volume: string;
+  nodes: ApiNode[];
+}
+
+export interface PinPlan {
+  /** All services of the stack, with their marks. */
+  specs: ServiceSpec[];
+  placements: Placement[];
+  refusals: PinRefusal[];
+}
+
+export interface StackToPin {
+  name: string;
+  specs: readonly ServiceSpec[];
+  policies?: VolumePolicies;
+}
+
+/** True if the plan depends on the volumes on the machines. It doesn't for services that stay pinned as they are. */
+export function needsCopies(stack: StackToPin, look: SwarmLook): boolean {
+  const all = look.services.map(({ Spec }) => Spec);
+  return new Planner(stack, look, new Map()).demands.some(
+    ({ spec, volumes, running }) =>
+      !running ||
+      !pinOf(running.Spec) ||
+      dataVolumes(running.Spec, all).join() !== volumes.join() ||
+      ownConstraints(running.Spec).join() !== ownConstraints(spec).join(),
+  );
+}
+
+/**
+ * Pins each service to the nodes where it runs; a new one to those with its volumes; else to the best ones.
+ * @param look the whole swarm, as stacks can share volumes
+ */
+export function planPins(stack: StackToPin, look: SwarmLook, copies: Copies): PinPlan {
+  return new Planner(stack, look, copies).plan();
+}
+
+class Planner {
+  readonly demands: Demand[];
+  private readonly specs: ServiceSpec[];
+  /** All services of the swarm after the deployment. */
+  private readonly future: ServiceSpec[];
+  private readonly placements: Placement[] = [];
+
+  constructor(
+    { name, specs, policies }: StackToPin,
+    private readonly look: SwarmLook,
+    private readonly copies: Copies,
+  ) {
+    const isFree = (volume: string): boolean => policyOf(volume, policies) === 'disposable' || this.isShared(volume);
+    this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
+    this.future = [...this.specs, ...look.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) !== name)];
+    this.demands = this.specs.flatMap((spec): Demand[] => {
+      const volumes = dataVolumes(spec, this.future);
+      if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
+      const running = look.services.find(({ Spec }) => Spec.Name === spec.Name);
+      const demand = { spec, volumes, running };
+      if (volumes.some((volume) => policyOf(volume, policies) === 'pinned')) return [{ ...demand, kind: 'pinned' }];
+      return running && pinOf(running.Spec) && !isJob(spec.Mode) ? [{ ...demand, kind: 'held' }] : [];
+    });
+  }
+
+  plan(): PinPlan {
+    const refusals: PinRefusal[] = [];
+    // Services that exist are placed first, so that new ones follow them.
+    const isNew = ({ running, spec }: Demand): number => Number(!running || isJob(spec.Mode));
+    for (const demand of this.demands.toSorted((one, other) => isNew(one) - isNew(other))) {
+      const lost = this.lostPin(demand);
+      const nodes = lost ? [] : this.nodesFor(demand);
+      if ('reason' in nodes) {
+        refusals.push(nodes);
+      } else if (lost || nodes.length > 0) {
+        const pin = { kind: demand.kind, hostnames: lost?.hostnames ?? nodes.map(nameOf) };
+        this.placements.push({ ...demand, nodes, spec: withPin(demand.spec, pin, demand.volumes) });
+      }
+    }
+    const pinned = new Map(this.placements.map(({ spec }) => [spec.Name, spec]));
+    return { specs: this.specs.map((spec) => pinned.get(spec.Name) ?? spec), placements: this.placements, refusals };
+  }
+
+  /** Returns the pin to nodes that have left the swarm with the service's data. Other copies are older. */
+  private lostPin({ volumes, running }: Demand): Pin | undefined {
+    const isLost = (volume: string, service: ApiService): boolean =>
+      mounts(service.Spec, volume) &&
+      pinOf(service.Spec) !== undefined &&
+      nodesWithDataOf(service, this.look).length === 0 &&
+      (service === running || liveNodes(volume, this.look).length === 0);
+    const lost = this.look.services.find((service) => volumes.some((volume) => isLost(volume, service)));
+    return lost && pinOf(lost.Spec);
+  }
+
+  private nodesFor(demand: Demand): ApiNode[] | PinRefusal {
+    const { spec, volumes } = demand;
+    const fitting = this.look.nodes.filter((node) => fits(node, spec));
+    let withData: ApiNode[] | undefined;
+    for (const volume of volumes) {
+      const { nodes, usedBy } = this.locate(volume, demand);
+      const usable = nodes.filter((node) => (withData ?? fitting).includes(node));
+      const refusal = { service: spec.Name, volume };
+      if (usable.length > replicasOf(spec) && !usedBy) return { ...refusal, reason: 'ambiguous', nodes: usable };
+      if (usable.length > 0) {
+        withData = usable;
+        continue;
+      }
+      // Services whose constraints keep them apart have a copy each.
+      const hasOwnCopy = usedBy === 'others' && !nodes.some((node) => fitting.includes(node));
+      const mayHaveData = nodes.some((node) => !this.copies.has(node.ID) || this.hasCopy(node, volume));
+      if (mayHaveData && !hasOwnCopy) return { ...refusal, reason: 'elsewhere', nodes };
+    }
+    const kept = withData ?? [];
+    const missing = nodesNeeded(spec) - kept.length;
+    if (missing <= 0) return kept;
+    const others = fitting.filter((node) => !kept.includes(node));
+    return [...kept, ...rankNodes(others, spec, this.load(), this.preferencesOf(demand)).slice(0, missing)];
+  }
+
+  /** Returns the nodes with the data of a volume, and which services use it there. None for a new volume. */
+  private locate(volume: string, { spec, running }: Demand): { nodes: ApiNode[]; usedBy?: 'itself' | 'others' } {
+    const hasUsedIt = running && mounts(running.Spec, volume) && !isJob(spec.Mode);
+    const own = hasUsedIt ? nodesWithDataOf(running, this.look) : [];
+    if (own.length > 0) return { nodes: own, usedBy: 'itself' };
+    const placed = this.placements.filter(({ volumes }) => volumes.includes(volume));
+    const writers = placed.filter((other) => writesTo(other.spec, volume));
+    const planned = new Set((writers.length > 0 ? writers : placed).flatMap(({ nodes }) => nodes));
+    if (planned.size > 0) return { nodes: [...planned], usedBy: 'others' };
+    const live = liveNodes(volume, this.look);
+    if (live.length === 0) return { nodes: this.look.nodes.filter((node) => this.hasCopy(node, volume)) };
+    const isUsed = this.look.services.some(
+      ({ Spec }) =>
+        Spec.Name !== spec.Name && this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume)),
+    );
+    return { nodes: live, usedBy: isUsed ? 'others' : undefined };
+  }
+
+  /** Prefers nodes that have a copy already, then those that also suit the services it shares volumes with. */
+  private preferencesOf(demand: Demand): ((node: ApiNode) => boolean)[] {
+    const partners = connected([demand], this.demands);
+    const places = partners.flatMap((partner) => partner.volumes.map((volume) => this.locate(volume, partner).nodes));
+    return [
+      (node) => demand.volumes.some((volume) => this.hasCopy(node, volume)),
+      (node) => places.every((nodes) => nodes.length === 0 || nodes.includes(node)),
+      (node) => partners.every(({ spec }) => fits(node, spec)),
+    ];
+  }
+
+  private load(): Load {
+    const specs = new Map(this.look.services.map(({ ID, Spec }) => [ID, Spec]));
+    const tasks = grouped(this.look.tasks.filter(isWanted), ({ NodeID = '' }) => NodeID);
+    return (node) => [
+      ...(tasks.get(node.ID) ?? []).flatMap(({ ServiceID }) => specs.get(ServiceID) ?? []),
+      ...this.placements.filter(({ nodes, running }) => !running && nodes.includes(node)).map(({ spec }) => spec),
+    ];
+  }
+
+  private hasCopy({ ID }: ApiNode, volume: string): boolean {
+    return this.copies.get(ID)?.some(({ Name }) => Name === volume) ?? false;
+  }
+
+  /** True for an external volume that the machines mount from elsewhere. */
+  private isShared(volume: string): boolean {
+    const copies = [...this.copies.values()].flat().filter(({ Name }) => Name === volume);
+    return copies.length > 0 && !copies.some(isLocal);
+  }
+}
+
+function fits(node: ApiNode, spec: ServiceSpec): boolean {
+  return !isStaleJoin(node) && matchesConstraints(node, ownConstraints(spec));
+}

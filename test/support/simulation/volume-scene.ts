@@ -1,0 +1,88 @@
+/** A stack with volumes on a simulated swarm. Each task creates its volumes, so a second copy shows a start without data. */
+import { type ApiTask } from '../../../core/docker/types';
+import { healthOf } from '../../../core/swarm/health';
+import { healthText } from '../../../core/swarm/health/text';
+import { type SwarmLook } from '../../../core/swarm/services/replicas';
+import { type VolumePolicies } from '../../../core/swarm/volumes/local';
+import { type PropertyMap } from '../../../provider/protocol/values';
+import { type RunOnManager } from '../../../provider/shared/access';
+import { readSwarm } from '../../../provider/shared/services';
+import { type SimulatedNode } from './environment';
+import { Scene } from './scene';
+import { StackRun } from './stack-run';
+
+export const PINNED: VolumePolicies = { default: 'pinned' };
+
+/** Returns a service on the workers n4 and n5 with the volume `data`. */
+export function database(deploy: object = {}, more: object = {}): object {
+  return { image: 'db:1', volumes: ['data:/data'], deploy: { ...on('node.role == worker'), ...deploy }, ...more };
+}
+
+export function on(...constraints: string[]): object {
+  return { placement: { constraints } };
+}
+
+export class VolumeScene {
+  readonly run: StackRun;
+  services: Record<string, object> = { db: database() };
+  volumes: Record<string, object> = { data: {}, logs: {} };
+
+  private constructor(readonly scene: Scene) {
+    this.run = new StackRun(scene);
+    for (const { name, address } of scene.simulation.machines) {
+      scene.access.run.nodesByAddress.set(address, { name, connection: { host: name, privateKey: 'a key' } });
+    }
+  }
+
+  static async start(): Promise<VolumeScene> {
+    return new VolumeScene(await Scene.start());
+  }
+
+  readonly onManager: RunOnManager = (work) => this.scene.access.onManager(this.scene.swarm, this.scene.context, work);
+
+  up(volumes?: VolumePolicies, more: PropertyMap = {}): Promise<string[]> {
+    return this.run.up(JSON.stringify({ services: this.services, volumes: this.volumes }), { volumes, ...more });
+  }
+
+  /** Deploys the three managers and these workers. @returns the errors */
+  async setWorkers(workers: Record<string, Partial<SimulatedNode>>): Promise<string> {
+    const managers = this.scene.swarm.managers.map(({ name }): [string, SimulatedNode] => [name, { role: 'manager' }]);
+    const others = Object.entries(workers).map(([name, node]): [string, SimulatedNode] => [
+      name,
+      { role: 'worker', ...node },
+    ]);
+    return (await this.scene.nodes.up(new Map([...managers, ...others]))).map(String).join('\n');
+  }
+
+  look(): Promise<SwarmLook> {
+    return readSwarm(this.onManager, this.scene.context);
+  }
+
+  async status(): Promise<string> {
+    return healthText('test', healthOf(await this.look()));
+  }
+
+  /** Returns the running tasks of a service. */
+  tasks(service = 'db'): ApiTask[] {
+    const { ID } = this.scene.service(`app_${service}`);
+    return this.scene.simulation.swarm.workload
+      .list()
+      .filter(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
+  }
+
+  /** Returns the machine of each running task. */
+  runsOn(service = 'db'): string[] {
+    return this.tasks(service)
+      .map(({ NodeID = '' }) => this.scene.simulation.swarm.find(NodeID).hostname)
+      .sort();
+  }
+
+  /** Returns the machines that have a volume. */
+  copies(volume = 'app_data'): string[] {
+    return this.scene.simulation.machines.filter(({ volumes }) => volumes.has(volume)).map(({ name }) => name);
+  }
+
+  idOf(machine: string): string {
+    return this.scene.simulation.machine(machine).membership?.member.id ?? '';
+  }
+}

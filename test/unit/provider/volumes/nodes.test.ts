@@ -1,0 +1,126 @@
+/** Nodes with volumes that are drained, removed and replaced, on a simulated swarm. */
+import { stopServices } from '../../../../operations/power/stop-services';
+import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../provider/engine/drain';
+import { withDefaultLimits } from '../../../../provider/shared/limits';
+import { hold, servicesToHold } from '../../../../provider/volumes/holds';
+import { volumeNamed } from '../../../support/simulation/machine';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+let app: VolumeScene;
+beforeEach(async () => {
+  app = await VolumeScene.start();
+});
+
+afterEach(() => {
+  delete process.env.SWARM_ALLOW_VOLUME_LOSS;
+});
+
+/** Drains a node as `update` and a change of Docker do. @returns where the service ran meanwhile */
+async function drainAndReturn(machine: string): Promise<string[]> {
+  const { onManager, scene } = app;
+  const replicated = await fullyReplicatedServices(onManager, scene.context);
+  const args = [onManager, app.idOf(machine), machine, replicated, withDefaultLimits({}), scene.context] as const;
+  await drain(...args);
+  const meanwhile = app.runsOn();
+  await restoreAvailability(...args);
+  return meanwhile;
+}
+
+async function specs(): Promise<object[]> {
+  const { nodes, services } = await app.look();
+  return [...nodes, ...services].map(({ Spec }) => Spec);
+}
+
+describe.each([
+  ['pinned', PINNED],
+  ['not pinned', undefined],
+])('the node of a volume that is %s', (_, policies) => {
+  it('is drained with notice, and gets its service back as it was', async () => {
+    await app.up(policies);
+    const before = await specs();
+    expect(await drainAndReturn('n4')).toEqual([]);
+    expect(app.scene.warnings).toEqual(['app_db pauses until this node is back: it stays with its volume app_data']);
+    expect([app.runsOn(), app.copies(), await specs()]).toEqual([['n4'], ['n4'], before]);
+  });
+
+  it('gets its own replica back if others run elsewhere', async () => {
+    app.services.db = database({ replicas: 2 });
+    await app.up();
+    await app.up(policies);
+    const before = await specs();
+    expect(await drainAndReturn('n4')).toEqual(['n5']);
+    expect([app.runsOn(), await specs()]).toEqual([['n4', 'n5'], before]);
+  });
+
+  it('is drained by the environment file, while its stack changes', async () => {
+    await app.up(policies);
+    expect(await app.setWorkers({ n4: { availability: 'drain', labels: { a: 'b' } }, n5: {} })).toBe('');
+    app.services.db = database({}, { image: 'db:2' });
+    await app.up(policies);
+    expect(await app.status()).toContain('app_data on n4, which is drained');
+    expect(await app.setWorkers({ n4: {}, n5: {} })).toBe('');
+    expect([app.runsOn().at(-1), app.copies()]).toEqual(['n4', ['n4']]);
+  });
+
+  it('gets its service back after off and on, although another node has fewer tasks', async () => {
+    await app.up(policies);
+    app.services.web = { image: 'web:1', deploy: on('node.hostname == n4') };
+    await app.up(policies);
+    const before = await specs();
+    await hold(app.onManager, servicesToHold(await app.look()), app.scene.context);
+    await stopServices(app.onManager, ['app_db'], app.scene.context);
+    await app.run.refresh();
+    await app.up(policies);
+    expect([app.runsOn(), app.copies(), await specs()]).toEqual([['n4'], ['n4'], before]);
+  });
+
+  it('is not removed, unless the volume is disposable', async () => {
+    await app.up(policies);
+    expect(await app.setWorkers({ n5: {} })).toMatch(
+      /n4 has the only copy of the volume app_data, which app_db uses\n.*MOVE=app_data.*app_data: disposable.*SWARM_ALLOW_VOLUME_LOSS=test/,
+    );
+    expect(app.runsOn()).toEqual(['n4']);
+    await app.up({ app_data: 'disposable' });
+    expect([await app.setWorkers({ n5: {} }), app.runsOn()]).toEqual(['', ['n5']]);
+  });
+
+  it('is removed on request; its service takes no old copy, and runs again when the machine returns', async () => {
+    await app.up(policies);
+    app.scene.simulation.machine('n5').volumes.set('app_data', volumeNamed('app_data'));
+    process.env.SWARM_ALLOW_VOLUME_LOSS = 'test';
+    expect(await app.setWorkers({ n5: {} })).toBe('');
+    app.services.db = database({}, { image: 'db:2' });
+    await expect(app.up(policies)).rejects.toThrow('db waits for its volume app_data on n4, which has left the swarm');
+    expect(app.runsOn()).toEqual([]);
+    expect([await app.setWorkers({ n4: {}, n5: {} }), app.runsOn()]).toEqual(['', ['n4']]);
+  });
+
+  it('is not replaced by a reinstalled machine of its name; on request, its service waits', async () => {
+    app.services.db = database(on('node.hostname == n4'));
+    await app.up(policies);
+    const machine = app.scene.simulation.machine('n4');
+    machine.reimage();
+    machine.prepare();
+    expect(await app.setWorkers({ n4: {}, n5: {} })).toMatch(
+      /replacing the node by a new machine failed: n4 has the only copy/,
+    );
+    process.env.SWARM_ALLOW_VOLUME_LOSS = 'test';
+    expect([await app.setWorkers({ n4: {}, n5: {} }), app.runsOn(), app.copies()]).toEqual(['', [], []]);
+  });
+});
+
+it('drains the node of a disposable volume without a pause', async () => {
+  await app.up({ default: 'disposable' });
+  expect([await drainAndReturn('n4'), app.scene.warnings]).toEqual([['n5'], []]);
+});
+
+it('removes a node whose global service also runs elsewhere', async () => {
+  app.services.db = database({ mode: 'global' });
+  await app.up(PINNED);
+  expect(await app.setWorkers({ n5: {} })).toBe('');
+});

@@ -1,0 +1,164 @@
+/** Services that are pinned to their volumes, on a simulated swarm. */
+import { withoutPin } from '../../../../core/swarm/volumes/marks';
+import { waitDown } from '../../../../provider/node/members';
+import { volumeNamed } from '../../../support/simulation/machine';
+import { changeByHand } from '../../../support/simulation/stack-run';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+let app: VolumeScene;
+beforeEach(async () => {
+  app = await VolumeScene.start();
+});
+
+async function cutPower(machine: string): Promise<void> {
+  app.scene.simulation.machine(machine).setPower('off');
+  await waitDown(app.onManager, app.idOf(machine), machine, app.scene.context, 60);
+}
+
+function plant(machine: string, volume = volumeNamed('app_data')): void {
+  app.scene.simulation.machine(machine).volumes.set(volume.Name, volume);
+}
+
+describe('a service with a local volume', () => {
+  it('starts on an empty one after a power cut if it is not pinned', async () => {
+    await app.up();
+    await cutPower('n4');
+    expect([app.runsOn(), app.copies()]).toEqual([['n5'], ['n4', 'n5']]);
+  });
+
+  it('waits for its node if it is pinned, and status says why', async () => {
+    await app.up(PINNED);
+    await cutPower('n4');
+    expect(await app.status()).toMatch(
+      /app_db: waits for its volume app_data on n4, which is down\n +fix: .*VOLUME=app_data/,
+    );
+    app.services.web = { image: 'web:1' };
+    await app.up(PINNED);
+    expect(app.scene.warnings).toContain('db: waits for its volume app_data on n4, which is down');
+    app.scene.simulation.machine('n4').setPower('on');
+    expect([app.runsOn(), app.copies()]).toEqual([['n4'], ['n4']]);
+  });
+
+  it('keeps its task, and a job does not run again, when the setting is turned on and off', async () => {
+    app.services.job = database({ mode: 'replicated-job' });
+    await app.up();
+    const [tasks, job, { Spec }] = structuredClone([
+      app.tasks(),
+      app.scene.service('app_job'),
+      app.scene.service('app_db'),
+    ] as const);
+    expect(await app.up({ app_data: 'pinned' })).toEqual(['volumes']);
+    expect(app.run.lines).toContain('services.db.volumes: not pinned => pinned (restarts no task)');
+    await app.run.refresh();
+    expect(await app.up({ app_data: 'pinned', other_data: 'disposable' })).toEqual([]);
+    await app.up();
+    expect([app.tasks(), app.scene.service('app_job'), app.scene.service('app_db').Spec]).toEqual([tasks, job, Spec]);
+  });
+
+  it('stays after a failed update in the run that pins it', async () => {
+    await app.up();
+    app.scene.simulation.swarm.workload.brokenImages.add('db:2');
+    app.services.db = database({}, { image: 'db:2' });
+    await expect(app.up(PINNED)).rejects.toThrow('rolled back');
+    await cutPower('n4');
+    expect(app.copies()).toEqual(['n4']);
+  });
+
+  it('is pinned again after its pin was removed by hand', async () => {
+    await app.up(PINNED);
+    changeByHand(app.scene, 'app_db', (spec) => Object.assign(spec, withoutPin(spec)));
+    await app.run.refresh();
+    expect(await app.up(PINNED)).toEqual(['observed.db.pinned']);
+    await cutPower('n4');
+    expect(app.copies()).toEqual(['n4']);
+  });
+
+  it('shares one node with its replicas, readers and jobs', async () => {
+    app.services = {
+      admin: { image: 'web:1', volumes: ['data:/data:ro'] },
+      db: database({ replicas: 2 }),
+      job: database({ mode: 'replicated-job', ...on('node.hostname == n5') }),
+    };
+    await app.up(PINNED);
+    expect([app.runsOn('admin'), app.runsOn(), app.copies()]).toEqual([['n5'], ['n5', 'n5'], ['n5']]);
+  });
+
+  it('gets as many nodes as max_replicas_per_node needs', async () => {
+    const scale = (replicas: number): object => database({ replicas, placement: { max_replicas_per_node: 1 } });
+    app.services.db = scale(2);
+    await app.up(PINNED);
+    app.services.db = scale(3);
+    await app.up(PINNED);
+    expect(app.copies()).toEqual(['n1', 'n2', 'n3']);
+  });
+
+  it('never starts on the copy of another service', async () => {
+    app.services.dump = database();
+    await app.up();
+    await app.up(PINNED);
+    const [own = ''] = app.runsOn();
+    expect(app.copies()).toEqual(['n4', 'n5']);
+    await cutPower(own);
+    expect(app.runsOn()).toEqual([]);
+  });
+
+  it('finds the volume of a restore or an earlier swarm', async () => {
+    plant('n5');
+    await app.up(PINNED);
+    expect([app.runsOn(), app.copies()]).toEqual([['n5'], ['n5']]);
+  });
+
+  it('finds the live copy among several after it was removed and renamed', async () => {
+    plant('n5');
+    await app.up(PINNED);
+    plant('n4');
+    await app.run.down();
+    app.services = { store: database() };
+    await app.up(PINNED);
+    expect(app.runsOn('store')).toEqual(['n5']);
+  });
+
+  it('is refused if any of several copies may be the live one', async () => {
+    for (const machine of ['n4', 'n5']) plant(machine);
+    await expect(app.up(PINNED)).rejects.toThrow(/n4, n5 each have a volume app_data.*\n.*FROM=<node> TO=<node>/);
+    expect(app.scene.services).toEqual([]);
+  });
+
+  it('is refused a constraint that leads away from its data, unless that is disposable', async () => {
+    await app.up(PINNED);
+    app.services.db = database(on('node.hostname == n5'), { image: 'db:2' });
+    await expect(app.up(PINNED)).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*MOVE=app_data/);
+    expect(app.copies()).toEqual(['n4']);
+    await app.up({ ...PINNED, app_data: 'disposable' });
+    expect(app.runsOn()).toContain('n5');
+  });
+
+  it('is not rebalanced, unless its volume is disposable', async () => {
+    await app.up();
+    const tasks = app.tasks();
+    await app.up(undefined, { rebalance: { asked: '1' } });
+    expect([app.run.lines, app.tasks()]).toEqual([
+      ['services.db: not rebalanced, as it stays with its volumes'],
+      tasks,
+    ]);
+    await app.up({ default: 'disposable' }, { rebalance: { asked: '2' } });
+    expect(app.tasks()).not.toEqual(tasks);
+  });
+});
+
+describe('a service with a volume on NFS', () => {
+  const nfs = { type: 'nfs', device: ':/srv' };
+
+  it.each([{ driver_opts: nfs }, { external: true, name: 'app_data' }])('is not pinned: %j', async (data) => {
+    app.volumes = { data };
+    for (const machine of ['n4', 'n5']) plant(machine, volumeNamed('app_data', nfs));
+    await app.up(PINNED);
+    await cutPower('n4');
+    expect(app.runsOn()).toEqual(['n5']);
+  });
+});
