@@ -25,7 +25,13 @@ CHECK =
 VERIFY =
 LIST =
 BEFORE =
-export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE
+VOLUME =
+NODE =
+# For volumes; FROM also for restore.
+MOVE =
+FROM =
+TO =
+export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE FROM TO
 
 MAKEFLAGS += --no-print-directory
 # POSIX shells read the file that the environment variable ENV names.
@@ -36,7 +42,7 @@ unexport SWARM_PROJECT
 # The revision that `make review` compares with.
 BASE = origin/main
 
-.PHONY: help up preview review drift down status logs tasks update off on backup restore outputs run env setup test test-all lint bench reliability reference clean clean-cache
+.PHONY: help up preview review drift down status logs tasks update off on volumes backup restore outputs run env setup test test-all lint bench reliability reference clean clean-cache
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -77,11 +83,14 @@ off: ## stop all services in order and switch all machines off
 on: ## switch the machines on that can be woken, and bring the swarm and its services back
 	@exec tools/command on '$(ENV)' $(YES_OPTION)
 
+volumes: ## list volumes with node, size, service and last backup; MOVE=shop_data TO=node3 moves one with its service
+	@exec tools/command volumes $(if $(MOVE),move '$(ENV)' "$$MOVE",'$(ENV)') $(if $(TO),--to "$$TO") $(if $(FROM),--from "$$FROM") $(if $(JSON),--json)
+
 backup: ## back up volumes, folders, the swarm's state and this project now; VERIFY=1 proves it by restoring elsewhere, LIST=1 only lists backups
 	@exec tools/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
 
-restore: ## set up the environment on new machines, with its data from the last backups, or those until BEFORE=2026-12-20
-	@exec tools/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE")
+restore: ## set up the environment on new machines, with its data from the last backups, or those until BEFORE=2026-12-20; VOLUME=shop_data restores one volume of the running swarm
+	@exec tools/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE") $(if $(VOLUME),--volume "$$VOLUME") $(if $(NODE),--node "$$NODE") $(if $(FROM),--from "$$FROM")
 
 outputs: ## print the environment's outputs as JSON
 	@exec tools/command outputs '$(ENV)' --json

@@ -21,11 +21,12 @@ import { addStatus } from './status';
 import { addTasks } from './tasks';
 import { addUp } from './up';
 import { addUpdate } from './update';
+import { addVolumes } from './volumes';
 
 const SUBCOMMANDS = [
   ...[addInit, addPreview, addUp, addDown],
   ...[addStatus, addLogs, addTasks, addRun, addUpdate],
-  ...[addOff, addOn, addBackup, addRestore],
+  ...[addOff, addOn, addVolumes, addBackup, addRestore],
   ...[addOutputs, addEnv, addCompletion, addSummary],
 ];
 

@@ -3,9 +3,13 @@ import * as path from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, isPackaged } from '../core/command-line';
 import { restoreVariables, type RestoreRequest } from '../core/restore-request';
+import { restoreCommand } from '../core/swarm/volumes/advice';
 import { withoutMachines, type StateResource } from '../operations/backup/forget';
+import { restoreVolume, type VolumeRestore } from '../operations/volumes/restore';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { nodesAmong, resourcesOf, runOn } from './nodes';
+import { UsageError } from './project';
+import { changeVolume } from './volumes';
 
 /** Prints "active" on a machine that is in a swarm. */
 const SWARM_STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
@@ -14,41 +18,52 @@ export function addRestore(program: Command): void {
   environmentCommand(
     program,
     'restore',
-    'set up the environment on new machines, with the volumes and folders from their last backups',
+    'set up the environment on new machines, with the volumes and folders from their last backups; or restore one volume',
   )
     .option(
       '--before <time>',
       'only use backups made before this time, such as 2026-12-20 or 2026-12-20T03:00Z',
       timeOf,
     )
-    .action(async (name: string | undefined, { before }: { before?: Date }) => {
+    .option('--volume <name>', 'restore only this volume, on the running swarm; what it replaces is kept')
+    .option('--node <name>', 'with --volume: restore it on this node, and take its services there')
+    .option('--from <name>', 'with --volume: use the backup of this node, not that of the copy that was live')
+    .action(async (name: string | undefined, { volume, ...options }: Partial<VolumeRestore>) => {
+      if (volume === undefined && (options.node ?? options.from) !== undefined) {
+        throw new UsageError('a node is named, but no volume\n  fix: add --volume; with make, VOLUME=');
+      }
       const target = targetOf(name);
-      const { project, environment } = target;
-      const record = path.join(project.folder, '.state', 'restoring', environment);
-      const isContinued = existsSync(record);
-      if (isContinued) {
-        console.log('continuing the restore that was interrupted');
-        const status = await project.run('change', ['recover', environment]);
-        if (status !== 0) {
-          process.exitCode = status;
-          return;
-        }
-      }
-      if (hasState(target)) await forgetSwarm(target, isContinued);
-      // Another time begins again, as after the error that there are no backups until the first one.
-      const isNew = !isContinued || (before && before.getTime() !== readRequest(record).before?.getTime());
-      if (isNew) writeRequest(record, { id: new Date().toISOString(), before });
-      Object.assign(process.env, restoreVariables(environment, readRequest(record)));
-      const status = await project.run('change', ['up', environment, '--refresh']);
-      if (status === 0) {
-        rmSync(record);
-        process.exitCode = await project.run('change', ['summary', environment]);
-        return;
-      }
-      const again = commandLine('restore', environment);
-      console.error(`error: not everything is restored, see above\n  fix: correct that, then continue with: ${again}`);
-      process.exitCode = status;
+      if (volume === undefined) await restoreEnvironment(target, options.before);
+      else await changeVolume(target, volume, (swarm) => restoreVolume(swarm, { volume, ...options }));
     });
+}
+
+async function restoreEnvironment(target: Target, before: Date | undefined): Promise<void> {
+  const { project, environment } = target;
+  const record = path.join(project.folder, '.state', 'restoring', environment);
+  const isContinued = existsSync(record);
+  if (isContinued) {
+    console.log('continuing the restore that was interrupted');
+    const status = await project.run('change', ['recover', environment]);
+    if (status !== 0) {
+      process.exitCode = status;
+      return;
+    }
+  }
+  if (hasState(target)) await forgetSwarm(target, isContinued);
+  // Another time begins again, as after the error that there are no backups until the first one.
+  const isNew = !isContinued || (before && before.getTime() !== readRequest(record).before?.getTime());
+  if (isNew) writeRequest(record, { id: new Date().toISOString(), before });
+  Object.assign(process.env, restoreVariables(environment, readRequest(record)));
+  const status = await project.run('change', ['up', environment, '--refresh']);
+  if (status === 0) {
+    rmSync(record);
+    process.exitCode = await project.run('change', ['summary', environment]);
+    return;
+  }
+  const again = commandLine('restore', environment);
+  console.error(`error: not everything is restored, see above\n  fix: correct that, then continue with: ${again}`);
+  process.exitCode = status;
 }
 
 function timeOf(text: string): Date {
@@ -92,6 +107,7 @@ async function forgetSwarm(target: Target, isContinued: boolean): Promise<void> 
   throw new Error(
     `the swarm of ${environment} still exists: ${members.join(', ')} ${members.length === 1 ? 'is' : 'are'} in it\n` +
       `  fix: to repair it, run: ${commandLine('up', environment, '--refresh')}\n` +
+      `       to restore one volume, run: ${restoreCommand(environment, '<volume>')}\n` +
       `       to give it up with everything that runs there, first run: ${leave}`,
   );
 }

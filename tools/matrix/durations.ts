@@ -11,6 +11,7 @@ export const DURATIONS: Durations = {
   'backup-volumes': 480,
   cluster: 270,
   commands: 180,
+  database: 200,
   dev: 640,
   docker: 150,
   'engine-roll': 560,
@@ -34,4 +35,5 @@ export const DURATIONS: Durations = {
   stacks: 520,
   storage: 280,
   update: 430,
+  volumes: 900,
 };

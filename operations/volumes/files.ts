@@ -1,0 +1,105 @@
+/** Copies the files of a volume from one machine to another, through this computer: machines have no login for each other. */
+import { Writable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { messageOf, StepError } from '../../core/errors';
+import { type SshConnection } from '../../core/ssh/session';
+import { quote } from '../../core/ssh/shell';
+import { type OperationContext } from '../../provider/protocol/resource';
+import script from './files.sh';
+
+type Machine = Pick<SshConnection, 'machine' | 'run' | 'converse'>;
+
+/** A folder on a machine. */
+export interface Folder {
+  ssh: Machine;
+  path: string;
+}
+
+/** The functions of files.sh, each with its name in messages. */
+const STEPS = {
+  sizes: 'measuring its volumes',
+  prepare: 'preparing a folder for the copy',
+  discard: 'removing the folder for the copy',
+  pack: 'reading the volume',
+  unpack: 'writing the copy',
+  digest: 'reading the files to compare them',
+  place: 'putting the copy in place',
+};
+
+const PROGRESS_MILLISECONDS = 10_000;
+
+function commandFor(action: keyof typeof STEPS, paths: readonly string[]): string {
+  return ['bash', '--norc', '-c', script, 'volumes', action, ...paths].map(quote).join(' ');
+}
+
+/** Runs a function of files.sh, without a time limit, as volumes have any size. @returns its output */
+export async function runOnFiles(
+  ssh: Machine,
+  action: keyof typeof STEPS,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<string> {
+  return (await ssh.run(STEPS[action], commandFor(action, paths), { signal, timeoutSeconds: Infinity })).trimEnd();
+}
+
+/** Returns the bytes of each folder; undefined where that is unknown. */
+export async function sizesOf(
+  ssh: Machine,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<(number | undefined)[]> {
+  const lines = (await runOnFiles(ssh, 'sizes', paths, signal)).split('\n');
+  return paths.map((_, index) => (/^\d+$/.test(lines[index] ?? '') ? Number(lines[index]) : undefined));
+}
+
+export function sizeText(bytes: number): string {
+  if (bytes >= 1e9) return `${(bytes / 1e9).toFixed(1)} GB`;
+  return bytes >= 1e6 ? `${Math.round(bytes / 1e6)} MB` : `${Math.round(bytes / 1e3)} kB`;
+}
+
+/** Copies a folder to a new one. @throws StepError if that fails, or if the two differ afterwards */
+export async function copyFolder(
+  from: Folder,
+  to: Folder,
+  context: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<void> {
+  const { signal } = context;
+  const failure = { machine: to.ssh.machine, step: `copying the files from ${from.ssh.machine}` };
+  await transfer(from, to, context).catch((error: unknown) => {
+    throw error instanceof StepError ? error : new StepError({ ...failure, cause: messageOf(error) });
+  });
+  context.status('comparing the copy');
+  const [original, copy] = await Promise.all(
+    [from, to].map(({ ssh, path }) => runOnFiles(ssh, 'digest', [path], signal)),
+  );
+  if (original === copy) return;
+  const fix = `stop what else writes to ${from.path}, then run it again`;
+  throw new StepError({ ...failure, cause: 'the copy differs from the original', fix });
+}
+
+async function transfer(
+  from: Folder,
+  to: Folder,
+  { signal, status }: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<void> {
+  const writer = await to.ssh.converse(STEPS.unpack, commandFor('unpack', [to.path]), signal);
+  const reader = await from.ssh.converse(STEPS.pack, commandFor('pack', [from.path]), signal);
+  async function* withProgress(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    let bytes = 0;
+    let shownAt = Date.now();
+    for await (const chunk of chunks) {
+      yield chunk;
+      bytes += chunk.length;
+      if (Date.now() - shownAt < PROGRESS_MILLISECONDS) continue;
+      shownAt = Date.now();
+      status(`${sizeText(bytes)} copied`);
+    }
+  }
+  // The writer's exit status arrives with the end of its output.
+  const ignored = new Writable({
+    write: (_chunk, _encoding, done) => {
+      done();
+    },
+  });
+  await pipeline(reader, withProgress, writer, ignored, { signal });
+}

@@ -1,0 +1,89 @@
+/**
+ * Stops the services of a volume, and starts them on its new copy. Each step is recorded in the swarm: after an
+ * interruption, a service is stopped or runs on a complete copy, and any computer can continue.
+ */
+import { type ServiceSpec } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { isGlobal } from '../../core/swarm/services/mode';
+import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { type Handover } from '../../core/swarm/volumes/handover';
+import {
+  liveLabel,
+  pinOf,
+  replicasBeforeStop,
+  withPlacement,
+  withReplicasBeforeStop,
+} from '../../core/swarm/volumes/marks';
+import { DEFAULT_CONVERGE_SECONDS } from '../../provider/shared/limits';
+import { changeService } from '../../provider/shared/services';
+import { waitForServices } from '../../provider/stack/wait';
+import { hold, pinLabelsOf, release, type Selection, servicesToHold } from '../../provider/volumes/holds';
+import { labelNodes } from '../../provider/volumes/labels';
+import { NOWHERE, stopped, stopServices } from '../power/stop-services';
+import { type RunningSwarm } from './swarm';
+
+export async function stopUsers(
+  { onManager, context }: RunningSwarm,
+  handover: Handover,
+  look: SwarmLook,
+): Promise<void> {
+  const names = namesOf(handover);
+  if (names.length === 0) return;
+  context.info(`stopping ${names.join(', ')}`);
+  await hold(onManager, servicesToHold(look).filter(among(handover)), context);
+  await stopServices(onManager, names, context, (spec) =>
+    withReplicasBeforeStop(stopped(spec), replicasBeforeStop(spec) ?? spec.Mode.Replicated?.Replicas ?? 1),
+  );
+}
+
+/** Makes the new copy the live one. */
+export async function switchCopies(
+  { onManager, context }: RunningSwarm,
+  { moving, stopping, live }: Handover,
+): Promise<void> {
+  // Swarm may move a service that isn't pinned, and then the label would be wrong.
+  const staysThere = stopping.every(({ Spec }) => pinOf(Spec)?.kind === 'pinned');
+  const labels = [...live].map(([volume, nodes]) => [liveLabel(volume), staysThere ? nodes : []] as const);
+  await labelNodes(onManager, new Map([...pinLabelsOf(moving), ...labels]), context);
+  await hold(onManager, moving, context);
+}
+
+/** Starts the stopped services, and waits until they keep running. @throws StepError if they don't */
+export async function startUsers(swarm: RunningSwarm, handover: Handover): Promise<void> {
+  const { onManager, context } = swarm;
+  const services = new Set(namesOf(handover));
+  const before = new Set((await swarm.look()).tasks.map(({ ID }) => ID));
+  for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
+  const wait = { services, before, touched: new Map(), limitSeconds: DEFAULT_CONVERGE_SECONDS, lasting: true };
+  const convergence = await waitForServices(wait, onManager, context);
+  const failed = convergence.services.filter((service) => service.failed);
+  if (convergence.failed) {
+    throw new StepError({
+      machine: failed.map(({ name }) => name).join(', '),
+      step: 'starting again',
+      cause: failed.flatMap(({ line, errors }) => [line, ...errors]).join('; '),
+      fix: 'the command logs shows why; the former data is kept, see above',
+    });
+  }
+  await release(onManager, among(handover), context);
+  for (const { name, nodes } of convergence.services) {
+    context.info(nodes.length > 0 ? `${name} runs on ${nodes.join(', ')}` : `${name} has no replicas, as before`);
+  }
+}
+
+function started(spec: ServiceSpec): ServiceSpec {
+  const replicas = replicasBeforeStop(spec);
+  if (replicas === undefined) return spec;
+  const unmarked = withReplicasBeforeStop(spec, undefined);
+  if (!isGlobal(spec.Mode)) return { ...unmarked, Mode: { Replicated: { Replicas: replicas } } };
+  const Constraints = spec.TaskTemplate.Placement?.Constraints?.filter((constraint) => constraint !== NOWHERE);
+  return withPlacement(unmarked, { Constraints });
+}
+
+function namesOf({ stopping }: Handover): string[] {
+  return stopping.map(({ Spec }) => Spec.Name).sort();
+}
+
+function among({ stopping }: Handover): Selection {
+  return ({ service }) => stopping.some(({ ID }) => ID === service.ID);
+}

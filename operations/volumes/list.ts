@@ -1,0 +1,115 @@
+/** Lists the volumes of all nodes. */
+import { type ApiNode } from '../../core/docker/types';
+import { messageOf } from '../../core/errors';
+import { compareNames } from '../../core/swarm/membership/nodes';
+import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { isLocal, mounts } from '../../core/swarm/volumes/local';
+import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/volumes/location';
+import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
+import { restorationsOf } from '../../provider/backup/snapshots';
+import { formatTime, type Snapshot } from '../backup/volume';
+import { sizesOf } from './files';
+import { snapshotsOf } from './restore';
+import { type NodeVolumes, type RunningSwarm } from './swarm';
+
+/** A volume on one node. */
+export interface VolumeCopy {
+  volume: string;
+  node: string;
+  /** Null if it is unknown, or the volume isn't local. */
+  bytes: number | null;
+  /** The services that use this copy. */
+  services: string[];
+  /** Time of the last backup of this copy, `never` or `unknown`. */
+  lastBackup: string;
+  /** `old copy`: another copy is the live one. `lost`: its node has left the swarm. */
+  state: 'pinned' | 'not pinned' | 'disposable' | 'not local' | 'old copy' | 'unused' | 'lost';
+}
+
+export interface VolumeList {
+  copies: VolumeCopy[];
+  /** What could not be found out. */
+  problems: string[];
+}
+
+type Unsaved = Omit<VolumeCopy, 'lastBackup'>;
+
+/** Docker's name for a volume that belongs to one container, and is removed with it. */
+const ANONYMOUS = /^[0-9a-f]{64}$/;
+
+export async function listVolumes(swarm: RunningSwarm, hasBackups: boolean): Promise<VolumeList> {
+  const look = await swarm.look();
+  const found = await swarm.volumesOn(look.nodes);
+  const problems = found.flatMap(({ node, failure }) =>
+    failure === undefined
+      ? []
+      : [`${swarm.nameOf(node)}: its volumes are unknown, except for those in use: ${failure}`],
+  );
+  const readBackups = (): Promise<Snapshot[] | undefined> =>
+    snapshotsOf(swarm, look).catch((error: unknown) => void problems.push(messageOf(error)));
+  const [snapshots, copies] = await Promise.all([
+    hasBackups ? readBackups() : [],
+    Promise.all(found.map((volumes) => copiesOn(swarm, volumes, look))),
+  ]);
+  const all = [...copies.flat(), ...lostCopies(look)].sort(
+    (one, other) => compareNames(one.volume, other.volume) || compareNames(one.node, other.node),
+  );
+  return { copies: all.map((copy) => ({ ...copy, lastBackup: lastBackupOf(copy, snapshots) })), problems };
+}
+
+async function copiesOn(
+  swarm: RunningSwarm,
+  { node, volumes, failure }: NodeVolumes,
+  look: SwarmLook,
+): Promise<Unsaved[]> {
+  const describe = (volume: string, bytes: number | null = null): Unsaved => ({
+    volume,
+    node: swarm.nameOf(node),
+    bytes,
+    ...usageOf(volume, node, look),
+  });
+  if (failure !== undefined) {
+    const inUse = statefulServices(look).flatMap((stateful) => (stateful.nodes.includes(node) ? stateful.volumes : []));
+    return [...new Set(inUse)].map((volume) => describe(volume));
+  }
+  const named = volumes.filter(({ Name }) => !ANONYMOUS.test(Name));
+  const local = named.filter(isLocal);
+  const { ssh } = await swarm.connect(node);
+  const sizes = await sizesOf(
+    ssh,
+    local.map(({ Mountpoint }) => Mountpoint),
+    swarm.context.signal,
+  );
+  return [
+    ...local.map(({ Name }, index) => describe(Name, sizes[index])),
+    ...named.filter((one) => !isLocal(one)).map(({ Name }): Unsaved => ({ ...describe(Name), state: 'not local' })),
+  ];
+}
+
+function usageOf(volume: string, node: ApiNode, look: SwarmLook): Pick<VolumeCopy, 'services' | 'state'> {
+  const users = look.services
+    .filter((service) => mounts(service.Spec, volume) && nodesWithDataOf(service, look).includes(node))
+    .map(({ Spec }) => Spec);
+  const services = users.map(({ Name }) => Name).sort();
+  if (users.length === 0) {
+    const live = liveNodes(volume, look);
+    return { services, state: live.length === 0 || live.includes(node) ? 'unused' : 'old copy' };
+  }
+  if (users.some((spec) => disposableOf(spec).includes(volume))) return { services, state: 'disposable' };
+  return { services, state: users.every((spec) => pinOf(spec)?.kind === 'pinned') ? 'pinned' : 'not pinned' };
+}
+
+function lostCopies(look: SwarmLook): Unsaved[] {
+  return statefulServices(look).flatMap(({ service: { Spec }, volumes, nodes }) => {
+    const hostnames = nodes.length === 0 ? (pinOf(Spec)?.hostnames ?? []) : [];
+    return hostnames.flatMap((node) =>
+      volumes.map((volume): Unsaved => ({ volume, node, bytes: null, services: [Spec.Name], state: 'lost' })),
+    );
+  });
+}
+
+function lastBackupOf({ volume, node }: Unsaved, snapshots: readonly Snapshot[] | undefined): string {
+  if (!snapshots) return 'unknown';
+  const last = restorationsOf(node, snapshots).find(({ kind, name }) => kind === 'volume' && name === volume);
+  return last ? formatTime(last.time) : 'never';
+}

@@ -1,0 +1,145 @@
+/** Moves a local volume to another node, with its services. */
+import { type ApiNode, type ApiVolume } from '../../core/docker/types';
+import { messageOf, StepError } from '../../core/errors';
+import { nearest } from '../../core/swarm/compose/yaml/suggest';
+import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/volumes/handover';
+import { isLocal } from '../../core/swarm/volumes/local';
+import { liveNodes } from '../../core/swarm/volumes/location';
+import { type ConnectedMachine } from '../../provider/shared/access';
+import { copyFolder, runOnFiles, sizesOf, sizeText } from './files';
+import { startUsers, stopUsers, switchCopies } from './handover';
+import { type NodeVolumes, type RunningSwarm } from './swarm';
+
+export interface Move {
+  volume: string;
+  /** Name of a node. */
+  to: string;
+  /** Name of the node whose copy is taken. Default: the one with the live copy. If it equals `to`, nothing is copied. */
+  from?: string;
+}
+
+/** @throws StepError; if the copying fails, the services run on the old copy again */
+export async function moveVolume(swarm: RunningSwarm, { volume, to, from }: Move): Promise<void> {
+  const look = await swarm.look();
+  const target = swarm.nodeNamed(to, look);
+  const found = await swarm.volumesOn(look.nodes);
+  const copies = nodesWithCopy(volume, found, look);
+  const source = from === undefined ? sourceOf(look, volume, copies) : swarm.nodeNamed(from, look);
+  // If several copies are live, one of them moves. Any other copy that is chosen replaces them all.
+  const movesLiveCopy = source !== target && liveNodes(volume, look).includes(source);
+  const handover = planHandover(look, volume, target, (node) => !movesLiveCopy || node === source);
+  const originals = handover.volumes.map((name) => copyOn(swarm, source, name, found));
+  if (source === target) {
+    swarm.context.info(`is on ${to}`);
+    if (handover.moving.length > 0) await stopUsers(swarm, handover, look);
+  } else {
+    const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, look).includes(target));
+    if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
+    const [sender, receiver] = await Promise.all([swarm.connect(source), swarm.connect(target)]);
+    await stopAndCopy(swarm, { sender, receiver, originals }, handover, look);
+  }
+  await switchCopies(swarm, handover);
+  await startUsers(swarm, handover);
+}
+
+/** @throws StepError if there is no such volume, or it isn't local */
+function nodesWithCopy(volume: string, found: readonly NodeVolumes[], look: SwarmLook): ApiNode[] {
+  const all = found.flatMap(({ node, volumes }) => volumes.map((copy) => ({ ...copy, node })));
+  const copies = all.filter(({ Name }) => Name === volume);
+  if (copies.length + usersOf([volume], look).length + liveNodes(volume, look).length === 0) {
+    const meant = nearest(
+      volume,
+      all.map(({ Name }) => Name),
+    );
+    throw refusal(volume, 'no node has it', meant ? `the nearest name is ${meant}` : 'deploy its stack first');
+  }
+  if (!copies.every(isLocal)) {
+    throw refusal(volume, 'it is no local volume, but has a driver or a device', 'move its service by a constraint');
+  }
+  return copies.map(({ node }) => node);
+}
+
+function copyOn(swarm: RunningSwarm, source: ApiNode, volume: string, found: readonly NodeVolumes[]): ApiVolume {
+  const { volumes = [], failure } = found.find(({ node }) => node === source) ?? {};
+  const name = swarm.nameOf(source);
+  if (failure) throw refusal(volume, `${name} can't be read: ${failure}`, 'bring it back, or restore the volume');
+  const copy = volumes.filter(isLocal).find(({ Name }) => Name === volume);
+  if (!copy) throw refusal(volume, `${name} has no local copy of it`, 'the command volumes lists all copies');
+  return copy;
+}
+
+interface Transfer {
+  sender: ConnectedMachine;
+  receiver: ConnectedMachine;
+  originals: readonly ApiVolume[];
+}
+
+async function stopAndCopy(
+  swarm: RunningSwarm,
+  transfer: Transfer,
+  handover: Handover,
+  look: SwarmLook,
+): Promise<void> {
+  const { sender, receiver, originals } = transfer;
+  const { context } = swarm;
+  const { signal } = context;
+  // Beside the volumes, so that putting a copy in place is a rename.
+  const stage = `${(await receiver.api.info({ signal })).DockerRootDir}/moving`;
+  const bytes = await assertRoom(transfer, stage, signal);
+  try {
+    await stopUsers(swarm, handover, look);
+    context.info(`copying ${handover.volumes.join(', ')} from ${sender.name} to ${receiver.name}, ${sizeText(bytes)}`);
+    for (const { Name, Mountpoint } of originals) {
+      for (const machine of [sender, receiver]) await assertUnused(machine, Name, signal);
+      await copyFolder({ ssh: sender.ssh, path: Mountpoint }, { ssh: receiver.ssh, path: `${stage}/${Name}` }, context);
+    }
+  } catch (error) {
+    await undo(swarm.uninterrupted(), handover, receiver, stage);
+    throw error;
+  }
+  for (const original of originals) {
+    const { Name, Mountpoint } = await receiver.api.volumeCreate(original, { signal });
+    const kept = await runOnFiles(receiver.ssh, 'place', [`${stage}/${Name}`, Mountpoint], signal);
+    if (kept) context.info(`what ${receiver.name} had in ${Name} is kept in ${kept}`);
+  }
+  await runOnFiles(receiver.ssh, 'discard', [stage], signal);
+  context.info(`copied and compared; the old copy stays on ${sender.name} until you remove it (docker volume rm)`);
+}
+
+/** @returns the bytes to copy */
+async function assertRoom(
+  { sender, receiver, originals }: Transfer,
+  stage: string,
+  signal: AbortSignal,
+): Promise<number> {
+  const sizes = await sizesOf(
+    sender.ssh,
+    originals.map(({ Mountpoint }) => Mountpoint),
+    signal,
+  );
+  const bytes = sizes.reduce((sum: number, size) => sum + (size ?? NaN), 0);
+  const names = originals.map(({ Name }) => Name).join(', ');
+  if (Number.isNaN(bytes)) throw refusal(names, `its files on ${sender.name} can't be read`, 'restore the volume');
+  const free = Number(await runOnFiles(receiver.ssh, 'prepare', [stage], signal));
+  if (bytes < free) return bytes;
+  const cause = `it has ${sizeText(bytes)}, but ${receiver.name} has only ${sizeText(free)} free`;
+  throw refusal(names, cause, 'make room there, or choose another node');
+}
+
+/** Jobs, and containers that were started by hand, are not stopped. */
+async function assertUnused({ name, api }: ConnectedMachine, volume: string, signal: AbortSignal): Promise<void> {
+  const containers = await api.containerNames({ volume: [volume] }, { signal });
+  if (containers.length === 0) return;
+  const cause = `it is in use by the container ${containers.join(', ')}`;
+  throw new StepError({ machine: name, step: `copying ${volume}`, cause, fix: 'stop that, then run it again' });
+}
+
+/** Reports its own failures as warnings, so that the user sees the first error last. */
+async function undo(swarm: RunningSwarm, handover: Handover, { ssh }: ConnectedMachine, stage: string): Promise<void> {
+  const { context } = swarm;
+  const { signal } = context;
+  context.info('is not moved: starting its services where they were');
+  const results = await Promise.allSettled([startUsers(swarm, handover), runOnFiles(ssh, 'discard', [stage], signal)]);
+  for (const result of results) if (result.status === 'rejected') context.warn(messageOf(result.reason));
+}

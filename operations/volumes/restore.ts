@@ -1,0 +1,151 @@
+/** Restores one volume on a running swarm. */
+import { type ApiNode } from '../../core/docker/types';
+import { nearest } from '../../core/swarm/compose/yaml/suggest';
+import { isReady, takesTasks } from '../../core/swarm/membership/nodes';
+import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { policyLine } from '../../core/swarm/volumes/advice';
+import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
+import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
+import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
+import { tagValues } from '../../provider/backup/snapshots';
+import {
+  fetchVolume,
+  formatTime,
+  listSnapshots,
+  liveBackupsOf,
+  placeVolume,
+  type Restoration,
+  type Snapshot,
+} from '../backup/volume';
+import { startUsers, stopUsers, switchCopies } from './handover';
+import { type RunningSwarm } from './swarm';
+
+export interface VolumeRestore {
+  volume: string;
+  /** Later backups don't count. Default: all do. */
+  before?: Date;
+  /** Name of the node to restore on. Default: the one with the live copy. */
+  node?: string;
+  /** Name of the node whose backup is taken. Default: the one whose copy was live. */
+  from?: string;
+}
+
+/** Downloads the backup while the services still run, and stops them only to put it in place. */
+export async function restoreVolume(swarm: RunningSwarm, request: VolumeRestore): Promise<void> {
+  const { context } = swarm;
+  const { signal } = context;
+  const first = await swarm.look();
+  const snapshots = await snapshotsOf(swarm, first);
+  backupsOf(snapshots, request);
+  const { target, handover: planned } = await plan(swarm, first, request);
+  const node = swarm.nameOf(target);
+  const backups = planned.volumes.map((volume) => chooseBackup(snapshots, { ...request, node }, volume));
+  const { ssh } = await swarm.connect(target);
+  const id = new Date().toISOString();
+  for (const backup of backups) {
+    context.info(`downloading the backup of ${backup.name} that ${backup.machine} made at ${formatTime(backup.time)}`);
+    await fetchVolume(ssh, id, backup, signal);
+  }
+  // A download may take hours.
+  const look = await swarm.look();
+  const { handover } = await plan(swarm, look, { ...request, node });
+  if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
+    throw refusal(request.volume, 'its services have changed during the download', 'run it again');
+  }
+  await stopUsers(swarm, handover, look);
+  for (const backup of backups) {
+    const kept = await placeVolume(ssh, id, backup, signal);
+    context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)}`);
+    if (kept) context.info(`what it replaces is kept in ${kept}`);
+  }
+  await switchCopies(swarm, handover);
+  await startUsers(swarm, handover);
+}
+
+/** Lists the backups through the first node that can be reached. */
+export async function snapshotsOf(swarm: RunningSwarm, { nodes }: SwarmLook): Promise<Snapshot[]> {
+  let failure: unknown = new Error('no node is ready');
+  for (const node of nodes.filter(isReady)) {
+    const machine = await swarm.connect(node).catch((error: unknown) => void (failure = error));
+    if (machine) return listSnapshots(machine.ssh, swarm.context.signal);
+  }
+  throw failure;
+}
+
+async function plan(
+  swarm: RunningSwarm,
+  look: SwarmLook,
+  { volume, node }: VolumeRestore,
+): Promise<{ target: ApiNode; handover: Handover }> {
+  const named = node === undefined ? undefined : swarm.nodeNamed(node, look);
+  const live = liveNodes(volume, look);
+  const copies = (await swarm.volumesOn(look.nodes)).flatMap(({ node: at, volumes }) =>
+    volumes.filter(({ Name }) => Name === volume).map((copy) => ({ ...copy, at })),
+  );
+  const stopping = usersOf([volume], look);
+  const declared = stopping.flatMap(({ Spec }) => volumeMounts(Spec)).filter((mount) => mount.volume === volume);
+  if (!copies.every(isLocal) || !declared.every((mount) => mount.isLocal)) {
+    const target = named ?? [...live, ...copies.map(({ at }) => at), ...look.nodes].find(takesTasks);
+    if (!target) throw refusal(volume, 'no node takes tasks', NAME_A_NODE);
+    return { target, handover: { volumes: [volume], stopping, moving: [], live: new Map() } };
+  }
+  const target = named ?? onlyLiveNode(volume, live);
+  // Among several live copies, the restored one only replaces those that are down.
+  const isReplaced = (other: ApiNode): boolean =>
+    !live.includes(target) && live.includes(other) && (live.length === 1 || !isReady(other));
+  const handover = planHandover(look, volume, target, isReplaced);
+  if (stopping.length > 0 && !live.includes(target) && handover.moving.length === 0) {
+    throw refusal(volume, `its services run on ${nodesText(live)}`, 'restore it on one of these');
+  }
+  const intact = handover.volumes.find(
+    (other) => other !== volume && liveNodes(other, look).filter(isReplaced).some(isReady),
+  );
+  if (intact) {
+    throw refusal(
+      volume,
+      `its service also needs ${intact}, which is on another node`,
+      'move the volume first, then restore it',
+    );
+  }
+  return { target, handover };
+}
+
+const NAME_A_NODE = 'name the node to restore it on (--node; with make, NODE=)';
+
+function onlyLiveNode(volume: string, live: readonly ApiNode[]): ApiNode {
+  const [only, ...others] = live;
+  if (!only) throw refusal(volume, 'no node of the swarm has its live copy', NAME_A_NODE);
+  if (others.length > 0) throw refusal(volume, `it is in use on ${nodesText(live)}`, NAME_A_NODE);
+  if (!isReady(only)) throw refusal(volume, `its node ${nodesText(live)} is ${only.Status.State}`, NAME_A_NODE);
+  return only;
+}
+
+/** @throws StepError if there are none */
+function backupsOf(snapshots: readonly Snapshot[], request: VolumeRestore, volume = request.volume): Restoration[] {
+  const { before, from } = request;
+  const backups = liveBackupsOf(
+    snapshots.filter(({ hostname }) => hostname === (from ?? hostname)),
+    volume,
+    before,
+  );
+  if (backups.length > 0) return backups;
+  const none = `has no backup${from ? ` from ${from}` : ''}${before ? ` until ${formatTime(before)}` : ''}`;
+  if (volume !== request.volume) {
+    const fix = `to let that start empty, set ${policyLine(volume, 'disposable')}, and run up`;
+    throw refusal(request.volume, `its service also needs ${volume}, which ${none}`, fix);
+  }
+  const meant = nearest(volume, [...new Set(snapshots.flatMap((snapshot) => tagValues(snapshot, 'volume')))]);
+  const hint = meant === undefined || meant === volume ? '' : `; the nearest name is ${meant}`;
+  throw refusal(volume, `it ${none}${hint}`, 'see which there are (backup --list; with make, LIST=1)');
+}
+
+/** Of several live copies, a node gets its own. */
+function chooseBackup(snapshots: readonly Snapshot[], request: VolumeRestore, volume: string): Restoration {
+  const backups = backupsOf(snapshots, request, volume);
+  const chosen = backups.find(
+    ({ machine, usage }) => backups.length === 1 || (machine === request.node && usage !== 'unknown'),
+  );
+  if (chosen) return chosen;
+  const cause = `${backups.map(({ machine }) => machine).join(', ')} have each backed up a copy that may be the right one`;
+  throw refusal(volume, cause, 'name the node whose backup you want (--from; with make, FROM=)');
+}
