@@ -2,17 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
-import { commandLine, page } from '../core/command-line';
-import { isConnectionFailure, messageOf } from '../core/errors';
+import { page } from '../core/command-line';
+import { messageOf } from '../core/errors';
 import { ConnectionPool } from '../core/ssh/pool';
 import { backupList } from '../operations/backup/list';
 import { type BackupResult, parseResult, unmentionedVolumes } from '../operations/backup/result';
 import startScript from '../operations/backup/start.sh';
-import { BACKUP_PROGRAM, listSnapshots, restoreStep } from '../provider/backup/program';
-import { formatTime, restorationsOf, type Snapshot } from '../provider/backup/snapshots';
-import { type BackupNode, backupNodesAmong, connectTo } from './backup-nodes';
+import { BACKUP_PROGRAM, restoreStep } from '../provider/backup/program';
+import { formatTime, restorationsOf } from '../provider/backup/snapshots';
+import { type BackupNode, connectTo, nodesWithBackups, readSnapshots } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
-import { resourcesOf, runOn, textOf, type Target as Node } from './nodes';
+import { runOn, textOf, type Target as Node } from './nodes';
 import type { Project } from './project';
 import { tellAbout } from './swarm';
 
@@ -57,7 +57,13 @@ async function backUp(target: Target, fleet: Fleet, verify: boolean): Promise<vo
 }
 
 async function listBackups(fleet: Fleet): Promise<void> {
-  console.log(backupList(await readSnapshots(fleet), [...new Set(fleet.nodes.flatMap(declaredOn))], new Date()));
+  console.log(
+    backupList(
+      await readSnapshots(fleet.nodes, fleet.signal),
+      [...new Set(fleet.nodes.flatMap(declaredOn))],
+      new Date(),
+    ),
+  );
 }
 
 /** Returns `volume <name>` and `folder <path>` of everything that a node backs up if it has it. */
@@ -66,34 +72,6 @@ function declaredOn({ backup: { volumes = {}, folders = {} } }: BackupNode): str
     ...Object.keys(volumes).map((name) => `volume ${name}`),
     ...Object.keys(folders).map((name) => `folder ${name}`),
   ];
-}
-
-/** Asks the first node that answers; all of them if the repository is a folder, which may be on each node's own disk. */
-async function readSnapshots({ nodes, pool, signal }: Fleet): Promise<Snapshot[]> {
-  const lists: Snapshot[][] = [];
-  for (const node of nodes) {
-    try {
-      lists.push(await listSnapshots(await connectTo(pool, node), signal));
-      if (!node.backup.repository.startsWith('/')) break;
-    } catch (error) {
-      if (!isConnectionFailure(error)) throw error;
-      console.error(`warning: ${error.message}`);
-    }
-  }
-  if (lists.length === 0) throw new Error("the backups can't be listed, as no node answers");
-  return [...new Map(lists.flat().map((snapshot) => [snapshot.id, snapshot])).values()];
-}
-
-/** @throws Error with the settings to add, if the environment has no backups */
-function nodesWithBackups(target: Target): BackupNode[] {
-  const nodes = backupNodesAmong(resourcesOf(target));
-  if (nodes.length > 0) return nodes;
-  throw new Error(
-    `${target.environment} has no backups yet\n` +
-      `  fix: say in Pulumi.${target.environment}.yaml where they go, then run: ${commandLine('up', target.environment)}\n` +
-      '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n      volumes: { shop_database: {} }\n' +
-      `    ${page('backups.md')} has more`,
-  );
 }
 
 /** Backs up all nodes side by side. @returns the number of nodes where something failed, or else of missing volumes */
@@ -167,7 +145,7 @@ function archiveOf(project: Project, environment: string): Buffer {
 /** Restores the newest backups of each node on the next one. @returns how many could not be restored */
 async function verifyBackups(fleet: Fleet): Promise<number> {
   const { nodes, pool, signal } = fleet;
-  const snapshots = await readSnapshots(fleet);
+  const snapshots = await readSnapshots(fleet.nodes, fleet.signal);
   const tell = tellAbout(nodes);
   let failed = 0;
   await Promise.all(

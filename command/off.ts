@@ -7,12 +7,17 @@ import type { ApiNode } from '../core/docker/types';
 import { messageOf } from '../core/errors';
 import { MAC_ADDRESS } from '../core/mac-address';
 import { readText } from '../core/read-text';
+import { type SwarmLook } from '../core/swarm/services/replicas';
+import { volumesText } from '../core/swarm/volumes/local';
+import { nodesText } from '../core/swarm/volumes/location';
 import { operationContext, type Tell } from '../operations/context';
 import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../operations/power/record';
 import { shutDown, shutDownGroups, unreachableError } from '../operations/power/shut-down';
 import { stopOrder } from '../operations/power/stop-order';
 import { stopServices } from '../operations/power/stop-services';
 import { Access, type RunOnManager } from '../provider/shared/access';
+import { readSwarm } from '../provider/shared/services';
+import { hold, servicesToHold } from '../provider/volumes/holds';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { exclusively } from './exclusive';
 import { nodesOf, resourcesOf, runOn, type Resource, type Target as Node } from './nodes';
@@ -117,23 +122,25 @@ async function stopAll(
   signal: AbortSignal,
   tell: Tell,
 ): Promise<ApiNode[]> {
-  let nodes: ApiNode[];
-  let running: string[];
+  let look: SwarmLook;
   try {
-    [nodes, running] = await on(async ({ api }) => {
-      const [seen, services] = await Promise.all([api.nodes({}, { signal }), api.services({}, { signal })]);
-      return [seen, services.map(({ Spec }) => Spec.Name)] as const;
-    });
+    look = await readSwarm(on, { signal });
   } catch (error) {
     signal.throwIfAborted();
     tell('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
     return [];
   }
+  const stateful = servicesToHold(look);
+  for (const { service, nodes, volumes } of stateful) {
+    tell(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+  }
+  await hold(on, stateful, operationContext('services', signal, tell));
+  const running = look.services.map(({ Spec }) => Spec.Name);
   for (const group of stopOrder(stackOrders(resources), running)) {
     await stopServices(on, group, operationContext(group.join(', '), signal, tell));
     tell(group.join(', '), 'stopped');
   }
-  return nodes;
+  return look.nodes;
 }
 
 /**

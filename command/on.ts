@@ -5,11 +5,14 @@ import { declaredMacAddresses } from '../config/file/mac-addresses';
 import { commandLine } from '../core/command-line';
 import { readRecord, writeRecord } from '../operations/power/record';
 import { wake } from '../operations/power/wake';
-import { environmentCommand, targetOf } from './environment';
+import { withDefaultLimits } from '../provider/shared/limits';
+import { NoManager } from '../provider/shared/no-manager';
+import { release } from '../provider/volumes/holds';
+import { environmentCommand, targetOf, type Target } from './environment';
 import { nodesAmong, resourcesOf, runOn, type Target as Node } from './nodes';
 import { home } from './project';
 import { yesOption } from './question';
-import { interruption } from './swarm';
+import { interruption, withSwarm } from './swarm';
 
 /** Time for machines to boot, and for the user to press their power buttons, in seconds. */
 const BOOT_SECONDS = 900;
@@ -20,8 +23,9 @@ export function addOn(program: Command): void {
   environmentCommand(program, 'on', description)
     .addOption(yesOption())
     .action(async (name: string | undefined, { yes }: { yes?: true }) => {
-      const { project, environment } = targetOf(name);
-      const resources = resourcesOf({ project, environment });
+      const target = targetOf(name);
+      const { project, environment } = target;
+      const resources = resourcesOf(target);
       const machines = nodesAmong(resources);
       const signal = interruption();
       const record = readRecord(project.folder, environment);
@@ -39,6 +43,7 @@ export function addOn(program: Command): void {
       if (signal.aborted) throw new Error(`interrupted\n  fix: to continue, run: ${commandLine('on', environment)}`);
       const status = await project.run('change', ['up', environment, '--refresh', ...(yes ? ['--yes'] : [])]);
       if (status === 0) {
+        await releaseOtherServices(target, signal);
         writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
         process.exitCode = await project.run('change', ['summary', environment, '--all-nodes']);
         return;
@@ -47,6 +52,18 @@ export function addOn(program: Command): void {
       console.error(`error: the swarm is not complete, see above\n  fix: correct that, then continue with: ${again}`);
       process.exitCode = status;
     });
+}
+
+/** Releases the services that `off` has held and no stack has deployed again, such as those made by hand. */
+async function releaseOtherServices(target: Target, signal: AbortSignal): Promise<void> {
+  const context = { signal, status: console.log };
+  const { readySeconds } = withDefaultLimits({});
+  // If no manager answers, the summary says so.
+  await withSwarm(target, signal, (onManager) => release(onManager, () => true, context, readySeconds)).catch(
+    (error: unknown) => {
+      if (!(error instanceof NoManager)) throw error;
+    },
+  );
 }
 
 /** Waits until all machines answer, but not longer than BOOT_SECONDS. */

@@ -72,6 +72,8 @@ config:
   swarm:environment:
     confirm: true # ask before down, off, and an up that removes nodes or stacks; scripts add --yes
 ${settings.kind === 'aws' ? awsMachines() : existingMachines(settings)}
+    volumes:
+      default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
     stacks:
       web:
         compose: stacks/web/compose.yaml

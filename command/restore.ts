@@ -6,6 +6,7 @@ import { restoreVariables, type RestoreRequest } from '../core/restore-request';
 import { restoreCommand } from '../core/swarm/volumes/advice';
 import { withoutMachines, type StateResource } from '../operations/backup/forget';
 import { restoreVolume, type VolumeRestore } from '../operations/volumes/restore';
+import { nodesWithBackups, readSnapshots } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { nodesAmong, resourcesOf, runOn } from './nodes';
 import { UsageError } from './project';
@@ -34,8 +35,15 @@ export function addRestore(program: Command): void {
       }
       const target = targetOf(name);
       if (volume === undefined) await restoreEnvironment(target, options.before);
-      else await changeVolume(target, volume, (swarm) => restoreVolume(swarm, { volume, ...options }));
+      else await restoreOneVolume(target, { volume, ...options });
     });
+}
+
+async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
+  const nodes = nodesWithBackups(target);
+  await changeVolume(target, request.volume, async (swarm) => {
+    await restoreVolume(swarm, await readSnapshots(nodes, swarm.context.signal), request);
+  });
 }
 
 async function restoreEnvironment(target: Target, before: Date | undefined): Promise<void> {

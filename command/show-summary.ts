@@ -4,9 +4,10 @@ import { messageOf } from '../core/errors';
 import { needsSudo } from '../core/ssh/shell';
 import { Access } from '../provider/shared/access';
 import { withDefaultLimits } from '../provider/shared/limits';
+import { readSwarm } from '../provider/shared/services';
 import { pollUntilDone } from '../provider/shared/wait';
 import { nodesAmong, outputsIn, resourcesIn, type Target as Node } from './nodes';
-import { nodeProblems, serviceOutcomes, type ServiceOutcome, type SwarmView } from './outcome';
+import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
 import { Project } from './project';
 import { stacksAmong, type StoredStack } from './stacks';
 import { askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
@@ -65,14 +66,9 @@ async function askSwarm(nodes: readonly Node[], stacks: readonly StoredStack[], 
   const limits = new Map(stacks.map(({ name, convergeTimeoutSeconds }) => [name, convergeTimeoutSeconds]));
   const begin = Date.now();
   const isWithin = (seconds = RECOVERY_SECONDS): boolean => Date.now() - begin < seconds * 1000;
-  const readSwarm = (): Promise<SwarmView> =>
-    access.onManager(swarm, context, async ({ api }) => {
-      const [members, services, tasks] = await Promise.all([api.nodes(), api.services(), api.tasks()]);
-      return { nodes: members, services, tasks };
-    });
   try {
     return await pollUntilDone<Findings>({ step: 'the swarm', intervalMs: 1000 }, context, async () => {
-      const view = await readSwarm();
+      const view = await readSwarm((work) => access.onManager(swarm, context, work));
       const found: Findings = { services: serviceOutcomes(stacks, view), nodes: nodeProblems(nodes, view) };
       const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
       const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);

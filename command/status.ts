@@ -7,6 +7,7 @@ import { healthOf, type SwarmHealth } from '../core/swarm/health';
 import { healthText } from '../core/swarm/health/text';
 import { type BackupHealth, backupHealthText } from '../operations/backup/health';
 import type { ConnectedMachine, RunOnManager } from '../provider/shared/access';
+import { readSwarm } from '../provider/shared/services';
 import { backupNodesAmong, readBackupHealth } from './backup-nodes';
 import { environmentCommand, targetOf } from './environment';
 import { nodesOf, resourcesOf } from './nodes';
@@ -59,7 +60,7 @@ async function showStatus(
   format: 'text' | 'json',
 ): Promise<boolean> {
   const { swarm, logs } = await onManager(async (manager) => {
-    const seen = await readHealth(manager);
+    const seen = healthOf(await readSwarm((work) => work(manager)));
     return { swarm: seen, logs: format === 'text' ? await failureLogs(manager, seen) : undefined };
   });
   const backups = await pendingBackups;
@@ -68,11 +69,6 @@ async function showStatus(
   console.log(logs ? healthText(environment, health, logs) : JSON.stringify(health, undefined, 2));
   if (logs && backups.length > 0) console.log(`\n${backupHealthText(environment, backups)}`);
   return isHealthy;
-}
-
-async function readHealth({ api }: ConnectedMachine): Promise<SwarmHealth> {
-  const [nodes, services, tasks] = await Promise.all([api.nodes(), api.services(), api.tasks()]);
-  return healthOf({ nodes, services, tasks });
 }
 
 async function failureLogs({ api }: ConnectedMachine, { services }: SwarmHealth): Promise<Map<string, string>> {

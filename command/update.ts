@@ -2,10 +2,12 @@ import type { Command } from 'commander';
 import { align } from '../core/columns';
 import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
-import { hostnameOf } from '../core/swarm/membership/nodes';
+import { hostnameOf, isAt } from '../core/swarm/membership/nodes';
 import { findUpdates, updateNodes, type NodeUpdate } from '../operations/update/update';
 import { isDrainedByProvider } from '../provider/engine/drain';
 import { Access } from '../provider/shared/access';
+import { readSwarm } from '../provider/shared/services';
+import { pauseNotice, servicesToHold } from '../provider/volumes/holds';
 import { environmentCommand, targetOf } from './environment';
 import { exclusively } from './exclusive';
 import { selectNodes, nodesOf, type Target } from './nodes';
@@ -35,6 +37,7 @@ export function addUpdate(program: Command): void {
       try {
         const found = await findUpdates(access, selectNodes(all, nodes), signal);
         console.log(updatesTable(found));
+        await announcePauses(access, all, found, signal);
         const isDone = check
           ? found.every(hasSucceeded)
           : await exclusively(target, () => update(access, all, found, signal));
@@ -48,6 +51,29 @@ export function addUpdate(program: Command): void {
         await access.close();
       }
     });
+}
+
+/** Names the services that will wait for their nodes, while the user can still choose another time. */
+async function announcePauses(
+  access: Access,
+  all: readonly Target[],
+  found: readonly NodeUpdate[],
+  signal: AbortSignal,
+): Promise<void> {
+  const names = new Set(found.filter(needsUpdate).map(({ name }) => name));
+  if (names.size === 0) return;
+  const context = { signal, status: (): void => undefined };
+  try {
+    const manager = await access.liveManager({ managers: managersAmong(all) }, context);
+    const services = servicesToHold(await readSwarm((work) => work(manager), context));
+    for (const machine of all.filter(({ name }) => names.has(name))) {
+      const pausing = services.filter(({ nodes }) => nodes.some((node) => isAt(node, machine)));
+      for (const stateful of pausing) tellAbout(all)(machine.name, `in its update, ${pauseNotice(stateful)}`);
+    }
+  } catch (error) {
+    signal.throwIfAborted();
+    console.error(`warning: it is unknown which services will pause: ${messageOf(error)}`);
+  }
 }
 
 /** Updates the nodes that need it. @returns true if all nodes are up to date now */

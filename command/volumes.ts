@@ -8,6 +8,7 @@ import { listVolumes, type VolumeCopy } from '../operations/volumes/list';
 import { type Move, moveVolume } from '../operations/volumes/move';
 import { RunningSwarm } from '../operations/volumes/swarm';
 import { Access } from '../provider/shared/access';
+import { backupNodesAmong, readSnapshots } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { exclusively } from './exclusive';
 import { nodesOf, resourcesOf, type Target as Node } from './nodes';
@@ -19,9 +20,9 @@ export function addVolumes(program: Command): void {
     .action(async (name: string | undefined, { json }: { json?: true }) => {
       const target = targetOf(name);
       const resources = resourcesOf(target);
-      const hasBackups = resources.some(({ type }) => type === 'swarm:index:Backup');
+      const backingUp = backupNodesAmong(resources);
       const list = await withRunningSwarm(nodesOf(target, resources), console.error, (swarm) =>
-        listVolumes(swarm, hasBackups),
+        listVolumes(swarm, async () => (backingUp.length > 0 ? readSnapshots(backingUp, swarm.context.signal) : [])),
       );
       console.log(json ? JSON.stringify(list, undefined, 2) : volumesTable(list.copies));
       for (const problem of list.problems) console.error(`error: ${problem}`);
@@ -45,12 +46,11 @@ export async function changeVolume(
   target: Target,
   volume: string,
   work: (swarm: RunningSwarm) => Promise<void>,
-  nodes = nodesOf(target),
 ): Promise<void> {
   const print = (message: string): void => {
     console.log(`${volume}  ${message}`);
   };
-  await exclusively(target, () => withRunningSwarm(nodes, print, work));
+  await exclusively(target, () => withRunningSwarm(nodesOf(target), print, work));
 }
 
 async function withRunningSwarm<T>(
@@ -72,7 +72,7 @@ async function withRunningSwarm<T>(
   }
 }
 
-export function volumesTable(copies: readonly VolumeCopy[]): string {
+function volumesTable(copies: readonly VolumeCopy[]): string {
   if (copies.length === 0) return 'No volumes were found.';
   const local = grouped(
     copies.filter(({ state }) => state !== 'not local' && state !== 'lost'),

@@ -9,7 +9,6 @@ import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
 import { restorationsOf } from '../../provider/backup/snapshots';
 import { formatTime, type Snapshot } from '../backup/volume';
 import { sizesOf } from './files';
-import { snapshotsOf } from './restore';
 import { type NodeVolumes, type RunningSwarm } from './swarm';
 
 /** A volume on one node. */
@@ -37,7 +36,7 @@ type Unsaved = Omit<VolumeCopy, 'lastBackup'>;
 /** Docker's name for a volume that belongs to one container, and is removed with it. */
 const ANONYMOUS = /^[0-9a-f]{64}$/;
 
-export async function listVolumes(swarm: RunningSwarm, hasBackups: boolean): Promise<VolumeList> {
+export async function listVolumes(swarm: RunningSwarm, readBackups: () => Promise<Snapshot[]>): Promise<VolumeList> {
   const look = await swarm.look();
   const found = await swarm.volumesOn(look.nodes);
   const problems = found.flatMap(({ node, failure }) =>
@@ -45,10 +44,8 @@ export async function listVolumes(swarm: RunningSwarm, hasBackups: boolean): Pro
       ? []
       : [`${swarm.nameOf(node)}: its volumes are unknown, except for those in use: ${failure}`],
   );
-  const readBackups = (): Promise<Snapshot[] | undefined> =>
-    snapshotsOf(swarm, look).catch((error: unknown) => void problems.push(messageOf(error)));
   const [snapshots, copies] = await Promise.all([
-    hasBackups ? readBackups() : [],
+    readBackups().catch((error: unknown) => void problems.push(messageOf(error))),
     Promise.all(found.map((volumes) => copiesOn(swarm, volumes, look))),
   ]);
   const all = [...copies.flat(), ...lostCopies(look)].sort(

@@ -8,15 +8,7 @@ import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/
 import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
 import { tagValues } from '../../provider/backup/snapshots';
-import {
-  fetchVolume,
-  formatTime,
-  listSnapshots,
-  liveBackupsOf,
-  placeVolume,
-  type Restoration,
-  type Snapshot,
-} from '../backup/volume';
+import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
 import { startUsers, stopUsers, switchCopies } from './handover';
 import { type RunningSwarm } from './swarm';
 
@@ -31,13 +23,16 @@ export interface VolumeRestore {
 }
 
 /** Downloads the backup while the services still run, and stops them only to put it in place. */
-export async function restoreVolume(swarm: RunningSwarm, request: VolumeRestore): Promise<void> {
+export async function restoreVolume(
+  swarm: RunningSwarm,
+  snapshots: readonly Snapshot[],
+  request: VolumeRestore,
+): Promise<void> {
   const { context } = swarm;
   const { signal } = context;
-  const first = await swarm.look();
-  const snapshots = await snapshotsOf(swarm, first);
+  // Refuses a mistyped name before it asks for a node.
   backupsOf(snapshots, request);
-  const { target, handover: planned } = await plan(swarm, first, request);
+  const { target, handover: planned } = await plan(swarm, await swarm.look(), request);
   const node = swarm.nameOf(target);
   const backups = planned.volumes.map((volume) => chooseBackup(snapshots, { ...request, node }, volume));
   const { ssh } = await swarm.connect(target);
@@ -54,22 +49,15 @@ export async function restoreVolume(swarm: RunningSwarm, request: VolumeRestore)
   }
   await stopUsers(swarm, handover, look);
   for (const backup of backups) {
-    const kept = await placeVolume(ssh, id, backup, signal);
+    const kept = await placeVolume(ssh, id, backup, signal).catch((error: unknown) => {
+      context.warn('its services stay stopped, as its files may be incomplete: run this command again');
+      throw error;
+    });
     context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)}`);
     if (kept) context.info(`what it replaces is kept in ${kept}`);
   }
   await switchCopies(swarm, handover);
   await startUsers(swarm, handover);
-}
-
-/** Lists the backups through the first node that can be reached. */
-export async function snapshotsOf(swarm: RunningSwarm, { nodes }: SwarmLook): Promise<Snapshot[]> {
-  let failure: unknown = new Error('no node is ready');
-  for (const node of nodes.filter(isReady)) {
-    const machine = await swarm.connect(node).catch((error: unknown) => void (failure = error));
-    if (machine) return listSnapshots(machine.ssh, swarm.context.signal);
-  }
-  throw failure;
 }
 
 async function plan(

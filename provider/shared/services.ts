@@ -9,7 +9,7 @@ import { changeVersioned } from './versioned';
 
 type Context = Pick<OperationContext, 'signal'>;
 
-export function readSwarm(onManager: RunOnManager, { signal }: Context): Promise<SwarmLook> {
+export function readSwarm(onManager: RunOnManager, { signal }: Partial<Context> = {}): Promise<SwarmLook> {
   return onManager(async ({ api }) => {
     const [services, tasks, nodes] = await Promise.all([
       api.services({}, { signal }),

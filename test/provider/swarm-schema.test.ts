@@ -60,6 +60,7 @@ describe('the schema of the provider swarm', () => {
       'HostKey',
       'KeyPair',
       'Node',
+      'NodeImage',
       'Preflight',
       'Stack',
       'StaticAddress',
