@@ -121,7 +121,7 @@ async function stopAll(
   resources: readonly Resource[],
   signal: AbortSignal,
   tell: Tell,
-): Promise<ApiNode[]> {
+): Promise<readonly ApiNode[]> {
   let look: SwarmLook;
   try {
     look = await readSwarm(on, { signal });

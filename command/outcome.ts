@@ -1,10 +1,10 @@
 /** Compares what runs in the swarm with the state: an `up` without changes has asked no machine. */
 import { healthOf } from '../core/swarm/health';
+import { matchesConstraints } from '../core/swarm/services/constraints';
+import { type SwarmLook } from '../core/swarm/services/replicas';
 import { groupTasks, lastOf } from '../core/swarm/services/tasks';
+import { isDrainedByProvider } from '../provider/engine/drain';
 import type { StoredStack } from './stacks';
-
-/** The nodes, services and tasks that a manager lists. */
-export type SwarmView = Parameters<typeof healthOf>[0];
 
 export interface ServiceOutcome {
   stack: string;
@@ -12,12 +12,14 @@ export interface ServiceOutcome {
   /** Running and desired tasks, as in `1/2`; or `complete`, `missing` or `unknown`. */
   tasks: string;
   problem?: string;
+  /** Why it doesn't run, if the user wants it so. */
+  warning?: string;
   /** True if the swarm may solve the problem by itself. */
   mayRecover?: boolean;
 }
 
 /** Returns the outcome for each service of the stacks. @param view undefined if no manager answers */
-export function serviceOutcomes(stacks: readonly StoredStack[], view: SwarmView | undefined): ServiceOutcome[] {
+export function serviceOutcomes(stacks: readonly StoredStack[], view: SwarmLook | undefined): ServiceOutcome[] {
   const health = view && healthOf(view);
   const byName = new Map(health?.services.map((service) => [service.name, service]));
   return stacks.flatMap(({ name: stack, model }) =>
@@ -31,7 +33,10 @@ export function serviceOutcomes(stacks: readonly StoredStack[], view: SwarmView 
       if (running < desired) {
         const mayEnd = (deploy.restart_policy?.condition ?? 'any') !== 'any';
         if (mayEnd && running + completedReplicas(name, view) >= desired) return { ...outcome, tasks: 'complete' };
-        return { ...outcome, problem: `${name}: ${problems.join('; ')}`, mayRecover: true };
+        const text = `${name}: ${problems.join('; ')}`;
+        return isInMaintenance(name, view)
+          ? { ...outcome, warning: text }
+          : { ...outcome, problem: text, mayRecover: true };
       }
       const isStopped = desired === 0 && deploy.mode === 'replicated' && deploy.replicas !== 0;
       return isStopped ? { ...outcome, problem: `${name}: was scaled to 0` } : outcome;
@@ -39,8 +44,17 @@ export function serviceOutcomes(stacks: readonly StoredStack[], view: SwarmView 
   );
 }
 
+/** True if the user has drained or paused all nodes that a service may run on. */
+function isInMaintenance(name: string, { services, nodes }: SwarmLook): boolean {
+  const { Constraints = [] } = services.find(({ Spec }) => Spec.Name === name)?.Spec.TaskTemplate.Placement ?? {};
+  const fitting = nodes.filter((node) => matchesConstraints(node, Constraints));
+  return (
+    fitting.length > 0 && fitting.every((node) => node.Spec.Availability !== 'active' && !isDrainedByProvider(node))
+  );
+}
+
 /** Counts the replicas whose last task has ended successfully, as those of a migration do. */
-function completedReplicas(name: string, { services, tasks }: SwarmView): number {
+function completedReplicas(name: string, { services, tasks }: SwarmLook): number {
   const id = services.find(({ Spec }) => Spec.Name === name)?.ID;
   const own = tasks.filter(({ ServiceID }) => ServiceID === id);
   const replicas = groupTasks(own, ({ Slot, NodeID }) => String(Slot ?? NodeID));
@@ -48,7 +62,7 @@ function completedReplicas(name: string, { services, tasks }: SwarmView): number
 }
 
 /** Returns a line for each of the nodes that isn't ready. */
-export function nodeProblems(nodes: readonly { name: string; address: string }[], view: SwarmView): string[] {
+export function nodeProblems(nodes: readonly { name: string; address: string }[], view: SwarmLook): string[] {
   const health = healthOf({ ...view, services: [] });
   return nodes.flatMap(({ name, address }) => {
     // A machine may have lost its host name, or have a stale entry besides its own.

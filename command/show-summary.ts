@@ -48,7 +48,8 @@ export function addSummary(program: Command): void {
 
 function assertRunning(environment: string, { services, nodes, failure }: Findings, allNodes: boolean): void {
   if (failure !== undefined) throw new Error(`it is unknown whether ${environment} is running: ${failure}`);
-  if (!allNodes) for (const line of nodes) console.error(`warning: ${line}`);
+  const warnings = [...(allNodes ? [] : nodes), ...services.flatMap(({ warning }) => warning ?? [])];
+  for (const line of warnings) console.error(`warning: ${line}`);
   const problems = [...(allNodes ? nodes : []), ...services.flatMap(({ problem }) => problem ?? [])];
   if (problems.length === 0) return;
   const fix = `fix: correct the cause, then run: ${commandLine('up', environment, '--refresh')}`;

@@ -1,7 +1,7 @@
 /** Restores one volume on a running swarm. */
 import { type ApiNode } from '../../core/docker/types';
 import { nearest } from '../../core/swarm/compose/yaml/suggest';
-import { isReady, takesTasks } from '../../core/swarm/membership/nodes';
+import { isReady } from '../../core/swarm/membership/nodes';
 import { type SwarmLook } from '../../core/swarm/services/replicas';
 import { policyLine } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
@@ -73,8 +73,13 @@ async function plan(
   const stopping = usersOf([volume], look);
   const declared = stopping.flatMap(({ Spec }) => volumeMounts(Spec)).filter((mount) => mount.volume === volume);
   if (!copies.every(isLocal) || !declared.every((mount) => mount.isLocal)) {
-    const target = named ?? [...live, ...copies.map(({ at }) => at), ...look.nodes].find(takesTasks);
-    if (!target) throw refusal(volume, 'no node takes tasks', NAME_A_NODE);
+    // Elsewhere, the volume would get its options from the backup, which may be of a local one.
+    const mounting = copies.filter((copy) => !isLocal(copy)).map(({ at }) => at);
+    const target = mounting.find((one) => one === (named ?? one));
+    if (!target) {
+      const cause = `it is not local, and ${node === undefined ? 'no node has' : `${node} has never`} mounted it`;
+      throw refusal(volume, cause, 'restore it through a node on which its service has run');
+    }
     return { target, handover: { volumes: [volume], stopping, moving: [], live: new Map() } };
   }
   const target = named ?? onlyLiveNode(volume, live);

@@ -17,6 +17,7 @@ const LINES = {
   delete: (names, stack) => md`**Removed services** of stack ${stack}: ${names}`,
   pull: (_, stack) => md`**Tags are looked up again** in stack ${stack}; services with a newer image get new tasks`,
   rebalance: (_, stack) => md`**Tasks are rebalanced** in stack ${stack}`,
+  volumes: (_, stack) => md`**Policies of volumes change** in stack ${stack}; that restarts no task`,
   other: (paths, stack) => md`**Other changes** in stack ${stack}: ${paths}`,
 } satisfies Record<string, (names: string[], stack: string) => string>;
 
@@ -28,7 +29,7 @@ export function serviceLines({ resource, diff }: ResourceChange): string[] {
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
   const effects = Object.entries(diff).map(([path, { kind }]): Effect => {
     const [input] = keysOf(path);
-    if (input === 'pull' || input === 'rebalance') return [input, [path]];
+    if (input === 'pull' || input === 'rebalance' || input === 'volumes') return [input, [path]];
     const place = path.replace(/^model\./, '');
     const isOfCompose = place !== path || input === 'configs' || input === 'secrets';
     return (isOfCompose ? effectAt(keysOf(place), kind, services) : undefined) ?? ['other', [place]];

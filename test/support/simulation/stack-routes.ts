@@ -26,7 +26,6 @@ export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>>
     [...swarm.workload.services.values()].filter(({ Spec }) => isLabelled(Spec.Labels, label)),
   'GET /services/*': ({ swarm, id }) => swarm.workload.find(id),
   'GET /tasks/*/logs': () => undefined,
-  'GET /services/*': ({ swarm, id }) => swarm.workload.find(id),
   'GET /services/*/logs': () => undefined,
   'POST /services/create': ({ swarm, body }) => {
     const spec = swarm.objects.resolve(body as ServiceSpec);

@@ -8,11 +8,11 @@ import { aNode, aService, aTask } from '../core/swarm/builders';
 const nodes = [aNode({ name: 'n1' }), aNode({ name: 'n2', state: 'down' })];
 
 /** @param states of one task for each replica that the swarm wants */
-function outcomeOf(deploy: object, states: string[]): ServiceOutcome | undefined {
+function outcomeOf(deploy: object, states: string[], members = nodes): ServiceOutcome | undefined {
   const model = { services: { web: { deploy: { mode: 'replicated', ...deploy } } } } as unknown as StackModel;
   const service = aService({ mode: { Replicated: { Replicas: states.length } } });
   const tasks = states.map((state, at) => aTask(service, { state, slot: at + 1, node: 'n1' }));
-  return serviceOutcomes([{ name: 'home', model, needs: [] }], { nodes, services: [service], tasks })[0];
+  return serviceOutcomes([{ name: 'home', model, needs: [] }], { nodes: members, services: [service], tasks })[0];
 }
 
 describe('after up, a service', () => {
@@ -33,6 +33,11 @@ describe('after up, a service', () => {
     ['stopped by hand', { replicas: 2 }, [], 'scaled to 0'],
   ])('%s is a problem', (_, deploy, states, problem) => {
     expect(outcomeOf(deploy, states)?.problem).toContain(problem);
+  });
+
+  it('that waits for a node in maintenance is only a warning', () => {
+    const { problem, warning } = outcomeOf({}, ['pending'], [aNode({ name: 'n1', availability: 'drain' })]) ?? {};
+    expect([problem, warning]).toEqual([undefined, expect.stringContaining('0/1 running')]);
   });
 });
 

@@ -130,7 +130,8 @@ fetch_volume() {
   begin_restore "$1" "$2"
   stage=$(volume_stage) || exit
   [ ! -e "$record" ] || return 0
-  [ -d "$stage" ] || rm -f "$record.fetched"
+  # Also frees the space that an abandoned restore of this snapshot has taken; its key begins with a year.
+  [ -d "$stage" ] || rm -rf "$record.fetched" "${stage%/*}"/2???????T?????????Z-"${2:0:8}"
   download_once "$2" "$3" "$stage"
 }
 
