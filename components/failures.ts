@@ -9,6 +9,8 @@ import { swarmProvider } from './shared-login';
 const SUCCESS = 0;
 /** Interval between checks for a hanging run, in ms. */
 const CHECK_INTERVAL_MS = 5000;
+/** Time without any answer until a run counts as hanging, in ms, if a machine waits for a node that failed to leave. */
+const MACHINE_LIMIT_MS = 30_000;
 /** Time without any answer until a run counts as hanging, in ms, if other providers than ours may be busy. */
 const OTHER_PROVIDERS_LIMIT_MS = 15 * 60_000;
 /** Time without any answer until a run counts as hanging, in ms, if no deletion is known to have failed. */
@@ -96,29 +98,32 @@ function explainMissingDeletions(urn: string): void {
  * delete-before-replace fails. Our provider reports failed deletions; for other providers, only a timeout can tell.
  */
 export function endHangingRun(): void {
-  /** Types of the resources that wait for an answer. */
-  const open = new Map<RegisterResourceRequest, string>();
+  /** Registrations that wait for an answer. */
+  const open = new Set<RegisterResourceRequest>();
   let lastAnswer = Date.now();
   let wasHanging = false;
   const check = async (): Promise<void> => {
     const waited = Date.now() - lastAnswer;
-    const isOurs = [...open.values()].every((type) => type.startsWith('swarm:'));
-    if (open.size === 0 || waited < (isOurs ? CHECK_INTERVAL_MS : OTHER_PROVIDERS_LIMIT_MS)) {
+    const others = [...open].filter((request) => !request.getType().startsWith('swarm:'));
+    if (open.size === 0 || waited < (others.length === 0 ? CHECK_INTERVAL_MS : MACHINE_LIMIT_MS)) {
       wasHanging = false;
       return;
     }
-    const { isIdle, hasFailed } = (await pulumi.runtime.invoke(
+    const { isIdle, failed } = (await pulumi.runtime.invoke(
       'swarm:index:standstill',
       {},
       { provider: swarmProvider() },
     )) as ProviderActivity;
-    const isHanging = isIdle && (hasFailed || waited >= LONGEST_WAIT_MS);
+    // A machine has the name of its node, and can't be replaced while that node refuses to leave.
+    const mayBeBusy = others.some((request) => !failed.includes(request.getName()));
+    const limitAfterFailure = mayBeBusy ? OTHER_PROVIDERS_LIMIT_MS : CHECK_INTERVAL_MS;
+    const isHanging = isIdle && waited >= (failed.length > 0 ? limitAfterFailure : LONGEST_WAIT_MS);
     if (isHanging && wasHanging) endRun();
     wasHanging = isHanging;
   };
   setInterval(() => void check(), CHECK_INTERVAL_MS).unref();
   watchRegistrations((request) => {
-    open.set(request, request.getType());
+    open.add(request);
     return () => {
       open.delete(request);
       lastAnswer = Date.now();
@@ -129,7 +134,7 @@ export function endHangingRun(): void {
 /** Answer of the provider; see provider/protocol/hang-detector.ts. */
 interface ProviderActivity {
   isIdle: boolean;
-  hasFailed: boolean;
+  failed: string[];
 }
 
 function endRun(): void {

@@ -1,5 +1,5 @@
 /** Copies the files of a volume from one machine to another, through this computer: machines have no login for each other. */
-import { Writable } from 'node:stream';
+import { type Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { messageOf, StepError } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
@@ -82,8 +82,12 @@ async function transfer(
   to: Folder,
   { signal, status }: Pick<OperationContext, 'signal' | 'status'>,
 ): Promise<void> {
-  const writer = await to.ssh.converse(STEPS.unpack, commandFor('unpack', [to.path]), signal);
-  const reader = await from.ssh.converse(STEPS.pack, commandFor('pack', [from.path]), signal);
+  const start = async (action: 'pack' | 'unpack', { ssh, path }: Folder): Promise<Duplex> => {
+    const stream = await ssh.converse(STEPS[action], commandFor(action, [path]), signal);
+    // It may fail before the pipeline exists, which then reports that.
+    return stream.on('error', () => undefined);
+  };
+  const [reader, writer] = await Promise.all([start('pack', from), start('unpack', to)]);
   async function* withProgress(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     let bytes = 0;
     let shownAt = Date.now();

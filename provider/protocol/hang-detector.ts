@@ -1,4 +1,5 @@
 import { InvokeResponse } from '@pulumi/pulumi/proto/provider_pb';
+import { nameOf } from './urn';
 import { encode } from './values';
 
 /**
@@ -8,7 +9,7 @@ import { encode } from './values';
  */
 export class HangDetector {
   private running = 0;
-  private hasFailed = false;
+  private readonly failed: string[] = [];
 
   /** Counts an operation while it runs. */
   async track<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -21,19 +22,20 @@ export class HangDetector {
   }
 
   /** Counts a deletion while it runs, and records whether it fails. */
-  async trackDeletion<Result>(work: () => Promise<Result>): Promise<Result> {
+  async trackDeletion<Result>(urn: string, work: () => Promise<Result>): Promise<Result> {
     try {
       return await this.track(work);
     } catch (error) {
-      this.hasFailed = true;
+      this.failed.push(nameOf(urn));
       throw error;
     }
   }
 
   /**
-   * Returns `hasFailed`: a deletion has failed. `isIdle`: no operation runs, also briefly true between two operations.
+   * Returns `failed`: names of the resources whose deletion has failed. `isIdle`: no operation runs, also briefly true
+   * between two operations.
    */
   report(): InvokeResponse {
-    return new InvokeResponse().setReturn(encode({ isIdle: this.running === 0, hasFailed: this.hasFailed }));
+    return new InvokeResponse().setReturn(encode({ isIdle: this.running === 0, failed: this.failed }));
   }
 }

@@ -47,7 +47,9 @@ export function providerService(
     create: unary((request: rpc.CreateRequest) => hangDetector.track(() => operations.create(request))),
     read: unary((request: rpc.ReadRequest) => hangDetector.track(() => operations.read(request))),
     update: unary((request: rpc.UpdateRequest) => hangDetector.track(() => operations.update(request))),
-    delete: unary((request: rpc.DeleteRequest) => hangDetector.trackDeletion(() => operations.delete(request))),
+    delete: unary((request: rpc.DeleteRequest) =>
+      hangDetector.trackDeletion(request.getUrn(), () => operations.delete(request)),
+    ),
     cancel: unary(async () => {
       await operations.cancel();
       return new Empty();

@@ -1,12 +1,13 @@
 /** Copies real files over SSH, with the real tar. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { type SshConnection } from '../../../core/ssh/session';
 import { copyFolder, runOnFiles, sizesOf } from '../../../operations/volumes/files';
-import { SshServer } from '../ssh/server';
+import { SshServer, until } from '../ssh/server';
 
 const FILES = `mkdir -m 750 from; cd from
   head -c 5M /dev/urandom >table; truncate -s 50M sparse; echo x >'-a $b
@@ -33,7 +34,7 @@ describe('the files of a volume', () => {
     shell(FILES);
   });
   afterEach(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(folder, { recursive: true, maxRetries: 3 });
   });
   afterAll(async () => {
     await pool.close();
@@ -59,6 +60,24 @@ describe('the files of a volume', () => {
   it('fail with the cause if they can’t be read or written', async () => {
     await expect(copy('missing', 'to')).rejects.toThrow(/missing: Cannot open/);
     await expect(copy('from', 'missing/to')).rejects.toThrow(/cannot create directory/);
+  });
+
+  it('fail with the cause if one machine fails before the other has begun', async () => {
+    const converse: SshConnection['converse'] = (...args) => sleep(500).then(() => ssh.converse(...args));
+    const slow = { ssh: { machine: 'slow', run: ssh.run.bind(ssh), converse }, path: join(folder, 'from') };
+    const copying = copyFolder(slow, { ssh, path: join(folder, 'missing/to') }, { signal, status: () => undefined });
+    await expect(copying).rejects.toThrow(/cannot create directory/);
+  });
+
+  it.each(['from', 'to'])('fail if the connection is lost that they go %s', async (side) => {
+    shell('head -c 100M /dev/zero >from/large');
+    const failing = await new SshServer().start();
+    const lost = await pool.get(side, failing.connection);
+    const at = (name: string) => ({ ssh: name === side ? lost : ssh, path: join(folder, name) });
+    const outcome = copyFolder(at('from'), at('to'), { signal, status: () => undefined }).catch(String);
+    await until(() => existsSync(join(folder, 'to/large')));
+    await failing.stop();
+    expect(await outcome).toMatch(/copying the files from \w+ failed/);
   });
 
   it('replace an earlier copy, which is kept', async () => {
