@@ -75,10 +75,12 @@ async function plan(
   if (!copies.every(isLocal) || !declared.every((mount) => mount.isLocal)) {
     // Elsewhere, the volume would get its options from the backup, which may be of a local one.
     const mounting = copies.filter((copy) => !isLocal(copy)).map(({ at }) => at);
-    const target = mounting.find((one) => one === (named ?? one));
+    // A device may also be a folder of each node.
+    const inUse = mounting.filter((one) => live.includes(one));
+    const target = (inUse.length > 0 ? inUse : mounting).find((one) => one === (named ?? one));
     if (!target) {
-      const cause = `it is not local, and ${node === undefined ? 'no node has' : `${node} has never`} mounted it`;
-      throw refusal(volume, cause, 'restore it through a node on which its service has run');
+      const cause = `it is not local, and ${node === undefined ? 'no node mounts' : `${node} does not mount`} it`;
+      throw refusal(volume, cause, 'restore it through a node on which its service runs');
     }
     return { target, handover: { volumes: [volume], stopping, moving: [], live: new Map() } };
   }

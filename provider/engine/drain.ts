@@ -18,7 +18,7 @@ import { type RunOnManager } from '../shared/access';
 import { type Limits } from '../shared/limits';
 import { readSwarm } from '../shared/services';
 import { waitUntil, type Observation } from '../shared/wait';
-import { holdOnNode, release, withDataOn } from '../volumes/holds';
+import { holdOnNode, release, withDataOn, servicesToHold } from '../volumes/holds';
 
 /** Milliseconds between two checks of all services and tasks. */
 const LOOK_INTERVAL_MS = 500;
@@ -39,7 +39,7 @@ export async function fullyReplicatedServices(
 /**
  * Drains a node and waits until its tasks run elsewhere; those with local volumes wait for it. A label on the node
  * stores the previous availability.
- * @throws StepError before anything changes if the remaining managers would have no quorum
+ * @throws StepError before anything changes if the remaining managers would have no quorum, or such tasks can't return
  */
 export async function drain(
   onManager: RunOnManager,
@@ -51,6 +51,7 @@ export async function drain(
 ): Promise<void> {
   const before = await readSwarm(onManager, context);
   assertQuorumWithout(before.nodes, nodeId, machine, context);
+  assertServicesCanReturn(before, nodeId, machine, fullyReplicated);
   const held = await holdOnNode(onManager, before, nodeId, context);
   const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !held.includes(name));
   if (pausing.length > 0) {
@@ -123,6 +124,21 @@ async function waitForReplicas(
   await waitUntil({ ...wait, intervalMs: LOOK_INTERVAL_MS }, context, async (): Promise<Observation<true>> => {
     const verdict = judge(await readSwarm(onManager, context));
     return verdict.done ? { done: true } : { pending: verdict.missing };
+  });
+}
+
+/** A paused node keeps its tasks, but starts none. */
+function assertServicesCanReturn(look: SwarmLook, nodeId: string, machine: string, running: ReadonlySet<string>): void {
+  if (look.nodes.find(({ ID }) => ID === nodeId)?.Spec.Availability !== 'pause') return;
+  const stranded = servicesToHold(look)
+    .filter(withDataOn(nodeId))
+    .filter(({ service }) => running.has(service.ID));
+  if (stranded.length === 0) return;
+  throw new StepError({
+    machine,
+    step: 'draining it',
+    cause: `it is paused, so ${stranded.map(({ service }) => service.Spec.Name).join(', ')} could not return to the volumes there`,
+    fix: 'give it `availability: active` in a run of its own, or move the volumes',
   });
 }
 

@@ -34,7 +34,11 @@ export function assertNoVolumeLeaves(
   const matters = (volume: string): boolean => policyOf(volume, policies) !== 'disposable';
   const affected = servicesWithDataOnlyOn(nodeIds, look).filter(({ volumes }) => volumes.some(matters));
   const losing = affected
-    .map((one) => ({ ...one, volumes: one.volumes.filter((volume) => matters(volume) && !returns(volume)) }))
+    .map((one) => ({
+      ...one,
+      nodes: one.nodes.filter(({ ID }) => nodeIds.includes(ID)),
+      volumes: one.volumes.filter((volume) => matters(volume) && !returns(volume)),
+    }))
     .filter(({ volumes }) => volumes.length > 0);
   const [first] = losing;
   if (!first) return affected;

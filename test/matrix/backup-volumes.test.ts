@@ -78,6 +78,12 @@ describe('backups of a running swarm', () => {
     expect(await environment.make('status')).toMatch(/^node2 +\d+ min ago +complete$/m);
   });
 
+  it('restore a volume on NFS by one command', async () => {
+    await machines.run(1, 'echo damaged >/srv/share/file');
+    expect(await environment.make('restore', 'VOLUME=files_shared')).toContain('files_app runs on node2');
+    expect(await machines.run(2, `${APP} sh -c ': >/tmp/after; cat /shared/file'`)).toEqual(['shared']);
+  });
+
   it('make the swarm unhealthy when a hook hangs, or fails in a pipe', async () => {
     await machines.run(2, `${APP} sh -c ': >/tmp/broken; busybox rm /tmp/after'; ${BACK_UP}`);
     const status = await environment.make('status').catch(String);

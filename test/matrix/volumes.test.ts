@@ -91,9 +91,11 @@ describe('a database with a local volume', () => {
 
   it('keeps its machine from being removed or replaced', async () => {
     for (const successors of [[], [node(2, { address: `${SUBNET}.22` })]]) {
+      const begin = Date.now();
       const { succeeded, text } = await up({ nodes: [node(1), ...successors, node(3)] });
       expect(text).toContain('node2 has the only copy of the volume shop_data');
       expect(succeeded).toBe(false);
+      expect(Date.now() - begin).toBeLessThan(180_000);
       await database.expectRows();
     }
     succeed(await up({ nodes }));

@@ -65,11 +65,15 @@ export function mayBeRescheduled({ Mode }: ServiceSpec): boolean {
   return !isGlobal(Mode) && !isJob(Mode);
 }
 
-/** Returns the services that have all their data on these nodes. A job only counts if it is pinned. */
+/**
+ * Returns the services that can't do without these nodes. Each copy of a pinned service counts, as its replicas may have
+ * different data; a job only counts if it is pinned.
+ */
 export function servicesWithDataOnlyOn(nodeIds: readonly string[], look: SwarmLook): StatefulService[] {
-  return statefulServices(look)
-    .filter(({ service: { Spec } }) => !isJob(Spec.Mode) || pinOf(Spec))
-    .filter(({ nodes }) => nodes.length > 0 && nodes.every(({ ID }) => nodeIds.includes(ID)));
+  return statefulServices(look).filter(({ service: { Spec }, nodes }) => {
+    const { length } = nodes.filter(({ ID }) => nodeIds.includes(ID));
+    return length > 0 && (pinOf(Spec) !== undefined || (length === nodes.length && !isJob(Spec.Mode)));
+  });
 }
 
 /** Returns why a pinned or held service can run on none of its nodes; undefined if it can. */

@@ -69,7 +69,7 @@ describe('the files of a volume', () => {
     await expect(copying).rejects.toThrow(/cannot create directory/);
   });
 
-  it.each(['from', 'to'])('fail if the connection is lost that they go %s', async (side) => {
+  it.each(['from', 'to'])('fail if the machine that they are copied %s is lost', async (side) => {
     shell('head -c 100M /dev/zero >from/large');
     const failing = await new SshServer().start();
     const lost = await pool.get(side, failing.connection);

@@ -124,3 +124,17 @@ it('removes a node whose global service also runs elsewhere', async () => {
   await app.up(PINNED);
   expect(await app.setWorkers({ n5: {} })).toBe('');
 });
+
+it('does not drain a paused node, to which its service could not return', async () => {
+  await app.up();
+  await app.setWorkers({ n4: { availability: 'pause' }, n5: {} });
+  await expect(drainAndReturn('n4')).rejects.toThrow('it is paused, so app_db could not return');
+  expect(app.runsOn()).toEqual(['n4']);
+});
+
+it('does not remove the node of one pinned replica', async () => {
+  app.services.db = database({ replicas: 2 });
+  await app.up();
+  await app.up(PINNED);
+  expect(await app.setWorkers({ n5: {} })).toContain('failed: n4 has the only copy');
+});

@@ -1,5 +1,7 @@
 /** Services that are pinned to their volumes, on a simulated swarm. */
 import { withoutPin } from '../../../../core/swarm/volumes/marks';
+import { moveVolume } from '../../../../operations/volumes/move';
+import { RunningSwarm } from '../../../../operations/volumes/swarm';
 import { waitDown } from '../../../../provider/node/members';
 import { volumeNamed } from '../../../support/simulation/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
@@ -24,11 +26,23 @@ function plant(machine: string, volume = volumeNamed('app_data')): void {
   app.scene.simulation.machine(machine).volumes.set(volume.Name, volume);
 }
 
+function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
+  const { access, swarm, context } = app.scene;
+  const machines = [...access.run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
+  return moveVolume(new RunningSwarm(access, machines, swarm.managers, context), { volume, from: node, to: node });
+}
+
 describe('a service with a local volume', () => {
-  it('starts on an empty one after a power cut if it is not pinned', async () => {
+  it('starts on an empty one after a power cut if it is not pinned, and can be taken back', async () => {
     await app.up();
     await cutPower('n4');
     expect([app.runsOn(), app.copies()]).toEqual([['n5'], ['n4', 'n5']]);
+    await expect(useCopyOn('n4')).rejects.toThrow('n4 takes no tasks');
+    app.scene.simulation.machine('n4').setPower('on');
+    await expect(useCopyOn('n4', 'data')).rejects.toThrow('the nearest name is app_data');
+    await useCopyOn('n4');
+    await app.run.refresh();
+    expect([app.runsOn(), await app.up()]).toEqual([['n4'], []]);
   });
 
   it('waits for its node if it is pinned, and status says why', async () => {
@@ -123,10 +137,13 @@ describe('a service with a local volume', () => {
     expect(app.runsOn('store')).toEqual(['n5']);
   });
 
-  it('is refused if any of several copies may be the live one', async () => {
+  it('is refused if any of several copies may be the live one, until one is chosen', async () => {
     for (const machine of ['n4', 'n5']) plant(machine);
     await expect(app.up(PINNED)).rejects.toThrow(/n4, n5 each have a volume app_data.*\n.*FROM=<node> TO=<node>/);
     expect(app.scene.services).toEqual([]);
+    await useCopyOn('n5');
+    await app.up(PINNED);
+    expect(app.runsOn()).toEqual(['n5']);
   });
 
   it('is refused a constraint that leads away from its data, unless that is disposable', async () => {
