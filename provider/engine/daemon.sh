@@ -43,6 +43,7 @@ case $ACTION in
     cat >"$new"
     : >"$due"
     [ ! -s "$new" ] || mv "$new" /etc/docker/daemon.json
+    sync --file-system /etc/docker
     case $ACTION in
       write) exit 0 ;;
       reload) systemctl reload docker ;;

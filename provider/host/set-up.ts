@@ -13,6 +13,9 @@ const GRACE_SECONDS = 60;
 /** Number of output lines to show after an unexpected failure. */
 const SHOWN_LINES = 10;
 
+/** Linux keeps new files in memory for 30 s, so a power cut would undo a finished setup. A plain `sync` may hang on NFS. */
+const FLUSH: HostScript = { script: 'sync --file-system /etc /usr\n' };
+
 /**
  * Checks the parts of a host and sets up those that differ. If all are correct, runs no setup script.
  * @param limitSeconds timeout for the setup
@@ -31,7 +34,7 @@ export async function setUp(
   if (unfinished.length === 0) return before.found;
   context.status(`setting up ${unfinished.map(({ name }) => name).join(', ')}`);
   const scripts = unfinished.flatMap((part) => part.setupScripts);
-  await runScripts(ssh, scripts, limitSeconds, context);
+  await runScripts(ssh, [...scripts, FLUSH], limitSeconds, context);
   return (await readSettings(ssh, parts, context.signal)).found;
 }
 
