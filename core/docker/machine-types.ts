@@ -1,0 +1,48 @@
+/** What the Engine API says about its own machine, rather than the swarm. Source: as in types.ts. */
+
+export interface ApiInfo {
+  ID: string;
+  /** Host name. */
+  Name: string;
+  ServerVersion: string;
+  /** Storage driver. */
+  Driver: string;
+  DockerRootDir: string;
+  Architecture: string;
+  OperatingSystem: string;
+  KernelVersion: string;
+  CgroupVersion?: string;
+  NCPU: number;
+  /** Bytes. */
+  MemTotal: number;
+  ContainersRunning: number;
+  LiveRestoreEnabled: boolean;
+  Warnings: string[] | null;
+  Swarm: ApiSwarmInfo;
+}
+
+/** An engine's view of the swarm it is in. */
+export interface ApiSwarmInfo {
+  /** Empty outside of a swarm. */
+  NodeID: string;
+  NodeAddr: string;
+  LocalNodeState: '' | 'inactive' | 'pending' | 'active' | 'error' | 'locked';
+  /** True on a manager. */
+  ControlAvailable: boolean;
+  Error: string;
+  RemoteManagers: { NodeID: string; Addr: string }[] | null;
+  /** This and the following only on a manager with quorum. */
+  Nodes?: number;
+  Managers?: number;
+  Cluster?: { ID: string; CreatedAt: string } | null;
+}
+
+/** A volume on one machine. */
+export interface ApiVolume {
+  Name: string;
+  Driver: string;
+  /** Folder of its files. */
+  Mountpoint: string;
+  Options: Record<string, string> | null;
+  Labels: Record<string, string> | null;
+}
