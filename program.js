@@ -1,9 +1,21 @@
-/** Started by the Pulumi language host: runs index.ts in a clone, or the same environment from the npm package. */
+/** The program that Pulumi starts: index.ts in a clone, and the environment of the stack's file in the npm package. */
 'use strict';
-const { takeFewStackTraces } = require('./tools/sdk-diagnostics');
+const { isPackaged, run } = require('./start/run');
 
-// Turns off the language host's source maps for stack traces, which take 0.2 s to load.
-Error.prepareStackTrace = undefined;
-if (!process.env.SWARM_DEBUG) takeFewStackTraces();
-const { isPackaged, run } = require('./tools/start');
+/**
+ * The Pulumi SDK takes a stack trace for every promise, which halves the speed of large swarms. One frame is enough to
+ * locate an unexpected error. For each resource, the SDK also stores the trace of an error without a message in the
+ * state. That would point into the bundle, so it is left empty.
+ */
+function shortenStackTraces() {
+  Error.stackTraceLimit = 1;
+  Error.prepareStackTrace = (error, frames) =>
+    // oxlint-disable-next-line typescript/no-base-to-string -- frames have a text of their own
+    error.message === '' ? String(error) : [error, ...frames].join('\n    at ');
+}
+
+// The SDK's formatter would keep Node.js from applying the bundle's source map.
+if (process.env.SWARM_DEBUG) Error.prepareStackTrace = undefined;
+else shortenStackTraces();
+
 module.exports = isPackaged ? new (run('library')['.'].Environment)().outputs : run('program');

@@ -44,8 +44,8 @@ plugins:
       path: ${packageFolder}/provider
 `,
     'index.js': isModule
-      ? `import { Environment } from '${PACKAGE}';\nexport default new Environment().outputs;\n`
-      : `const { Environment } = require('${PACKAGE}');\nmodule.exports = new Environment().outputs;\n`,
+      ? `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`
+      : `module.exports = require('${PACKAGE}/program.js');\n`,
     [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings, packageFolder),
     'stacks/web/compose.yaml': COMPOSE,
     '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),

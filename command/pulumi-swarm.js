@@ -1,3 +1,3 @@
 #!/usr/bin/env node
 // The executable of the npm package.
-require('../tools/start').run('command');
+require('../start/run').run('command');

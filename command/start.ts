@@ -1,4 +1,4 @@
-/** Entry point of the command for tools/start.js. */
+/** Entry point of the command for start/run.js. */
 import { main } from './main';
 import { separateRemoteCommand } from './remote-command';
 

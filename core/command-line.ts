@@ -1,13 +1,15 @@
 /** Commands and pages named in messages. They differ between a clone and a project that uses the npm package. */
+import { existsSync } from 'node:fs';
+import * as path from 'node:path';
 
 export type Action = 'up' | 'down' | 'run' | 'update' | 'off' | 'on' | 'backup' | 'restore';
 
 /** Name of the npm package, and of its command. */
 export const PACKAGE = 'pulumi-swarm';
 
-/** True if this code runs from the npm package. tools/start.js sets the variable. */
+/** True if this code runs from the npm package, which has no bundler. In a bundle, this file is in dist/. */
 export function isPackaged(): boolean {
-  return process.env.SWARM_PACKAGED !== undefined;
+  return !existsSync(path.join(__dirname, '../start/bundle.js'));
 }
 
 /**

@@ -28,7 +28,7 @@ fail() {
 }
 
 # is_packaged: true in the npm package, which is compiled already; false in a clone.
-is_packaged() { [ ! -e "$ROOT/tools/bundle.js" ]; }
+is_packaged() { [ ! -e "$ROOT/start/bundle.js" ]; }
 
 # command_line up|down <environment>: prints the command for users, as in core/command-line.ts.
 command_line() { if is_packaged; then printf 'npx pulumi-swarm %s %s\n' "$@"; else printf 'make %s ENV=%s\n' "$@"; fi; }
@@ -52,7 +52,7 @@ within() {
 # built_toolchain, released_toolchain: print the folders of a toolchain built from Go modules and of the official
 # release.
 built_toolchain() {
-  printf '%s\n' "$TOOLCHAINS/built-$PULUMI_VERSION-$(digest "$ROOT"/tools/{pulumi,language-nodejs}/go.{mod,sum})"
+  printf '%s\n' "$TOOLCHAINS/built-$PULUMI_VERSION-$(digest "$ROOT"/tools/{pulumi,language-nodejs}/go.{mod,sum} "$ROOT/tools/language-nodejs/pulumi-language-nodejs")"
 }
 released_toolchain() { printf '%s\n' "$TOOLCHAINS/release-$PULUMI_VERSION"; }
 
@@ -139,7 +139,7 @@ read_environments() {
 }
 
 # environments <command> [argument]...: see environments/main.ts
-environments() { node "$ROOT/tools/start.js" environments "$@"; }
+environments() { node "$ROOT/start/run.js" environments "$@"; }
 
 # environment_names: prints all environments that have a file.
 environment_names() { read_environments && printf '%s\n' "$environment_list" | cut -f 1 | xargs; }
@@ -174,7 +174,7 @@ must_ask() {
 }
 
 # subcommand <name> [argument]...: see command/main.ts
-subcommand() { node "$ROOT/tools/start.js" command "$@"; }
+subcommand() { node "$ROOT/start/run.js" command "$@"; }
 
 # lab_of <environment>: prints the name of its lab.
 lab_of() { field_of "$1" 3; }

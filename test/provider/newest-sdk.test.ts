@@ -1,5 +1,5 @@
 /** The project with the newest Pulumi SDK that the npm registry had on 2026-12-21, with the real Pulumi engine. */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { stringify } from 'yaml';
 import { pulumi } from '../support/pulumi';
@@ -10,7 +10,7 @@ import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
 const NEWEST = '3.279.0';
 
-test(`the program runs with @pulumi/pulumi ${NEWEST}, loaded from its bundle`, async () => {
+test(`the program runs with @pulumi/pulumi ${NEWEST}`, async () => {
   const { simulation, lan, key } = machines;
   const roles = ['manager', 'worker'] as const;
   const nodes = simulation
@@ -25,14 +25,12 @@ test(`the program runs with @pulumi/pulumi ${NEWEST}, loaded from its bundle`, a
   const environment = {
     PULUMI_BACKEND_URL: `file://${folder}`,
     ...(await keeperVariables()),
-    PULUMI_LANGUAGE_NODEJS_RUN_PATH: path.join(folder, 'tools/run-program.js'),
   };
   const where = ['--stack', 'newest', '--cwd', folder];
   await pulumi(['stack', 'init', ...where.slice(1), '--secrets-provider', SECRETS_PROVIDER], { environment });
   await pulumi(['up', '--yes', '--skip-preview', ...where], { environment });
   expect(simulation.swarm.members.map(({ hostname }) => hostname)).toEqual(nodes.map(([name]) => name));
   await pulumi(['preview', '--expect-no-changes', ...where], { environment });
-  expect(existsSync(path.join(folder, 'dist/sdk.js'))).toBe(true);
 });
 
 const machines = machinesForPulumi();

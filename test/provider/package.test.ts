@@ -52,6 +52,14 @@ export const endpoints: pulumi.Output<Record<string, string[]>> = api.endpoints;
 new Environment('other', { machines: { kind: 'existing' }, nodes: [{ name: 'n1', role: 'boss' }] });
 `;
 
+const IMPORT = `
+require('@pulumi/pulumi');
+const globals = () => [{ ...process.env }, Error.stackTraceLimit, Error.prepareStackTrace, process.eventNames()];
+const before = globals();
+require('pulumi-swarm');
+require('node:assert').deepStrictEqual(globals(), before);
+`;
+
 const isUnchanged = ({ text }: Result): boolean => /^Resources:\n\s+\d+ unchanged\n/m.test(text);
 
 describe('the npm package', () => {
@@ -91,6 +99,11 @@ describe('the npm package', () => {
     installation.write('typed/tsconfig.json', JSON.stringify(TSCONFIG));
     const compiler = path.join(projectRoot, 'node_modules/.bin/tsc');
     expect(await installation.run(compiler, ['--noEmit', '--project', 'typed'])).toMatchObject({ status: 0, text: '' });
+  });
+
+  it('changes nothing global when it is imported', async () => {
+    installation.write('import.js', IMPORT);
+    expect(await installation.run('node', ['import.js'])).toMatchObject({ status: 0, text: '' });
   });
 
   it('makes a project that brings up a swarm once its machines are filled in, and then changes nothing', async () => {
@@ -168,9 +181,9 @@ describe('the npm package', () => {
       installation.write(file, readFileSync(path.join(projectRoot, file), 'utf8'));
     });
 
-    it('changes nothing, also by the program that a project had to have before there was init', async () => {
+    it('changes nothing, also with the index.js that init wrote in 1764206', async () => {
       const program = installation.read('index.js');
-      installation.write('index.js', "module.exports = require('pulumi-swarm/program.js');\n");
+      installation.write('index.js', "module.exports = new (require('pulumi-swarm').Environment)().outputs;\n");
       callProject('swarm');
       expect(isUnchanged(await preview())).toBe(true);
       installation.write('index.js', program);

@@ -10,8 +10,8 @@ import { writeDeclarations } from './declarations';
 const root = path.resolve(__dirname, '../..');
 const dist = path.join(root, 'dist');
 
-/** See tools/bundle.js. */
-const ENTRIES = ['library', 'processes'];
+/** See start/bundle.js. */
+const ENTRIES = ['library', 'command', 'environments', 'provider-swarm', 'provider-command'];
 
 /** All sources of the build. */
 const SOURCES = [
@@ -22,6 +22,7 @@ const SOURCES = [
   'environment',
   'operations',
   'provider',
+  'start',
   'tools',
   'package.json',
   'package-lock.json',
@@ -45,10 +46,9 @@ function main(): void {
   // SWARM_DEBUG would build the variants for debuggers.
   delete process.env.SWARM_DEBUG;
   const load = createRequire(__filename);
-  const { bundle } = load('../bundle') as { bundle: (name: string) => string };
+  const { bundle } = load('../../start/bundle') as { bundle: (name: string) => string };
   for (const entry of ENTRIES) bundle(entry);
-  const { run } = load('../start') as { run: (name: string) => Record<string, object> };
-  const { '.': main, ...folders } = run('library');
+  const { '.': main, ...folders } = load(bundle('library')) as Record<string, object>;
   rmSync(path.join(dist, 'types'), { recursive: true, force: true });
   writeDeclarations(root, path.join(dist, 'types'), Object.keys(folders));
   mkdirSync(path.join(dist, 'components'), { recursive: true });
@@ -59,9 +59,9 @@ function main(): void {
 
 /** Writes each export separately: Node.js finds the names of CommonJS exports by parsing the text. */
 function writeStub(file: string, part: string, exported: object = {}): void {
-  const start = path.relative(path.dirname(file), path.join(root, 'tools/start'));
+  const start = path.relative(path.dirname(file), path.join(root, 'start/run'));
   const names = Object.keys(exported).map((name) => `exports.${name} = part.${name};\n`);
-  writeFileSync(file, `'use strict';\nconst part = require('${start}').run('library')['${part}'];\n${names.join('')}`);
+  writeFileSync(file, `'use strict';\nconst part = require('${start}').load('library')['${part}'];\n${names.join('')}`);
 }
 
 main();

@@ -1,12 +1,12 @@
 /**
  * Bundles the npm packages of the unit tests into one file before they run. Jest loads packages again for each test
  * file, and the Pulumi SDK alone has about 770 modules, which take 1.3 s of processor time. The bundle takes a
- * twentieth of that. As in a run of the program, the parts that load the TypeScript compiler and npm are left out.
+ * twentieth of that. The parts that load the TypeScript compiler and npm are left out.
  */
 'use strict';
 const fs = require('node:fs');
 const path = require('node:path');
-const leftOut = require('../../../tools/left-out');
+const leftOut = require('./left-out');
 const { BUNDLE, names } = require('./names');
 
 const ROOT = path.resolve(__dirname, '../../..');
@@ -27,6 +27,8 @@ module.exports = () => {
     bundle: true,
     platform: 'node',
     target: 'node20',
+    // Left-out files are identified by their paths, which must stay the same if node_modules is a link.
+    preserveSymlinks: true,
     external: ['*.node', 'cpu-features', ...Object.keys(leftOut).map((file) => `./node_modules/${file}`)],
     write: false,
     logLevel: 'error',

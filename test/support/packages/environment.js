@@ -8,7 +8,7 @@ const { createRequire } = require('node:module');
 const path = require('node:path');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
-const leftOut = require('../../../tools/left-out');
+const leftOut = require('./left-out');
 const { BUNDLE } = require('./names');
 
 const requireOutside = createRequire(BUNDLE);

@@ -2,6 +2,7 @@
  * Runs the program, and returns what it requests from the Pulumi engine, in a form that is easy to read and compare.
  */
 import { spawn } from 'node:child_process';
+import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import type { RegisterResourceRequest, ResourceInvokeRequest } from '@pulumi/pulumi/proto/resource_pb';
 import type { Struct } from 'google-protobuf/google/protobuf/struct_pb';
@@ -74,7 +75,8 @@ export async function planOf(options: RunOptions): Promise<Plan> {
       environment,
     ];
     const args = [...where, '--pwd', path.dirname(program), '--dry-run', '--parallel', '16', path.basename(program)];
-    const status = await run(args, {
+    const runner = createRequire(program).resolve('@pulumi/pulumi/cmd/run');
+    const status = await run([runner, ...args], {
       PATH: process.env.PATH,
       HOME: home,
       SWARM_CACHE: path.join(home, '.cache'),
@@ -97,7 +99,7 @@ export async function planOf(options: RunOptions): Promise<Plan> {
 }
 
 function run(args: string[], environment: NodeJS.ProcessEnv): Promise<number | null> {
-  const program = spawn(process.execPath, [path.join(ROOT, 'tools/run-program.js'), ...args], {
+  const program = spawn(process.execPath, args, {
     cwd: ROOT,
     env: environment,
     stdio: ['ignore', 'ignore', 'inherit'],

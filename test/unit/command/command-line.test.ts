@@ -1,4 +1,5 @@
 /** Messages name what a person has: make and the pages of a clone, or the command and the pages of the npm package. */
+import fs from 'node:fs';
 import { packageProblems } from '../../../config/package';
 import { commandLine, page } from '../../../core/command-line';
 
@@ -18,10 +19,7 @@ describe('in a clone', () => {
 
 describe('with the npm package', () => {
   beforeEach(() => {
-    process.env.SWARM_PACKAGED = '1';
-  });
-  afterEach(() => {
-    delete process.env.SWARM_PACKAGED;
+    jest.spyOn(fs, 'existsSync').mockReturnValue(false);
   });
 
   it('commands are its own', () => {

@@ -21,7 +21,8 @@ export class Clone {
       filter: (path) => !/\.ts$|command-plugin/.test(path),
     });
     // The reader of environment files as it was bundled before, for all clones of the tests.
-    this.write('tools/bundle.js', `module.exports = require('${project}/tools/bundle');\n`);
+    this.write('start/bundle.js', `module.exports = require('${project}/start/bundle');\n`);
+    cpSync(join(project, 'start/run.js'), join(this.root, 'start/run.js'));
     cpSync(join(project, 'package.json'), join(this.root, 'package.json'));
     for (const name of ['@pulumi/pulumi', 'esbuild'])
       mkdirSync(join(this.root, 'node_modules', name), { recursive: true });

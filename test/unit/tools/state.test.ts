@@ -76,9 +76,9 @@ describe('an environment whose machines a command changes', () => {
   };
 
   test('is left alone by others until that is done', () => {
-    expect(claimedBy('start.js', 'command', 'update', 'dev').status).toBe(1);
+    expect(claimedBy('run.js', 'command', 'update', 'dev').status).toBe(1);
     // The same process number, but of another program.
-    expect(claimedBy('start.js', 'command', 'status', 'dev').status).toBe(0);
+    expect(claimedBy('run.js', 'command', 'status', 'dev').status).toBe(0);
   });
 
   test('is free again when the command was killed', () => {

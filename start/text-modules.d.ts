@@ -1,4 +1,4 @@
-/** Scripts are imported as text; see tools/bundle.js and jest.config.js. */
+/** Scripts are imported as text; see bundle.js and jest.config.js. */
 declare module '*.sh' {
   const text: string;
   export default text;

@@ -1,44 +1,29 @@
 /**
- * Bundles an entry point of the project into one JavaScript file under dist/, if its sources have changed, and runs it.
+ * Bundles an entry point of the project into one JavaScript file under dist/, if its sources have changed.
  * One file loads several times faster than many modules, and there is no separate build step: plain `pulumi up` always
  * runs the current sources.
  */
 'use strict';
 const fs = require('node:fs');
 const path = require('node:path');
-const compiled = require('./compiled');
 
 const root = path.dirname(__dirname);
 
 /** True to keep names and line numbers for debuggers and stack traces, which slows down the start. */
 const isDebugging = Boolean(process.env.SWARM_DEBUG);
 
-/**
- * Entry points and their bundling. The program and the language host must share one instance of @pulumi/pulumi, so it
- * is a bundle of its own, without the parts that are never used. Packages for one kind of machines are loaded on
- * demand.
- */
+/** A program must share its instance of the SDK with the language host. AWS's package is loaded on demand. */
+const FROM_PROJECT = ['@pulumi/pulumi', '@pulumi/aws/*'];
+
 const entries = {
-  program: { source: 'index.ts', external: ['@pulumi/pulumi', '@pulumi/pulumi/*', '@pulumi/aws/*'] },
-  sdk: { source: 'tools/sdk.js', external: unusedSdkFiles },
-  // The exports of the npm package, and the processes that it starts.
-  library: {
-    source: 'tools/package/library.js',
-    external: ['@pulumi/pulumi', '@pulumi/pulumi/*', '@pulumi/aws/*'],
-    minify: true,
-  },
-  processes: { source: 'tools/package/processes.js', minify: true },
+  program: { source: 'index.ts', external: FROM_PROJECT },
+  library: { source: 'start/library.js', external: FROM_PROJECT, minify: true },
   'provider-swarm': { source: 'provider/main.ts', minify: true },
   'provider-command': { source: 'tools/command-plugin/main.ts', minify: true },
   environments: { source: 'tools/environments/main.ts', external: ['@pulumi/pulumi'], minify: true },
   review: { source: 'tools/review/main.ts', external: ['@pulumi/pulumi'] },
   command: { source: 'command/start.ts', external: ['@pulumi/pulumi'], minify: true },
 };
-
-function unusedSdkFiles() {
-  const files = [...Object.keys(require('./left-out')), '@pulumi/pulumi/typescript-shim.js'];
-  return files.map((file) => `./node_modules/${file}`);
-}
 
 /** Returns true if dist/<name>.js is newer than all its sources. */
 function isFresh(outfile, inputsFile) {
@@ -69,24 +54,20 @@ function bundle(name) {
     minify: minify && !isDebugging,
     sourcemap: isDebugging && 'inline',
     platform: 'node',
-    // Unused files are identified by their paths, which must stay the same if node_modules is a link.
+    // Packages are recognized by their paths below, which must stay the same if node_modules is a link.
     preserveSymlinks: true,
     target: 'node20',
-    external: ['*.node', 'cpu-features', ...(typeof external === 'function' ? external() : external)],
+    external: ['*.node', 'cpu-features', ...external],
     loader: { '.sh': 'text', '.pl': 'text', '.py': 'text' },
     metafile: true,
     write: false,
-    // Errors in the SDK bundle are harmless, as the run then loads the whole SDK.
-    logLevel: name === 'sdk' ? 'silent' : 'error',
+    logLevel: 'error',
   });
-  const own = ['bundle.js', 'compiled.js', 'left-out.js'].map((file) => `tools/${file}`);
   const sources = Object.keys(result.metafile.inputs).filter((input) => !input.startsWith('node_modules/'));
   // A different version of the SDK can be installed without a change of package-lock.json.
-  const inputs = [...sources, ...own, 'package-lock.json', 'node_modules/@pulumi/pulumi/package.json'];
+  const inputs = [...sources, 'start/bundle.js', 'package-lock.json', 'node_modules/@pulumi/pulumi/package.json'];
   fs.mkdirSync(path.dirname(outfile), { recursive: true });
-  compiled.forget(outfile);
-  const [{ text }] = result.outputFiles;
-  write(outfile, isDebugging ? text : compiled.wrap(text), started);
+  write(outfile, result.outputFiles[0].text, started);
   write(inputsFile, JSON.stringify(inputs), started);
   return outfile;
 }
@@ -99,17 +80,4 @@ function write(file, content, date) {
   fs.renameSync(temporary, file);
 }
 
-/** Runs an entry point, after bundling it if necessary, and returns its exports. */
-function run(name) {
-  if (!isDebugging) return compiled.load(bundle(name));
-  process.setSourceMapsEnabled(true);
-  return require(bundle(name));
-}
-
-module.exports = { bundle, run };
-
-if (require.main === module) {
-  const [, , name] = process.argv;
-  process.argv.splice(1, 2, path.join(root, 'dist', `${name}.js`));
-  run(name);
-}
+module.exports = { bundle };
