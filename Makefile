@@ -49,11 +49,10 @@ help: ## list these targets
 	@echo 'ENV=<name> chooses the environment (Pulumi.<name>.yaml); currently $(ENV)'
 
 up: ## create or update the environment and show a summary; installs missing tools first
-	@exec tools/change up '$(ENV)' $(YES_OPTION) $(ARGS)
-	@exec tools/change summary '$(ENV)'
+	@exec tools/command up '$(ENV)' $(YES_OPTION) -- $(ARGS)
 
 preview: ## show what `make up` would change, without connecting to any machine
-	@exec tools/change preview '$(ENV)' $(ARGS)
+	@exec tools/command preview '$(ENV)' -- $(ARGS)
 
 review: ## describe the changes to each environment since BASE=origin/main, as a pull request comment
 	@exec tools/pull-request '$(BASE)'
@@ -63,7 +62,7 @@ drift: ## report manual changes (drift) without changing anything
 	@exec node --import tsx tools/review/drift.ts '$(ENV)'
 
 down: ## delete the environment, its state and the machines created for it; ARGS can select single resources
-	@exec tools/destroy $(YES_OPTION) '$(ENV)' $(ARGS)
+	@exec tools/command down '$(ENV)' $(YES_OPTION) -- $(ARGS)
 
 status: ## show nodes, quorum and services, with the reasons for problems, which make it fail; JSON=1, WATCH=1
 	@exec tools/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)
@@ -103,10 +102,10 @@ run: ## run a command as root on all nodes or some: CMD='uptime' NODES='node1 wo
 	@exec tools/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
 
 env: ## print shell settings for running pulumi directly: eval "$(make env)"
-	@tools/env || { echo false; exit 1; }
+	@tools/command env || { echo false; exit 1; }
 
 setup: ## only install what the environment needs on this computer: npm packages, Pulumi, the lab's machine image
-	@exec tools/change setup '$(ENV)'
+	@exec tools/command setup '$(ENV)'
 
 test: ## run all tests, or some: PARTS='lint unit provider visualizer browser e2e'
 	@exec tools/test $(PARTS)

@@ -121,7 +121,7 @@ async function storeProject({ project, environment }: Target, nodes: readonly No
  * set: both may be kept outside of the folder.
  */
 function archiveOf(project: Project, environment: string): Buffer {
-  const copy = path.join(project.folder, '.state', 'copy');
+  const copy = project.statePath('copy');
   try {
     mkdirSync(copy, { recursive: true, mode: 0o700 });
     const options = { mode: 0o600 };

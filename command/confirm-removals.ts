@@ -1,10 +1,11 @@
-/** Asks before `up` or `down` removes something. tools/change and tools/destroy call it for environments with `confirm`. */
-import type { Command } from 'commander';
+/** Asks before `up` or `down` removes something, in environments with `confirm`. */
 import { restoreRequest } from '../core/restore-request';
-import { targetOf, type Target } from './environment';
+import type { Target } from './environment';
+import type { Settings } from './environment-file';
 import { resourcesOf } from './nodes';
 import { confirm, yesFlag } from './question';
 import { describeRemovals, removalsIn, type Removals, type Step } from './removals';
+import { requireUnclaimed } from './state/exclusive';
 
 /** Options of a run that its preview rejects, or that would change the format of its output. */
 const NOT_FOR_PREVIEW = /^(-f|--(skip-preview|continue-on-error|strict|diff|yes)(=.*)?)$/;
@@ -14,25 +15,25 @@ interface Preview {
   diagnostics?: { severity: string; message: string }[];
 }
 
-export function addConfirmUp(program: Command): void {
-  program
-    .command('confirm-up <environment> [pulumi-options...]', { hidden: true })
-    .action(async (environment: string, options: string[]) => {
-      // A restore only runs once the swarm is lost.
-      if (restoreRequest(environment)) return;
-      const target = targetOf(environment, options);
-      await confirmRemovals(target, previewRemovals(target, ['preview']));
-    });
+/** True if the environment has `confirm`, and no option agrees beforehand. */
+export function mustAsk({ confirm: isWanted }: Settings, options: readonly string[]): boolean {
+  return isWanted && !options.includes('--yes') && !options.includes('-y');
 }
 
-export function addConfirmDown(program: Command): void {
-  program
-    .command('confirm-down <environment> [pulumi-options...]', { hidden: true })
-    .action(async (environment: string, options: string[]) => {
-      const target = targetOf(environment, options);
-      if (options.length > 0) await confirmRemovals(target, previewRemovals(target, ['destroy', '--preview-only']));
-      else await confirmDeletion(target);
-    });
+/** @throws Error if `pulumi up` would remove nodes or stacks, and the user doesn't agree */
+export async function confirmUp(target: Target): Promise<void> {
+  // A restore only runs once the swarm is lost.
+  if (restoreRequest(target.environment)) return;
+  await confirmRemovals(target, previewRemovals(target, ['preview']));
+  // The answer may have taken long.
+  requireUnclaimed(target);
+}
+
+/** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */
+export async function confirmDown(target: Target): Promise<void> {
+  if (target.options.length > 0) await confirmRemovals(target, previewRemovals(target, ['destroy', '--preview-only']));
+  else await confirmDeletion(target);
+  requireUnclaimed(target);
 }
 
 async function confirmRemovals(target: Target, removals: Removals): Promise<void> {

@@ -1,28 +1,88 @@
-import { text } from 'node:stream/consumers';
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
+import { commandLine } from '../core/command-line';
 import { operationContext } from '../operations/context';
 import { Access } from '../provider/shared/access';
 import { SHORT_TIMEOUTS } from '../provider/shared/inputs';
-import { addConfirmDown } from './confirm-removals';
-import { environmentCommand, targetOf, withPulumiOptions } from './environment';
-import { nodesAmong, resourcesIn, type Resource } from './nodes';
+import { confirmDown, mustAsk } from './confirm-removals';
+import { environmentCommand, targetOf, withPulumiOptions, type Target } from './environment';
+import { readEnvironment, settingsIn, type Settings } from './environment-file';
+import { labSharer, removeLab } from './lab';
+import { nodesAmong, resourcesOf, type Resource } from './nodes';
+import { ProgramFailure } from './process';
+import { runOperation } from './pulumi/operation';
+import { backendOf, hasOwnBackend } from './pulumi/settings';
 import { yesOption } from './question';
 import { whatStays } from './removals';
+import { installAwsPlugin } from './setup';
+import { requireUnclaimed } from './state/exclusive';
+import { requireCompleteState } from './state/journal';
+import { recover } from './state/recover';
+import { forgetState, stackExists } from './state/stack';
 import { interruption } from './swarm';
+
+/** Kinds of machines that are created and deleted with their environment. */
+const CREATED_MACHINES = ['uml', 'aws', 'virtualbox'];
 
 export function addDown(program: Command): void {
   const description = 'delete an environment with its state and all machines created for it';
   withPulumiOptions(environmentCommand(program, 'down', description))
     .addOption(yesOption())
     .action(async (name: string | undefined, more: string[], { yes }: { yes?: true }) => {
-      const { project, environment, options } = targetOf(name, more);
-      process.exitCode = await project.run('destroy', [...(yes ? ['--yes'] : []), environment, ...options]);
+      await down(targetOf(name, more), yes === true);
     });
-  addConfirmDown(program);
-  // tools/destroy passes the state from before the deletion on standard input.
-  program.command('after-down', { hidden: true }).action(async () => {
-    await reportExistingMachines(resourcesIn(await text(process.stdin)));
-  });
+}
+
+/** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
+async function down(target: Target, isAgreed: boolean): Promise<void> {
+  const { project, environment, options } = target;
+  const settings = readEnvironment(project, environment, settingsIn);
+  requireUnclaimed(target);
+  requireCompleteState(target);
+  // Another environment's machines may be in the lab.
+  const ownsLab = settings.lab !== '' && labSharer(target, settings.lab) === undefined;
+  if (!stackExists(target)) {
+    if (ownsLab && options.length === 0) await removeLab(target, settings.lab);
+    const place = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
+    console.error(`environment ${environment}: nothing to delete, as it has no state in ${place}`);
+    forgetState(target);
+    return;
+  }
+  if (settings.kind === 'aws') await installAwsPlugin(project);
+  recover(target);
+  const isPreview = options.some((option) => /^--preview-only(=true)?$/.test(option));
+  if (!isPreview && !isAgreed && mustAsk(settings, options)) await confirmDown(target);
+  if (options.length === 0) await deleteEnvironment(target, settings, ownsLab);
+  // Pulumi rejects --yes together with --preview-only.
+  else process.exitCode = (await runOperation(target, 'destroy', isPreview ? options : ['--yes', ...options])).status;
+}
+
+/** Lab machines are removed even if `pulumi destroy` fails. */
+async function deleteEnvironment(target: Target, { kind, lab }: Settings, ownsLab: boolean): Promise<void> {
+  const { project, environment } = target;
+  const deletesMachines = CREATED_MACHINES.includes(kind);
+  const formerResources = deletesMachines ? [] : resourcesOf(target);
+  // Tells the provider that all machines will be deleted, so it needn't clean up on them.
+  if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
+  const { status, isInterrupted } = await runOperation(target, 'destroy', ['--yes']);
+  if (status !== 0) {
+    if (isInterrupted) throw new ProgramFailure(130);
+    const fix = `correct that, then run this again: ${commandLine('down', environment)}`;
+    if (!ownsLab) throw new Error(`environment ${environment} could not be deleted, see above\n  fix: ${fix}`);
+    console.error(`pulumi destroy failed for environment ${environment}, see above; removing its machines anyway`);
+  }
+  if (ownsLab) await removeLab(target, lab);
+  const force = status === 0 ? [] : ['--force'];
+  process.stdout.write(project.pulumi(['stack', 'rm', environment, '--yes', '--preserve-config', ...force]));
+  forgetState(target);
+  if (hasOwnBackend(project.folder) && existsSync(project.statePath('passphrase'))) {
+    console.log('The passphrase stays in .state/passphrase: encrypted values or other environments need it.');
+  }
+  if (!deletesMachines) await reportExistingMachines(formerResources);
+  else
+    console.log(
+      'The machines are deleted with their disks and all volumes on them. Backups that are stored elsewhere stay.',
+    );
 }
 
 /** Prints what stays on the machines. @throws Error unless each is known to have left the swarm */

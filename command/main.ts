@@ -13,10 +13,11 @@ import { addOff } from './off';
 import { addOn } from './on';
 import { addOutputs } from './outputs';
 import { addPreview } from './preview';
+import { ProgramFailure } from './process';
 import { UsageError } from './project';
 import { addRestore } from './restore';
 import { addRun } from './run';
-import { addSummary } from './show-summary';
+import { addSetup } from './setup';
 import { addStatus } from './status';
 import { addTasks } from './tasks';
 import { addUp } from './up';
@@ -27,7 +28,7 @@ const SUBCOMMANDS = [
   ...[addInit, addPreview, addUp, addDown],
   ...[addStatus, addLogs, addTasks, addRun, addUpdate],
   ...[addOff, addOn, addVolumes, addBackup, addRestore],
-  ...[addOutputs, addEnv, addCompletion, addSummary],
+  ...[addOutputs, addEnv, addSetup, addCompletion],
 ];
 
 export function createProgram(): Command {
@@ -48,6 +49,10 @@ export async function main(words: readonly string[]): Promise<void> {
     if (error instanceof CommanderError) {
       // Commander has already printed the message. Requested help has exit code 0.
       process.exitCode = error.exitCode === 0 ? 0 : 2;
+      return;
+    }
+    if (error instanceof ProgramFailure) {
+      process.exitCode = error.status;
       return;
     }
     console.error(`error: ${messageOf(error)}`);

@@ -19,7 +19,7 @@ import { Access, type RunOnManager } from '../provider/shared/access';
 import { readSwarm } from '../provider/shared/services';
 import { hold, servicesToHold } from '../provider/volumes/holds';
 import { environmentCommand, targetOf, type Target } from './environment';
-import { exclusively } from './exclusive';
+import { exclusively } from './state/exclusive';
 import { nodesOf, resourcesOf, runOn, type Resource, type Target as Node } from './nodes';
 import { confirm, yesOption } from './question';
 import { stackOrders } from './stacks';

@@ -10,9 +10,11 @@ import { NoManager } from '../provider/shared/no-manager';
 import { release } from '../provider/volumes/holds';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { nodesAmong, resourcesOf, runOn, type Target as Node } from './nodes';
-import { home } from './project';
 import { yesOption } from './question';
-import { interruption, withSwarm } from './swarm';
+import { home } from './scripts';
+import { showSummary } from './show-summary';
+import { endInterruption, interruption, withSwarm } from './swarm';
+import { up } from './up';
 
 /** Time for machines to boot, and for the user to press their power buttons, in seconds. */
 const BOOT_SECONDS = 900;
@@ -41,11 +43,13 @@ export function addOn(program: Command): void {
       // Machines of a cloud may have another public address after a stop. The refresh finds it.
       if (!mayHaveMoved) await waitForMachines(machines, record.lastManager, signal);
       if (signal.aborted) throw new Error(`interrupted\n  fix: to continue, run: ${commandLine('on', environment)}`);
-      const status = await project.run('change', ['up', environment, '--refresh', ...(yes ? ['--yes'] : [])]);
+      endInterruption();
+      const status = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
       if (status === 0) {
-        await releaseOtherServices(target, signal);
+        await releaseOtherServices(target, interruption());
         writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
-        process.exitCode = await project.run('change', ['summary', environment, '--all-nodes']);
+        project.noteFinished(environment);
+        await showSummary(target, { allNodes: true });
         return;
       }
       const again = commandLine('on', environment);

@@ -12,8 +12,8 @@ export function addOutputs(program: Command): void {
         console.error(`warning: ${environment} is off or its last run is unfinished, so its outputs may be outdated`);
       }
       const chosen = [...(json ? ['--json'] : []), ...(showSecrets ? ['--show-secrets'] : [])];
-      const args = ['pulumi', 'stack', 'output', ...chosen, '--stack', environment, ...options];
-      process.exitCode = await project.run('run', args);
+      const args = ['stack', 'output', ...chosen, '--stack', environment, ...options];
+      process.exitCode = await project.showPulumi(args);
     });
 }
 

@@ -1,20 +1,20 @@
-/** The project folder of a command, and the scripts in tools/ that it runs, like the Makefile of a clone does. */
-import { spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { constants } from 'node:os';
+/** The project folder of a command: its environments, its records in `.state`, and Pulumi with its settings. */
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, realpathSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { PACKAGE } from '../core/command-line';
+import { ProgramFailure, runProgram } from './process';
+import { pulumiHome, pulumiSettings } from './pulumi/settings';
+import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './scripts';
 
-/** Folder of the npm package, or of the clone. In a bundle, this file is in dist/. */
-export const home = path.dirname(__dirname);
-
-const SCRIPTS = path.join(home, 'tools');
 const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
 
 /** A mistake on the command line: printed without a stack trace, with exit status 2. */
 export class UsageError extends Error {}
 
 export class Project {
+  private toolchain?: Toolchain;
+
   /** @param folder contains Pulumi.yaml */
   constructor(readonly folder: string) {}
 
@@ -36,78 +36,84 @@ export class Project {
       .sort();
   }
 
-  /** Runs a script of tools/ in this terminal. @returns its exit status */
-  async run(script: string, args: readonly string[] = []): Promise<number> {
-    const child = spawn(path.join(SCRIPTS, script), args, {
-      cwd: this.folder,
-      env: this.variables,
-      stdio: 'inherit',
-    });
-    // The terminal sends Ctrl-C to the script as well, which ends in its own time.
-    const wait = (): void => undefined;
-    const stop = (): void => void child.kill('SIGTERM');
-    process.on('SIGINT', wait).on('SIGTERM', stop);
-    try {
-      return await new Promise<number>((resolve, reject) => {
-        child.once('error', reject).once('close', (status, signal) => {
-          resolve(status ?? 128 + (signal ? constants.signals[signal] : 0));
-        });
-      });
-    } finally {
-      process.off('SIGINT', wait).off('SIGTERM', stop);
-    }
+  /** Returns the path of a file or folder in `.state`. */
+  statePath(...parts: string[]): string {
+    return path.join(this.folder, '.state', ...parts);
+  }
+
+  /** Installs what is missing or outdated of the npm packages and Pulumi, and these further parts. */
+  async setUp(...parts: string[]): Promise<void> {
+    const env = this.scriptVariables;
+    const found = locateToolchain(env);
+    const wanted = [...found.missing, ...parts];
+    const status = wanted.length > 0 ? await runProgram(INSTALL_SCRIPT, wanted, { env }) : 0;
+    if (status !== 0) throw new ProgramFailure(status);
+    this.toolchain = found.missing.length === 0 ? found : undefined;
+  }
+
+  /** The variables that the project sets for Pulumi. Installs Pulumi if it is missing, but updates nothing. */
+  get settings(): Record<string, string> {
+    this.toolchain ??= requireToolchain(this.scriptVariables);
+    return pulumiSettings(this.folder, this.toolchain);
+  }
+
+  private get scriptVariables(): NodeJS.ProcessEnv {
+    return { ...process.env, PULUMI_HOME: pulumiHome(this.folder) };
+  }
+
+  /** All variables for Pulumi. */
+  get variables(): NodeJS.ProcessEnv {
+    // The official plugin `command` always contacts the SSH agent, and fails if it is gone. An environment that needs an
+    // agent sets agentSocketPath.
+    return { ...process.env, ...this.settings, SSH_AUTH_SOCK: undefined };
   }
 
   /**
-   * Runs `pulumi` with the project's settings and returns its standard output.
+   * Runs `pulumi` and returns its standard output.
    * @throws Error with Pulumi's error message
    */
-  pulumi(args: readonly string[]): string {
-    const { status, stdout, stderr } = this.tryPulumi(args);
+  pulumi(args: readonly string[], input?: string): string {
+    const { status, stdout, stderr } = this.tryPulumi(args, input);
     if (status !== 0) throw new Error(stderr.trim().replace(/^error: /, ''));
     return stdout;
   }
 
-  /** Runs `pulumi` with the project's settings, and returns its output even if it fails. */
-  tryPulumi(args: readonly string[]): SpawnSyncReturns<string> {
-    const result = spawnSync('pulumi', args, {
-      cwd: this.folder,
-      env: { ...this.variables, ...this.settings() },
-      encoding: 'utf8',
-      maxBuffer: 2 ** 30,
-    });
+  /** Runs `pulumi`, and returns its output even if it fails. */
+  tryPulumi(args: readonly string[], input?: string): SpawnSyncReturns<string> {
+    const options = { cwd: this.folder, env: this.variables, input, maxBuffer: 2 ** 30 };
+    const result = spawnSync('pulumi', args, { ...options, encoding: 'utf8' });
     if (result.error) throw result.error;
     return result;
   }
 
-  /** Makes the next `up` refresh the state first, as after an unfinished run (note_begin in tools/state.sh). */
+  /** Runs `pulumi` in this terminal. @returns its exit status */
+  async showPulumi(args: readonly string[]): Promise<number> {
+    return runProgram('pulumi', args, { cwd: this.folder, env: this.variables });
+  }
+
+  /** Makes the next `up` refresh the state first. */
   noteUnfinished(environment: string): void {
-    mkdirSync(this.unfinishedFolder, { recursive: true });
-    writeFileSync(path.join(this.unfinishedFolder, environment), '');
+    mkdirSync(this.statePath('unfinished'), { recursive: true });
+    writeFileSync(this.statePath('unfinished', environment), '');
+  }
+
+  /** Records that `up` has succeeded, or the environment is gone. An interrupted restore is over as well. */
+  noteFinished(environment: string): void {
+    for (const folder of ['unfinished', 'restoring']) removeRecord(this.statePath(folder, environment));
   }
 
   /** Returns true if no `up` has succeeded since {@link noteUnfinished}. */
   isUnfinished(environment: string): boolean {
-    return existsSync(path.join(this.unfinishedFolder, environment));
+    return existsSync(this.statePath('unfinished', environment));
   }
+}
 
-  private get unfinishedFolder(): string {
-    return path.join(this.folder, '.state', 'unfinished');
-  }
-
-  private get variables(): NodeJS.ProcessEnv {
-    return { ...process.env, SWARM_PROJECT: this.folder };
-  }
-
-  /** Returns the variables that tools/env prints for shells. It installs missing parts first. */
-  private settings(): Record<string, string> {
-    const { status, stdout } = spawnSync(path.join(SCRIPTS, 'env'), {
-      env: this.variables,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    if (status !== 0) throw new Error('the set-up for Pulumi failed, see above');
-    const lines = stdout.matchAll(/^export (\w+)='((?:[^']|'\\'')*)'$/gm);
-    return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value.replaceAll(`'\\''`, `'`)]));
+/** Removes a file, and its folder if that is empty then. */
+export function removeRecord(file: string): void {
+  rmSync(file, { force: true });
+  try {
+    rmdirSync(path.dirname(file));
+  } catch {
+    // It has other records, or doesn't exist.
   }
 }

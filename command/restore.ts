@@ -10,6 +10,10 @@ import { nodesWithBackups, readSnapshots } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { nodesAmong, resourcesOf, runOn } from './nodes';
 import { UsageError } from './project';
+import { showSummary } from './show-summary';
+import { recover } from './state/recover';
+import { stackExists } from './state/stack';
+import { up } from './up';
 import { changeVolume } from './volumes';
 
 /** Prints "active" on a machine that is in a swarm. */
@@ -48,25 +52,21 @@ async function restoreOneVolume(target: Target, request: VolumeRestore): Promise
 
 async function restoreEnvironment(target: Target, before: Date | undefined): Promise<void> {
   const { project, environment } = target;
-  const record = path.join(project.folder, '.state', 'restoring', environment);
+  const record = project.statePath('restoring', environment);
   const isContinued = existsSync(record);
   if (isContinued) {
     console.log('continuing the restore that was interrupted');
-    const status = await project.run('change', ['recover', environment]);
-    if (status !== 0) {
-      process.exitCode = status;
-      return;
-    }
+    recover(target);
   }
-  if (hasState(target)) await forgetSwarm(target, isContinued);
+  if (stackExists(target)) await forgetSwarm(target, isContinued);
   // Another time begins again, as after the error that there are no backups until the first one.
   const isNew = !isContinued || (before && before.getTime() !== readRequest(record).before?.getTime());
   if (isNew) writeRequest(record, { id: new Date().toISOString(), before });
   Object.assign(process.env, restoreVariables(environment, readRequest(record)));
-  const status = await project.run('change', ['up', environment, '--refresh']);
+  const status = await up({ ...target, options: ['--refresh'] });
   if (status === 0) {
-    rmSync(record);
-    process.exitCode = await project.run('change', ['summary', environment]);
+    project.noteFinished(environment);
+    await showSummary(target);
     return;
   }
   const again = commandLine('restore', environment);
@@ -88,11 +88,6 @@ function writeRequest(record: string, request: RestoreRequest): void {
 function readRequest(record: string): RestoreRequest {
   const { id, before } = JSON.parse(readFileSync(record, 'utf8')) as { id: string; before?: string };
   return { id, ...(before !== undefined && { before: new Date(before) }) };
-}
-
-function hasState({ project, environment }: Target): boolean {
-  const stacks = JSON.parse(project.pulumi(['stack', 'ls', '--json'])) as { name: string }[];
-  return stacks.some(({ name }) => name.split('/').at(-1) === environment);
 }
 
 /**
@@ -122,7 +117,7 @@ async function forgetSwarm(target: Target, isContinued: boolean): Promise<void> 
 
 /** Removes what was done on lost machines from the state. A copy of the whole state stays in the project's folder. */
 function forgetMachines({ project, environment }: Target): void {
-  const copy = path.join(project.folder, '.state', `before-restore-${environment}.json`);
+  const copy = project.statePath(`before-restore-${environment}.json`);
   const exported = project.pulumi(['stack', 'export', '--stack', environment]);
   writeFileSync(copy, exported, { mode: 0o600 });
   const state = JSON.parse(exported) as { deployment: { resources?: StateResource[] } };

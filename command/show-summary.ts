@@ -1,4 +1,3 @@
-import type { Command } from 'commander';
 import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { needsSudo } from '../core/ssh/shell';
@@ -6,9 +5,10 @@ import { Access } from '../provider/shared/access';
 import { withDefaultLimits } from '../provider/shared/limits';
 import { readSwarm } from '../provider/shared/services';
 import { pollUntilDone } from '../provider/shared/wait';
+import type { Target } from './environment';
 import { nodesAmong, outputsIn, resourcesIn, type Target as Node } from './nodes';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
-import { Project } from './project';
+import type { Project } from './project';
 import { stacksAmong, type StoredStack } from './stacks';
 import { askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
 import { managersAmong } from './swarm';
@@ -24,26 +24,21 @@ interface Findings {
   failure?: string;
 }
 
-/** Prints the summary that is shown after `up`, and fails unless the services run. */
-export function addSummary(program: Command): void {
-  program
-    .command('summary <environment>', { hidden: true })
-    .option('--all-nodes', 'also fail if a node is down')
-    .action(async (environment: string, { allNodes = false }: { allNodes?: boolean }) => {
-      const exported = exportState(Project.find(), environment);
-      const outputs: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
-      const resources = resourcesIn(exported);
-      const nodes = nodesAmong(resources);
-      const [findings, managers] = await Promise.all([
-        askSwarm(nodes, stacksAmong(resources), allNodes),
-        askManagers(outputs.dockerHosts ?? []),
-      ]);
-      const answers = await askEndpoints(outputs);
-      const usesSudo = managersAmong(nodes).some(({ connection }) => needsSudo(connection));
-      const details = { services: findings.services, usesSudo };
-      console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
-      assertRunning(environment, findings, allNodes);
-    });
+/** Prints the summary that is shown after `up`, and fails unless the services run; with `allNodes`, all nodes too. */
+export async function showSummary({ project, environment }: Target, { allNodes = false } = {}): Promise<void> {
+  const exported = exportState(project, environment);
+  const outputs: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
+  const resources = resourcesIn(exported);
+  const nodes = nodesAmong(resources);
+  const [findings, managers] = await Promise.all([
+    askSwarm(nodes, stacksAmong(resources), allNodes),
+    askManagers(outputs.dockerHosts ?? []),
+  ]);
+  const answers = await askEndpoints(outputs);
+  const usesSudo = managersAmong(nodes).some(({ connection }) => needsSudo(connection));
+  const details = { services: findings.services, usesSudo };
+  console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
+  assertRunning(environment, findings, allNodes);
 }
 
 function assertRunning(environment: string, { services, nodes, failure }: Findings, allNodes: boolean): void {

@@ -40,6 +40,11 @@ export function interruption(): AbortSignal {
   return interrupted.signal;
 }
 
+/** Lets Ctrl-C and SIGTERM end the process again, after {@link interruption}. */
+export function endInterruption(): void {
+  process.removeAllListeners('SIGINT').removeAllListeners('SIGTERM');
+}
+
 /** Returns the function that prints a line about a machine, with the messages in one column. */
 export function tellAbout(machines: readonly Node[]): Tell {
   const width = Math.max(...machines.map(({ name }) => name.length));

@@ -1,17 +1,80 @@
 import type { Command } from 'commander';
-import { addConfirmUp } from './confirm-removals';
-import { environmentCommand, targetOf, withPulumiOptions } from './environment';
+import { confirmUp, mustAsk } from './confirm-removals';
+import { environmentCommand, targetOf, withPulumiOptions, type Target } from './environment';
+import { readEnvironment, settingsIn, type Settings } from './environment-file';
+import { bootLab, labSharer } from './lab';
+import type { Exit } from './process';
+import type { EventListener } from './pulumi/event-log';
+import { runOperation } from './pulumi/operation';
 import { yesOption } from './question';
+import { installAwsPlugin, prepareComputer } from './setup';
+import { showSummary } from './show-summary';
+import { requireUnclaimed } from './state/exclusive';
+import { hasJournal, upWithJournal } from './state/journal';
+import { recover } from './state/recover';
+import { createStack } from './state/stack';
+
+/**
+ * The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview; and a failing machine doesn't stop the
+ * changes to others.
+ */
+const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs', '--continue-on-error'];
 
 export function addUp(program: Command): void {
   withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and show a summary'))
     .option('--refresh', 'first read the real state, to repair what was changed manually or was down')
     .addOption(yesOption())
     .action(async (name: string | undefined, more: string[], { refresh, yes }: { refresh?: true; yes?: true }) => {
-      const { project, environment, options } = targetOf(name, more);
-      const chosen = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : [])];
-      const changed = await project.run('change', ['up', environment, ...chosen, ...options]);
-      process.exitCode = changed === 0 ? await project.run('change', ['summary', environment]) : changed;
+      const target = targetOf(name, more);
+      const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
+      process.exitCode = await up({ ...target, options });
+      if (process.exitCode !== 0) return;
+      target.project.noteFinished(target.environment);
+      await showSummary(target);
     });
-  addConfirmUp(program);
+}
+
+/** Creates or updates an environment, which stays marked as unfinished. @returns Pulumi's exit status */
+export async function up(target: Target): Promise<number> {
+  const { project, environment } = target;
+  const settings = readEnvironment(project, environment, settingsIn);
+  requireUnclaimed(target);
+  await prepareComputer(target, settings);
+  const hasBooted = settings.lab !== '' && (await bootLab(settings.lab));
+  const isContinued = hasJournal(target);
+  // A refresh finds what Pulumi's state doesn't show: locked managers, nodes that are still down, or the rest of an
+  // interrupted run.
+  const mustRefresh = hasBooted || settings.autolock || project.isUnfinished(environment) || isContinued;
+  const options = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
+  const { isNew } = await openEnvironment(target, settings);
+  if (!isNew && mustAsk(settings, options)) {
+    // As in the first run of upWithJournal.
+    await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options });
+  }
+  project.noteUnfinished(environment);
+  const run = (chosen: readonly string[]): Promise<Exit> => pulumiUp(target, chosen);
+  if (settings.checkpoints && !isContinued) return (await run(options)).status;
+  return upWithJournal({ ...target, options }, settings, run);
+}
+
+/** Runs `pulumi up` once. */
+function pulumiUp(target: Target, options: readonly string[], onEvent?: EventListener): Promise<Exit> {
+  return runOperation(target, 'up', [...UP_OPTIONS, ...options], onEvent);
+}
+
+/** Readies plugins and state for `pulumi up` or `preview`. */
+export async function openEnvironment(target: Target, { kind, lab }: Settings): Promise<{ isNew: boolean }> {
+  const { project, environment } = target;
+  if (kind === 'aws') await installAwsPlugin(project);
+  const sharer = lab === '' ? undefined : labSharer(target, lab);
+  if (sharer !== undefined) {
+    throw new Error(
+      `environments ${environment} and ${sharer} use the same lab, ${lab}\n` +
+        `  fix: choose another lab for ${environment}: machines.lab in Pulumi.${environment}.yaml`,
+    );
+  }
+  recover(target);
+  // Tells the provider that differences come from an interrupted run, not from manual changes.
+  if (project.isUnfinished(environment)) process.env.SWARM_UNFINISHED = '1';
+  return createStack(target);
 }

@@ -9,7 +9,7 @@ import { Access } from '../provider/shared/access';
 import { readSwarm } from '../provider/shared/services';
 import { pauseNotice, servicesToHold } from '../provider/volumes/holds';
 import { environmentCommand, targetOf } from './environment';
-import { exclusively } from './exclusive';
+import { exclusively } from './state/exclusive';
 import { selectNodes, nodesOf, type Target } from './nodes';
 import { interruption, managersAmong, tellAbout } from './swarm';
 

@@ -10,7 +10,7 @@ import { RunningSwarm } from '../operations/volumes/swarm';
 import { Access } from '../provider/shared/access';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
-import { exclusively } from './exclusive';
+import { exclusively } from './state/exclusive';
 import { nodesOf, resourcesOf, type Target as Node } from './nodes';
 import { interruption, managersAmong } from './swarm';
 

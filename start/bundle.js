@@ -20,7 +20,6 @@ const entries = {
   library: { source: 'start/library.js', external: FROM_PROJECT, minify: true },
   'provider-swarm': { source: 'provider/main.ts', minify: true },
   'provider-command': { source: 'tools/command-plugin/main.ts', minify: true },
-  environments: { source: 'tools/environments/main.ts', external: ['@pulumi/pulumi'], minify: true },
   review: { source: 'tools/review/main.ts', external: ['@pulumi/pulumi'] },
   command: { source: 'command/start.ts', external: ['@pulumi/pulumi'], minify: true },
 };

@@ -3,16 +3,12 @@
 # Only uses features of bash 3.2, the version that macOS ships.
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-# The folder with Pulumi.yaml, the environment files and their state: the clone, or the project of a user of the npm
-# package (command/project.ts).
-PROJECT=${SWARM_PROJECT:-$ROOT}
 CACHE=${SWARM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/pulumi-swarm}
 TOOLCHAINS=$CACHE/toolchain
 
 # The CLI's version is pinned in the Go modules, those of the plugins in package.json, so that each is written only
 # once.
 PULUMI_VERSION=$(sed -n 's|^.*github.com/pulumi/pulumi/pkg/v3 v\([0-9.]*\).*$|\1|p' "$ROOT/tools/pulumi/go.mod")
-AWS_PLUGIN_VERSION=$(sed -n 's|^.*"@pulumi/aws": *"\([0-9.]*\)".*$|\1|p' "$ROOT/package.json")
 COMMAND_PLUGIN_VERSION=$(sed -n 's|^.*"@pulumi/command": *"\([0-9.]*\)".*$|\1|p' "$ROOT/package.json")
 # The first version with the resource option replaceWith.
 LOWEST_PULUMI_VERSION=3.207
@@ -29,13 +25,6 @@ fail() {
 
 # is_packaged: true in the npm package, which is compiled already; false in a clone.
 is_packaged() { [ ! -e "$ROOT/start/bundle.js" ]; }
-
-# command_line up|down <environment>: prints the command for users, as in core/command-line.ts.
-command_line() { if is_packaged; then printf 'npx pulumi-swarm %s %s\n' "$@"; else printf 'make %s ENV=%s\n' "$@"; fi; }
-
-# The parts of tools/setup that every run needs. In the npm package, its dependencies are installed already.
-BASICS=(npm toolchain)
-if is_packaged; then BASICS=(toolchain); fi
 
 # digest <file>...: prints a short digest of the files' contents.
 digest() {
@@ -110,74 +99,10 @@ at_least() {
   done
 }
 
-# own_backend: true if the state is in the project's folder, which is the default.
-own_backend() {
-  case ${PULUMI_BACKEND_URL:-} in
-    "file://$PROJECT/.state") return 0 ;;
-    '') ! grep -q '^backend:' "$PROJECT/Pulumi.yaml" 2>/dev/null ;;
-    *) return 1 ;;
-  esac
-}
-
-# pulumi_home: prints Pulumi's folder. With another backend, it is the user's own one, which contains the login.
-pulumi_home() {
-  if [ -n "${PULUMI_HOME:-}" ]; then
-    printf '%s\n' "$PULUMI_HOME"
-  elif own_backend; then
-    printf '%s\n' "$CACHE/pulumi"
-  else
-    printf '%s\n' "$HOME/.pulumi"
-  fi
-}
-
-# read_environments: reads the settings of all environment files, once for each script.
-environment_list=''
-read_environments() {
-  [ -z "$environment_list" ] || return 0
-  is_packaged || [ -d "$ROOT/node_modules/esbuild" ] || "$ROOT/tools/setup" npm
-  environment_list=$(environments list "$PROJECT")
-}
-
-# environments <command> [argument]...: see environments/main.ts
-environments() { node "$ROOT/start/run.js" environments "$@"; }
-
-# environment_names: prints all environments that have a file.
-environment_names() { read_environments && printf '%s\n' "$environment_list" | cut -f 1 | xargs; }
-
-# field_of <environment> <number>: prints a field: 2 is the kind of machines, 3 the lab, 4 autolock, 5 why the file is
-# invalid, 6 checkpoints, 7 confirm.
-field_of() { read_environments && printf '%s\n' "$environment_list" | awk -F '\t' -v name="$1" -v field="$2" '$1 == name { print $field }'; }
-
-# require_environment <environment>: exits if the environment has no file or an invalid one.
-require_environment() {
-  local problem
-  read_environments
-  [ -f "$PROJECT/Pulumi.$1.yaml" ] ||
-    fail "there is no environment '$1' (no file Pulumi.$1.yaml)" "use one of: $(environment_names); or create that file"
-  problem=$(field_of "$1" 5)
-  [ -z "$problem" ] || fail "Pulumi.$1.yaml: $problem" 'correct the file, then run this again'
-}
-
-# These return true if the environment's machines are in the lab; are on AWS; are created and deleted with the
-# environment; or if its managers need a key after a restart.
-uses_lab() { [ "$(field_of "$1" 2)" = uml ]; }
-uses_aws() { [ "$(field_of "$1" 2)" = aws ]; }
-makes_machines() { case $(field_of "$1" 2) in uml | aws | virtualbox) ;; *) return 1 ;; esac; }
-uses_autolock() { [ "$(field_of "$1" 4)" = yes ]; }
-
-# must_ask <environment> [option of pulumi]...: true if the environment has `confirm`, and no option agrees beforehand.
-must_ask() {
-  local env=$1 option
-  shift
-  for option; do case $option in --yes | -y) return 1 ;; esac; done
-  [ "$(field_of "$env" 7)" = yes ]
-}
-
-# subcommand <name> [argument]...: see command/main.ts
-subcommand() { node "$ROOT/start/run.js" command "$@"; }
-
-# lab_of <environment>: prints the name of its lab.
-lab_of() { field_of "$1" 3; }
+# has_npm_packages: true if node_modules has the packages of package-lock.json. The stamp is inside it, so that both are
+# deleted together.
+NPM_STAMP=$ROOT/node_modules/.package-lock.digest
+has_npm_packages() { [ "$(cat "$NPM_STAMP" 2>/dev/null)" = "$(digest "$ROOT/package-lock.json")" ]; }
 
 # go_settings <folder>: makes Go store downloads and compiled packages in the folder, and build without a C compiler.
 go_settings() {

@@ -2,6 +2,9 @@
 # Selects the Pulumi plugin `command`: the official one, or the project's replacement if that isn't available. To be
 # sourced after lib.sh.
 
+# The command sets it; see command/pulumi/settings.ts.
+export PULUMI_HOME=${PULUMI_HOME:-$CACHE/pulumi}
+NO_RELEASE=$TOOLCHAINS/no-release
 OWN_PLUGIN=$ROOT/tools/command-plugin/pulumi-resource-command
 INSTALLED=plugins/resource-command-v$COMMAND_PLUGIN_VERSION/pulumi-resource-command
 
@@ -10,18 +13,18 @@ INSTALLED=plugins/resource-command-v$COMMAND_PLUGIN_VERSION/pulumi-resource-comm
 official_command_plugin() {
   local installed
   if PATH=$(path_without_own_plugin) command -v pulumi-resource-command >/dev/null; then return 0; fi
-  installed=$(pulumi_home)/$INSTALLED
+  installed=$PULUMI_HOME/$INSTALLED
   if [ -x "$installed" ] && [ ! -L "$installed" ]; then return 0; fi
   [ -x "$HOME/.pulumi/$INSTALLED" ] && dirname "$HOME/.pulumi/$INSTALLED"
 }
 
-# install_own_plugin <Pulumi's folder>: links the replacement into the plugin folder, because Pulumi warns at every use
+# install_own_plugin: links the replacement into the plugin folder, because Pulumi warns at every use
 # of a plugin on PATH. All clones share that folder, so the link points to a script that starts the plugin of the
 # current clone. Fails for any other folder than the project's own, where the replacement could be mistaken for the
 # official plugin.
 install_own_plugin() {
-  local link=$1/$INSTALLED script=$CACHE/start-own-plugin
-  [ "$1" = "$CACHE/pulumi" ] || return 1
+  local link=$PULUMI_HOME/$INSTALLED script=$CACHE/start-own-plugin
+  [ "$PULUMI_HOME" = "$CACHE/pulumi" ] || return 1
   if [ ! -x "$script" ]; then
     mkdir -p "$CACHE"
     # shellcheck disable=SC2016 # the script's own shell expands it
@@ -38,25 +41,13 @@ install_own_plugin() {
 # make_room_for_official_plugin: removes the link, as Pulumi doesn't install a plugin that seems to be there.
 make_room_for_official_plugin() {
   local installed
-  installed=$(pulumi_home)/$INSTALLED
+  installed=$PULUMI_HOME/$INSTALLED
   if [ -L "$installed" ]; then rm -rf "$(dirname "$installed")"; fi
 }
 
-# keep_agent_out: hides the SSH agent. The official plugin always contacts it and fails if it is gone. An environment
-# that needs an agent sets agentSocketPath.
-keep_agent_out() { unset SSH_AUTH_SOCK; }
-
-# need_aws_plugin: installs Pulumi's AWS plugin if it is missing. It is large, and few environments need it. Requires
-# the settings of tools/env.
-need_aws_plugin() {
-  local version=$AWS_PLUGIN_VERSION
-  if command -v pulumi-resource-aws >/dev/null; then return 0; fi
-  if [ -x "$(pulumi_home)/plugins/resource-aws-v$version/pulumi-resource-aws" ]; then return 0; fi
-  say "downloading Pulumi's AWS plugin, $version"
-  within 900 pulumi plugin install resource aws "$version" >&2 ||
-    fail "Pulumi's AWS plugin is not installed, and the download failed" \
-      "install it with internet access: pulumi plugin install resource aws $version; or put pulumi-resource-aws on PATH"
-}
+# release_was_unreachable: true if that was found within a day, so that the check costs a closed network a few seconds only
+# once.
+release_was_unreachable() { [ -n "$(find "$NO_RELEASE" -mmin -1440 2>/dev/null)" ]; }
 
 path_without_own_plugin() {
   local path=:$PATH:

@@ -1,6 +1,6 @@
 /**
- * Host keys of first contacts, in runs that write the state only at their end (tools/checkpoints.sh). Without them, the run
- * after a killed one would trust whoever answers then.
+ * Host keys of first contacts, in runs that write the state only at their end (command/state/journal.ts). Without them,
+ * the run after a killed one would trust whoever answers then.
  */
 import { writeFile } from 'node:fs/promises';
 import * as path from 'node:path';

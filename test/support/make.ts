@@ -28,7 +28,7 @@ export type Interruption = 'SIGINT' | 'SIGKILL' | (() => Promise<unknown>);
  * @returns its output, with standard error
  */
 export async function cutOff(args: string[], environment: Variables, at: RegExp, by: Interruption): Promise<string> {
-  const child = spawn('make', args, { ...optionsWith(environment), detached: true });
+  const child = spawn('make', args, { ...optionsWith({ ...environment, SWARM_VERBOSE: '1' }), detached: true });
   let text = '';
   let interrupted: Promise<unknown> | undefined;
   const read = (chunk: Buffer): void => {

@@ -11,7 +11,7 @@ const root = path.resolve(__dirname, '../..');
 const dist = path.join(root, 'dist');
 
 /** See start/bundle.js. */
-const ENTRIES = ['library', 'command', 'environments', 'provider-swarm', 'provider-command'];
+const ENTRIES = ['library', 'command', 'provider-swarm', 'provider-command'];
 
 /** All sources of the build. */
 const SOURCES = [

@@ -1,5 +1,5 @@
 /** The script in front of the Node.js language host that is built from Go modules. */
-import { Clone } from './clone';
+import { Clone } from '../../support/clone';
 
 let clone: Clone;
 beforeEach(() => {

@@ -1,13 +1,13 @@
-/** Reads the settings that scripts need before Pulumi runs. */
-import { wantsConfirmation } from '../../config/file/confirm';
-import {
-  CONFIG_KEY,
-  environmentIn,
-  EnvironmentFileError,
-  parseEnvironmentFile,
-} from '../../config/file/environment-file';
-import { umlMachines } from '../../config/schema/machines';
-import { isRecord } from '../../core/records';
+/** Reads the settings that the command needs before Pulumi runs. */
+import { existsSync } from 'node:fs';
+import * as path from 'node:path';
+import { wantsConfirmation } from '../config/file/confirm';
+import { CONFIG_KEY, environmentIn, EnvironmentFileError, parseEnvironmentFile } from '../config/file/environment-file';
+import { umlMachines } from '../config/schema/machines';
+import { messageOf } from '../core/errors';
+import { readText } from '../core/read-text';
+import { isRecord } from '../core/records';
+import type { Project } from './project';
 
 export interface Settings {
   /** Kind of machines; empty if it isn't set. */
@@ -69,4 +69,36 @@ export function removablePartsIn(text: string): string[] {
     ...Object.keys(isRecord(stacks) ? stacks : {}).map((name) => `stack ${name}`),
     ...(backup ? ['backup'] : []),
   ];
+}
+
+export function environmentFile(project: Project, environment: string): string {
+  return path.join(project.folder, `Pulumi.${environment}.yaml`);
+}
+
+/** Reads and parses an environment's file. @throws Error if there is none, or it is invalid */
+export function readEnvironment<T>(project: Project, environment: string, parse: (text: string) => T): T {
+  const file = environmentFile(project, environment);
+  if (!existsSync(file)) {
+    throw new Error(
+      `there is no environment '${environment}' (no file Pulumi.${environment}.yaml)\n` +
+        `  fix: use one of: ${project.environments.join(' ')}; or create that file`,
+    );
+  }
+  try {
+    const read = readText(file);
+    if ('failure' in read) throw new EnvironmentFileError(read.failure);
+    return parse(read.text);
+  } catch (error) {
+    const fix = 'correct the file, then run this again';
+    throw new Error(`Pulumi.${environment}.yaml: ${messageOf(error)}\n  fix: ${fix}`, { cause: error });
+  }
+}
+
+/** Returns the lab of an environment; empty if it has none, or its file is invalid. */
+export function labOf(project: Project, environment: string): string {
+  try {
+    return readEnvironment(project, environment, settingsIn).lab;
+  } catch {
+    return '';
+  }
 }

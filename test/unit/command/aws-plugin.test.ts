@@ -1,7 +1,6 @@
 /** Pulumi's plugin for AWS is hundreds of megabytes: who fetches it, and who doesn't. */
-import { existsSync, readFileSync } from 'node:fs';
 import { devDependencies } from '../../../package.json';
-import { Clone } from './clone';
+import { Clone } from '../../support/clone';
 
 const VERSION = devDependencies['@pulumi/aws'];
 const FETCH = `plugin install resource aws ${VERSION}`;
@@ -9,11 +8,9 @@ const FETCH = `plugin install resource aws ${VERSION}`;
 let clone: Clone;
 beforeEach(() => {
   clone = new Clone();
-  // Set-up has tests of its own.
-  clone.write('tools/setup', '');
   for (const [name, kind] of Object.entries({ cloud: 'aws', home: 'existing' })) {
-    clone.write(`Pulumi.${name}.yaml`, `config:\n  swarm:environment:\n    machines:\n      kind: ${kind}\n`);
-    clone.write(`.state/.pulumi/stacks/swarm/${name}.json`, '{}');
+    clone.environment(name, `machines: { kind: ${kind} }`);
+    clone.deploy(name);
   }
 });
 afterEach(() => {
@@ -22,20 +19,19 @@ afterEach(() => {
 
 /** What Pulumi is asked to do. */
 function callsOf(command: string): string[] {
-  const { stderr } = clone.bash(`chmod +x tools/setup && ${command}`);
-  expect(stderr).not.toContain('error');
-  return existsSync(clone.calls) ? readFileSync(clone.calls, 'utf8').trim().split('\n') : [];
+  expect(clone.bash(command).stderr).not.toContain('error');
+  return clone.takeCalls();
 }
 
 test.each([
-  ['tools/change preview', /^preview --stack cloud --suppress-outputs$/],
-  ['tools/change up', /^up --stack cloud --yes/],
-  ['tools/destroy', /^destroy --yes --stack cloud$/],
+  ['tools/command preview', /^preview --stack cloud --suppress-outputs$/],
+  ['tools/command up', /^up --stack cloud --yes/],
+  ['tools/command down', /^destroy --stack cloud --yes$/],
 ])('%s fetches it first for an environment on AWS', (command, operation) => {
   expect(callsOf(`${command} cloud`).slice(0, 2)).toEqual([FETCH, expect.stringMatching(operation) as string]);
 });
 
-test.each(['tools/change preview', 'tools/change up', 'tools/destroy'])(
+test.each(['tools/command preview', 'tools/command up', 'tools/command down'])(
   '%s leaves it alone for any other',
   (command) => {
     const calls = callsOf(`${command} home`);
@@ -47,7 +43,7 @@ test.each(['tools/change preview', 'tools/change up', 'tools/destroy'])(
 test('is not fetched again where it is', () => {
   const folder = `${clone.cache}/pulumi/plugins/resource-aws-v${VERSION}`;
   const install = `mkdir -p ${folder} && install -m 755 /bin/true ${folder}/pulumi-resource-aws`;
-  expect(callsOf(`${install} && tools/change preview cloud`)).not.toContain(FETCH);
+  expect(callsOf(`${install} && tools/command preview cloud`)).not.toContain(FETCH);
   clone.program('pulumi-resource-aws', 'true');
-  expect(callsOf(`rm -r ${folder} && tools/change preview cloud`)).not.toContain(FETCH);
+  expect(callsOf(`rm -r ${folder} && tools/command preview cloud`)).not.toContain(FETCH);
 });

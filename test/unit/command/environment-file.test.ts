@@ -1,6 +1,6 @@
-/** What the scripts are told of environment files, and the line that they add. */
-import { saltIn, withoutSalt, withSalt } from '../../../tools/environments/salt';
-import { settingsIn } from '../../../tools/environments/settings';
+/** What the command reads from environment files, and the line that it adds. */
+import { saltIn, withoutSalt, withSalt } from '../../../command/state/salt';
+import { settingsIn } from '../../../command/environment-file';
 
 const SALT = 'v1:c2FsdA==:v1:bm9uY2U=:Y2hlY2s=';
 

@@ -2,8 +2,10 @@
  * Adds and removes the encryption salt that Pulumi needs in an environment file. Pulumi itself would rewrite the whole
  * file without its comments; this changes nothing else.
  */
+import { readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { parseEnvironmentFile } from '../../config/file/environment-file';
+import { decodeText } from '../../core/text-encoding';
 
 const KEY = 'encryptionsalt';
 
@@ -50,4 +52,16 @@ function holds(text: string, wanted: Record<string, unknown>): boolean {
   } catch {
     return false;
   }
+}
+
+/** Edits a file atomically, in its encoding, and only if its text changes. */
+export function editFile(file: string, edit: (text: string) => string): void {
+  const decoded = decodeText(readFileSync(file));
+  if (!decoded) throw new Error(`${file}: not text in UTF-8; save it in that encoding`);
+  const text = edit(decoded.text);
+  if (text === decoded.text) return;
+  const place = realpathSync(file);
+  const partial = `${place}.${process.pid}`;
+  writeFileSync(partial, decoded.encode(text), { mode: statSync(place).mode });
+  renameSync(partial, place);
 }

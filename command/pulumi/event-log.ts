@@ -1,0 +1,56 @@
+/** Follows the events of a Pulumi operation, which it writes to a file as one line of JSON each. */
+import { closeSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import * as path from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import type { EngineEvent } from '@pulumi/pulumi/automation';
+
+export type EventListener = (event: EngineEvent) => void;
+
+const READ_INTERVAL_MS = 100;
+
+export class EventLog {
+  /** Pulumi only has the option `--event-log` with this variable. */
+  static readonly variables = { PULUMI_DEBUG_COMMANDS: 'true' };
+  /** Options for Pulumi. */
+  readonly args: string[];
+  private readonly folder: string;
+  private readonly descriptor: number;
+  private readonly timer = setInterval(this.read.bind(this), READ_INTERVAL_MS).unref();
+  private readonly decoder = new StringDecoder('utf8');
+  private readonly buffer = Buffer.alloc(2 ** 16);
+  private rest = '';
+
+  /**
+   * @param parent where to create the file's folder, which only this user can read
+   * @param chosen a file to use instead, which is kept
+   */
+  constructor(
+    private readonly onEvent: EventListener,
+    parent: string,
+    chosen?: string,
+  ) {
+    this.folder = mkdtempSync(path.join(parent, 'events-'));
+    const file = chosen ?? path.join(this.folder, 'events.json');
+    this.descriptor = openSync(file, 'w+');
+    this.args = ['--event-log', file];
+  }
+
+  /** Reads the remaining events, and removes the file. */
+  close(): void {
+    clearInterval(this.timer);
+    try {
+      this.read();
+    } finally {
+      closeSync(this.descriptor);
+      rmSync(this.folder, { recursive: true });
+    }
+  }
+
+  private read(): void {
+    for (let length; (length = readSync(this.descriptor, this.buffer)) > 0;) {
+      const lines = (this.rest + this.decoder.write(this.buffer.subarray(0, length))).split('\n');
+      this.rest = lines.pop() ?? '';
+      for (const line of lines) this.onEvent(JSON.parse(line) as EngineEvent);
+    }
+  }
+}

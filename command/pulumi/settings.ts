@@ -1,0 +1,100 @@
+/** The environment variables with which Pulumi runs. The user's own backend, passphrase and Pulumi folder are kept. */
+import { randomBytes } from 'node:crypto';
+import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { parseEnvironmentFile } from '../../config/file/environment-file';
+import { cacheFolder, expandHome } from '../../config/file/paths';
+import { messageOf } from '../../core/errors';
+import type { Toolchain } from '../scripts';
+
+/** Reads Pulumi.yaml. @throws Error if it isn't valid YAML */
+export function readProjectFile(folder: string): { name?: string; backend?: { url?: string } } {
+  try {
+    return parseEnvironmentFile(readFileSync(path.join(folder, 'Pulumi.yaml'), 'utf8'));
+  } catch (error) {
+    throw new Error(`Pulumi.yaml: ${messageOf(error)}\n  fix: correct the file, then run this again`, { cause: error });
+  }
+}
+
+/** Returns the URL of a project's state; empty if Pulumi's login decides. */
+export function backendOf(folder: string): string {
+  const { PULUMI_BACKEND_URL: url = '' } = process.env;
+  if (url !== '') return url;
+  const { backend } = readProjectFile(folder);
+  return backend ? (backend.url ?? '') : `file://${folder}/.state`;
+}
+
+/** True if the state is in the project's folder, which is the default. */
+export function hasOwnBackend(folder: string): boolean {
+  return backendOf(folder) === `file://${folder}/.state`;
+}
+
+/** Returns Pulumi's folder. With another backend, it is the user's own one, which contains the login. */
+export function pulumiHome(folder: string): string {
+  const { PULUMI_HOME: chosen = '' } = process.env;
+  if (chosen !== '') return chosen;
+  return hasOwnBackend(folder) ? path.join(cacheFolder(), 'pulumi') : expandHome('~/.pulumi');
+}
+
+/** Returns the variables for a project, and creates the files that they name. */
+export function pulumiSettings(folder: string, { searchPath, ownPlugin }: Toolchain): Record<string, string> {
+  const cache = cacheFolder();
+  const home = pulumiHome(folder);
+  const temporary = path.join(cache, 'tmp');
+  mkdirSync(temporary, { recursive: true });
+  if (home === path.join(cache, 'pulumi')) keepNoLogs(home);
+  return {
+    ...(ownPlugin && { SWARM_COMMAND_PLUGIN: ownPlugin, PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: 'true' }),
+    PATH: searchPath,
+    PULUMI_HOME: home,
+    PULUMI_SKIP_UPDATE_CHECK: 'true',
+    // By default, Pulumi downloads the plugins of all packages in node_modules, including the one for AWS, which has
+    // hundreds of megabytes. With this setting, it downloads a plugin when a resource needs it (Pulumi 3.238 and later).
+    PULUMI_OPTION_SKIP_PLUGIN_PRE_INSTALL: 'true',
+    // Program, provider and Pulumi communicate on this computer, so a proxy must not be used.
+    no_grpc_proxy: '127.0.0.1,localhost',
+    SWARM_CACHE: cache,
+    TMPDIR: temporary,
+    ...(hasOwnBackend(folder) && ownBackendSettings(path.join(folder, '.state'))),
+  };
+}
+
+function ownBackendSettings(state: string): Record<string, string> {
+  const file = path.join(state, 'passphrase');
+  if (!existsSync(file)) createPassphrase(file);
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: givenFile } = process.env;
+  return {
+    PULUMI_BACKEND_URL: `file://${state}`,
+    ...(given === undefined && !givenFile && { PULUMI_CONFIG_PASSPHRASE_FILE: file }),
+  };
+}
+
+/** Creates the passphrase for secrets in the state. The link creates it only once, even if two commands run at once. */
+function createPassphrase(file: string): void {
+  const partial = `${file}.${process.pid}`;
+  mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+  writeFileSync(partial, `${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
+  try {
+    linkSync(partial, file);
+  } catch (error) {
+    if (!existsSync(file)) throw error;
+  } finally {
+    rmSync(partial);
+  }
+}
+
+/**
+ * Pulumi logs every value of every run in logs/, secrets included, which takes half of its processor time. It has no
+ * setting for that (pulumi/pulumi#23731), but runs without a log if it can't create the folder.
+ */
+function keepNoLogs(home: string): void {
+  const logs = path.join(home, 'logs');
+  if (statSync(logs, { throwIfNoEntry: false })?.isFile()) return;
+  mkdirSync(home, { recursive: true });
+  try {
+    rmSync(logs, { recursive: true, force: true });
+    writeFileSync(logs, 'This file turns off the automatic logs. To get them, set PULUMI_HOME.\n');
+  } catch {
+    // A Pulumi that has started meanwhile has created the folder again; the next run removes it.
+  }
+}

@@ -1,0 +1,33 @@
+/** Shortens Pulumi's output for logs. Without a terminal, it prints a line for each status of each step. */
+import { createInterface } from 'node:readline';
+import { stripVTControlCharacters } from 'node:util';
+
+/** A step that hasn't ended, as in ` +  swarm:index:Engine n1 creating (3s) installing`; or Pulumi's row of dots. */
+const IN_PROGRESS =
+  /^[ +~=<>-]{3} \S+:\S+ \S+ +(\w+ing( replacement| original)? \(\d[\d.]*s\)|running\b)|^@ \w+ing.*\.$/;
+const PROBLEM = /\b(warning|error): |\*\*\w+ failed\*\*/;
+
+/** A long step shows its status after this time without output. */
+const QUIET_MS = 30_000;
+
+/** Prints Pulumi's output with one line for each step, when it ends. Warnings, errors and all other lines stay. */
+export function printSteps(output: NodeJS.ReadableStream): void {
+  let status: string | undefined;
+  const print = (line: string): void => {
+    console.log(line);
+    status = undefined;
+    timer.refresh();
+  };
+  const timer = setInterval(() => {
+    if (status !== undefined) print(status);
+  }, QUIET_MS).unref();
+  createInterface({ input: output })
+    .on('line', (line) => {
+      const plain = stripVTControlCharacters(line);
+      if (!IN_PROGRESS.test(plain) || PROBLEM.test(plain)) print(line);
+      else if (status === undefined || !plain.startsWith('@')) status = line;
+    })
+    .on('close', () => {
+      clearInterval(timer);
+    });
+}

@@ -1,0 +1,127 @@
+/** How `make up` runs Pulumi. */
+import { Clone } from '../../support/clone';
+
+let clone: Clone;
+beforeEach(() => {
+  clone = new Clone();
+  clone.environment('home');
+  clone.deploy('home');
+});
+afterEach(() => {
+  clone.remove();
+});
+
+/** @returns the arguments of `pulumi up` */
+function up(options = '', variables: Record<string, string> = {}): string | undefined {
+  clone.command(`up home -- ${options}`, variables);
+  return clone.takeCalls().find((call) => call.startsWith('up '));
+}
+
+it('starts Pulumi twice: for the run, which asks nothing and goes on after a failure, and for the summary', () => {
+  expect(clone.command('up home').status).toBe(0);
+  expect(clone.takeCalls()).toEqual([
+    'up --stack home --yes --skip-preview --suppress-outputs --continue-on-error',
+    'stack export --show-secrets --stack home',
+  ]);
+});
+
+it('passes further options on to Pulumi', () => {
+  expect(up('--target some-urn')).toMatch(/ --target some-urn$/);
+});
+
+it.each([true, false])('refreshes first only with autolock: %s', (autolock) => {
+  clone.environment('home', `cluster: { autolock: ${String(autolock)} }`);
+  expect(up()?.includes('--refresh')).toBe(autolock);
+});
+
+it('refreshes first after a failed run, tells the provider so, and does neither after a successful one', () => {
+  clone.pulumi('[ "$1" != up ] || { echo "unfinished: ${SWARM_UNFINISHED:-no}"; exit $STATUS; }');
+  const runs = ['3', '0', '0'].map((STATUS) => {
+    const { status, stdout } = clone.command('up home', { STATUS });
+    return [status, stdout.split('\n')[0], clone.takeCalls()[0]?.includes('--refresh')];
+  });
+  expect(runs).toEqual([
+    [3, 'unfinished: no', false],
+    [0, 'unfinished: 1', true],
+    [0, 'unfinished: no', false],
+  ]);
+});
+
+it.each([
+  ['', false],
+  ['echo node1', true],
+  ['exit 1', true],
+])('refreshes first if the lab had to boot a machine: `%s`', (script, isRefreshed) => {
+  clone.environment('home', 'machines: { kind: uml }');
+  clone.script('lab/lab', script);
+  expect(up()?.includes('--refresh')).toBe(isRefreshed);
+});
+
+it('refuses a lab that another environment has its machines in', () => {
+  for (const name of ['home', 'other']) clone.environment(name, 'machines: { kind: uml }');
+  clone.script('lab/lab', '');
+  expect(clone.command('up other').stderr).toContain('environments other and home use the same lab, dev');
+  expect(clone.takeCalls()).toEqual([]);
+});
+
+it('hides the SSH agent from Pulumi', () => {
+  clone.pulumi('[ "$1" != up ] || echo "agent ${SSH_AUTH_SOCK-none}"');
+  expect(clone.command('up home', { SSH_AUTH_SOCK: '/run/agent' }).stdout).toMatch(/^agent none\n/);
+});
+
+describe('a signal', () => {
+  /** Runs `send`, reports a signal as Pulumi does, and exits with 10 plus the number of signals within 5 s. */
+  const statusAfter = (send: string): number | null => {
+    clone.pulumi(`for events; do :; done; count=10
+      trap 'count=$((count + 1)); echo "{\\"stdoutEvent\\":{\\"message\\":\\"^C received; cancelling.\\"}}" >>"$events"' INT TERM
+      ${send}
+      for second in 1 2 3 4 5; do sleep 1; done
+      exit $count`);
+    return clone.command('up home').status;
+  };
+
+  it.each([
+    ['SIGTERM to the command alone, as from make', 'kill -TERM $PPID'],
+    ['SIGINT to the command alone', 'kill -INT $PPID'],
+    ['SIGINT to both, as from a terminal', 'kill -INT $PPID $$'],
+    ['SIGTERM to both, and again from make', 'kill -TERM $PPID $$; sleep 0.3; kill -TERM $PPID'],
+  ])('reaches Pulumi once, and the command waits for its end: %s', (_, send) => {
+    expect(statusAfter(send)).toBe(11);
+  });
+});
+
+describe('without a terminal', () => {
+  const KEPT = [
+    'Updating (home):',
+    ' +  swarm:index:Host n1 creating (0s) warning: its clock is 6 s ahead',
+    ' +  swarm:index:Engine n1 created (12s) waiting for running (1s)',
+    ' +  swarm:index:Node n2 **creating failed** error: n2: joining failed',
+    'Diagnostics:',
+    '  swarm:index:Node (n2):',
+    '    error: n2: joining failed: the task is not running',
+    '      fix: see https://example.org: creating (1s)',
+  ];
+  const DROPPED = [
+    '@ updating.....',
+    '    pulumi:pulumi:Stack swarm-home running ',
+    ' +  swarm:index:Engine n1 creating (0.52s) ',
+    ' ~  swarm:index:Stack shop updating (11s) [diff: ~model]; shop_db: 0/1',
+    ' ++ command:local:Command n1 creating replacement (1s) booting',
+  ];
+  const linesWith = (variables: Record<string, string>): string[] => {
+    clone.pulumi('echo "$OUTPUT"; exit 1');
+    const OUTPUT = [...DROPPED, ...KEPT].join('\n');
+    return clone
+      .command('up home', { OUTPUT, ...variables })
+      .stdout.trimEnd()
+      .split('\n');
+  };
+
+  it('a step gets one line when it ends, and warnings and errors stay whole', () => {
+    expect(linesWith({})).toEqual(KEPT);
+  });
+
+  it('SWARM_VERBOSE keeps every line', () => {
+    expect(linesWith({ SWARM_VERBOSE: '1' })).toEqual([...DROPPED, ...KEPT]);
+  });
+});
