@@ -1,5 +1,5 @@
 /** Follows the events of a Pulumi operation, which it writes to a file as one line of JSON each. */
-import { closeSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { EngineEvent } from '@pulumi/pulumi/automation';
@@ -18,6 +18,7 @@ export class EventLog {
   private readonly timer = setInterval(this.read.bind(this), READ_INTERVAL_MS).unref();
   private readonly decoder = new StringDecoder('utf8');
   private readonly buffer = Buffer.alloc(2 ** 16);
+  private position = 0;
   private rest = '';
 
   /**
@@ -47,10 +48,22 @@ export class EventLog {
   }
 
   private read(): void {
-    for (let length; (length = readSync(this.descriptor, this.buffer)) > 0;) {
+    // Pulumi empties the file between a preview and its operation.
+    if (fstatSync(this.descriptor).size < this.position) [this.position, this.rest] = [0, ''];
+    for (let length; (length = readSync(this.descriptor, this.buffer, { position: this.position })) > 0;) {
+      this.position += length;
       const lines = (this.rest + this.decoder.write(this.buffer.subarray(0, length))).split('\n');
       this.rest = lines.pop() ?? '';
-      for (const line of lines) this.onEvent(JSON.parse(line) as EngineEvent);
+      for (const event of lines.flatMap(eventIn)) this.onEvent(event);
     }
+  }
+}
+
+/** Skips the broken line that is read if the file was emptied and filled again between two reads. */
+function eventIn(line: string): EngineEvent[] {
+  try {
+    return [JSON.parse(line) as EngineEvent];
+  } catch {
+    return [];
   }
 }

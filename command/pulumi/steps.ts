@@ -2,9 +2,13 @@
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 
-/** A step that hasn't ended, as in ` +  swarm:index:Engine n1 creating (3s) installing`; or Pulumi's row of dots. */
-const IN_PROGRESS =
-  /^[ +~=<>-]{3} \S+:\S+ \S+ +(\w+ing( replacement| original)? \(\d[\d.]*s\)|running\b)|^@ \w+ing.*\.$/;
+/** Lines that only show progress. */
+const IN_PROGRESS = [
+  // As in ` +  swarm:index:Engine n1 creating (3s) installing`.
+  /^[ +~=<>-]{3} \S+:\S+ [^(]+ \w+ing( replacement| original)? \(\d[\d.]*s\)/,
+  /^[ +~=<>-]{3} pulumi:pulumi:Stack \S+ running\b/,
+  /^@ \w+ing.*\.$/,
+];
 const PROBLEM = /\b(warning|error): |\*\*\w+ failed\*\*/;
 
 /** A long step shows its status after this time without output. */
@@ -24,7 +28,7 @@ export function printSteps(output: NodeJS.ReadableStream): void {
   createInterface({ input: output })
     .on('line', (line) => {
       const plain = stripVTControlCharacters(line);
-      if (!IN_PROGRESS.test(plain) || PROBLEM.test(plain)) print(line);
+      if (!IN_PROGRESS.some((pattern) => pattern.test(plain)) || PROBLEM.test(plain)) print(line);
       else if (status === undefined || !plain.startsWith('@')) status = line;
     })
     .on('close', () => {

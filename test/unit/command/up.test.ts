@@ -103,6 +103,7 @@ describe('without a terminal', () => {
   ];
   const DROPPED = [
     '@ updating.....',
+    ' +  swarm:index:Claim port 80/tcp creating (0s) ',
     '    pulumi:pulumi:Stack swarm-home running ',
     ' +  swarm:index:Engine n1 creating (0.52s) ',
     ' ~  swarm:index:Stack shop updating (11s) [diff: ~model]; shop_db: 0/1',
