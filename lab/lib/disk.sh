@@ -51,7 +51,9 @@ seed_make() {
   # (provider/host/scripts/hostname.sh).
   printf '127.0.1.1 %s # this machine, see /etc/hostname\n' "$MACHINE" >>"$tree/etc/hosts"
   printf '%s/24\n' "$MACHINE_ADDRESS" >"$tree/etc/lab/address"
-  chmod 644 "$tree/etc/lab/address" "$tree/etc/hostname" "$tree/etc/hosts" "$tree/etc/ssh/ssh_host_ed25519_key.pub"
+  # The lab has no name server. This names the resolver's own default, as preflight warns of a file without any.
+  printf 'nameserver 127.0.0.1\n' >"$tree/etc/resolv.conf"
+  chmod 644 "$tree/etc/resolv.conf" "$tree/etc/lab/address" "$tree/etc/hostname" "$tree/etc/hosts" "$tree/etc/ssh/ssh_host_ed25519_key.pub"
   (cd "$tree" && find . -type f -print0 | tar --null --owner=0 --group=0 --files-from=- -cf ../seed.tar)
   printf '%s %s\n' "$MACHINE_FORWARD" "$(cut -d' ' -f1,2 "$tree/etc/ssh/ssh_host_ed25519_key.pub")" >"$1/known_hosts"
   rm -r "$tree"
