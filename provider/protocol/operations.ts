@@ -8,8 +8,7 @@ import { diffResponse } from './diff-response';
 import { type EngineLog } from './engine';
 import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
-import { type CheckRequest, type CheckResponse, type DiffRequest } from './messages';
-import { readProperties, storedInputs, writeInputs, writeOutputs } from './properties';
+import { readProperties, writeInputs, writeOutputs } from './properties';
 import { type AnyResource, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
 import { UnstoredInputs } from './unstored-inputs';
@@ -34,10 +33,10 @@ export class Operations {
     this.resources = new Map(definition.resources.map((resource) => [resource.token, resource]));
   }
 
-  check(request: CheckRequest): CheckResponse {
-    const resource = this.resource(request.urn);
-    const news = withSecretsMarked(readProperties(resource, request.news));
-    const context = { urn: request.urn, secretPaths: news.secretPaths };
+  check(request: rpc.CheckRequest): rpc.CheckResponse {
+    const resource = this.resource(request.getUrn());
+    const news = withSecretsMarked(readProperties(resource, request.getNews()));
+    const context = { urn: request.getUrn(), secretPaths: news.secretPaths };
     const { failures, warnings = [], ...result } = resource.check(news.value, context);
     const { derived = {}, derivedSecretPaths = [] } = result;
     // Most checks have no message to mask.
@@ -48,8 +47,9 @@ export class Operations {
     // If a failure names a property, the engine prints its whole value. The path is enough, and reveals no secret.
     const lines = failures.map(({ property, reason }) => (property === '' ? reason : `${property}: ${reason}`));
     this.unstored.keep(resource, context.urn, news);
-    const inputs = storedInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
-    return { inputs, failures: lines.map(mask) };
+    const inputs = writeInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
+    const reasons = lines.map((line) => new rpc.CheckFailure().setReason(mask(line)));
+    return new rpc.CheckResponse().setInputs(inputs).setFailuresList(reasons);
   }
 
   /** The engine may check a resource twice in one run if it is replaced. */
@@ -59,17 +59,17 @@ export class Operations {
     this.warned.add(line);
   }
 
-  diff(request: DiffRequest): rpc.DiffResponse {
-    const { urn } = request;
+  diff(request: rpc.DiffRequest): rpc.DiffResponse {
+    const urn = request.getUrn();
     const resource = this.resource(urn);
     const warn = (message: string): void => {
       this.log.warn(urn, message);
     };
-    const news = this.unstored.complete(urn, readProperties(resource, request.news));
-    const old = existing(resource, request.id, request.oldInputs, request.olds);
+    const news = this.unstored.complete(urn, readProperties(resource, request.getNews()));
+    const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
     const secretPaths = new Set([...old.secretPaths, ...news.secretPaths]);
     const diff = resource.diff(old, news.value, { urn, warn, secretPaths });
-    return diffResponse(diff, request.ignoreChanges, request.news);
+    return diffResponse(diff, request.getIgnorechangesList(), request.getNews());
   }
 
   async create(request: rpc.CreateRequest): Promise<rpc.CreateResponse> {

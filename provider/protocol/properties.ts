@@ -1,8 +1,7 @@
 /** Decodes and encodes the properties of a resource, with its own state encoding. */
-import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
+import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { type AnyResource } from './resource';
-import { type PlainStruct } from './struct';
-import { decode, encodePlain, type Decoded, type Encoded, type PropertyMap, type PropertyPath } from './values';
+import { decode, encode, type Decoded, type Encoded, type PropertyMap, type PropertyPath } from './values';
 
 export function readProperties({ stateEncoding }: AnyResource, properties: Encoded): Decoded {
   const { value, secretPaths: paths } = decode(properties);
@@ -10,11 +9,7 @@ export function readProperties({ stateEncoding }: AnyResource, properties: Encod
   return { value: stateEncoding?.decode(value, secretPaths) ?? value, secretPaths };
 }
 
-export function writeInputs(resource: AnyResource, inputs: Decoded): Struct {
-  return Struct.fromJavaScript(storedInputs(resource, inputs));
-}
-
-export function storedInputs(resource: AnyResource, { value, secretPaths }: Decoded): PlainStruct {
+export function writeInputs(resource: AnyResource, { value, secretPaths }: Decoded): Struct {
   const unstored = resource.unstored?.(value) ?? [];
   const stored = Object.entries(value).filter(([name]) => !unstored.includes(name));
   return write(resource, Object.fromEntries(stored), secretPaths);
@@ -26,13 +21,9 @@ export function writeOutputs(
   { secretPaths }: Pick<Decoded, 'secretPaths'>,
   outputs: PropertyMap,
 ): Struct {
-  return Struct.fromJavaScript(write(resource, outputs, resource.secretOutputs?.(secretPaths, outputs) ?? secretPaths));
+  return write(resource, outputs, resource.secretOutputs?.(secretPaths, outputs) ?? secretPaths);
 }
 
-function write(
-  { stateEncoding }: AnyResource,
-  value: PropertyMap,
-  secretPaths: ReadonlySet<PropertyPath>,
-): PlainStruct {
-  return encodePlain(stateEncoding?.encode(value, secretPaths) ?? value, secretPaths);
+function write({ stateEncoding }: AnyResource, value: PropertyMap, secretPaths: ReadonlySet<PropertyPath>): Struct {
+  return encode(stateEncoding?.encode(value, secretPaths) ?? value, secretPaths);
 }

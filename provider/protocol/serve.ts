@@ -1,8 +1,8 @@
 /** Starts a provider as a plugin process of the Pulumi engine. */
 import * as grpc from '@grpc/grpc-js';
+import { ResourceProviderService } from '@pulumi/pulumi/proto/provider_grpc_pb';
 import { EngineLog } from './engine';
 import { type ProviderDefinition } from './definition';
-import { serviceDefinition } from './messages';
 import { providerService } from './service';
 
 /** A message of the engine may contain the whole state. Source: pulumi/sdk `rpcutil` (400 MB). */
@@ -20,7 +20,7 @@ export function serve(definition: ProviderDefinition, args: string[]): void {
     // Statistics about each call, which nothing reads.
     'grpc.enable_channelz': 0,
   });
-  server.addService(serviceDefinition, providerService(definition, new EngineLog(engineAddress(args))));
+  server.addService(ResourceProviderService, providerService(definition, new EngineLog(engineAddress(args))));
   server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (error, port) => {
     if (error) throw error;
     process.stdout.write(`${String(port)}\n`);

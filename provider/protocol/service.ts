@@ -8,13 +8,12 @@ import { configurationDiff } from './diff-response';
 import { type EngineLog } from './engine';
 import { unimplemented } from './failures';
 import { HangDetector } from './hang-detector';
-import { type CheckRequest, type DiffRequest } from './messages';
 import { Operations } from './operations';
 import { withSecretsMarked } from './secret-inputs';
 import { unary } from './unary';
 import { decode, encode } from './values';
 
-/** Returns the handlers for `grpc.Server.addService(serviceDefinition, …)`. */
+/** Returns the handlers for `grpc.Server.addService(ResourceProviderService, …)`. */
 export function providerService(
   definition: ProviderDefinition,
   log: EngineLog,
@@ -42,8 +41,8 @@ export function providerService(
       definition.configure?.(Object.fromEntries(request.getVariablesMap().toObject()));
       return new rpc.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true);
     }),
-    check: unary((request: CheckRequest) => operations.check(request)),
-    diff: unary((request: DiffRequest) => operations.diff(request)),
+    check: unary((request: rpc.CheckRequest) => operations.check(request)),
+    diff: unary((request: rpc.DiffRequest) => operations.diff(request)),
     create: unary((request: rpc.CreateRequest) => hangDetector.track(() => operations.create(request))),
     read: unary((request: rpc.ReadRequest) => hangDetector.track(() => operations.read(request))),
     update: unary((request: rpc.UpdateRequest) => hangDetector.track(() => operations.update(request))),

@@ -2,9 +2,8 @@
  * Property values as the Pulumi engine and a provider exchange them.
  * Source of the constants: pulumi/sdk, `rpc.UnknownStringValue`, `resource.SigKey` and `resource.SecretSig`.
  */
-import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
+import { type JavaScriptValue, Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { mapValues } from '../../core/records';
-import { type PlainStruct } from './struct';
 
 /** Replaces {@link UNKNOWN} in encoded properties. */
 export const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
@@ -24,7 +23,10 @@ export interface PropertyMap {
 /** Property path in Pulumi's syntax: `spec.autolock`, `managers[0].address`, `labels["a.b"]`. */
 export type PropertyPath = string;
 
-/** Properties from the engine: in a message of the SDK, which may lack them, or in one of messages.ts. */
+/** Encoded properties as JSON, as in a state. */
+export type PlainStruct = Record<string, JavaScriptValue>;
+
+/** Encoded properties: of a message, which may lack them, or as JSON. */
 export type Encoded = Struct | PlainStruct | undefined;
 
 /** Decoded properties, with the paths of the secrets among them. */
@@ -101,11 +103,6 @@ function isMessage(struct: Encoded): struct is Struct {
  * them
  */
 export function encode(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath> = new Set()): Struct {
-  return Struct.fromJavaScript(encodePlain(value, secretPaths));
-}
-
-/** Encodes properties like {@link encode}, for the messages of messages.ts. */
-export function encodePlain(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath>): PlainStruct {
   const plain = (item: Value, path: PropertyPath): unknown => {
     if (item === UNKNOWN) return UNKNOWN_SENTINEL;
     if (Array.isArray(item)) return item.map((element, index) => walk(element, childPath(path, index)));
@@ -118,7 +115,7 @@ export function encodePlain(value: PropertyMap, secretPaths: ReadonlySet<Propert
   };
   const walk = (item: Value, path: PropertyPath): unknown =>
     secretPaths.has(path) ? { [SIGNATURE_KEY]: SECRET_SIGNATURE, value: plain(item, path) } : plain(item, path);
-  return plain(value, '') as PlainStruct;
+  return Struct.fromJavaScript(plain(value, '') as PlainStruct);
 }
 
 /** Returns true if the value, or any value in it, is unknown. */

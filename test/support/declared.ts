@@ -1,10 +1,11 @@
 /** What a preview on an empty state declares, without Pulumi's engine: the program on mocks, and the provider's checks. */
+import { CheckRequest } from '@pulumi/pulumi/proto/provider_pb';
+import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { Environment, type EnvironmentArgs } from '../../environment';
 import { mapValues, isRecord } from '../../core/records';
 import { type EngineLog } from '../../provider/protocol/engine';
 import { Operations } from '../../provider/protocol/operations';
-import { type PlainStruct } from '../../provider/protocol/struct';
-import { decode, encodePlain, UNKNOWN_SENTINEL, type Value } from '../../provider/protocol/values';
+import { decode, encode, UNKNOWN_SENTINEL, type PlainStruct, type Value } from '../../provider/protocol/values';
 import { provider } from '../../provider/provider';
 import { type PlannedResource, type Resources } from '../../tools/review/plan';
 import { record, Secret, UNKNOWN } from './record';
@@ -21,10 +22,11 @@ export async function declaredBy(settings: unknown): Promise<Resources> {
       const own = definition.resources.find(({ token }) => token === `swarm:index:${short}`);
       const type = own?.token ?? short;
       const urn = `urn:pulumi:test::swarm::${type}::${name}`;
-      const news = encoded(given) as PlainStruct;
-      const { inputs, failures } = own ? operations.check({ urn, news }) : { inputs: news, failures: [] };
+      const news = Struct.fromJavaScript(encoded(given) as PlainStruct);
+      const checked = own && operations.check(new CheckRequest().setUrn(urn).setNews(news));
+      const failures = checked?.getFailuresList().map((failure) => failure.getReason()) ?? [];
       if (failures.length > 0) throw new Error(failures.join('\n'));
-      const { value, secretPaths } = decode(inputs);
+      const { value, secretPaths } = decode(checked?.getInputs() ?? news);
       return [urn, { type, name, inputs: value, outputs: {}, secretPaths }];
     });
   return new Map(resources);
@@ -33,7 +35,7 @@ export async function declaredBy(settings: unknown): Promise<Resources> {
 function encoded(value: unknown): unknown {
   if (value === UNKNOWN) return UNKNOWN_SENTINEL;
   if (value instanceof Secret)
-    return encodePlain({ secret: encoded(value.value) as Value }, new Set(['secret'])).secret;
+    return encode({ secret: encoded(value.value) as Value }, new Set(['secret'])).toJavaScript().secret;
   if (Array.isArray(value)) return value.map(encoded);
   return isRecord(value) ? mapValues(value, encoded) : value;
 }

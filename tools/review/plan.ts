@@ -1,9 +1,14 @@
 /** What a preview plans to do, as read from Pulumi's output. */
 import { isRecord } from '../../core/records';
 import { type Diff, type PropertyChange } from '../../provider/protocol/resource';
-import { type PlainStruct } from '../../provider/protocol/struct';
 import { nameOf, typeOf } from '../../provider/protocol/urn';
-import { decode, SIGNATURE_KEY, type PropertyMap, type PropertyPath } from '../../provider/protocol/values';
+import {
+  decode,
+  SIGNATURE_KEY,
+  type PlainStruct,
+  type PropertyMap,
+  type PropertyPath,
+} from '../../provider/protocol/values';
 
 export interface PlannedResource {
   /** For example `swarm:index:Node`. */

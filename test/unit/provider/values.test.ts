@@ -95,3 +95,8 @@ it('decodes a Struct of another copy of google-protobuf, and plain properties wi
   const foreign = { toJavaScript: () => plain } as unknown as Parameters<typeof decode>[0];
   expect([decode(foreign).value, decode(plain).value]).toEqual([plain, plain]);
 });
+
+it('decodes keys in sorted order, so that digests don’t depend on the order in which the engine sends them', () => {
+  const { value } = decode(encode({ b: { z: 0, y: '' }, a: false }));
+  expect(JSON.stringify(value)).toBe('{"a":false,"b":{"y":"","z":0}}');
+});
