@@ -26,6 +26,7 @@ export function addSetup(program: Command): void {
 
 export async function prepareComputer(target: Target, { kind }: Settings): Promise<void> {
   if (kind === 'uml') requireLabSupport(target);
+  process.env.LAB_IMAGES_FOR = path.join(target.project.folder, `Pulumi.${target.environment}.yaml`);
   await target.project.setUp(...(kind === 'uml' ? ['lab'] : []));
 }
 

@@ -19,9 +19,7 @@ bridge_address() { ip -n "$NAMESPACE" -4 -oneline address show "$BRIDGE" | awk '
 network_is_up() { [ "$(namespace_owner)" = "$LAB_DIR" ] && is_running "$REGISTRY_DIR/server"; }
 
 network_up() {
-  local image
   require_result "$(programs_path)"
-  for image in $(image_names); do require_result "$(image_path "$image")"; done
   lock_network
   if ! namespace_exists; then
     check_subnet_free
@@ -69,9 +67,12 @@ finish_bridge() {
 
 # registry_up: starts the registry with a copy of the prepared images, as machines may push others.
 registry_up() {
-  local image tries=0
+  local image path tries=0
   mkdir -p "$REGISTRY_DIR/storage"
-  for image in $(image_names); do cp -a --update "$(image_path "$image")/." "$REGISTRY_DIR/storage"; done
+  for image in $(image_names); do
+    path=$(image_path "$image")
+    [ ! -d "$path" ] || cp -a --update "$path/." "$REGISTRY_DIR/storage"
+  done
   is_running "$REGISTRY_DIR/server" && return
   cat >"$REGISTRY_DIR/config.yml" <<YAML
 version: 0.1
