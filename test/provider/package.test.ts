@@ -7,6 +7,7 @@ import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { type Environment, succeed } from '../support/environment';
 import { Installation, type Result, type Tarball } from '../support/installation';
+import { expectPlainPulumiToWork } from '../support/plain-pulumi';
 import { planOf } from '../support/plan/plan';
 import { projectRoot } from '../support/plugin';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
@@ -164,6 +165,10 @@ describe('the npm package', () => {
     const plan = await planOf(packaged);
     expect(plan.resources.filter(({ resource }) => resource.startsWith('ec2.Instance'))).toHaveLength(5);
     expect(plan).toEqual(await planOf(run));
+  });
+
+  it('runs preview, up and destroy by plain pulumi, with none of our variables', async () => {
+    await expectPlainPulumiToWork(installation.folder, environmentOf('n1', 'n2'), simulation);
   });
 
   describe('with a state that the clone has made', () => {

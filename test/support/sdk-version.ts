@@ -1,4 +1,4 @@
-/** Creates a copy of the project with another version of the Pulumi SDK. */
+/** Creates copies of the project, also with another version of the Pulumi SDK. */
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,11 +8,17 @@ import { projectRoot } from './plugin';
 /** Files that a run of the program doesn't need. */
 const LEFT_BEHIND = /^(\.git|\.state|node_modules|dist|coverage|test|bench|docs|Pulumi\..+\.yaml)$/;
 
-/** @returns the folder of the copy, which the caller removes */
-export function projectWithSdk(version: string): string {
-  const folder = fs.mkdtempSync(path.join(tmpdir(), `sdk-${version}-`));
+/** Copies the sources, without packages and build results. @returns the folder of the copy, which the caller removes */
+export function copyOfProject(): string {
+  const folder = fs.mkdtempSync(path.join(tmpdir(), 'copy-'));
   for (const name of fs.readdirSync(projectRoot).filter((one) => !LEFT_BEHIND.test(one)))
     fs.cpSync(path.join(projectRoot, name), path.join(folder, name), { recursive: true });
+  return folder;
+}
+
+/** @returns the folder of the copy, which the caller removes */
+export function projectWithSdk(version: string): string {
+  const folder = copyOfProject();
   const packages = path.join(folder, 'node_modules');
   // Packages that come with the SDK have priority over those of the project.
   linkPackages(path.join(installed(version), 'node_modules'), packages);

@@ -1,0 +1,27 @@
+/** Plain Pulumi in a clone that has its npm packages and nothing else. package.test.ts has the same for the package. */
+import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
+import * as path from 'node:path';
+import { expectPlainPulumiToWork } from '../support/plain-pulumi';
+import { projectRoot } from '../support/plugin';
+import { copyOfProject } from '../support/sdk-version';
+import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
+
+const { simulation, lan, key } = machinesForPulumi();
+const clone = copyOfProject();
+afterAll(() => {
+  rmSync(clone, { recursive: true });
+});
+
+test('a clone with an edited index.ts runs preview, up and destroy by plain pulumi, with none of our variables', async () => {
+  symlinkSync(path.join(projectRoot, 'node_modules'), path.join(clone, 'node_modules'));
+  appendFileSync(path.join(clone, 'index.ts'), "export const edited: string = 'yes';\n");
+  simulation.addMachines(2);
+  await lan.connect();
+  const nodes = new Map<string, SimulatedNode>([
+    ['n1', { role: 'manager' }],
+    ['n2', { role: 'worker' }],
+  ]);
+  const environment = simulatedEnvironment(lan.machines, key.path, nodes);
+  expect(await expectPlainPulumiToWork(clone, environment, simulation)).toHaveProperty('edited', 'yes');
+});
