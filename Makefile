@@ -49,63 +49,62 @@ help: ## list these targets
 	@echo 'ENV=<name> chooses the environment (Pulumi.<name>.yaml); currently $(ENV)'
 
 up: ## create or update the environment and show a summary; installs missing tools first
-	@exec tools/command up '$(ENV)' $(YES_OPTION) -- $(ARGS)
+	@exec setup/command up '$(ENV)' $(YES_OPTION) -- $(ARGS)
 
 preview: ## show what `make up` would change, without connecting to any machine
-	@exec tools/command preview '$(ENV)' -- $(ARGS)
+	@exec setup/command preview '$(ENV)' -- $(ARGS)
 
 review: ## describe the changes to each environment since BASE=origin/main, as a pull request comment
-	@exec tools/pull-request '$(BASE)'
+	@exec setup/command review -- '$(BASE)'
 
 drift: ## report manual changes (drift) without changing anything
-	@tools/setup npm toolchain
-	@exec node --import tsx tools/review/drift.ts '$(ENV)'
+	@exec setup/command drift '$(ENV)'
 
 down: ## delete the environment, its state and the machines created for it; ARGS can select single resources
-	@exec tools/command down '$(ENV)' $(YES_OPTION) -- $(ARGS)
+	@exec setup/command down '$(ENV)' $(YES_OPTION) -- $(ARGS)
 
 status: ## show nodes, quorum and services, with the reasons for problems, which make it fail; JSON=1, WATCH=1
-	@exec tools/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)
+	@exec setup/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)
 
 logs: ## print the logs of a service: SERVICE=home_httpd; SINCE=10m, TAIL=100, FOLLOW=1
-	@exec tools/command logs '$(ENV)' "$$SERVICE" $(if $(FOLLOW),--follow) $(if $(SINCE),--since "$$SINCE") $(if $(TAIL),--tail "$$TAIL")
+	@exec setup/command logs '$(ENV)' "$$SERVICE" $(if $(FOLLOW),--follow) $(if $(SINCE),--since "$$SINCE") $(if $(TAIL),--tail "$$TAIL")
 
 tasks: ## show current and earlier tasks of a service, with the reasons for failures: SERVICE=home_httpd
-	@exec tools/command tasks '$(ENV)' "$$SERVICE"
+	@exec setup/command tasks '$(ENV)' "$$SERVICE"
 
 update: ## update the operating systems of all nodes, one at a time, services going on; CHECK=1 only shows what, NODES= chooses
-	@exec tools/command update '$(ENV)' $(if $(CHECK),--check) --nodes "$$NODES"
+	@exec setup/command update '$(ENV)' $(if $(CHECK),--check) --nodes "$$NODES"
 
 off: ## stop all services in order and switch all machines off
-	@exec tools/command off '$(ENV)' $(YES_OPTION)
+	@exec setup/command off '$(ENV)' $(YES_OPTION)
 
 on: ## switch the machines on that can be woken, and bring the swarm and its services back
-	@exec tools/command on '$(ENV)' $(YES_OPTION)
+	@exec setup/command on '$(ENV)' $(YES_OPTION)
 
 volumes: ## list volumes with node, size, service and last backup; MOVE=shop_data TO=node3 moves one with its service
-	@exec tools/command volumes $(if $(MOVE),move '$(ENV)' "$$MOVE",'$(ENV)') $(if $(TO),--to "$$TO") $(if $(FROM),--from "$$FROM") $(if $(JSON),--json)
+	@exec setup/command volumes $(if $(MOVE),move '$(ENV)' "$$MOVE",'$(ENV)') $(if $(TO),--to "$$TO") $(if $(FROM),--from "$$FROM") $(if $(JSON),--json)
 
 backup: ## back up volumes, folders, the swarm's state and this project now; VERIFY=1 proves it by restoring elsewhere, LIST=1 only lists backups
-	@exec tools/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
+	@exec setup/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
 
 restore: ## set up the environment on new machines, with its data from the last backups, or those until BEFORE=2026-12-20; VOLUME=shop_data restores one volume of the running swarm
-	@exec tools/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE") $(if $(VOLUME),--volume "$$VOLUME") $(if $(NODE),--node "$$NODE") $(if $(FROM),--from "$$FROM")
+	@exec setup/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE") $(if $(VOLUME),--volume "$$VOLUME") $(if $(NODE),--node "$$NODE") $(if $(FROM),--from "$$FROM")
 
 outputs: ## print the environment's outputs as JSON
-	@exec tools/command outputs '$(ENV)' --json
+	@exec setup/command outputs '$(ENV)' --json
 
 # Keeps the command as typed; make would expand its dollar signs.
 override CMD := $(value CMD)
 export CMD
 
 run: ## run a command as root on all nodes or some: CMD='uptime' NODES='node1 worker'
-	@exec tools/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
+	@exec setup/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
 
 env: ## print shell settings for running pulumi directly: eval "$(make env)"
-	@tools/command env || { echo false; exit 1; }
+	@setup/command env || { echo false; exit 1; }
 
 setup: ## only install what the environment needs on this computer: npm packages, Pulumi, the lab's machine image
-	@exec tools/command setup '$(ENV)'
+	@exec setup/command setup '$(ENV)'
 
 test: ## run all tests, or some: PARTS='lint unit provider visualizer browser e2e'
 	@exec tools/test $(PARTS)
@@ -117,9 +116,7 @@ lint: ## check style and types
 	@exec tools/test lint
 
 reliability: ## inject faults into a running swarm, and write the results to docs/reliability.md
-	@tools/setup npm toolchain lab-docker
-	@env RELIABILITY_FILE=docs/reliability.md tools/run npx jest --selectProjects matrix --testPathPatterns test/matrix/reliability
-	@npx prettier --write --log-level warn docs/reliability.md
+	@exec tools/reliability
 
 reference: ## generate docs/environments.md, its JSON schema and docs/compose.md from the program's own schema
 	@exec tools/run node --import tsx tools/reference/main.ts

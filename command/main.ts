@@ -16,6 +16,7 @@ import { addPreview } from './preview';
 import { ProgramFailure } from './process';
 import { UsageError } from './project';
 import { addRestore } from './restore';
+import { addReview } from './review/subcommands';
 import { addRun } from './run';
 import { addSetup } from './setup';
 import { addStatus } from './status';
@@ -28,7 +29,7 @@ const SUBCOMMANDS = [
   ...[addInit, addPreview, addUp, addDown],
   ...[addStatus, addLogs, addTasks, addRun, addUpdate],
   ...[addOff, addOn, addVolumes, addBackup, addRestore],
-  ...[addOutputs, addEnv, addSetup, addCompletion],
+  ...[addReview, addOutputs, addEnv, addSetup, addCompletion],
 ];
 
 export function createProgram(): Command {

@@ -41,14 +41,14 @@ export class Project {
     return path.join(this.folder, '.state', ...parts);
   }
 
-  /** Installs what is missing or outdated of the npm packages and Pulumi, and these further parts. */
+  /** Installs Pulumi and its plugin if necessary, and these further parts of setup/install. */
   async setUp(...parts: string[]): Promise<void> {
     const env = this.scriptVariables;
     const found = locateToolchain(env);
-    const wanted = [...found.missing, ...parts];
+    const wanted = found.isComplete ? parts : ['toolchain', ...parts];
     const status = wanted.length > 0 ? await runProgram(INSTALL_SCRIPT, wanted, { env }) : 0;
     if (status !== 0) throw new ProgramFailure(status);
-    this.toolchain = found.missing.length === 0 ? found : undefined;
+    this.toolchain = found.isComplete ? found : undefined;
   }
 
   /** The variables that the project sets for Pulumi. Installs Pulumi if it is missing, but updates nothing. */

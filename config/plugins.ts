@@ -33,7 +33,7 @@ export function agentWarnings(): string[] {
 }
 
 /**
- * Returns true if remote commands run in the official plugin `command`, not in the project's replacement (tools/env).
+ * Returns true if remote commands run in the official plugin `command`, not in the project's replacement (setup/locate).
  */
 export function usesOfficialCommandPlugin(): boolean {
   return process.env.SWARM_COMMAND_PLUGIN === undefined;

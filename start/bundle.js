@@ -19,8 +19,7 @@ const entries = {
   program: { source: 'index.ts', external: FROM_PROJECT },
   library: { source: 'start/library.js', external: FROM_PROJECT, minify: true },
   'provider-swarm': { source: 'provider/main.ts', minify: true },
-  'provider-command': { source: 'tools/command-plugin/main.ts', minify: true },
-  review: { source: 'tools/review/main.ts', external: ['@pulumi/pulumi'] },
+  'provider-command': { source: 'setup/command-plugin/main.ts', minify: true },
   command: { source: 'command/start.ts', external: ['@pulumi/pulumi'], minify: true },
 };
 

@@ -42,4 +42,4 @@ jobs:
         env:
           GITHUB_TOKEN: ${{ github.token }}
           PULL_REQUEST: ${{ github.event.pull_request.number }}
-        run: node --import tsx tools/review/publish.ts comment review.md
+        run: setup/command comment review.md

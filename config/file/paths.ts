@@ -25,7 +25,7 @@ function homeFolder(): string {
   return process.env.HOME ?? os.homedir();
 }
 
-/** Returns the folder for all files outside the project's folder. Same rule in lab/lib/common.sh and tools/lib.sh. */
+/** Returns the folder for all files outside the project's folder. Same rule in lab/lib/common.sh and setup/lib.sh. */
 export function cacheFolder(): string {
   const { SWARM_CACHE, XDG_CACHE_HOME } = process.env;
   const caches = XDG_CACHE_HOME ?? path.join(homeFolder(), '.cache');

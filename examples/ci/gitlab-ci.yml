@@ -16,7 +16,7 @@ preview:
   script:
     - OUTPUT=review.md make review BASE="$CI_MERGE_REQUEST_DIFF_BASE_SHA"
   after_script:
-    - node --import tsx tools/review/publish.ts comment review.md
+    - setup/command comment review.md
   artifacts:
     when: always
     paths: [review.md]

@@ -15,7 +15,7 @@ describe("the project's own plugin command on another machine", () => {
   let server: SshServer;
 
   beforeAll(async () => {
-    plugin = await Plugin.start('tools/command-plugin/pulumi-resource-command');
+    plugin = await Plugin.start('setup/command-plugin/pulumi-resource-command');
   });
   afterAll(() => plugin.stop());
   beforeEach(async () => {

@@ -21,7 +21,7 @@ describe("the project's own plugin command", () => {
   let folder: string;
 
   beforeAll(async () => {
-    plugin = await Plugin.start('tools/command-plugin/pulumi-resource-command');
+    plugin = await Plugin.start('setup/command-plugin/pulumi-resource-command');
   });
   afterAll(() => plugin.stop());
   beforeEach(() => {
@@ -169,7 +169,7 @@ describe("the project's own plugin command", () => {
   });
 
   it('ends what it has started when the run is cancelled, and the command can clean up', async () => {
-    const doomed = await Plugin.start('tools/command-plugin/pulumi-resource-command');
+    const doomed = await Plugin.start('setup/command-plugin/pulumi-resource-command');
     const server = await new SshServer().start();
     const trap = `trap 'echo cleaned > ${folder}/cleaned; exit 1' TERM; touch ${folder}/started; sleep 60 & wait`;
     const running = [

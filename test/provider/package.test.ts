@@ -121,6 +121,22 @@ describe('the npm package', () => {
     expect(state).not.toContain('library.js');
   });
 
+  it('reviews a change against a commit, and finds no drift', async () => {
+    const git =
+      'git init -q && git add . && git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -qm first';
+    expect(await installation.run('sh', ['-c', git])).toMatchObject({ status: 0 });
+    const before = installation.read('Pulumi.home.yaml');
+    const config = { 'swarm:environment': environmentOf('n1') };
+    installation.write('Pulumi.home.yaml', stringify({ ...(parse(before) as object), config }));
+    const review = await installation.command(['review', 'HEAD']);
+    installation.write('Pulumi.home.yaml', before);
+    expect([review.status, review.text]).toEqual([0, expect.stringContaining('leave**: `n2`')]);
+    expect(await installation.command(['drift'])).toMatchObject({
+      status: 0,
+      text: 'home: nothing was changed by hand\n',
+    });
+  });
+
   it('passes the options of a command to the nodes', async () => {
     const { text } = await installation.command([
       'run',

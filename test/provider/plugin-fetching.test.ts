@@ -44,7 +44,7 @@ describe('where plugins can be fetched', () => {
 
   async function pulumi(environment: Record<string, string>, ...command: string[]): Promise<void> {
     const { port } = server.address() as AddressInfo;
-    const script = 'eval "$(tools/command env)" && cd "$PROJECT" && pulumi "$@"';
+    const script = 'eval "$(setup/command env)" && cd "$PROJECT" && pulumi "$@"';
     const { PATH, SWARM_CACHE } = process.env;
     await run('bash', ['-c', script, 'pulumi', ...command], {
       cwd: projectRoot,

@@ -16,10 +16,10 @@ export class Clone {
   readonly programs = join(this.base, 'bin');
 
   constructor() {
-    cpSync(join(project, 'tools'), join(this.root, 'tools'), {
-      recursive: true,
-      filter: (path) => !/\.ts$|command-plugin/.test(path),
-    });
+    for (const folder of ['setup', 'tools']) {
+      const filter = (path: string): boolean => !/\.ts$|command-plugin/.test(path);
+      cpSync(join(project, folder), join(this.root, folder), { recursive: true, filter });
+    }
     // The command finds the scripts from where its bundle is.
     this.write(
       'start/bundle.js',
@@ -27,7 +27,7 @@ export class Clone {
       exports.bundle = (name) => (require('fs').cpSync(require('${project}/start/bundle').bundle(name), file), file);`,
     );
     // Set-up has tests of its own.
-    this.script('tools/setup', '');
+    this.script('setup/install', '');
     cpSync(join(project, 'start/run.js'), join(this.root, 'start/run.js'));
     cpSync(join(project, 'package.json'), join(this.root, 'package.json'));
     for (const name of ['@pulumi/pulumi', 'esbuild'])
@@ -94,7 +94,7 @@ export class Clone {
 
   /** Runs the command, as the Makefile does. */
   command(args: string, environment: Record<string, string> = {}): SpawnSyncReturns<string> {
-    return this.bash(`exec tools/command ${args}`, environment);
+    return this.bash(`exec setup/command ${args}`, environment);
   }
 
   /** Runs bash in the clone, with nothing of the surrounding settings but PATH. */

@@ -7,7 +7,7 @@ import { type EngineLog } from '../../provider/protocol/engine';
 import { Operations } from '../../provider/protocol/operations';
 import { decode, encode, UNKNOWN_SENTINEL, type PlainStruct, type Value } from '../../provider/protocol/values';
 import { provider } from '../../provider/provider';
-import { type PlannedResource, type Resources } from '../../tools/review/plan';
+import { type PlannedResource, type Resources } from '../../command/review/plan';
 import { record, Secret, UNKNOWN } from './record';
 
 /** @throws Error if the program or the provider refuses the settings */

@@ -12,7 +12,7 @@ export const program = status === 0 ? stdout.trim() : undefined;
 /** Groups tests that need the docker command. Without it, they are skipped, and the title says what is missing. */
 export function describeDocker(name: string, tests: () => void): void {
   if (program !== undefined) describe(name, tests);
-  else describe.skip(`${name} (no docker 23 or later here: tools/setup docker-cli)`, tests);
+  else describe.skip(`${name} (no docker 23 or later here: setup/install tools/docker-cli)`, tests);
 }
 
 /** Returns the output of `docker stack config` for a compose file. @throws Error with docker's error message */

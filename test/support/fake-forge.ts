@@ -1,4 +1,4 @@
-/** Simulates the parts of the GitHub and GitLab APIs that tools/review/forge.ts uses, with comments and issues. */
+/** Simulates the parts of the GitHub and GitLab APIs that command/review/forge.ts uses, with comments and issues. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';

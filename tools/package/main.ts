@@ -22,6 +22,7 @@ const SOURCES = [
   'environment',
   'operations',
   'provider',
+  'setup',
   'start',
   'tools',
   'package.json',

@@ -24,14 +24,14 @@ function callsOf(command: string): string[] {
 }
 
 test.each([
-  ['tools/command preview', /^preview --stack cloud --suppress-outputs$/],
-  ['tools/command up', /^up --stack cloud --yes/],
-  ['tools/command down', /^destroy --stack cloud --yes$/],
+  ['setup/command preview', /^preview --stack cloud --suppress-outputs$/],
+  ['setup/command up', /^up --stack cloud --yes/],
+  ['setup/command down', /^destroy --stack cloud --yes$/],
 ])('%s fetches it first for an environment on AWS', (command, operation) => {
   expect(callsOf(`${command} cloud`).slice(0, 2)).toEqual([FETCH, expect.stringMatching(operation) as string]);
 });
 
-test.each(['tools/command preview', 'tools/command up', 'tools/command down'])(
+test.each(['setup/command preview', 'setup/command up', 'setup/command down'])(
   '%s leaves it alone for any other',
   (command) => {
     const calls = callsOf(`${command} home`);
@@ -43,7 +43,7 @@ test.each(['tools/command preview', 'tools/command up', 'tools/command down'])(
 test('is not fetched again where it is', () => {
   const folder = `${clone.cache}/pulumi/plugins/resource-aws-v${VERSION}`;
   const install = `mkdir -p ${folder} && install -m 755 /bin/true ${folder}/pulumi-resource-aws`;
-  expect(callsOf(`${install} && tools/command preview cloud`)).not.toContain(FETCH);
+  expect(callsOf(`${install} && setup/command preview cloud`)).not.toContain(FETCH);
   clone.program('pulumi-resource-aws', 'true');
-  expect(callsOf(`rm -r ${folder} && tools/command preview cloud`)).not.toContain(FETCH);
+  expect(callsOf(`rm -r ${folder} && setup/command preview cloud`)).not.toContain(FETCH);
 });

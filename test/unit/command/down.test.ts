@@ -58,7 +58,7 @@ describe('make down', () => {
 
   it('fails where Pulumi can’t say whether there is anything', () => {
     clone.pulumi('echo "error: no credentials" >&2; exit 255');
-    const { status, stderr } = clone.bash('PULUMI_BACKEND_URL=s3://states tools/command down dev');
+    const { status, stderr } = clone.bash('PULUMI_BACKEND_URL=s3://states setup/command down dev');
     expect([status, stderr]).toEqual([1, expect.stringContaining("can't find out whether environment dev exists")]);
     expect(stderr).toContain('no credentials');
   });

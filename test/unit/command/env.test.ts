@@ -12,15 +12,15 @@ afterEach(() => {
   clone.remove();
 });
 
-/** The value that a shell has after eval "$(tools/command env)"; `unset` when it has none. */
+/** The value that a shell has after eval "$(setup/command env)"; `unset` when it has none. */
 function valueOf(name: string, environment: Record<string, string> = {}): string {
-  const { stdout, stderr } = clone.bash(`eval "$(tools/command env)" && printf %s "\${${name}-unset}"`, environment);
+  const { stdout, stderr } = clone.bash(`eval "$(setup/command env)" && printf %s "\${${name}-unset}"`, environment);
   expect(stderr).toBe('');
   return stdout;
 }
 
 test('nothing but settings is printed', () => {
-  const { stdout } = clone.bash('tools/command env');
+  const { stdout } = clone.bash('setup/command env');
   for (const line of stdout.trimEnd().split('\n')) expect(line).toMatch(/^export [A-Za-z_]+='/);
 });
 
@@ -35,14 +35,14 @@ test('the passphrase is for its owner only, and stays once it is made', () => {
   expect(statSync(clone.state).mode & 0o777).toBe(0o700);
   const passphrase = readFileSync(file, 'utf8');
   expect(passphrase.trim().length).toBeGreaterThan(40);
-  clone.bash('tools/command env');
+  clone.bash('setup/command env');
   expect(readFileSync(file, 'utf8')).toBe(passphrase);
 });
 
 test('applying the settings twice changes nothing', () => {
-  const once = clone.bash('eval "$(tools/command env)"; echo "$PATH $PULUMI_HOME $PULUMI_BACKEND_URL"').stdout;
+  const once = clone.bash('eval "$(setup/command env)"; echo "$PATH $PULUMI_HOME $PULUMI_BACKEND_URL"').stdout;
   const twice = clone.bash(
-    'eval "$(tools/command env)"; eval "$(tools/command env)"; echo "$PATH $PULUMI_HOME $PULUMI_BACKEND_URL"',
+    'eval "$(setup/command env)"; eval "$(setup/command env)"; echo "$PATH $PULUMI_HOME $PULUMI_BACKEND_URL"',
   );
   expect(twice.stdout).toBe(once);
 });
@@ -101,7 +101,7 @@ describe('the SSH agent', () => {
 });
 
 describe('the plugin command', () => {
-  const own = (): string => join(clone.root, 'tools/command-plugin/pulumi-resource-command');
+  const own = (): string => join(clone.root, 'setup/command-plugin/pulumi-resource-command');
   const installed = (pulumiFolder: string): string =>
     join(pulumiFolder, 'plugins', `resource-command-v${pluginVersion()}`, 'pulumi-resource-command');
   const path = (environment = {}): string[] => valueOf('PATH', environment).split(':');
@@ -115,7 +115,7 @@ describe('the plugin command', () => {
   test('is that of the clone whose settings it runs with, whichever clone was set up last', () => {
     const other = new Clone();
     const plugin = installed(valueOf('PULUMI_HOME'));
-    other.bash('tools/command env', { SWARM_CACHE: clone.cache });
+    other.bash('setup/command env', { SWARM_CACHE: clone.cache });
     other.remove();
     clone.write('plugin', '#!/bin/sh\necho "own $1"\n');
     const started = clone.bash(`chmod +x plugin && SWARM_COMMAND_PLUGIN="$PWD/plugin" '${plugin}' 127.0.0.1:1`);

@@ -5,22 +5,22 @@ beforeEach(() => {
   clone = new Clone();
   clone.environment('dev', 'machines: { kind: uml }');
   clone.environment('odroid');
-  clone.script('tools/setup', 'echo "$@"');
+  clone.script('setup/install', 'echo "$@"');
 });
 afterEach(() => {
   clone.remove();
 });
 
 it.each([
-  ['odroid', 'npm toolchain\n'],
-  ['dev', 'npm toolchain lab\n'],
+  ['odroid', 'npm\ntoolchain\n'],
+  ['dev', 'npm\ntoolchain lab\n'],
 ])('make setup installs what the machines of %s need', (environment, parts) => {
   expect(clone.command(`setup ${environment}`).stdout).toBe(parts);
 });
 
 it('make setup starts no installation if nothing is missing', () => {
   clone.program('pulumi-resource-command', '');
-  clone.bash('source tools/lib.sh; digest package-lock.json >"$NPM_STAMP"');
+  clone.bash('source setup/lib.sh; digest package-lock.json >"$NPM_STAMP"');
   expect(clone.command('setup odroid')).toMatchObject({ status: 0, stdout: '' });
 });
 

@@ -50,7 +50,7 @@ describe('a machine of which an ssh-rsa key alone is known', () => {
   });
 
   it('is no trouble for the plugin that the project brings along', () => {
-    process.env.SWARM_COMMAND_PLUGIN = 'tools/command-plugin/pulumi-resource-command';
+    process.env.SWARM_COMMAND_PLUGIN = 'setup/command-plugin/pulumi-resource-command';
     expect(warnings()).toEqual([]);
   });
 });

@@ -4,7 +4,18 @@ import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { projectRoot } from '../../support/plugin';
 
-const SOURCES = ['command', 'components', 'config', 'core', 'environment', 'lab', 'operations', 'provider', 'tools'];
+const SOURCES = [
+  'command',
+  'components',
+  'config',
+  'core',
+  'environment',
+  'lab',
+  'operations',
+  'provider',
+  'setup',
+  'tools',
+];
 /** Messages of Pulumi itself. */
 const NOT_OURS = '## Pulumi\n';
 

@@ -6,13 +6,13 @@ import { environmentIn, parseEnvironmentFile } from '../../../../config/file/env
 import { messageOf } from '../../../../core/errors';
 import { keysOf, type Key } from '../../../../tools/reference/markdown';
 import { environmentJsonSchema, type JsonSchema } from '../../../../tools/reference/schema';
-import { worthShowing } from '../../../../tools/review/changes';
-import { renderComment } from '../../../../tools/review/comment';
-import { planBetween } from '../../../../tools/review/compare';
-import { effectsOf } from '../../../../tools/review/effects';
-import { NO_PLAN, type Plan, type Resources } from '../../../../tools/review/plan';
-import { withoutEncryption } from '../../../../tools/review/revisions';
-import { changedSettings } from '../../../../tools/review/settings';
+import { worthShowing } from '../../../../command/review/changes';
+import { renderComment } from '../../../../command/review/comment';
+import { planBetween } from '../../../../command/review/compare';
+import { effectsOf } from '../../../../command/review/effects';
+import { NO_PLAN, type Plan, type Resources } from '../../../../command/review/plan';
+import { withoutEncryption } from '../../../../command/review/revisions';
+import { changedSettings } from '../../../../command/review/settings';
 import { declaredBy } from '../../../support/declared';
 import { liveInHome, PRIVATE_KEY } from '../../../support/environment-file';
 

@@ -16,7 +16,7 @@ test.each([
   ['leaves TypeScript on', '# typescript: false', '127.0.0.1:1'],
 ])('the built language host %s if Pulumi.yaml has %j', (_, options, args) => {
   clone.write('Pulumi.yaml', `runtime:\n  name: nodejs\n  ${options}\n`);
-  clone.write('tools/libexec/pulumi-language-nodejs', '#!/bin/sh\necho "$@"\n');
-  const script = 'tools/language-nodejs/pulumi-language-nodejs';
-  expect(clone.bash(`chmod +x tools/libexec/* && ${script} 127.0.0.1:1`).stdout).toBe(`${args}\n`);
+  clone.write('setup/libexec/pulumi-language-nodejs', '#!/bin/sh\necho "$@"\n');
+  const script = 'setup/language-nodejs/pulumi-language-nodejs';
+  expect(clone.bash(`chmod +x setup/libexec/* && ${script} 127.0.0.1:1`).stdout).toBe(`${args}\n`);
 });

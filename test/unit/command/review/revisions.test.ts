@@ -1,6 +1,6 @@
 /** Which environments a change concerns, and what becomes of encrypted values. */
-import { affectedBy, withoutEncryption } from '../../../../tools/review/revisions';
-import { changedSecrets } from '../../../../tools/review/settings';
+import { affectedBy, withoutEncryption } from '../../../../command/review/revisions';
+import { changedSecrets } from '../../../../command/review/settings';
 
 const file = (encrypted: string): string => `encryptionsalt: v1:salt
 config:

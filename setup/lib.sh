@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Shared by the scripts in tools/: paths, pinned versions, messages. To be sourced.
+# Shared by the scripts in setup/ and tools/: paths, pinned versions, messages. To be sourced.
 # Only uses features of bash 3.2, the version that macOS ships.
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -8,7 +8,7 @@ TOOLCHAINS=$CACHE/toolchain
 
 # The CLI's version is pinned in the Go modules, those of the plugins in package.json, so that each is written only
 # once.
-PULUMI_VERSION=$(sed -n 's|^.*github.com/pulumi/pulumi/pkg/v3 v\([0-9.]*\).*$|\1|p' "$ROOT/tools/pulumi/go.mod")
+PULUMI_VERSION=$(sed -n 's|^.*github.com/pulumi/pulumi/pkg/v3 v\([0-9.]*\).*$|\1|p' "$ROOT/setup/pulumi/go.mod")
 COMMAND_PLUGIN_VERSION=$(sed -n 's|^.*"@pulumi/command": *"\([0-9.]*\)".*$|\1|p' "$ROOT/package.json")
 # The first version with the resource option replaceWith.
 LOWEST_PULUMI_VERSION=3.207
@@ -22,9 +22,6 @@ fail() {
   [ $# -lt 2 ] || printf '  fix: %s\n' "$2" >&2
   exit 1
 }
-
-# is_packaged: true in the npm package, which is compiled already; false in a clone.
-is_packaged() { [ ! -e "$ROOT/start/bundle.js" ]; }
 
 # digest <file>...: prints a short digest of the files' contents.
 digest() {
@@ -41,7 +38,7 @@ within() {
 # built_toolchain, released_toolchain: print the folders of a toolchain built from Go modules and of the official
 # release.
 built_toolchain() {
-  printf '%s\n' "$TOOLCHAINS/built-$PULUMI_VERSION-$(digest "$ROOT"/tools/{pulumi,language-nodejs}/go.{mod,sum} "$ROOT/tools/language-nodejs/pulumi-language-nodejs")"
+  printf '%s\n' "$TOOLCHAINS/built-$PULUMI_VERSION-$(digest "$ROOT"/setup/{pulumi,language-nodejs}/go.{mod,sum} "$ROOT/setup/language-nodejs/pulumi-language-nodejs")"
 }
 released_toolchain() { printf '%s\n' "$TOOLCHAINS/release-$PULUMI_VERSION"; }
 
@@ -111,13 +108,13 @@ go_settings() {
   export GOCACHE=$1/build GOMODCACHE=$1/modules GOTMPDIR=$1/tmp
 }
 
-# build_tool <folder in tools/> <module> <package in it> <target folder>: compiles a program of Pulumi, without gRPC tracing
+# build_tool <folder with go.mod, from the root> <module> <package in it> <target folder>: compiles a program of Pulumi, without gRPC tracing
 # and debug information, which would take a tenth of the build time.
 build_tool() {
   local version
-  version=$(sed -n "s|^.*$2 \(v[^ ]*\).*\$|\1|p" "$ROOT/tools/$1/go.mod")
+  version=$(sed -n "s|^.*$2 \(v[^ ]*\).*\$|\1|p" "$ROOT/$1/go.mod")
   say "compiling $2/$3 $version"
-  (cd "$ROOT/tools/$1" && go build -v -trimpath -tags osusergo,grpcnotrace -gcflags=all=-dwarf=false \
+  (cd "$ROOT/$1" && go build -v -trimpath -tags osusergo,grpcnotrace -gcflags=all=-dwarf=false \
     -ldflags "-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=$version" -o "$4/" "$2/$3") ||
     fail "$2/$3 $version could not be built from Go modules" \
       "see above; if modules can't be downloaded, set GOPROXY to a reachable Go module proxy, or install Pulumi and add it to PATH"

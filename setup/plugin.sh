@@ -5,7 +5,7 @@
 # The command sets it; see command/pulumi/settings.ts.
 export PULUMI_HOME=${PULUMI_HOME:-$CACHE/pulumi}
 NO_RELEASE=$TOOLCHAINS/no-release
-OWN_PLUGIN=$ROOT/tools/command-plugin/pulumi-resource-command
+OWN_PLUGIN=$ROOT/setup/command-plugin/pulumi-resource-command
 INSTALLED=plugins/resource-command-v$COMMAND_PLUGIN_VERSION/pulumi-resource-command
 
 # official_command_plugin: prints the folder that must be added to PATH to find the official plugin; nothing if Pulumi

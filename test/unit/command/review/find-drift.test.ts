@@ -1,6 +1,6 @@
 /** When the absence of differences means that nothing was changed by hand. */
-import { findDrift } from '../../../../tools/review/find-drift';
-import { NO_PLAN, readPlan } from '../../../../tools/review/plan';
+import { findDrift } from '../../../../command/review/find-drift';
+import { NO_PLAN, readPlan } from '../../../../command/review/plan';
 
 const step = (op: string): object => ({
   op,

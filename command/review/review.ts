@@ -1,15 +1,15 @@
 /**
  * Describes the effects of the current changes on each environment, as a pull request comment in Markdown.
- * Arguments: the revision to compare with, such as origin/main; and `shared` if the state is in a shared backend
- * (tools/pull-request), in which case the preview is that of `make preview`. Otherwise both revisions are previewed
- * with an empty state and compared, which needs no secrets. The variable OUTPUT sets the output file; default: standard
- * output. The exit status is 1 if a preview fails, unless it did so before and MAY_FAIL names its environment.
+ * With a shared backend, the preview is that of `preview`. Otherwise both revisions are previewed with an empty state and
+ * compared, which needs no secrets.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { messageOf } from '../../core/errors';
 import { readText } from '../../core/read-text';
+import type { Project } from '../project';
+import { hasOwnBackend } from '../pulumi/settings';
 import { failedBefore, renderComment, renderFailure, type Reviewed } from './comment';
 import { planBetween } from './compare';
 import { NO_PLAN } from './plan';
@@ -70,9 +70,14 @@ async function review(folder: string, revision: string, hasState: boolean): Prom
   ];
 }
 
-async function main([revision = 'origin/main', state]: readonly string[]): Promise<void> {
+/**
+ * Writes the comment to the file in the variable OUTPUT, or to standard output. The exit status is 1 if a preview fails,
+ * unless it did so before and MAY_FAIL names its environment.
+ */
+export async function writeReview(project: Project, revision: string): Promise<void> {
+  await project.setUp();
   const { OUTPUT, MAY_FAIL = '' } = process.env;
-  const reviewed = await review(process.cwd(), revision, state === 'shared').catch((error: unknown) => {
+  const reviewed = await review(project.folder, revision, !hasOwnBackend(project.folder)).catch((error: unknown) => {
     if (OUTPUT) writeFileSync(OUTPUT, renderFailure(messageOf(error)));
     throw error;
   });
@@ -86,8 +91,3 @@ async function main([revision = 'origin/main', state]: readonly string[]): Promi
     process.exitCode = 1;
   }
 }
-
-main(process.argv.slice(2)).catch((error: unknown) => {
-  console.error(`error: ${messageOf(error)}`);
-  process.exitCode = 2;
-});

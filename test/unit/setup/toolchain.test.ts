@@ -7,7 +7,7 @@ let clone: Clone;
 beforeEach(() => {
   clone = new Clone();
   clone.bash(
-    `source tools/lib.sh; folder=$(released_toolchain)/bin; mkdir -p "$folder"; install /bin/true "$folder/pulumi"`,
+    `source setup/lib.sh; folder=$(released_toolchain)/bin; mkdir -p "$folder"; install /bin/true "$folder/pulumi"`,
   );
 });
 afterEach(() => {
@@ -16,7 +16,7 @@ afterEach(() => {
 
 /** @returns the folder that is put on PATH; empty when Pulumi is on it */
 const added = (): string => {
-  const { stdout, stderr } = clone.bash('source tools/lib.sh; toolchain_bin');
+  const { stdout, stderr } = clone.bash('source setup/lib.sh; toolchain_bin');
   expect(stderr).toBe('');
   return stdout.trim();
 };

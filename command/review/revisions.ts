@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parseDocument, visit, isMap, isPair, isScalar } from 'yaml';
+import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
 
 const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
@@ -99,6 +100,8 @@ export function prepareCopy(copy: string, packages: string): void {
   };
   const modules = path.join(packages, 'node_modules');
   if (existsSync(modules) && lockOf(copy) === lockOf(packages)) symlinkSync(modules, path.join(copy, 'node_modules'));
+  // In a clone, make installs them.
+  else if (isPackaged()) execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit'], { cwd: copy, stdio: 'pipe' });
   for (const name of environmentsIn(copy)) {
     const file = path.join(copy, `Pulumi.${name}.yaml`);
     const read = readText(file);

@@ -1,10 +1,10 @@
 /** What a comment for a pull request says of plans. */
 import * as fc from 'fast-check';
 import { mapValues } from '../../../../core/records';
-import { renderComment, type Reviewed } from '../../../../tools/review/comment';
-import { planBetween } from '../../../../tools/review/compare';
-import { codeBlock, codeSpan, md } from '../../../../tools/review/markdown';
-import { NO_PLAN, type PlannedResource, type Resources } from '../../../../tools/review/plan';
+import { renderComment, type Reviewed } from '../../../../command/review/comment';
+import { planBetween } from '../../../../command/review/compare';
+import { codeBlock, codeSpan, md } from '../../../../command/review/markdown';
+import { NO_PLAN, type PlannedResource, type Resources } from '../../../../command/review/plan';
 
 const resource = (type: string, name: string, inputs: object = {}): [string, PlannedResource] => [
   `${type}::${name}`,

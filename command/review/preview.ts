@@ -1,8 +1,10 @@
-/** Runs `make preview` and parses its output. */
+/** Runs `preview` in a process of its own, and parses its output. */
 import { execFile } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
+import { isPackaged } from '../../core/command-line';
+import { home } from '../scripts';
 import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
 
 /** Variables to remove, so that the folder has its own empty state and its own passphrase. */
@@ -23,13 +25,13 @@ export async function preview(
   options: readonly string[] = [],
   env = process.env,
 ): Promise<Plan> {
-  const args = [
-    '--no-print-directory',
-    'preview',
-    `ENV=${environment}`,
-    `ARGS=--json --show-sames --show-replacement-steps ${options.join(' ')}`,
-  ];
-  return promisify(execFile)('make', args, { cwd, env, maxBuffer: 2 ** 30, timeout: LONGEST_MS }).then(
+  const all = ['--json', '--show-sames', '--show-replacement-steps', ...options];
+  // A clone runs the command of the revision itself, which make starts in every release.
+  const [program, args] = isPackaged()
+    ? [process.execPath, [path.join(home, 'command/pulumi-swarm.js'), 'preview', environment, '--', ...all]]
+    : ['make', ['--no-print-directory', 'preview', `ENV=${environment}`, `ARGS=${all.join(' ')}`]];
+  const settings = { cwd, env: { ...env, SWARM_PROJECT: cwd }, maxBuffer: 2 ** 30, timeout: LONGEST_MS };
+  return promisify(execFile)(program, args, settings).then(
     ({ stdout }) => readPlan(stdout),
     (error: unknown) => {
       const { stdout, stderr, message } = error as Error & Record<'stdout' | 'stderr', string>;
@@ -65,5 +67,5 @@ function failedPlan(stdout: string, stderr: string): Plan {
     // The output contains no JSON.
   }
   const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !/^make(\[\d+\])?: \*\*\*/.test(line));
-  return { ...NO_PLAN, errors: [lines.slice(-40).join('\n') || 'make preview failed'] };
+  return { ...NO_PLAN, errors: [lines.slice(-40).join('\n') || 'the preview failed'] };
 }

@@ -1,7 +1,7 @@
 /** What CI puts into GitHub and GitLab. */
-import { forgeOf, type Variables } from '../../../../tools/review/forge';
-import { MARK } from '../../../../tools/review/comment';
-import { publishComment, publishDrift } from '../../../../tools/review/publish';
+import { forgeOf, type Variables } from '../../../../command/review/forge';
+import { MARK } from '../../../../command/review/comment';
+import { publishComment, publishDrift } from '../../../../command/review/publish';
 import { FakeForge } from '../../../support/fake-forge';
 
 describe.each([

@@ -3,6 +3,8 @@
  * an issue: opens it, updates it, and closes it when there is no drift any more. Exit status: 0 without drift, 1 with
  * drift, 2 if not everything could be checked.
  */
+import { commandLine } from '../../core/command-line';
+import type { Target } from '../environment';
 import { findDrift } from './find-drift';
 import { forgeOf } from './forge';
 import { codeBlock } from './markdown';
@@ -12,11 +14,10 @@ import { publishDrift } from './publish';
 /** Maximum length of an issue. GitHub allows 65,536 characters. */
 const LONGEST = 60_000;
 
-const ADVICE = '`make up ARGS=--refresh` puts this back. To keep a change, write it into the environment file.';
-
-async function main([environment = '']: readonly string[]): Promise<void> {
-  const stored = await preview(process.cwd(), environment);
-  const { lines, unknown } = findDrift(stored, await preview(process.cwd(), environment, ['--refresh']));
+export async function reportDrift({ project, environment }: Target): Promise<void> {
+  await project.setUp();
+  const stored = await preview(project.folder, environment);
+  const { lines, unknown } = findDrift(stored, await preview(project.folder, environment, ['--refresh']));
   const note = stored.changes.length > 0 ? ['This includes changes that have not been deployed yet.'] : [];
   const drift = lines.length > 0 ? [...lines, ...note].join('\n') : undefined;
   if (drift !== undefined) console.log(drift);
@@ -26,11 +27,7 @@ async function main([environment = '']: readonly string[]): Promise<void> {
   if (drift === undefined) console.log(`${environment}: nothing was changed by hand`);
   else process.exitCode = 1;
   if (!process.env.GITHUB_TOKEN && !process.env.GITLAB_TOKEN) return;
-  const text = drift && `${ADVICE}\n\n${codeBlock(drift.slice(0, LONGEST), 'diff')}\n`;
+  const advice = `\`${commandLine('up', environment, '--refresh')}\` puts this back. To keep a change, write it into the environment file.`;
+  const text = drift && `${advice}\n\n${codeBlock(drift.slice(0, LONGEST), 'diff')}\n`;
   await publishDrift(forgeOf(process.env), environment, text);
 }
-
-main(process.argv.slice(2)).catch((error: unknown) => {
-  console.error(`error: ${error instanceof Error ? error.message : String(error)}`);
-  process.exitCode = 2;
-});

@@ -1,0 +1,36 @@
+/** The subcommands for CI (docs/pull-requests.md). Their code is loaded on demand, as it includes the whole provider. */
+import { readFileSync } from 'node:fs';
+import type { Command } from 'commander';
+import { messageOf } from '../../core/errors';
+import { environmentCommand, targetOf } from '../environment';
+import { Project } from '../project';
+
+export function addReview(program: Command): void {
+  program
+    .command('review')
+    .description('describe what the changes since a revision do to each environment, as a pull request comment')
+    .argument('[revision]', 'git revision to compare with', 'origin/main')
+    .action(async (revision: string) => {
+      const { writeReview } = await import('./review');
+      await writeReview(Project.find(), revision).catch(reportUnknown);
+    });
+  program
+    .command('comment <file>')
+    .description('post the output of `review` to the pull request on GitHub or GitLab, in place of the previous one')
+    .action(async (file: string) => {
+      const [{ publishComment }, { forgeOf }] = await Promise.all([import('./publish'), import('./forge')]);
+      await publishComment(forgeOf(process.env), readFileSync(file, 'utf8'));
+    });
+  environmentCommand(program, 'drift', 'report manual changes (drift) without changing anything').action(
+    async (name: string | undefined) => {
+      const { reportDrift } = await import('./drift');
+      await reportDrift(targetOf(name)).catch(reportUnknown);
+    },
+  );
+}
+
+/** Status 1 stands for a finding, so a failure has status 2. */
+function reportUnknown(error: unknown): void {
+  console.error(`error: ${messageOf(error)}`);
+  process.exitCode = 2;
+}
