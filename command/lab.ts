@@ -3,11 +3,10 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { type } from 'node:os';
 import * as path from 'node:path';
-import { text } from 'node:stream/consumers';
 import { commandLine, isPackaged } from '../core/command-line';
 import type { Target } from './environment';
 import { labOf } from './environment-file';
-import { runProgram, statusUnlessInterrupted, waitForExit } from './process';
+import { runProgram, statusUnlessInterrupted, supervise } from './process';
 import { home } from './scripts';
 import { stackExists } from './state/stack';
 
@@ -41,8 +40,15 @@ export function labSharer({ project, environment }: Target, lab: string): string
 
 /** Boots the machines again after a restart of this computer. @returns true if any was off */
 export async function bootLab(lab: string): Promise<boolean> {
-  const child = spawn(LAB_SCRIPT, ['up'], { env: { ...process.env, LAB: lab }, stdio: ['inherit', 'pipe', 'inherit'] });
-  const [booted, exit] = await Promise.all([text(child.stdout), waitForExit(child)]);
+  let booted = '';
+  const exit = await supervise(() => {
+    const child = spawn(LAB_SCRIPT, ['up'], {
+      env: { ...process.env, LAB: lab },
+      stdio: ['inherit', 'pipe', 'inherit'],
+    });
+    child.stdout.on('data', (chunk: Buffer) => (booted += chunk.toString()));
+    return child;
+  });
   // The lab has printed which machine doesn't boot, if any. The others are still updated.
   return statusUnlessInterrupted(exit) !== 0 || booted.trim() !== '';
 }

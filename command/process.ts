@@ -19,20 +19,23 @@ export interface Exit {
 }
 
 /**
- * Waits for a child to end, also after SIGINT or SIGTERM.
+ * Starts a child and waits for its end, also after SIGINT or SIGTERM.
  * @param onSignal by default passes SIGTERM on, which make sends to this process only. Ctrl-C reaches the child by itself.
  */
-export async function waitForExit(
-  child: ChildProcess,
-  onSignal = (signal: NodeJS.Signals): unknown => signal === 'SIGTERM' && child.kill(signal),
+export async function supervise(
+  start: () => ChildProcess,
+  onSignal = (signal: NodeJS.Signals, child: ChildProcess): unknown => signal === 'SIGTERM' && child.kill(signal),
 ): Promise<Exit> {
   let isInterrupted = false;
+  let child: ChildProcess;
   const listener = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
-    onSignal(signal);
+    onSignal(signal, child);
   };
+  // Before the start, or a signal could end this process and leave the child behind.
   process.on('SIGINT', listener).on('SIGTERM', listener);
   try {
+    child = start();
     const [status, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
     return { status: status ?? 128 + constants.signals[signal], isInterrupted };
   } finally {
@@ -42,7 +45,7 @@ export async function waitForExit(
 
 /** Runs a program in this terminal. @returns its exit status @throws ProgramFailure if it was interrupted */
 export async function runProgram(file: string, args: readonly string[], options: SpawnOptions): Promise<number> {
-  return statusUnlessInterrupted(await waitForExit(spawn(file, args, { stdio: 'inherit', ...options })));
+  return statusUnlessInterrupted(await supervise(() => spawn(file, args, { stdio: 'inherit', ...options })));
 }
 
 /** @throws ProgramFailure if the program was interrupted */

@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import type { Target } from '../environment';
-import { waitForExit, type Exit } from '../process';
+import { supervise, type Exit } from '../process';
 import { recordProcess } from '../state/recover';
 import { EventLog, type EventListener } from './event-log';
 import { printSteps } from './steps';
@@ -29,18 +29,20 @@ export async function runOperation(
   };
   const events = new EventLog(listen, variables.TMPDIR ?? tmpdir(), chosenEventLog(folder, options));
   const isShortened = !process.stdout.isTTY && !process.env.SWARM_VERBOSE;
-  try {
+  let forgetProcess: (() => void) | undefined;
+  const start = (): ChildProcess => {
     const child = spawn('pulumi', [operation, '--stack', target.environment, ...options, ...events.args], {
       cwd: folder,
       env: { ...variables, ...EventLog.variables },
       stdio: ['inherit', isShortened ? 'pipe' : 'inherit', 'inherit'],
     });
     if (child.stdout) printSteps(child.stdout);
-    const forget = recordProcess(target, child.pid);
-    const exit = await waitForExit(child, (signal) => {
-      signals.pass(signal, child);
-    });
-    if (exit.status === 0) forget();
+    forgetProcess = recordProcess(target, child.pid);
+    return child;
+  };
+  try {
+    const exit = await supervise(start, signals.pass.bind(signals));
+    if (exit.status === 0) forgetProcess?.();
     return exit;
   } finally {
     events.close();
