@@ -6,14 +6,27 @@ import { declaredMounts, localNames, policyOf, type VolumePolicies } from '../vo
 /** Triggers for rebalancing, by any names, such as the ids of the nodes that accept tasks. */
 export type Triggers = Readonly<Record<string, unknown>>;
 
-/** Returns the names of the triggers that were added or have changed. */
+/**
+ * Returns the names of the triggers that were added or have changed. A value that only has a new name is neither: a
+ * renamed node keeps its id and its tasks.
+ */
 export function changedTriggers(before: Triggers = {}, wanted: Triggers = {}): string[] {
-  return Object.keys(wanted).filter((name) => before[name] !== wanted[name]);
+  const isRenamed = (name: string): boolean => {
+    const [former, ...others] = namesWith(before, wanted[name]);
+    const isUnique = others.length === 0 && namesWith(wanted, wanted[name]).length === 1;
+    return former !== undefined && isUnique && !(former in wanted) && !(name in before);
+  };
+  return Object.keys(wanted).filter((name) => before[name] !== wanted[name] && !isRenamed(name));
 }
 
-/** Returns the triggers that are equal in both. */
+function namesWith(triggers: Triggers, value: unknown): string[] {
+  return Object.keys(triggers).filter((name) => triggers[name] === value);
+}
+
+/** Returns the triggers of `one` that `other` has as well, possibly under another name. */
 export function commonTriggers(one: Triggers = {}, other: Triggers = {}): Triggers {
-  return Object.fromEntries(Object.entries(one).filter(([name, value]) => other[name] === value));
+  const changed = new Set(changedTriggers(other, one));
+  return Object.fromEntries(Object.entries(one).filter(([name]) => !changed.has(name)));
 }
 
 /**

@@ -11,6 +11,16 @@ describe('a reason to spread tasks anew', () => {
     expect(changedTriggers(undefined, undefined)).toEqual([]);
   });
 
+  it('are unchanged when a node is renamed, but not when its name goes to another machine', () => {
+    const [before, renamed] = [
+      { n1: 'a', n2: 'b' },
+      { n1: 'a', renamed: 'b' },
+    ];
+    expect(changedTriggers(before, renamed)).toEqual([]);
+    expect(commonTriggers(renamed, before)).toEqual(renamed);
+    expect(changedTriggers(before, { n1: 'a', n2: 'c', renamed: 'b' })).toContain('n2');
+  });
+
   it('is none a second time, for as long as it is not withdrawn', () => {
     fc.assert(
       fc.property(reasons, reasons, (before, wanted) => {
