@@ -1,103 +1,108 @@
-/** The states that released versions wrote (test/released): this version opens them whole. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import * as path from 'node:path';
-import { type EngineEvent } from '@pulumi/pulumi/automation';
-import { changesOf, succeed } from '../support/environment';
-import { projectRoot } from '../support/plugin';
-import { pulumi } from '../support/pulumi';
-import { loginKeyOf, readReleased, releasedEnvironments, scriptsRunOn } from '../support/released';
-import { machinesForPulumi } from '../support/simulation/for-pulumi';
-import { restore } from '../support/simulation/restore';
+/** Swarms of simulated machines that released versions set up (test/released): this version takes them over. */
+import {
+  hostConversion,
+  readReleased,
+  releasedEnvironments,
+  type SimulatedEnvironment,
+} from '../support/released/fixtures';
+import { ReleasedMachines } from '../support/released/machines';
+import { realChanges } from '../support/released/project';
 
-const RELEASED = path.join(projectRoot, 'test/released');
-const releases = readdirSync(RELEASED, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+describe.each(releasedEnvironments())('the state that %s wrote for its environment %s', (release, name) => {
+  const released = readReleased(release, name);
+  const { nodes } = released.config;
+  const conversion = hostConversion(released.state);
+  // Since 1764206, a service is pinned to the node with its volume if that is backed up.
+  const pinned = name === 'combined' ? ['data_database'] : [];
+  const firstChanges = [...conversion, ...pinned.map(() => 'update swarm:index:Stack data')];
+  const worker = nodes.find(({ role }) => role === 'worker')?.name;
+  let machines: ReleasedMachines;
 
-describe.each(releases.map(({ name }) => name))('the state that %s wrote', (release) => {
-  const from = path.join(RELEASED, release);
-  let folder: string;
-
-  beforeEach(() => {
-    folder = mkdtempSync(path.join(tmpdir(), 'released-'));
-    // Pulumi writes into the environment's file when it makes a stack.
-    for (const file of [path.join(projectRoot, 'Pulumi.yaml'), path.join(from, 'Pulumi.dev.yaml')]) {
-      cpSync(file, path.join(folder, path.basename(file)));
-    }
-    symlinkSync(path.join(projectRoot, 'provider'), path.join(folder, 'provider'));
-  });
-  afterEach(() => {
-    rmSync(folder, { recursive: true });
-  });
-
-  it('is opened without a resource that is removed, replaced or made again', async () => {
-    const environment = {
-      PULUMI_BACKEND_URL: `file://${folder}`,
-      PULUMI_CONFIG_PASSPHRASE: readFileSync(path.join(from, 'passphrase'), 'utf8').trim(),
-    };
-    await pulumi(['stack', 'init', 'dev', '--no-select', '--cwd', folder], { environment });
-    const state = path.join(from, 'state.json');
-    await pulumi(['stack', 'import', '--stack', 'dev', '--file', state, '--cwd', folder], { environment });
-    const operations: string[] = [];
-    const onEvent = ({ resourcePreEvent }: EngineEvent): void => {
-      if (resourcePreEvent) operations.push(`${resourcePreEvent.metadata.op} ${resourcePreEvent.metadata.type}`);
-    };
-    const file = path.join(folder, 'Pulumi.dev.yaml');
-    await pulumi(['preview', '--stack', 'dev', '--config-file', file], { environment, onEvent });
-    expect(operations.length).toBeGreaterThan(40);
-    const changes = operations.filter((operation) => !operation.startsWith('same '));
-    // That another computer's lab has another key is no change. Hosts were set up by commands, which have none for their end.
-    const hosts = ['create swarm:index:Host', 'delete command:remote:Command'];
-    expect(changes.filter((operation) => !hosts.includes(operation))).toEqual([]);
-  });
-});
-
-/** What engines and scripts are asked that changes something. */
-const CHANGE = /^(POST|DELETE) |^exec (set-up|daemon|install|force-new-cluster)$/;
-
-describe.each(releasedEnvironments())('the machines that %s has set up for its environment %s', (release, name) => {
-  const { config, secrets, state, swarm } = readReleased(release, name);
-  const { simulation, lan, key, createEnvironment } = machinesForPulumi(loginKeyOf(state));
-
-  it('are taken over as they are, one that is off in the next run', async () => {
-    simulation.addMachines(swarm.machines.length);
-    await lan.connect();
-    // The machines of this test have host keys and ports of their own.
-    const asHere = <Value>(value: Value): Value => {
-      const text = config.nodes.reduce((rest, { hostKey, port }, index) => {
-        const here = lan.machines[index];
-        return rest.replaceAll(hostKey, here?.hostKey ?? '').replaceAll(String(port), String(here?.port));
-      }, JSON.stringify(value));
-      return JSON.parse(text) as Value;
-    };
-    const stored = asHere(state);
-    restore(simulation, swarm, (machine) => scriptsRunOn(machine, stored));
-    const environment = await createEnvironment(`e2e-${name}`, {
-      ...asHere(config),
-      ssh: { user: 'root', privateKeyFile: key.path },
+  const members = (): Record<string, string> =>
+    Object.fromEntries(machines.simulation.swarm.members.map(({ machine, id }) => [machine.name, id]));
+  const expectUntouchedMachines = (): void => {
+    const { simulation, changed } = machines;
+    const updated = [...simulation.swarm.workload.services.values()].filter(({ ID, Version }) => {
+      return released.swarm.services.find((service) => service.ID === ID)?.Version.Index !== Version.Index;
     });
-    for (const [place, secret] of Object.entries(secrets)) await environment.encrypt(place, secret);
-    await environment.setState(stored);
+    expect(updated.map(({ Spec }) => Spec.Name)).toEqual(pinned);
+    // A pin takes labels of the node and a constraint of the service.
+    expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
+    if (pinned.length === 0) expect(changed).toEqual([]);
+    const tasks = simulation.swarm.workload
+      .list()
+      .filter(({ ServiceID }) => updated.some(({ ID }) => ID === ServiceID));
+    expect(tasks.map(({ DesiredState }) => DesiredState)).toEqual(pinned.map(() => 'running'));
+    expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp)).toEqual([]);
+  };
 
-    const changed: string[] = [];
-    const happens = ({ name: machine }: { name: string }): void => void changed.push(machine);
-    simulation.faults.add({ request: CHANGE, times: Infinity, happens });
-    const commands = stored.deployment.resources.filter(({ type }) => type === 'command:remote:Command');
-    const hosts = commands.map(({ urn }) => urn.replace(/.*::/, ''));
-    const expected = [
-      ...hosts.flatMap((host) => [`create Host ${host}`, `delete Command ${host}`]),
-      // Machines share a login, which stands in the provider's configuration by now.
-      ...['delete command default_1_2_1', 'update swarm swarm'],
-    ].sort();
-    expect(changesOf(succeed(await environment.preview({ refresh: true }))).sort()).toEqual(expected);
-    const last = simulation.machine('n3');
-    last.setPower('off');
-    const first = succeed(await environment.up());
-    expect(changesOf(first).sort()).toEqual(expected);
-    expect(first.text).toMatch(/warning: n3: connecting over SSH failed: .*\n.*\n? *the next run checks its host/);
-    last.setPower('on');
-    const rest = hosts.filter((host) => host.startsWith('n3')).map((host) => `update Host ${host}`);
-    expect(changesOf(succeed(await environment.up())).sort()).toEqual(rest.sort());
-    expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
-    expect([changed, simulation.machines.map(({ partsSetUp }) => partsSetUp)]).toEqual([[], [[], [], []]]);
+  beforeEach(async () => {
+    machines = new ReleasedMachines(`e2e-${name}`, released);
+    await machines.open();
+  });
+  afterEach(async () => {
+    await machines.close();
+    expect(machines.simulation.record.violations).toEqual([]);
+  });
+
+  it('is taken over by up without a restart or a new set-up, even if a machine is off', async () => {
+    const { project, simulation } = machines;
+    simulation.machine('n3').setPower('off');
+    const first = await project.run('up');
+    expect(realChanges(first)).toEqual(firstChanges);
+    simulation.machine('n3').setPower('on');
+    if (conversion.length > 0) {
+      expect(first.text).toMatch(/warning: n3: connecting over SSH failed: .*\n.*\n? *the next run checks its host/);
+      const unchecked = conversion.filter((change) => change.startsWith('create swarm:index:Host n3'));
+      expect((await project.run('up')).changes).toEqual(unchecked.map((change) => change.replace('create', 'update')));
+    }
+    expect((await project.run('up', '--refresh')).changes).toEqual([]);
+    expectUntouchedMachines();
+  });
+
+  it('loses no resource in a refresh as the first command, and is then taken over by up', async () => {
+    const { project } = machines;
+    const before = urnsOf(await project.state());
+    const { text } = await project.run('refresh');
+    expect(text).not.toMatch(/warning|error/);
+    expect(urnsOf(await project.state())).toEqual(before);
+    expect(realChanges(await project.run('up'))).toEqual(firstChanges);
+    expectUntouchedMachines();
+  });
+
+  // Managers alone add nothing to these cases.
+  if (worker === undefined) return;
+
+  it('has every node leave the swarm in a destroy as the first command', async () => {
+    await machines.project.run('destroy');
+    expect(machines.simulation.machines.filter(({ membership }) => membership).map(({ name }) => name)).toEqual([]);
+    expect(urnsOf(await machines.project.state())).toEqual([]);
+  });
+
+  it('loses only the removed worker in a first up that also renames a node', async () => {
+    const { config, project, simulation } = machines;
+    const { [worker]: _removed, ...staying } = members();
+    const rest = config.nodes.filter((node) => node.name !== worker);
+    const renamed = rest.at(-1)?.name ?? '';
+    const newNodes = rest.map((node) => (node.name === renamed ? { ...node, name: 'renamed' } : node));
+    await machines.configure({ ...config, nodes: newNodes });
+    const changes = realChanges(await project.run('up')).filter((change) => !conversion.includes(change));
+
+    expect(members()).toEqual(staying);
+    expect(simulation.machine(worker).membership).toBeUndefined();
+    expect(simulation.machine(renamed).hostname).toBe('renamed');
+    // Labels record which node has a volume.
+    const others = simulation.record.steps.filter(
+      (step) => !step.includes(` ${worker}`) && step !== `label ${renamed}`,
+    );
+    expect(others).toEqual([]);
+    // The preflight, and the hosts that list the members, are updated.
+    const concerned = new RegExp(`^update |[ -](${worker}|${renamed}|renamed)(-members)?$`);
+    expect(changes.filter((change) => !concerned.test(change))).toEqual([]);
   });
 });
+
+function urnsOf({ deployment }: SimulatedEnvironment['state']): string[] {
+  // The export of an empty state has no list.
+  return ('resources' in deployment ? deployment.resources : []).map(({ urn }) => urn).sort();
+}

@@ -17,6 +17,8 @@ export interface PulumiOptions {
   onEvent?: (event: EngineEvent) => void;
   /** Sends SIGINT, like Ctrl-C, when aborted. */
   interrupt?: AbortSignal;
+  /** A command that starts Pulumi, with its arguments. Default: none. */
+  wrapper?: readonly string[];
 }
 
 /**
@@ -27,9 +29,10 @@ const FEW_COLLECTIONS = { GOGC: '400' };
 
 /** Runs a command in the project's folder. @returns its standard output @throws Error if it fails */
 export async function pulumi(args: readonly string[], options: PulumiOptions = {}): Promise<string> {
-  const { environment = {}, onOutput, onEvent, interrupt } = options;
+  const { environment = {}, onOutput, onEvent, interrupt, wrapper = [] } = options;
   const events = onEvent && new EventLog(onEvent, tmpdir());
-  const child = spawn('pulumi', [...args, '--non-interactive', ...(events?.args ?? [])], {
+  const [program, ...before] = [...wrapper, 'pulumi'];
+  const child = spawn(program, [...before, ...args, '--non-interactive', ...(events?.args ?? [])], {
     cwd: projectRoot,
     env: { ...process.env, ...FEW_COLLECTIONS, ...environment, ...EventLog.variables },
     stdio: ['ignore', 'pipe', 'pipe'],

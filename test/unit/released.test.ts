@@ -1,12 +1,13 @@
 /** What released versions offered (test/released), which programs and environment files were written against. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { isRecord } from '../../core/records';
 import { schema } from '../../provider/schema';
+import { RELEASED, RELEASES } from '../support/released/fixtures';
 
 const ROOT = path.join(__dirname, '../..');
-const RELEASED = path.join(ROOT, 'test/released');
-const releases = readdirSync(RELEASED, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
 type Schema = Record<string, unknown>;
 
@@ -42,7 +43,7 @@ function placesIn(schema: Schema): Set<string> {
 const missing = (before: Iterable<string>, now: ReadonlySet<string>): string[] =>
   [...before].filter((place) => !now.has(place));
 
-describe.each(releases.map(({ name }) => name))('what %s offered', (release) => {
+describe.each(RELEASES)('what %s offered', (release) => {
   const from = path.join(RELEASED, release);
 
   test('in environment files is there, every key and every fixed value', () => {
@@ -71,5 +72,49 @@ describe.each(releases.map(({ name }) => name))('what %s offered', (release) => 
     const names = new Set(partsOf(before).map(([name]) => name));
     const kept = partsOf(now).filter(([name]) => names.has(name));
     expect(missing(requiredBy(kept), new Set(requiredBy(partsOf(before))))).toEqual([]);
+  });
+});
+
+describe('the type checker', () => {
+  let folder: string;
+  let errors: string[];
+
+  // One run for both tests, as it takes seconds.
+  beforeAll(() => {
+    folder = mkdtempSync(path.join(tmpdir(), 'exports-'));
+    for (const release of RELEASES) {
+      for (const [module, names] of Object.entries(read(RELEASED, release, 'exports.json'))) {
+        // With isolatedModules, exporting a class or function again fails if only its type is left.
+        const text = `export { ${(names as string[]).join(', ')} } from ${JSON.stringify(path.join(ROOT, module))};`;
+        writeFileSync(path.join(folder, `exported-${release}-${module.replace('/', '-')}.ts`), text);
+      }
+    }
+    const settings = {
+      extends: path.join(ROOT, 'tsconfig.json'),
+      compilerOptions: {
+        // Programs import from the clone's root, where they stood.
+        rootDirs: [ROOT, ...RELEASES.map((release) => path.join(RELEASED, release, 'programs'))],
+        paths: { 'pulumi-swarm': [path.join(ROOT, 'environment/index.ts')] },
+        typeRoots: [path.join(ROOT, 'node_modules/@types')],
+      },
+      include: ['*.ts', path.join(RELEASED, '*/programs/*.ts'), path.join(ROOT, '*/*.d.ts')],
+      exclude: [path.join(ROOT, 'dist')],
+    };
+    writeFileSync(path.join(folder, 'tsconfig.json'), JSON.stringify(settings));
+    const tsc = path.join(ROOT, 'node_modules/.bin/tsc');
+    const { status, stdout, stderr } = spawnSync(tsc, ['--project', folder], { cwd: ROOT, encoding: 'utf8' });
+    if (status !== 0 && stdout === '') throw new Error(`tsc failed: ${stderr}`);
+    errors = stdout.split(/\n(?! )/).filter((error) => error !== '');
+  });
+  afterAll(() => {
+    rmSync(folder, { recursive: true });
+  });
+
+  it('finds every name that a release exported from its index files', () => {
+    expect(errors.filter((error) => error.includes('/exported-'))).toEqual([]);
+  });
+
+  it('accepts the index.ts and the documented programs of every release', () => {
+    expect(errors.filter((error) => !error.includes('/exported-'))).toEqual([]);
   });
 });

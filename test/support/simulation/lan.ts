@@ -26,10 +26,13 @@ export class Lan {
     readonly clientKey: KeyPair = generateKey(),
   ) {}
 
-  /** Makes all machines of the simulation reachable, including new ones. */
-  async connect(): Promise<this> {
+  /**
+   * Makes all machines of the simulation reachable, including new ones.
+   * @param hostKeys by name of the machine. Default: new ones
+   */
+  async connect(hostKeys: Readonly<Record<string, KeyPair | undefined>> = {}): Promise<this> {
     const missing = this.simulation.machines.filter(({ name }) => !this.servers.has(name));
-    for (const machine of missing) this.machines.push(await this.serve(machine));
+    for (const machine of missing) this.machines.push(await this.serve(machine, hostKeys[machine.name]));
     return this;
   }
 
@@ -54,11 +57,10 @@ export class Lan {
   async reinstall(name: string): Promise<void> {
     const at = this.machines.findIndex((machine) => machine.name === name);
     await this.servers.get(name)?.stop();
-    this.machines[at] = await this.serve(this.simulation.machine(name), this.machines[at]?.port);
+    this.machines[at] = await this.serve(this.simulation.machine(name), generateKey(), this.machines[at]?.port);
   }
 
-  private async serve(machine: SimulatedMachine, wanted?: number): Promise<ReachableMachine> {
-    const key = generateKey();
+  private async serve(machine: SimulatedMachine, key = generateKey(), wanted?: number): Promise<ReachableMachine> {
     const allowed = utils.parseKey(this.clientKey.public) as ParsedKey;
     const engine = this.simulation.engine(machine);
     const server = new MachineSshServer(machine, engine, this.simulation.faults, key, allowed);

@@ -13,7 +13,9 @@ import { SimulatedSwarm } from './swarm';
 
 /** State of the machines and their swarm, mostly in the format of the Engine API. */
 export interface StoredSwarm {
-  machines: Pick<SimulatedMachine, 'name' | 'installed' | 'isHeld' | 'daemonFile'>[];
+  /** Without `settings` if scripts have set them up. */
+  machines: (Pick<SimulatedMachine, 'name' | 'installed' | 'isHeld' | 'daemonFile'> &
+    Partial<Pick<SimulatedMachine, 'settings'>>)[];
   swarm: ApiSwarm;
   unlockKey: string;
   nodes: ApiNode[];

@@ -1,7 +1,7 @@
 /** The SSH server of a simulated machine. */
 import { once } from 'node:events';
 import { type Server as HttpServer } from 'node:http';
-import { type AddressInfo, createServer, type Server as TcpServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server as TcpServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { type Duplex } from 'node:stream';
 import { type AuthContext, type Connection as Client, type ParsedKey, Server, type ServerChannel } from 'ssh2';
@@ -65,6 +65,11 @@ export class MachineSshServer {
     });
     client.on('openssh.streamlocal', (accept, reject) => {
       if (this.machine.isOnline) this.connectToEngine(accept());
+      else reject();
+    });
+    // As a jump host. Simulated machines listen at loopback addresses, so nothing else is forwarded.
+    client.on('tcpip', (accept, reject, { destIP, destPort }) => {
+      if (/^127(\.\d+){3}$/.test(destIP)) forward(accept(), destIP, destPort);
       else reject();
     });
   }
@@ -137,4 +142,11 @@ export class MachineSshServer {
     await this.faults.after(this.machine, `exec ${script.name}`);
     return 0;
   }
+}
+
+function forward(channel: Duplex, host: string, port: number): void {
+  const socket = connect({ host, port, noDelay: true });
+  socket.on('error', () => channel.destroy());
+  channel.on('error', () => undefined).once('close', () => socket.destroy());
+  channel.pipe(socket).pipe(channel);
 }

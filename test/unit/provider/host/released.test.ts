@@ -9,7 +9,7 @@ import { type HostInputs } from '../../../../provider/host/properties';
 import { MachineRoot } from '../../../support/machine-root';
 import { existingMachine } from '../../../support/machines';
 import { record, Secret } from '../../../support/record';
-import { outputsOf, readReleased, releasedEnvironments, scriptsRunOn } from '../../../support/released';
+import { outputsOf, readReleased, releasedEnvironments, scriptsRunOn } from '../../../support/released/fixtures';
 
 const UNITS = '/etc/systemd/system';
 /** What systemd would do, as far as the scripts ask for it. */
@@ -68,7 +68,10 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, plain(one)]));
 }
 
-describe.each(releasedEnvironments())('%s, environment %s', (release, environment) => {
+// Later releases store no scripts in the state.
+const environments = releasedEnvironments().filter(([release]) => release === 'fda450f');
+
+describe.each(environments)('%s, environment %s', (release, environment) => {
   const released = readReleased(release, environment);
   // A disk takes LVM, which only a real machine has.
   const names = released.config.nodes.filter(({ dockerDisk }) => dockerDisk === undefined).map(({ name }) => name);

@@ -4,17 +4,20 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type ParsedKey, utils } from 'ssh2';
 import { parse } from 'yaml';
-import { isRecord } from '../../core/records';
-import { type KeyPair } from '../unit/ssh/server';
-import { type ExportedState } from './environment';
-import { projectRoot } from './plugin';
-import { type StoredSwarm } from './simulation/restore';
+import { isRecord } from '../../../core/records';
+import { type KeyPair } from '../../unit/ssh/server';
+import { type ExportedState } from '../environment';
+import { projectRoot } from '../plugin';
+import { type StoredSwarm } from '../simulation/restore';
 
-const RELEASED = path.join(projectRoot, 'test/released');
+export const RELEASED = path.join(projectRoot, 'test/released');
+
+/** Commits of the released versions. */
+export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7}$/.test(name));
 
 /** The parts of `swarm:environment` that tests change. */
-interface EnvironmentConfig {
-  nodes: { name: string; port: number; hostKey: string; dockerDisk?: string }[];
+export interface EnvironmentConfig {
+  nodes: { name: string; role: string; address: string; port: number; hostKey?: string; dockerDisk?: string }[];
   [key: string]: unknown;
 }
 
@@ -31,21 +34,51 @@ export interface ReleasedEnvironment {
   /** Encrypted values of the configuration by path, such as `stacks.data.secrets.password`. */
   secrets: Record<string, string>;
   state: ExportedState;
+}
+
+/** An environment of simulated machines. */
+export interface SimulatedEnvironment extends ReleasedEnvironment {
   swarm: StoredSwarm;
+  /** SSH servers by name of the machine, including a jump host. Not recorded for fda450f. */
+  servers?: Record<string, { port: number; hostKey: KeyPair }>;
+  /** Path of the program that wrote the state. Default: the project's own. */
+  program?: string;
 }
 
 /** Returns the version and the name of each environment whose machines are known as well. */
 export function releasedEnvironments(): [release: string, name: string][] {
-  return foldersIn(RELEASED).flatMap((release) =>
+  return RELEASES.flatMap((release) =>
     foldersIn(path.join(RELEASED, release))
       .filter((name) => existsSync(path.join(RELEASED, release, name, 'swarm.json')))
       .map((name): [string, string] => [release, name]),
   );
 }
 
-export function readReleased(release: string, name: string): ReleasedEnvironment {
+export function readReleased(release: string, name: string): SimulatedEnvironment {
+  const text = readFileSync(path.join(RELEASED, release, name, 'swarm.json'), 'utf8');
+  const { servers, program, ...swarm } = JSON.parse(text) as StoredSwarm &
+    Pick<SimulatedEnvironment, 'servers' | 'program'>;
+  return {
+    ...decrypted(release, `${name}/Pulumi.e2e-${name}.yaml`, `${name}/state.json`),
+    swarm,
+    servers,
+    program: program && programOf(release, program),
+  };
+}
+
+/** Returns the environment `dev` of five lab machines. */
+export function readDev(release: string): ReleasedEnvironment {
+  return decrypted(release, 'Pulumi.dev.yaml', 'state.json');
+}
+
+/** Returns the path of a program that was written against a release. */
+export function programOf(release: string, file: string): string {
+  return path.join(RELEASED, release, 'programs', file);
+}
+
+function decrypted(release: string, environmentFile: string, stateFile: string): ReleasedEnvironment {
   const read = (file: string): string => readFileSync(path.join(RELEASED, release, file), 'utf8');
-  const { config, encryptionsalt } = parse(read(`${name}/Pulumi.e2e-${name}.yaml`)) as {
+  const { config, encryptionsalt } = parse(read(environmentFile)) as {
     config: { 'swarm:environment': unknown };
     encryptionsalt: string;
   };
@@ -57,10 +90,9 @@ export function readReleased(release: string, name: string): ReleasedEnvironment
     }) as EnvironmentConfig,
     secrets,
     // In the format of `pulumi stack export --show-secrets`.
-    state: replaceRecords(JSON.parse(read(`${name}/state.json`)), ({ ciphertext, ...secret }) =>
+    state: replaceRecords(JSON.parse(read(stateFile)), ({ ciphertext, ...secret }) =>
       typeof ciphertext === 'string' ? { ...secret, plaintext: decrypt(ciphertext) } : undefined,
     ) as ExportedState,
-    swarm: JSON.parse(read(`${name}/swarm.json`)) as StoredSwarm,
   };
 }
 
@@ -70,6 +102,13 @@ export function scriptsRunOn(machine: string, { deployment }: ExportedState): st
     return type === 'command:remote:Command' && [machine, `${machine}-members`].includes(urn.replace(/.*::/, ''));
   });
   return commands.map(({ inputs }) => String(plainValue(inputs?.stdin)));
+}
+
+/** Returns the steps by which Hosts take the place of the commands with which fda450f set up machines. */
+export function hostConversion({ deployment }: ExportedState): string[] {
+  const commands = deployment.resources.filter(({ type }) => type === 'command:remote:Command');
+  const hosts = commands.map(({ urn }) => urn.replace(/.*::/, ''));
+  return hosts.flatMap((host) => [`create swarm:index:Host ${host}`, `delete command:remote:Command ${host}`]).sort();
 }
 
 /** Returns the key for logging in to the machines: the first private key in the inputs of any resource. */

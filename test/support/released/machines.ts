@@ -1,0 +1,78 @@
+/** Puts simulated machines into the state in which a release left them, and opens its Pulumi state. */
+import { KeyFile } from '../simulation/environment';
+import { Lan } from '../simulation/lan';
+import { restore } from '../simulation/restore';
+import { Simulation } from '../simulation/simulation';
+import { type EnvironmentConfig, loginKeyOf, scriptsRunOn, type SimulatedEnvironment } from './fixtures';
+import { Project } from './project';
+
+/** Requests to engines, and scripts, that change something. */
+const CHANGE = /^(POST|DELETE) |^exec (set-up|daemon|install|force-new-cluster)$/;
+
+export class ReleasedMachines {
+  readonly simulation = new Simulation();
+  readonly project: Project;
+  /** The name of the machine for each request that changes something. */
+  readonly changed: string[] = [];
+  private readonly lan: Lan;
+  private readonly key: KeyFile;
+
+  constructor(
+    stack: string,
+    private readonly released: SimulatedEnvironment,
+  ) {
+    this.lan = new Lan(this.simulation, loginKeyOf(released.state));
+    this.key = new KeyFile(this.lan.clientKey.private);
+    this.project = new Project(stack, { program: released.program });
+  }
+
+  /** The environment with the ports and keys of these machines. */
+  get config(): EnvironmentConfig {
+    const config = this.adapted(this.released.config);
+    return { ...config, ssh: { ...(config.ssh as object), privateKeyFile: this.key.path } };
+  }
+
+  /** Starts the machines. @returns the release's state, with the ports and keys of these machines */
+  async start(): Promise<SimulatedEnvironment['state']> {
+    const { swarm, servers = {} } = this.released;
+    this.simulation.addMachines(Math.max(swarm.machines.length, Object.keys(servers).length));
+    await this.lan.connect(Object.fromEntries(Object.entries(servers).map(([name, { hostKey }]) => [name, hostKey])));
+    const state = this.adapted(this.released.state);
+    restore(this.simulation, structuredClone(swarm), (machine) => scriptsRunOn(machine, state));
+    this.simulation.faults.add({
+      request: CHANGE,
+      times: Infinity,
+      happens: ({ name }) => void this.changed.push(name),
+    });
+    return state;
+  }
+
+  /** Starts the machines, and gives the project the release's state and environment. */
+  async open(): Promise<void> {
+    await this.project.open(await this.start());
+    await this.configure(this.config);
+  }
+
+  async configure(config: EnvironmentConfig): Promise<void> {
+    await this.project.configure(config, this.released.secrets);
+  }
+
+  async close(): Promise<void> {
+    await this.lan.close();
+    this.key.remove();
+    this.project.remove();
+  }
+
+  /** Replaces the recorded ports, and the host keys whose private half isn't recorded. */
+  private adapted<Value>(value: Value): Value {
+    const { config, servers } = this.released;
+    const ports = new Map<string, number>();
+    let text = JSON.stringify(value);
+    for (const { name, port, hostKey } of this.lan.machines) {
+      const node = config.nodes.find((other) => other.name === name);
+      ports.set(String((servers?.[name] ?? node)?.port), port);
+      if (node?.hostKey !== undefined) text = text.replaceAll(node.hostKey, hostKey);
+    }
+    return JSON.parse(text.replace(/\b\d{5}\b/g, (number) => String(ports.get(number) ?? number))) as Value;
+  }
+}
