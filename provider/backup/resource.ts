@@ -3,6 +3,7 @@ import { joinScripts, shellWithin } from '../../core/hosts/script';
 import { checkBackup } from '../../core/hosts/backup-rules';
 import { restoreRequest } from '../../core/restore-request';
 import { type BackupInputs } from '../../core/settings/values';
+import { type Connection } from '../../core/ssh/connection';
 import { type SshConnection } from '../../core/ssh/session';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
@@ -69,9 +70,13 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   /** Two machines that create the same repository at once would leave one that can't be read. */
   private readonly preparing = new Mutex();
 
+  /** The machines that have backups in this run's program; none in a destroy. */
+  private readonly declared = new Set<string>();
+
   constructor(private readonly access: Access) {}
 
   check({ connection, limits, ...inputs }: PreviewInputs<BackupInputs>): CheckResult {
+    this.declared.add(machineOf(getResolved(connection)));
     const known = Object.entries(inputs).filter(([, value]) => getResolved(value) !== undefined);
     const problems = checkBackup(Object.fromEntries(known) as Partial<BackupInputs>, '');
     return {
@@ -139,6 +144,8 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
 
   /** The backups stay in their repository. */
   async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
+    // After a rename or a replacement, another resource has set up the same files.
+    if (this.declared.has(machineOf(inputs.connection))) return;
     const ssh = await this.reach(inputs, 'its schedule of backups stays', context);
     if (!ssh) return;
     const { installSeconds } = withDefaultLimits(inputs.limits);
@@ -188,4 +195,9 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const last = request?.id ?? restored;
     return { name, ...(last !== undefined && { restored: last }) };
   }
+}
+
+/** Returns a text that identifies a machine, whatever its node is called. Clones of one image may share a host key. */
+function machineOf(connection: Connection | undefined): string {
+  return JSON.stringify([connection?.host, connection?.port, connection?.hostKey]);
 }

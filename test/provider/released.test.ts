@@ -79,18 +79,25 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     expect(urnsOf(await machines.project.state())).toEqual([]);
   });
 
-  it('loses only the removed worker in a first up that also renames a node', async () => {
+  it('loses only the removed worker in a first up that also renames a node, which keeps its backups', async () => {
     const { config, project, simulation } = machines;
     const { [worker]: _removed, ...staying } = members();
     const rest = config.nodes.filter((node) => node.name !== worker);
     const renamed = rest.at(-1)?.name ?? '';
     const newNodes = rest.map((node) => (node.name === renamed ? { ...node, name: 'renamed' } : node));
     await machines.configure({ ...config, nodes: newNodes });
+    const unscheduled: string[] = [];
+    simulation.faults.add({
+      request: 'exec end backups',
+      times: Infinity,
+      happens: ({ name }) => void unscheduled.push(name),
+    });
     const changes = realChanges(await project.run('up')).filter((change) => !conversion.includes(change));
 
     expect(members()).toEqual(staying);
     expect(simulation.machine(worker).membership).toBeUndefined();
     expect(simulation.machine(renamed).hostname).toBe('renamed');
+    expect(unscheduled).toEqual('backup' in config ? [worker] : []);
     // Labels record which node has a volume.
     const others = simulation.record.steps.filter(
       (step) => !step.includes(` ${worker}`) && step !== `label ${renamed}`,

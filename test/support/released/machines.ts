@@ -7,7 +7,7 @@ import { type EnvironmentConfig, loginKeyOf, scriptsRunOn, type SimulatedEnviron
 import { Project } from './project';
 
 /** Requests to engines, and scripts, that change something. */
-const CHANGE = /^(POST|DELETE) |^exec (set-up|daemon|install|force-new-cluster)$/;
+const CHANGE = /^(POST|DELETE) |^exec (set-up|end backups|daemon|install|force-new-cluster)$/;
 
 export class ReleasedMachines {
   readonly simulation = new Simulation();

@@ -100,6 +100,11 @@ const SCRIPTS: Script[] = [
     run: lookAtHost,
   },
   {
+    name: 'end backups',
+    matches: (_command, stdin) => stdin.includes("\nbegin 'end the schedule of backups'\n"),
+    run: () => '',
+  },
+  {
     name: 'set-up',
     matches: (command) => command.endsWith(' bash --norc -s'),
     run: setUpHost,
