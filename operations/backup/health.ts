@@ -6,8 +6,11 @@ import { type BackupResult, parseResult } from './result';
 
 export interface BackupHealth {
   node: string;
-  /** `scheduled`: the first backup isn't due yet, or still runs. `stopped`: the timer doesn't run. */
-  state: 'complete' | 'scheduled' | 'failed' | 'overdue' | 'stopped' | 'unknown';
+  /**
+   * `scheduled`: the first backup isn't due yet, or still runs. `stopped`: the timer doesn't run. `outdated`: the program
+   * is that of an earlier release.
+   */
+  state: 'complete' | 'scheduled' | 'failed' | 'overdue' | 'stopped' | 'outdated' | 'unknown';
   /** When the last backup ended, in RFC 3339. */
   finished?: string;
   ageSeconds?: number;
@@ -27,7 +30,8 @@ export function unknownBackup(node: string, reason: string): BackupHealth {
 
 /** Compares only times of the machine's own clock. @param output of state.sh */
 export function backupHealthOf(node: string, output: string): BackupHealth {
-  const [, now, due, timer, activity, stored = ''] = /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n([^]*)$/.exec(output) ?? [];
+  const [, now, due, timer, activity, program, stored = ''] =
+    /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n(.*)\n([^]*)$/.exec(output) ?? [];
   const result = parseResult(stored);
   if (now === undefined || (stored !== '' && !result)) return unknownBackup(node, "its result can't be read");
   const isRunning = activity === 'running';
@@ -47,6 +51,12 @@ export function backupHealthOf(node: string, output: string): BackupHealth {
   if (!due) return health('unknown', 'the time of the next backup is unknown');
   if (Number(now) - Number(due) > (isRunning ? RUN_SECONDS : START_SECONDS)) {
     return health('overdue', `it was due at ${formatTime(new Date(Number(due) * 1000))}`);
+  }
+  if (program !== 'current') {
+    return health(
+      'outdated',
+      'the program of an earlier release keeps only one backup a day, and can miss data silently',
+    );
   }
   return health(result ? 'complete' : 'scheduled');
 }
@@ -70,7 +80,7 @@ export function backupHealthText(environment: string, backups: readonly BackupHe
     .filter((backup) => backup.problems.length > 0)
     .map(({ node, state, problems: lines }) => {
       const fix =
-        state === 'stopped'
+        state === 'stopped' || state === 'outdated'
           ? commandLine('up', environment, '--refresh')
           : `correct that, then run: ${commandLine('backup', environment)}`;
       return [`${node}: backup ${state}`, ...lines, `fix: ${fix}`].join('\n  ');

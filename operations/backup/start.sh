@@ -3,6 +3,9 @@
 cd /var/lib/pulumi-swarm/backup || exit
 is_running() { [[ $(systemctl is-active swarm-backup) == *activating ]]; }
 
+# The settings of release 1764206 lack this variable.
+grep -qs '^HOOK_SECONDS=' /etc/pulumi-swarm/backup/settings ||
+  echo 'warning: the backup program of an earlier release keeps only one backup a day; fix: run up with --refresh' >&2
 : >>progress
 tail --pid=$$ --sleep-interval=0.2 --lines=0 --follow progress >&2 2>/dev/null &
 # A backup that has begun earlier lacks the latest changes.

@@ -1,10 +1,13 @@
 # shellcheck shell=bash
-# Prints a line each: the time, when the next backup is due, the state of the timer, and what the backup does. Then the
-# result of the last backup.
+# Prints a line each: the time, when the next backup is due, the state of the timer, what the backup does, and whether
+# its program is outdated. Then the result of the last backup.
 cd /var/lib/pulumi-swarm/backup || exit
 activity=idle
 if [ -e running ]; then
   if [[ $(systemctl is-active swarm-backup) == *activating ]]; then activity=running; elif [ -e running ]; then activity=interrupted; fi
 fi
-printf '%s\n' "$(date +%s)" "$(cat due 2>/dev/null)" "$(systemctl is-active swarm-backup.timer)" "$activity"
+# The settings of release 1764206 lack this variable.
+program=outdated
+! grep -qs '^HOOK_SECONDS=' /etc/pulumi-swarm/backup/settings || program=current
+printf '%s\n' "$(date +%s)" "$(cat due 2>/dev/null)" "$(systemctl is-active swarm-backup.timer)" "$activity" "$program"
 [ ! -e result ] || cat result

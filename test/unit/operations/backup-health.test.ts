@@ -1,12 +1,14 @@
 import fc from 'fast-check';
-import { backupHealthOf, backupHealthText, unknownBackup } from '../../../operations/backup/health';
+import { type BackupHealth, backupHealthOf, backupHealthText, unknownBackup } from '../../../operations/backup/health';
 import { unmentionedVolumes } from '../../../operations/backup/result';
+import stateScript from '../../../operations/backup/state.sh';
+import { BackupRoot } from '../../support/backup-root';
 
 const NOW = Date.parse('2026-12-20T12:00:00Z') / 1000;
 const GOOD = '2026-12-20T03:00:00Z\n0\nvolume a: saved in 1 s\n';
 const BAD = '2026-12-20T03:00:00Z\n1\nvolume a: saved in 1 s\nvolume b: failed: no node has it\n';
 const output = (dueInHours: number, result: string, activity = 'idle', timer = 'active'): string =>
-  [NOW, NOW + dueInHours * 3600, timer, activity, result].join('\n');
+  [NOW, NOW + dueInHours * 3600, timer, activity, 'current', result].join('\n');
 
 describe('the backups of a node', () => {
   it.each([
@@ -42,6 +44,23 @@ describe('the backups of a node', () => {
     ]);
     expect(text).toMatch(/^node1 +9 h ago +failed\nnode2 +unknown +unknown$/m);
     expect(text).toContain('node1: backup failed\n  volume b: failed: no node has it\n  fix: ');
+  });
+
+  it('are outdated if release 1764206 has set them up, until up --refresh does it again', () => {
+    const root = new BackupRoot();
+    try {
+      root.setUp();
+      root.install('systemctl', 'echo active');
+      const health = (before: string): BackupHealth => {
+        const due = 'date +%s >/var/lib/pulumi-swarm/backup/due';
+        return backupHealthOf('node1', root.run([due, before, stateScript].join('\n')).stdout);
+      };
+      expect(health('').state).toBe('scheduled');
+      const old = health("sed -i '/_SECONDS=/d' /etc/pulumi-swarm/backup/settings");
+      expect(backupHealthText('home', [old])).toMatch(/backup outdated\n.*\n {2}fix: make up ENV=home ARGS=--refresh$/);
+    } finally {
+      root.remove();
+    }
   });
 
   it('lack the volumes that no result mentions', () => {
