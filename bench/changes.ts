@@ -17,11 +17,11 @@ export async function measureChanges(
   }
   say(`changed a label: ${label.map((seconds) => seconds.toFixed(1)).join(', ')} s`);
   let installed: number | undefined;
-  const begin = performance.now();
-  const worker = await environment.change(withWorker, (event) => {
-    if (createdBy(event)?.type === 'swarm:index:Engine') installed ??= (performance.now() - begin) / 1000;
+  await environment.change(withWorker, (event) => {
+    if (createdBy(event)?.type === 'swarm:index:Engine') installed ??= performance.now();
   });
   if (installed === undefined) throw new Error('Docker was not installed on the new worker');
-  say(`added a worker: ${worker.toFixed(1)} s; Docker was installed after ${installed.toFixed(1)} s`);
-  return { label, worker: { seconds: worker, installedSeconds: installed } };
+  const workerSeconds = (performance.now() - installed) / 1000;
+  say(`added a worker: ${workerSeconds.toFixed(1)} s after Docker was installed`);
+  return { label, workerSeconds };
 }

@@ -39,12 +39,13 @@ export interface ServiceFigures {
 export interface ChangeFigures {
   /** A changed label of one node, repeated. */
   label: number[];
-  /** A sixth node. `installedSeconds`: until its machine had booted and Docker was running. */
-  worker: { seconds: number; installedSeconds: number };
+  /** A sixth node, from when Docker was running on it. */
+  workerSeconds: number;
 }
 
 export type Way = 'script' | 'pulumi';
-export type Again = 'preview' | 'up' | 'upSkipPreview';
+/** `empty` is `pulumi up` of an empty program, and `command` is `pulumi-swarm up`. */
+export type Again = 'empty' | 'up' | 'command' | 'preview' | 'upSkipPreview';
 
 /** From a fresh clone to a working service. */
 export interface SetupFigures {
@@ -126,17 +127,11 @@ export interface SizeFigures {
   savedOnceSeconds: number;
   /** Plain `pulumi up` from nothing, with the state written after every step; undefined for large swarms. */
   checkpointsSeconds?: number;
-  /** Size of the whole state as JSON, in bytes, divided by the number of nodes. */
-  stateBytes: number;
-  /** The same swarm with a resource that records each host key. */
-  withHostKeys: { stateBytes: number; previewSeconds: number };
-  /** Like `stateBytes`, with recorded host keys and a firewall; undefined for large swarms. */
-  firewallStateBytes?: number;
   /** Number of operations that must never happen. */
   violations: number;
 }
 
-export const scaleSteps = ['create', 'again', 'label', 'preview', 'add'] as const;
+export const scaleSteps = ['create', 'again', 'label', 'add'] as const;
 export type ScaleStep = (typeof scaleSteps)[number];
 
 /** Time and memory by number of nodes. */

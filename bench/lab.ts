@@ -1,8 +1,9 @@
 /** The lab and the environment of the benchmark. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { devInLab, type EnvironmentConfig } from '../test/support/e2e-config';
+import { lab, labKeyFile, machineSettings, machineUp, type LabMachine } from '../test/support/lab';
 import { run } from './process';
 
 const SUBNET = '10.76.0';
@@ -11,28 +12,33 @@ export const labSettings = { LAB: 'bench', LAB_SUBNET: SUBNET };
 /** .gitignore excludes environments with this prefix. */
 export const environmentName = 'e2e-bench';
 
-const config = devInLab(labSettings.LAB, SUBNET);
-export const machineNames: ReadonlySet<string> = new Set(config.nodes.map(({ name }) => name));
+export const devConfig = devInLab(labSettings.LAB, SUBNET);
 /** Local addresses at which the nodes' published ports answer. */
-export const endpoints: readonly string[] = config.nodes.map(({ address }) => address.replace(/^\d+/, '127'));
+export const endpoints: readonly string[] = devConfig.nodes.map(({ address }) => address.replace(/^\d+/, '127'));
 
-export function environmentFile(root: string): string {
-  return path.join(root, `Pulumi.${environmentName}.yaml`);
-}
-
-/** Writes a copy of the environment `dev` for the benchmark's lab to the clone at `root`. */
-export function writeEnvironmentFile(root: string): void {
-  writeFileSync(environmentFile(root), stringify({ config: { 'swarm:environment': config } }));
+/** Writes an environment file. Pulumi's encryption salt stays, as it is needed to decrypt the state. */
+export function writeEnvironmentFile(folder: string, name: string, config: object): void {
+  const file = path.join(folder, `Pulumi.${name}.yaml`);
+  const written = existsSync(file) ? (parse(readFileSync(file, 'utf8')) as object) : {};
+  writeFileSync(file, stringify({ ...written, config: { 'swarm:environment': config } }));
 }
 
 export type LabConfig = EnvironmentConfig;
 
-/** Changes the environment file. Lines added by Pulumi stay, as they are needed to decrypt the state. */
-export function changeEnvironmentFile(root: string, change: (config: LabConfig) => LabConfig): void {
-  const file = environmentFile(root);
-  const written = parse(readFileSync(file, 'utf8')) as { config: Record<'swarm:environment', LabConfig> };
-  const changed = change(written.config['swarm:environment']);
-  writeFileSync(file, stringify({ ...written, config: { 'swarm:environment': changed } }));
+/** Boots machines in parallel, as by-hand.sh does. */
+export async function bootMachines(nodes: LabConfig['nodes']): Promise<LabMachine[]> {
+  await lab(['network', 'up'], labSettings);
+  const settings = { ...labSettings, MACHINE_PORTS: '80 8080', MACHINE_MEMORY: '768' };
+  return Promise.all(nodes.map(({ name, address }) => machineUp({ ...settings, ...machineSettings(name, address) })));
+}
+
+/** Describes the lab's machines as existing ones, because the npm package can't create them. */
+export function withExistingMachines(config: LabConfig, machines: readonly LabMachine[]): LabConfig {
+  const nodes = config.nodes.map((node) => {
+    const machine = machines.find(({ name }) => name === node.name);
+    return { ...node, host: machine?.forward, hostKey: machine?.hostKey };
+  });
+  return { ...config, machines: { kind: 'existing' }, ssh: { user: 'root', privateKeyFile: labKeyFile }, nodes };
 }
 
 /** Changes a label of the last node. */
@@ -48,7 +54,7 @@ export function withWorker(config: LabConfig): LabConfig {
 }
 
 /** The stacks of `dev`. */
-export const devStacks: LabConfig['stacks'] = config.stacks;
+export const devStacks: LabConfig['stacks'] = devConfig.stacks;
 
 /** Replaces the stacks. */
 export function withStacks(stacks: LabConfig['stacks']): (config: LabConfig) => LabConfig {
@@ -57,8 +63,7 @@ export function withStacks(stacks: LabConfig['stacks']): (config: LabConfig) => 
 
 /** Deletes the lab, whatever state it is in. Quick, and must not be interrupted. */
 export async function removeLab(root: string, env: Record<string, string | undefined> = {}): Promise<void> {
-  const lab = { ...labSettings, ...env };
-  await run('lab/lab', ['down'], { title: 'lab down', cwd: root, env: lab, limitSeconds: 120 });
+  await run('lab/lab', ['down'], { title: 'lab down', cwd: root, env: { ...labSettings, ...env }, limitSeconds: 120 });
 }
 
 /** Waits until the services of `home` answer at every node. */

@@ -1,24 +1,20 @@
 /**
- * `make bench`: runs the benchmark and writes docs/benchmarks.md and docs/scale.md. Parts, as arguments: `service` (about ten
+ * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md and docs/scale.md. Parts, as arguments: `service` (about ten
  * minutes), `stacks` (stacks on a running swarm; about four), `scale` (simulated nodes; about ten), and, only on request,
  * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
  * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
  * 5,200,1000).
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';
+import { Installation } from '../test/support/installation';
+import { measureAgain } from './again';
 import { measureChanges } from './changes';
-import {
-  orderOf,
-  type Again,
-  type ScaleFigures,
-  type ServiceFigures,
-  type SetupFigures,
-  type StackFigures,
-} from './figures';
+import { orderOf, type ScaleFigures, type ServiceFigures, type SetupFigures, type StackFigures } from './figures';
 import { removeLab, withStacks } from './lab';
 import { originNow } from './origin';
+import { createPackageProject } from './projects';
 import { report } from './report';
 import { scaleReport } from './report-scale';
 import { measureSize } from './scale';
@@ -30,12 +26,6 @@ const root = path.dirname(__dirname);
 const figuresFolder = path.join(process.env.SWARM_CACHE ?? '', 'bench');
 const REPETITIONS = 5;
 
-const noOps: Record<Again, string[]> = {
-  preview: ['preview'],
-  up: ['up', '--yes'],
-  upSkipPreview: ['up', '--yes', '--skip-preview'],
-};
-
 async function measureService(context: Context, rounds: number): Promise<ServiceFigures> {
   const figures: ServiceFigures = {
     origin: originNow(),
@@ -43,13 +33,10 @@ async function measureService(context: Context, rounds: number): Promise<Service
     script: [],
     pulumi: [],
     providerBytes: [],
-    again: { preview: [], up: [], upSkipPreview: [] },
+    again: { empty: [], up: [], command: [], preview: [], upSkipPreview: [] },
   };
   if (figures.origin.load > 0.5) context.say(`this computer is busy (load ${figures.origin.load.toFixed(1)})`);
   await removeLab(root);
-  await withEnvironment(context, async (environment) => {
-    await environment.preview();
-  });
   for (const [index, way] of figures.order.entries()) {
     context.say(`run ${index + 1} of ${figures.order.length}: ${way}`);
     if (way === 'script') await measureScript(context, figures);
@@ -72,18 +59,9 @@ async function measurePulumi(context: Context, figures: ServiceFigures): Promise
     figures.pulumi.push(seconds);
     figures.providerBytes.push(providerBytes);
     if (figures.changes) return;
-    await measureAgain(context, environment, figures);
+    figures.again = await measureAgain(context, environment, REPETITIONS);
     figures.changes = await measureChanges(environment, context.say);
   });
-}
-
-async function measureAgain({ say }: Context, environment: BenchEnvironment, figures: ServiceFigures): Promise<void> {
-  for (const [name, args] of Object.entries(noOps) as [Again, string[]][]) {
-    for (let repetition = 0; repetition < REPETITIONS; repetition++) {
-      figures.again[name].push(await environment.again(args));
-    }
-    say(`pulumi ${args.join(' ')} without changes: ${figures.again[name].map((s) => s.toFixed(1)).join(', ')} s`);
-  }
 }
 
 /** Runs a measurement, and always cleans up afterwards. */
@@ -113,8 +91,6 @@ async function measureStacks(context: Context, rounds: number): Promise<StackFig
 
 async function measureScale(context: Context, numbers: readonly number[]): Promise<ScaleFigures> {
   const figures: ScaleFigures = { origin: originNow(), sizes: [] };
-  // The first run bundles the program and the providers, which must not count for any size.
-  await measureSize(context, 1);
   for (const nodes of numbers) figures.sizes.push(await measureSize(context, nodes));
   return figures;
 }
@@ -169,7 +145,18 @@ async function main(parts: string[], rounds: number, nodes: number[]): Promise<v
     say(error.stack ?? error.message);
     interrupt.abort(error);
   });
-  const context: Context = { root, signal: interrupt.signal, say };
+  const installation = new Installation();
+  try {
+    say('installing the npm package');
+    await createPackageProject(installation);
+    cpSync(path.join(root, 'stacks/home'), path.join(installation.folder, 'stacks/home'), { recursive: true });
+    await measure({ root, project: installation.folder, signal: interrupt.signal, say }, parts, rounds, nodes);
+  } finally {
+    installation.remove();
+  }
+}
+
+async function measure(context: Context, parts: string[], rounds: number, nodes: number[]): Promise<void> {
   if (parts.includes('service')) store('service', await measureService(context, rounds));
   if (parts.includes('stacks')) store('stacks', await measureStacks(context, rounds));
   if (parts.includes('setup')) store('setup', { origin: originNow(), ...(await measureSetup(context)) });

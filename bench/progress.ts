@@ -17,19 +17,15 @@ export function stepOfLine(line: string): Step | undefined {
 
 /** Steps by resource type. Stacks aren't listed, as they are done before the service answers. */
 const resourcePhases: Record<string, Phase> = {
-  'command:local:Command': 'machines',
   'swarm:index:Engine': 'docker',
   'swarm:index:Node': 'swarm',
 };
 
-/**
- * Returns the step of a created resource. Events of the preview are ignored, and so are the lab's network and port
- * forwards, which aren't machines.
- */
-export function stepOfEvent(event: EngineEvent, machines: ReadonlySet<string>): Step | undefined {
+/** Returns the step of a created resource. Events of the preview are ignored. */
+export function stepOfEvent(event: EngineEvent): Step | undefined {
   const resource = createdBy(event);
   const phase = resource && resourcePhases[resource.type];
-  return phase && machines.has(resource.name) ? { phase, what: resource.name } : undefined;
+  return phase ? { phase, what: resource.name } : undefined;
 }
 
 /** Returns true if the event says that the compose stack is being deployed. */

@@ -5,6 +5,8 @@ import { type Context } from './ways';
 export interface PulumiOptions {
   /** Name of the environment. */
   environment: string;
+  /** Default: the project of the npm package. */
+  folder?: string;
   /** Folder of the state. */
   stateFolder: string;
   limitSeconds: number;
@@ -21,21 +23,17 @@ export async function pulumi(context: Context, args: string[], options: PulumiOp
   return run('pulumi', words, runOptions(context, `pulumi ${args[0] ?? ''}`, options));
 }
 
-/** Runs `make up` or `make preview`. @returns seconds from start to exit */
-export async function make(
-  context: Context,
-  [target = '', ...args]: string[],
-  options: PulumiOptions,
-): Promise<number> {
-  const words = [target, `ENV=${options.environment}`, `ARGS=${[...args, ...PLAIN_OUTPUT].join(' ')}`];
-  return run('make', words, runOptions(context, `make ${target}`, options));
+/** Runs `pulumi-swarm up`. @returns seconds from start to exit */
+export async function commandUp(context: Context, args: string[], options: PulumiOptions): Promise<number> {
+  const words = ['up', options.environment, '--', ...args, ...PLAIN_OUTPUT];
+  return run('node_modules/.bin/pulumi-swarm', words, runOptions(context, 'pulumi-swarm up', options));
 }
 
-function runOptions({ root, signal }: Context, title: string, options: PulumiOptions): RunOptions {
-  const { stateFolder, limitSeconds, onStart, env } = options;
+function runOptions({ project, signal }: Context, title: string, options: PulumiOptions): RunOptions {
+  const { folder = project, stateFolder, limitSeconds, onStart, env } = options;
   return {
     title,
-    cwd: root,
+    cwd: folder,
     limitSeconds,
     signal,
     onStart,

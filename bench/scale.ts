@@ -1,54 +1,42 @@
 /** Measures time and memory by number of nodes, on simulated machines (test/support/simulation). */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { parse, stringify } from 'yaml';
 import { SimulationProcess } from '../test/support/simulation/process';
 import { type ScaleRun, type SizeFigures } from './figures';
-import { make, pulumi, type PulumiOptions } from './pulumi';
+import { writeEnvironmentFile } from './lab';
+import { commandUp, pulumi, type PulumiOptions } from './pulumi';
 import { roles, UsageWatch } from './usage';
 import { type Context } from './ways';
 
-/** .gitignore excludes environments with this prefix. */
-const ENVIRONMENT = 'e2e-scale';
+const ENVIRONMENT = 'scale';
 
 /** Timeout of a single command, in seconds. */
 const LIMIT_SECONDS = 900;
-/** Largest swarm with checkpoints or a firewall, whose time grows with the square of the number of nodes. */
+/** Largest swarm with checkpoints, whose time grows with the square of the number of nodes. */
 const MOST_IF_QUADRATIC = 200;
 /** Repetitions of the short runs, which other work on the computer can make a third longer. */
 const ROUNDS = 3;
 
-const PREVIEW = ['preview', '--expect-no-changes'];
-
 type Labels = Record<string, string>;
-/** Settings that add a resource to each node. */
-type Feature = 'hostKeys' | 'firewall';
 
 /** A few settings, as most environments have. None of them changes when a node is added. */
 const HOSTS = { packages: ['curl'], sysctl: { 'vm.max_map_count': 262144 } };
 
 /**
- * Measures a run from nothing, one without changes, one with a changed label on every node, a preview, one with another
+ * Measures a run from nothing, one without changes, one with a changed label on every node, one with another
  * node, and two baselines from nothing.
  */
 export async function measureSize(context: Context, nodes: number): Promise<SizeFigures> {
   const figures = await withNodes(context, nodes, async (environment) => {
     const labels = { zone: 'b' };
     const runs = {
-      create: await environment.measure('create', { zone: 'a' }, ['up']),
-      label: await environment.measure('label', labels, ['up']),
-      preview: await medianRun(() => environment.measure('preview', labels, PREVIEW)),
-      again: await medianRun(() => environment.measure('again', labels, ['up', '--expect-no-changes'])),
+      create: await environment.measure('create', { zone: 'a' }),
+      label: await environment.measure('label', labels),
+      again: await medianRun(() => environment.measure('again', labels, ['--expect-no-changes'])),
       add: await medianRun(() => environment.add('one node more', labels)),
     };
-    const stateBytes = await environment.stateBytes();
-    const withHostKeys = {
-      stateBytes: await environment.turnOn('hostKeys', labels),
-      previewSeconds: (await medianRun(() => environment.measure('preview with hostKeys', labels, PREVIEW))).seconds,
-    };
-    const firewallStateBytes = nodes <= MOST_IF_QUADRATIC ? await environment.turnOn('firewall', labels) : undefined;
-    return { runs, stateBytes, withHostKeys, firewallStateBytes, violations: await environment.violations() };
+    return { runs, violations: await environment.violations() };
   });
   const baseline = (checkpoints: boolean): Promise<number> =>
     withNodes(context, nodes, (environment) => environment.plainUp({ zone: 'a' }, checkpoints));
@@ -86,7 +74,6 @@ function managersOf(nodes: number): number {
 class ScaleEnvironment {
   private readonly folder = mkdtempSync(path.join(tmpdir(), 'scale-'));
   private readonly managers: number;
-  private readonly features = new Set<Feature>();
 
   constructor(
     private readonly context: Context,
@@ -102,7 +89,7 @@ class ScaleEnvironment {
   }
 
   private get file(): string {
-    return path.join(this.context.root, `Pulumi.${ENVIRONMENT}.yaml`);
+    return path.join(this.context.project, `Pulumi.${ENVIRONMENT}.yaml`);
   }
 
   private get hostKeysFile(): string {
@@ -117,10 +104,10 @@ class ScaleEnvironment {
     await pulumi(this.context, ['stack', 'init'], this.options);
   }
 
-  /** Runs `pulumi up` without the project's scripts. @returns seconds */
+  /** Runs `pulumi up` without the package's command. @returns seconds */
   async plainUp(labels: Labels, checkpoints: boolean): Promise<number> {
     this.configure(labels);
-    const args = ['up', '--yes', '--skip-preview', '--suppress-outputs', '--continue-on-error'];
+    const args = ['up', '--yes', '--skip-preview', '--suppress-outputs'];
     const env = { PULUMI_SKIP_CHECKPOINTS: String(!checkpoints) };
     const seconds = await pulumi(this.context, args, { ...this.options, env });
     this.context.say(
@@ -132,31 +119,16 @@ class ScaleEnvironment {
   /** Adds another node. @param labels of all nodes */
   async add(title: string, labels: Labels): Promise<ScaleRun> {
     this.nodes++;
-    return this.measure(title, labels, ['up']);
+    return this.measure(title, labels);
   }
 
-  /** Applies a feature to all nodes. @returns {@link stateBytes} with it */
-  async turnOn(feature: Feature, labels: Labels): Promise<number> {
-    this.features.add(feature);
-    await this.measure(feature, labels, ['up']);
-    return this.stateBytes();
-  }
-
-  /** Returns the size of the whole state, divided by the number of nodes. */
-  async stateBytes(): Promise<number> {
-    const file = path.join(this.folder, 'exported.json');
-    await pulumi(this.context, ['stack', 'export', '--file', file], this.options);
-    const { deployment } = JSON.parse(readFileSync(file, 'utf8')) as { deployment: unknown };
-    return JSON.stringify(deployment).length / this.nodes;
-  }
-
-  /** Runs a target of the Makefile. @param labels of all nodes */
-  async measure(title: string, labels: Labels, args: string[]): Promise<ScaleRun> {
+  /** Runs `pulumi-swarm up`. @param labels of all nodes */
+  async measure(title: string, labels: Labels, args: string[] = []): Promise<ScaleRun> {
     this.configure(labels);
     const before = await this.simulation.account();
     let usage: UsageWatch | undefined;
     try {
-      const seconds = await make(this.context, args, {
+      const seconds = await commandUp(this.context, args, {
         ...this.options,
         onStart: (pid) => (usage = new UsageWatch(pid)),
       });
@@ -180,7 +152,7 @@ class ScaleEnvironment {
     rmSync(this.folder, { recursive: true, force: true });
     rmSync(this.file, { force: true });
     for (const record of ['journal', 'unfinished']) {
-      rmSync(path.join(this.context.root, '.state', record, ENVIRONMENT), { recursive: true, force: true });
+      rmSync(path.join(this.context.project, '.state', record, ENVIRONMENT), { recursive: true, force: true });
     }
   }
 
@@ -197,18 +169,16 @@ class ScaleEnvironment {
         user: 'root',
         privateKeyFile: this.keyFile,
         knownHostsFile: this.hostKeysFile,
-        recordHostKeys: this.features.has('hostKeys'),
+        recordHostKeys: false,
       },
-      hosts: { ...HOSTS, ...(this.features.has('firewall') && { firewall: {} }) },
+      hosts: HOSTS,
       checkpoints: false,
       nodes: machines.map(({ name, host, port }, index) => {
         const role = index < this.managers ? 'manager' : 'worker';
         return { name, host, port, role, labels: { ...labels } };
       }),
     };
-    // Keeps the encryption salt that Pulumi has added, without which it can't decrypt the state.
-    const written = existsSync(this.file) ? (parse(readFileSync(this.file, 'utf8')) as object) : {};
-    writeFileSync(this.file, stringify({ ...written, config: { 'swarm:environment': value } }));
+    writeEnvironmentFile(this.context.project, ENVIRONMENT, value);
   }
 
   private get options(): PulumiOptions {

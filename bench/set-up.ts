@@ -2,7 +2,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { environmentName, removeLab, waitForAnswers, writeEnvironmentFile } from './lab';
+import { devConfig, environmentName, removeLab, waitForAnswers, writeEnvironmentFile } from './lab';
 import { run } from './process';
 import { type Context } from './ways';
 
@@ -37,7 +37,7 @@ async function measureClone(
   { root, signal, say }: Context,
 ): Promise<number> {
   cpSync(root, clone, { recursive: true, filter: (source) => !NOT_CLONED.has(path.basename(source)) });
-  writeEnvironmentFile(clone);
+  writeEnvironmentFile(clone, environmentName, devConfig);
   const begin = performance.now();
   try {
     const make = ['up', `ENV=${environmentName}`];

@@ -3,28 +3,32 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { type EngineEvent } from '@pulumi/pulumi/automation';
+import { type LabMachine } from '../test/support/lab';
 import { EventLog } from './event-log';
 import { type PhaseSeconds, type PreviewRun } from './figures';
 import {
-  changeEnvironmentFile,
-  environmentFile,
+  bootMachines,
+  devConfig,
   environmentName,
   labSettings,
-  machineNames,
   type LabConfig,
   waitForAnswers,
+  withExistingMachines,
   writeEnvironmentFile,
 } from './lab';
 import { run } from './process';
 import { isStackStarted, stepOfEvent, stepOfLine, Stopwatch, type Step } from './progress';
-import { pulumi } from './pulumi';
+import { commandUp, pulumi, type PulumiOptions } from './pulumi';
 import { UsageWatch } from './usage';
 
 /** Timeout of one way, in seconds. */
 const LIMIT = 600;
 
 export interface Context {
+  /** Folder of the clone. */
   root: string;
+  /** Folder of a project that has the npm package installed. */
+  project: string;
   signal: AbortSignal;
   say: (message: string) => void;
 }
@@ -55,19 +59,22 @@ function recordStep({ phase, what }: Step, stopwatch: Stopwatch, say: (message: 
 /** The environment of the benchmark, with its own state. */
 export class BenchEnvironment {
   private readonly folder = mkdtempSync(path.join(tmpdir(), 'bench-'));
+  private readonly machines: LabMachine[] = [];
+  private config = devConfig;
 
   constructor(private readonly context: Context) {}
 
   async initialize(): Promise<void> {
-    writeEnvironmentFile(this.context.root);
     await this.pulumi(['stack', 'init'], 60);
   }
 
-  /** Runs `pulumi up` from nothing. */
+  /** Boots the machines, and runs `pulumi up`. */
   async up(): Promise<{ seconds: PhaseSeconds; providerBytes: number }> {
     const { root, signal, say } = this.context;
     const eventFile = path.join(this.folder, 'events.json');
     const stopwatch = new Stopwatch();
+    await this.configure((config) => config);
+    recordStep({ phase: 'machines', what: 'all' }, stopwatch, say);
     let usage: UsageWatch | undefined;
     let answers: Promise<void> | undefined;
     const answered = async (): Promise<void> => {
@@ -75,7 +82,7 @@ export class BenchEnvironment {
       recordStep({ phase: 'service', what: 'home' }, stopwatch, say);
     };
     const log = new EventLog(eventFile, (event) => {
-      const step = stepOfEvent(event, machineNames);
+      const step = stepOfEvent(event);
       if (step) recordStep(step, stopwatch, say);
       // Starts with the deployment, as the script does.
       if (isStackStarted(event)) answers ??= settled(answered());
@@ -96,12 +103,17 @@ export class BenchEnvironment {
     return this.pulumi([...args, '--expect-no-changes'], 120);
   }
 
+  /** Runs `pulumi-swarm up`, which should find nothing to change. @returns seconds */
+  async againByCommand(): Promise<number> {
+    return commandUp(this.context, ['--expect-no-changes'], this.options(120));
+  }
+
   /**
    * Changes the environment file and runs `pulumi up`.
-   * @returns seconds
+   * @returns seconds of `pulumi up`
    */
   async change(change: (config: LabConfig) => LabConfig, onEvent?: (event: EngineEvent) => void): Promise<number> {
-    changeEnvironmentFile(this.context.root, change);
+    await this.configure(change);
     const eventFile = path.join(this.folder, 'changes.json');
     const log = new EventLog(eventFile, (event) => onEvent?.(event));
     try {
@@ -112,8 +124,8 @@ export class BenchEnvironment {
   }
 
   /** @param change permanent change of the environment file */
-  async preview(change: (config: LabConfig) => LabConfig = (config) => config): Promise<PreviewRun> {
-    changeEnvironmentFile(this.context.root, change);
+  async preview(change: (config: LabConfig) => LabConfig): Promise<PreviewRun> {
+    await this.configure(change);
     let usage: UsageWatch | undefined;
     try {
       const seconds = await this.pulumi(['preview'], 120, (pid) => (usage = new UsageWatch(pid)));
@@ -127,12 +139,23 @@ export class BenchEnvironment {
   /** Deletes state and configuration; the lab is deleted separately. */
   forget(): void {
     rmSync(this.folder, { recursive: true, force: true });
-    rmSync(environmentFile(this.context.root), { force: true });
+    rmSync(path.join(this.context.project, `Pulumi.${environmentName}.yaml`), { force: true });
   }
 
   private async pulumi(args: string[], limitSeconds: number, onStart?: (pid: number) => void): Promise<number> {
-    const options = { environment: environmentName, stateFolder: this.folder, limitSeconds, onStart };
-    return pulumi(this.context, args, options);
+    return pulumi(this.context, args, { ...this.options(limitSeconds), onStart });
+  }
+
+  private options(limitSeconds: number): PulumiOptions {
+    return { environment: environmentName, stateFolder: this.folder, limitSeconds };
+  }
+
+  /** Changes the environment, boots its new machines, and writes its file. */
+  private async configure(change: (config: LabConfig) => LabConfig): Promise<void> {
+    this.config = change(this.config);
+    const added = this.config.nodes.slice(this.machines.length);
+    if (added.length > 0) this.machines.push(...(await bootMachines(added)));
+    writeEnvironmentFile(this.context.project, environmentName, withExistingMachines(this.config, this.machines));
   }
 }
 

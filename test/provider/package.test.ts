@@ -12,27 +12,12 @@ import { planOf } from '../support/plan/plan';
 import { projectRoot } from '../support/plugin';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
+import { TEMPLATE_OPTIONS } from '../support/typescript-template';
 
 const GOLDEN = path.join(projectRoot, 'test/golden/package.txt');
 const MEGABYTE = 1_000_000;
 
-/** What `pulumi new typescript` writes. */
-const TSCONFIG = {
-  compilerOptions: {
-    strict: true,
-    outDir: 'bin',
-    target: 'es2020',
-    module: 'nodenext',
-    moduleResolution: 'nodenext',
-    sourceMap: true,
-    experimentalDecorators: true,
-    pretty: true,
-    noFallthroughCasesInSwitch: true,
-    noImplicitReturns: true,
-    forceConsistentCasingInFileNames: true,
-  },
-  files: ['program.ts'],
-};
+const TSCONFIG = { compilerOptions: TEMPLATE_OPTIONS, files: ['program.ts'] };
 
 const PROGRAM = `
 import * as pulumi from '@pulumi/pulumi';

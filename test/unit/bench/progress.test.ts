@@ -3,8 +3,6 @@ import { median, orderOf } from '../../../bench/figures';
 import { peakBytes } from '../../../bench/usage';
 import { isStackStarted, stepOfEvent, stepOfLine, Stopwatch } from '../../../bench/progress';
 
-const machines = new Set(['node1', 'node2']);
-
 function made(type: string, name: string, more: { op?: string; planning?: boolean } = {}): EngineEvent {
   const urn = `urn:pulumi:e2e-bench::swarm::swarm:hosts:Host$${type}::${name}`;
   const { op = 'create', planning } = more;
@@ -32,22 +30,20 @@ describe('a line of the shell script', () => {
 
 describe('an event of Pulumi', () => {
   it.each([
-    ['command:local:Command', 'machines'],
     ['swarm:index:Engine', 'docker'],
     ['swarm:index:Node', 'swarm'],
   ])('about a created %s is a step of the phase %s', (type, phase) => {
-    expect(stepOfEvent(made(type, 'node2'), machines)).toEqual({ phase, what: 'node2' });
+    expect(stepOfEvent(made(type, 'node2'))).toEqual({ phase, what: 'node2' });
   });
 
   it('is ignored during a preview, or if nothing was created', () => {
-    expect(stepOfEvent(made('swarm:index:Node', 'node1', { planning: true }), machines)).toBeUndefined();
-    expect(stepOfEvent(made('swarm:index:Node', 'node1', { op: 'same' }), machines)).toBeUndefined();
+    expect(stepOfEvent(made('swarm:index:Node', 'node1', { planning: true }))).toBeUndefined();
+    expect(stepOfEvent(made('swarm:index:Node', 'node1', { op: 'same' }))).toBeUndefined();
     expect(isStackStarted(begun('home', { planning: true }))).toBe(false);
   });
 
-  it('is ignored for commands that don’t create a machine', () => {
-    expect(stepOfEvent(made('command:local:Command', 'lab-bench'), machines)).toBeUndefined();
-    expect(stepOfEvent(made('command:local:Command', 'node1-ports'), machines)).toBeUndefined();
+  it('is ignored for other resources', () => {
+    expect(stepOfEvent(made('swarm:index:Host', 'node1'))).toBeUndefined();
   });
 
   it('shows when the deployment of the compose stack starts', () => {

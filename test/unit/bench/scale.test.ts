@@ -17,13 +17,11 @@ const run = (cpu: number): ScaleRun => ({
 /** Returns figures for a size: one second, and `milliseconds` more for each node. */
 const size = (nodes: number, milliseconds: number): SizeFigures => {
   const cpu = 1 + (nodes * milliseconds) / 1000;
-  const runs = { create: run(cpu), again: run(1), label: run(cpu), preview: run(1), add: run(2) };
+  const runs = { create: run(cpu), again: run(1), label: run(cpu), add: run(2) };
   return {
     nodes,
     runs,
     savedOnceSeconds: cpu,
-    stateBytes: 5000,
-    withHostKeys: { stateBytes: 6100, previewSeconds: 3 },
     violations: 0,
   };
 };
@@ -42,7 +40,6 @@ describe('the report about many nodes', () => {
     ['200 nodes, new swarm: time, relative', '| 2.00 | ≤ 1.5 | **missed** |'],
     ['1000 nodes, new swarm: time per node, relative to 200', '| 2.00 | ≤ 1.25 | **missed** |'],
     ['1000 nodes, no changes: time per node', '| 0.20 | ≤ 1.25 | met |'],
-    ['1000 nodes with recorded host keys: state', '| 6.1 KB | ≤ 6 KB | **missed** |'],
     ['time that a new node adds', '| 0.0 s | ≤ 5 s | met |'],
   ])('compares with its target: %s', (title, cells) => {
     expect(rowOf(text, title)).toContain(cells);
