@@ -24,6 +24,9 @@ import { endPulumiOf } from '../support/processes';
 const PROGRAM = `const { local } = require('@pulumi/command');
 new local.Command('slow', { create: 'test -e begun || { touch begun; sleep 300; }', dir: __dirname });`;
 
+/** For a run of the command on a busy computer. */
+const LONGEST_MS = 120_000;
+
 const folder = mkdtempSync(path.join(tmpdir(), 'bucket-'));
 const stored = (file: string): string => path.join(folder, 's3/states/.pulumi', file);
 const LOCKS = stored('locks/organization/bucket/home');
@@ -44,12 +47,14 @@ const inNamespace = (...words: string[]): string[] => ['--net', `--target=${Stri
 const upWords = (): string[] => inNamespace(path.join(projectRoot, 'setup/command'), 'up', 'home');
 
 function up(): { status: number | null; text: string } {
-  const { status, stdout, stderr } = spawnSync('nsenter', upWords(), { env, encoding: 'utf8', timeout: 120_000 });
+  // Makes rclone see the files that a test has changed.
+  server.kill('SIGHUP');
+  const { status, stdout, stderr } = spawnSync('nsenter', upWords(), { env, encoding: 'utf8', timeout: LONGEST_MS });
   return { status, text: stdout + stderr };
 }
 
 async function until(isMet: () => boolean): Promise<void> {
-  const end = Date.now() + 120_000;
+  const end = Date.now() + LONGEST_MS;
   while (!isMet() && Date.now() < end) await sleep(100);
   expect(isMet()).toBe(true);
 }
@@ -62,10 +67,11 @@ beforeAll(async () => {
     'Pulumi.yaml': 'name: bucket\nruntime: { name: nodejs, options: { typescript: false } }\n',
     'Pulumi.home.yaml': 'config: {}\n',
     'index.js': PROGRAM,
+    'package.json': '{}',
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
   const serve = `ip link set lo up
-    exec "$0" serve s3 --addr 127.0.0.1:9000 --auth-key dummy,dummy-secret --dir-cache-time 0s s3 2>log`;
+    exec "$0" serve s3 --addr 127.0.0.1:9000 --auth-key dummy,dummy-secret s3 2>log`;
   const rclone = path.join(programs.trim(), 'new/bin/rclone');
   server = spawn('unshare', ['--net', 'sh', '-ec', serve, rclone], { cwd: folder, stdio: 'ignore' });
   const log = path.join(folder, 'log');
