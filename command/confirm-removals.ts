@@ -2,18 +2,11 @@
 import { restoreRequest } from '../core/restore-request';
 import type { Target } from './environment';
 import type { Settings } from './environment-file';
-import { resourcesOf } from './nodes';
+import { allResourcesOf } from './nodes';
+import { previewSteps } from './pulumi/preview-steps';
 import { confirm, yesFlag } from './question';
-import { describeRemovals, removalsIn, type Removals, type Step } from './removals';
+import { describeRemovals, removalsIn, type Removals } from './removals';
 import { requireUnclaimed } from './state/exclusive';
-
-/** Options of a run that its preview rejects, or that would change the format of its output. */
-const NOT_FOR_PREVIEW = /^(-f|--(skip-preview|continue-on-error|strict|diff|yes)(=.*)?)$/;
-
-interface Preview {
-  steps?: Step[];
-  diagnostics?: { severity: string; message: string }[];
-}
 
 /** True if the environment has `confirm`, and no option agrees beforehand. */
 export function mustAsk({ confirm: isWanted }: Settings, options: readonly string[]): boolean {
@@ -37,12 +30,12 @@ export async function confirmDown(target: Target): Promise<void> {
 }
 
 async function confirmRemovals(target: Target, removals: Removals): Promise<void> {
-  const text = removals.size > 0 ? describeRemovals(resourcesOf(target), removals) : undefined;
+  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals) : undefined;
   if (text !== undefined) await confirm(target.environment, `This removes parts of ${target.environment}:\n${text}`);
 }
 
 async function confirmDeletion(target: Target): Promise<void> {
-  const resources = resourcesOf(target);
+  const resources = allResourcesOf(target);
   const lines = [
     `This deletes the environment ${target.environment} with its swarm and its state:`,
     describeRemovals(resources, new Map(resources.map(({ urn }) => [urn, 'remove']))) ?? '  it has no nodes or stacks',
@@ -52,24 +45,12 @@ async function confirmDeletion(target: Target): Promise<void> {
 }
 
 /** @throws Error if the preview fails, as the run could still remove something */
-function previewRemovals({ project, environment, options }: Target, command: readonly string[]): Removals {
-  console.error(`environment ${environment}: checking whether nodes or stacks would be removed`);
-  const passed = options.filter((option) => !NOT_FOR_PREVIEW.test(option));
-  const { status, stdout, stderr } = project.tryPulumi([...command, '--stack', environment, ...passed, '--json']);
-  const preview = parsePreview(stdout);
-  if (status === 0 && preview) return removalsIn(preview.steps ?? []);
-  const errors = (preview?.diagnostics ?? []).filter(({ severity }) => severity === 'error');
-  console.error([...new Set(errors.map(({ message }) => message.trim())), stderr].join('\n').trim());
+function previewRemovals(target: Target, command: readonly string[]): Removals {
+  console.error(`environment ${target.environment}: checking whether nodes or stacks would be removed`);
+  const steps = previewSteps(target, command);
+  if (steps) return removalsIn(steps);
   throw new Error(
     `the preview failed, so it is unknown what would be removed; nothing was changed\n` +
       `  fix: correct the error above; or add ${yesFlag()} to run without this check`,
   );
-}
-
-function parsePreview(output: string): Preview | undefined {
-  try {
-    return JSON.parse(output.slice(output.search(/^\{/m))) as Preview;
-  } catch {
-    return undefined;
-  }
 }

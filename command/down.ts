@@ -8,7 +8,7 @@ import { confirmDown, mustAsk } from './confirm-removals';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from './environment';
 import { readEnvironment, settingsIn, type Settings } from './environment-file';
 import { labSharer, removeLab } from './lab';
-import { nodesAmong, resourcesOf, type Resource } from './nodes';
+import { nodesAmong, allResourcesOf, type Resource } from './nodes';
 import { ProgramFailure } from './process';
 import { runOperation } from './pulumi/operation';
 import { backendOf, hasOwnBackend } from './pulumi/settings';
@@ -61,7 +61,7 @@ async function down(target: Target, isAgreed: boolean): Promise<void> {
 async function deleteEnvironment(target: Target, { kind, lab }: Settings, ownsLab: boolean): Promise<void> {
   const { project, environment } = target;
   const deletesMachines = CREATED_MACHINES.includes(kind);
-  const formerResources = deletesMachines ? [] : resourcesOf(target);
+  const formerResources = deletesMachines ? [] : allResourcesOf(target);
   // Tells the provider that all machines will be deleted, so it needn't clean up on them.
   if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
   const { status, isInterrupted } = await runOperation(target, 'destroy', ['--yes']);

@@ -9,6 +9,7 @@ import { type Connection } from '../core/ssh/connection';
 import { withLoginOf } from '../core/ssh/login';
 import { ConnectionPool } from '../core/ssh/pool';
 import { compareNames } from '../core/swarm/membership/nodes';
+import { nameOf } from '../provider/protocol/urn';
 import { SIGNATURE_KEY } from '../provider/protocol/values';
 import { withoutConnectionLines } from '../provider/shared/connection-encoding';
 import type { Limits } from '../provider/shared/limits';
@@ -34,6 +35,8 @@ export interface Resource {
   /** Secrets are shown as they are. */
   inputs?: object;
   outputs?: object;
+  /** URN and id of its provider, joined by `::`. */
+  provider?: string;
   /** URNs of the resources that it needs. */
   dependencies?: string[];
   /** Another one has taken its place, and it is still to be deleted. */
@@ -54,9 +57,26 @@ export function nodesOf(
   throw new Error(`${environment} has no nodes\n  fix: ${commandLine('up', environment)}`);
 }
 
-/** Reads the resources of an environment out of its state. */
-export function resourcesOf({ project, environment }: Pick<Environment, 'project' | 'environment'>): Resource[] {
+/** Reads the resources of an environment's swarm out of its state. @throws Error if it isn't clear which swarm is meant */
+export function resourcesOf(target: Pick<Environment, 'project' | 'environment'>): Resource[] {
+  const resources = ofOneSwarm(allResourcesOf(target), target.environment);
+  if (resources) return resources;
+  throw new Error(
+    `the program of ${target.environment} has several swarms, and none is named ${target.environment}\n` +
+      '  fix: use docker on a manager of the swarm that you mean; or give each swarm a Pulumi stack of its own',
+  );
+}
+
+export function allResourcesOf({ project, environment }: Pick<Environment, 'project' | 'environment'>): Resource[] {
   return resourcesIn(project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]));
+}
+
+/** Of a program with several swarms, leaves out all but the one with this name; undefined if there is none. */
+export function ofOneSwarm(resources: Resource[], name: string): Resource[] | undefined {
+  const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');
+  if (swarms.length < 2) return resources;
+  const own = swarms.find(({ urn }) => nameOf(urn) === name);
+  return own && resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || provider === own.provider);
 }
 
 /** @param exported by `pulumi stack export --show-secrets` */
@@ -71,12 +91,15 @@ export function resourcesIn(exported: string): Resource[] {
 }
 
 export function nodesAmong(resources: readonly Resource[]): Target[] {
-  const inputsOf = (wanted: string): unknown[] =>
-    resources.filter(({ type }) => type === wanted).map(({ inputs }) => withoutConnectionLines({ ...inputs }));
-  // The login that machines share is in the provider's configuration (components/shared-login.ts).
-  const shared = Object.assign({}, ...inputsOf('pulumi:providers:swarm')) as { login?: Partial<Connection> };
-  return (inputsOf('swarm:index:Node') as Target[])
-    .map((target) => ({ ...target, connection: withLoginOf(target.connection, shared.login ?? {}) }))
+  // The login that machines share is in their provider's configuration.
+  const providers = resources.filter(({ type }) => type === 'pulumi:providers:swarm');
+  const logins = new Map(providers.map(({ urn, id, inputs }) => [`${urn}::${id}`, inputs as { login?: Connection }]));
+  return resources
+    .filter(({ type }) => type === 'swarm:index:Node')
+    .map(({ inputs, provider = '' }) => {
+      const node = withoutConnectionLines({ ...inputs }) as unknown as Target;
+      return { ...node, connection: withLoginOf(node.connection, logins.get(provider)?.login ?? {}) };
+    })
     .sort((one, other) => compareNames(one.name, other.name));
 }
 

@@ -65,3 +65,8 @@ export function describeProcess(pid: number, part: 'comm' | 'cmdline'): string[]
     return [];
   }
 }
+
+/** Status 2 may be a crash of a Go program, 129 and above is a signal; older versions of Pulumi report failures by 255. */
+export function wasKilled(status: number): boolean {
+  return status === 2 || (status > 128 && status !== 255);
+}

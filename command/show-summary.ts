@@ -6,7 +6,7 @@ import { withDefaultLimits } from '../provider/shared/limits';
 import { readSwarm } from '../provider/shared/services';
 import { pollUntilDone } from '../provider/shared/wait';
 import type { Target } from './environment';
-import { nodesAmong, outputsIn, resourcesIn, type Target as Node } from './nodes';
+import { nodesAmong, ofOneSwarm, outputsIn, resourcesIn, type Target as Node } from './nodes';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
 import type { Project } from './project';
 import { stacksAmong, type StoredStack } from './stacks';
@@ -28,7 +28,7 @@ interface Findings {
 export async function showSummary({ project, environment }: Target, { allNodes = false } = {}): Promise<void> {
   const exported = exportState(project, environment);
   const outputs: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
-  const resources = resourcesIn(exported);
+  const resources = ofOneSwarm(resourcesIn(exported), environment) ?? [];
   const nodes = nodesAmong(resources);
   const [findings, managers] = await Promise.all([
     askSwarm(nodes, stacksAmong(resources), allNodes),

@@ -4,8 +4,9 @@ import { environmentCommand, targetOf, withPulumiOptions, type Target } from './
 import { readEnvironment, settingsIn, type Settings } from './environment-file';
 import { bootLab, labSharer } from './lab';
 import type { Exit } from './process';
-import type { EventListener } from './pulumi/event-log';
 import { runOperation } from './pulumi/operation';
+import { upInPasses, type Pass } from './pulumi/passes';
+import { previewSteps } from './pulumi/preview-steps';
 import { yesOption } from './question';
 import { installAwsPlugin, prepareComputer } from './setup';
 import { showSummary } from './show-summary';
@@ -14,11 +15,8 @@ import { hasJournal, upWithJournal } from './state/journal';
 import { recover } from './state/recover';
 import { createStack } from './state/stack';
 
-/**
- * The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview; and a failing machine doesn't stop the
- * changes to others.
- */
-const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs', '--continue-on-error'];
+/** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
+const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
 
 export function addUp(program: Command): void {
   withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and show a summary'))
@@ -52,14 +50,29 @@ export async function up(target: Target): Promise<number> {
     await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options });
   }
   project.noteUnfinished(environment);
-  const run = (chosen: readonly string[]): Promise<Exit> => pulumiUp(target, chosen);
+  const run = (chosen: readonly string[]): Promise<Exit> =>
+    upInPasses(
+      {
+        up: (all, variables) => pulumiUp(target, all, variables),
+        preview: (all) => previewSteps({ ...target, options: [...all] }, ['preview']),
+        say: (message) => {
+          console.error(`environment ${environment}: ${message}`);
+        },
+      },
+      chosen,
+    );
   if (settings.checkpoints && !isContinued) return (await run(options)).status;
   return upWithJournal({ ...target, options }, settings, run);
 }
 
 /** Runs `pulumi up` once. */
-function pulumiUp(target: Target, options: readonly string[], onEvent?: EventListener): Promise<Exit> {
-  return runOperation(target, 'up', [...UP_OPTIONS, ...options], onEvent);
+async function pulumiUp(target: Target, options: readonly string[], variables: Record<string, string>): Promise<Pass> {
+  const failed: string[] = [];
+  Object.assign(process.env, variables);
+  const exit = await runOperation(target, 'up', [...UP_OPTIONS, ...options], ({ resOpFailedEvent: failure }) => {
+    if (failure && failure.metadata.op !== 'refresh') failed.push(failure.metadata.urn);
+  });
+  return { ...exit, failed };
 }
 
 /** Readies plugins and state for `pulumi up` or `preview`. */

@@ -14,7 +14,7 @@ export function backUp(hosts: readonly Host[], settings: BackupSettings, limits:
     const { name, connection, madeBy } = host.machine;
     const args = { ...settings, folders: foldersOf(name, settings), name, connection, ...(limits && { limits }) };
     const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine), dependsOn: host.engine };
-    return new Backup(name, args, options);
+    return new Backup(host.resourceName, args, options);
   });
 }
 

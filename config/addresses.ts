@@ -1,4 +1,5 @@
 /** Checks whether the addresses of machines collide with the overlay networks of the swarm. */
+import { knownText } from '../components/later';
 import type { Problem } from '../core/problem';
 import { firstOverlayNetworks } from '../core/swarm/cluster-settings';
 import { formatNetwork, type Network, overlap, parseNetwork } from '../core/ip-addresses';
@@ -11,10 +12,10 @@ interface DeclaredAddress {
   network: Network;
 }
 
-/** Lists the IPv4 addresses of machines: their `address` and `host`, where these aren't names. */
+/** Lists the IPv4 addresses of machines: their `address` and `host`, where these are known and aren't names. */
 export function addressesOf(machines: readonly Pick<NodeEntry, 'name' | 'address' | 'host'>[]): DeclaredAddress[] {
   return machines.flatMap(({ name, address, host }) =>
-    [...new Set([address, host])].flatMap((text) => {
+    [...new Set([address, host].map(knownText))].flatMap((text) => {
       const network = parseNetwork(`${text ?? ''}/32`);
       return network && text !== undefined ? [{ name, text, network }] : [];
     }),

@@ -1,5 +1,6 @@
 /** The backups that an environment file declares. */
 import type { BackupSettings } from '../components/backups';
+import { isLater } from '../components/later';
 import { checkBackup } from '../core/hosts/backup-rules';
 import { restoreRequest } from '../core/restore-request';
 import type { Problem } from '../core/problem';
@@ -15,8 +16,10 @@ export function backupProblems({ backup, nodes }: EnvironmentFile, environment: 
   const unknown = Object.entries(backup.folders).flatMap(([path, { nodes: wanted = [] }]) => {
     return wanted.filter((name) => !names.has(name)).map((name) => ({ path, name }));
   });
+  // The provider checks the others once they are known.
+  const known = Object.fromEntries(Object.entries(backup).filter(([, value]) => !isLater(value)));
   return [
-    ...checkBackup(backup, 'backup.'),
+    ...checkBackup(known, 'backup.'),
     ...unknown.map(({ path, name }) => ({
       path: `backup.folders["${path}"].nodes`,
       message: `there is no node ${name}; name one of ${[...names].join(', ')}`,

@@ -7,6 +7,7 @@ import type {
   NodeRole,
   OtherLabels,
   PreflightArgs,
+  ProviderArgs,
   RegistryLoginArgs,
 } from '../components/resources';
 import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
@@ -19,6 +20,8 @@ import type { EnvironmentFile } from './schema';
 export interface Environment {
   /** Name of the Pulumi stack. */
   name: string;
+  /** The key that machines share, if it is known before any resource exists. */
+  login?: ProviderArgs['login'];
   engine: EnvironmentFile['engine'];
   /** Registry logins by host name. */
   registries: Record<string, RegistryLoginArgs>;

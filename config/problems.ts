@@ -1,8 +1,10 @@
 import { RunError } from '@pulumi/pulumi';
 import { z } from 'zod';
+import { isLater } from '../components/later';
 import type { Problem } from '../core/problem';
 import { suggest } from '../core/swarm/compose/yaml/suggest';
 import { CONFIG_KEY } from './file/environment-file';
+import { NOT_LATER } from './schema/values';
 
 /** The environment is invalid. Pulumi prints the message without a stack trace. */
 export class EnvironmentError extends RunError {
@@ -44,13 +46,19 @@ export function schemaProblems(schema: z.ZodType, value: unknown): Problem[] {
   const result = schema.safeParse(value, { error: describeIssue });
   if (result.success) return [];
   return result.error.issues.flatMap((issue) => {
-    if (issue.code !== 'unrecognized_keys') return [{ path: pathText(issue.path), message: issue.message }];
+    if (issue.code !== 'unrecognized_keys') return [{ path: pathText(issue.path), message: messageOf(issue) }];
     const known = knownKeys(schema, value, issue.path);
     return issue.keys.map((key) => ({
       path: pathText([...issue.path, key]),
       message: `unknown key ${suggestion(key, known)}`.trim(),
     }));
   });
+}
+
+/** For a setting that also takes outputs, returns what is wrong with the value as a text. */
+function messageOf(issue: z.core.$ZodIssue): string {
+  const [asText, asLater] = issue.code === 'invalid_union' ? issue.errors : [];
+  return (asLater?.[0]?.message === NOT_LATER ? asText?.[0]?.message : undefined) ?? issue.message;
 }
 
 /** Describes an issue for which the schema has no message of its own. */
@@ -88,6 +96,7 @@ const TYPES: Record<string, string> = {
 
 function typeName(value: unknown): string {
   if (value === null) return 'empty';
+  if (isLater(value)) return 'an output or a promise, as it has to be known before anything is created';
   if (typeof value === 'boolean') return String(value);
   return TYPES[Array.isArray(value) ? 'array' : typeof value] ?? typeof value;
 }

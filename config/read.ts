@@ -20,6 +20,7 @@ import { ruleProblems } from './rules';
 import { environmentSchema, type EnvironmentFile } from './schema';
 import type { StackEntry } from './schema/stack';
 import { Connections } from './ssh';
+import { LoginSecrets } from './ssh/secrets';
 import { inspectStacks } from './stacks';
 import { availabilityOf } from './stacks/availability';
 import { type BuiltEnvironment, declareBuilds } from './stacks/builds';
@@ -62,6 +63,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     found.networkDependencies,
   );
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun());
+  const secrets = new LoginSecrets();
   const names = entries.nodes.map((node) => node.name);
   const nodes = entries.nodes.map((node, index): NodeSettings => {
     const machine = declareMachine(entries, {
@@ -70,6 +72,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       names,
       at: `nodes[${index}]`,
       connections,
+      secrets,
       ports: found.ports,
       dataPathPort: entries.cluster.dataPathPort,
     });
@@ -101,8 +104,11 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   );
   const { protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort, ...spec } =
     entries.cluster;
+  const [first] = nodes.sort(byName).map(({ machine }) => machine);
   return {
     name,
+    // Keys of created machines aren't known in time.
+    login: first?.kind === 'existing' ? secrets.knownKeyOf(first.connection) : undefined,
     engine: { ...entries.engine, daemon: entries.engine.daemon && withLogRotation(entries.engine.daemon) },
     registries: registryLogins(entries.registries),
     hosts: hostSettings(entries),
@@ -119,7 +125,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       publishedPorts: found.meshPorts,
       dataRoot: unusualDataRoot(entries),
     },
-    nodes: nodes.sort(byName),
+    nodes,
     images: Object.entries(entries.images)
       .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
       .sort(byName),

@@ -1,3 +1,4 @@
+import { knownText } from '../components/later';
 import { checkDaemonFile } from '../core/engine/daemon-file';
 import { checkSource } from '../core/engine/source';
 import { type Problem } from '../core/problem';
@@ -14,7 +15,7 @@ import type { EnvironmentFile } from './schema';
 export function ruleProblems(file: EnvironmentFile): Problem[] {
   const settings = { ...file.cluster, autolock: file.cluster.autolock ?? false };
   return [
-    ...checkNodes(file.nodes),
+    ...checkNodes(file.nodes.map((node) => ({ ...node, address: knownText(node.address) }))),
     ...checkClusterSettings(settings, (setting) => `cluster.${setting}`),
     ...(file.engine.source ? checkSource(file.engine.source, 'engine.source') : []),
     ...checkRegistries(file.registries, insecureRegistries(file), 'registries'),
@@ -27,7 +28,7 @@ export function ruleProblems(file: EnvironmentFile): Problem[] {
 
 function daemonProblems({ engine, cluster, nodes }: EnvironmentFile): Problem[] {
   const overlayPools = cluster.defaultAddressPools ?? swarm.echoed.defaultAddressPools.default;
-  const addresses = nodes.flatMap(({ address }) => address ?? []);
+  const addresses = nodes.flatMap(({ address }) => knownText(address) ?? []);
   return engine.daemon ? checkDaemonFile(engine.daemon, 'engine.daemon', { overlayPools, addresses }) : [];
 }
 

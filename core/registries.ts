@@ -12,7 +12,10 @@ export interface RegistryLogin {
 }
 
 /** The settings of a registry. They are keyed by its host, `registry.lan` or `registry.lan:5000`. */
-export interface DeclaredRegistry extends Partial<Pick<RegistryLogin, 'username' | 'password'>> {
+export interface DeclaredRegistry {
+  /** A program may give both as values that are only known later. */
+  username?: string | object;
+  password?: string | object;
   /** The certificate of the authority (CA) that signed the registry's certificate, PEM. */
   certificateAuthority?: string;
 }
@@ -115,7 +118,7 @@ export function checkRegistries(
     if (!isRegistryHost(host)) problem('', HOST_WANTED);
     if (username === undefined && password !== undefined) problem('.username', 'missing, but there is a password');
     if (password === undefined && username !== undefined) problem('.password', 'missing, but there is a username');
-    if (username?.includes(':')) problem('.username', 'must not contain a colon');
+    if (typeof username === 'string' && username.includes(':')) problem('.username', 'must not contain a colon');
     if (username === undefined && password === undefined && certificateAuthority === undefined) {
       problem('', 'has neither a login nor a certificateAuthority; add one, or remove the registry');
     }

@@ -1,21 +1,16 @@
-import type * as pulumi from '@pulumi/pulumi';
+import * as pulumi from '@pulumi/pulumi';
 import { backUp } from '../components/backups';
-import { dropRegistrationMessages } from '../components/debug-messages';
-import { shortenDependencies } from '../components/dependencies';
-import { endHangingRun, preventDeletionsAfterFailures } from '../components/failures';
 import { findFit, prepareHosts } from '../components/hosts';
 import { buildOnNodes } from '../components/images';
 import { MachineFactory } from '../components/machines';
-import { declarePerNode } from '../components/per-node';
-import { shareLogin } from '../components/shared-login';
-import { shareManagers } from '../components/shared-managers';
-import { omitSourcePositions } from '../components/source-positions';
+import { resourceName, type ComponentOptions } from '../components/options';
+import { Provider } from '../components/resources';
 import { Applications, type ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
 import { environmentOf, loadEnvironment } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
-import { collectLess, compileLess } from '../core/v8-flags';
+import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import type { EnvironmentArgs } from './args';
 
 /** Outputs of an environment. */
@@ -37,72 +32,64 @@ export interface EnvironmentOutputs {
   access: Readonly<Record<string, unknown>>;
 }
 
+/** Arguments of a {@link ComposeStack} that say where it runs. */
+type Target = Pick<
+  ComposeStackArgs,
+  'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes' | 'provider'
+>;
+
 /**
  * A complete environment, from machines to running stacks. A preflight checks all machines before any of them is
- * changed; then follow hosts, swarm, images and stacks. It isn't a Pulumi component: resources of existing states have
- * the Pulumi stack as their parent, and a new parent would replace them all.
+ * changed; then follow hosts, swarm, images and stacks.
  */
-export class Environment {
+export class Environment extends pulumi.ComponentResource {
   readonly outputs: EnvironmentOutputs;
   readonly swarm: Swarm;
   /** Arguments for {@link ComposeStack}s that the program deploys itself. */
-  readonly target: Pick<ComposeStackArgs, 'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes'>;
+  readonly target: Target;
 
   /** Creates the environment described in the file of the Pulumi stack, `Pulumi.<stack>.yaml`. */
-  constructor();
+  constructor(options?: ComponentOptions);
   /**
    * Creates the environment described by `args`.
-   * @param args the same settings as under `swarm:environment` in a file
+   * @param args the same settings as under `swarm:environment` in a file. Addresses, hosts, keys, passwords, and the
+   * variables and secrets of stacks can be outputs of other resources.
+   * @param options `namePrefix` defaults to `<name>-`
    * @throws EnvironmentError with every problem found, one a line, before any resource is registered
    */
-  constructor(name: string, args: EnvironmentArgs);
-  constructor(...given: [] | [string, EnvironmentArgs]) {
-    prepareRun();
-    const environment = given.length === 0 ? loadEnvironment() : environmentOf(...given);
-    const { name, engine, limits, hosts: settings, registries, volumes } = environment;
-    compileLess(environment.nodes.length);
-    collectLess(environment.nodes.length);
+  constructor(name: string, args: EnvironmentArgs, options?: ComponentOptions);
+  constructor(first?: string | ComponentOptions, args?: EnvironmentArgs, last?: ComponentOptions) {
+    const isNamed = typeof first === 'string';
+    const environment = isNamed ? environmentOf(first, args) : loadEnvironment();
+    const { name, engine, limits, hosts: settings, registries, volumes, login } = environment;
+    const { namePrefix = isNamed ? `${name}-` : '', ...options } = (isNamed ? last : first) ?? {};
+    // With one type for both, the former names of prefixed resources would be the current ones of an unprefixed environment.
+    super(namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment', name, {}, options);
+    const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];
+    const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
+    const child = { ...withFormerNames(this, namePrefix), provider };
 
-    // Stores the shared login once in the state. Keys of created machines aren't known in time for that.
-    const [anyMachine] = environment.nodes.map(({ machine }) => machine);
-    if (anyMachine?.kind === 'existing' && anyMachine.connection.privateKey) shareLogin(anyMachine.connection);
-
-    const factory = new MachineFactory();
-    const declared = declarePerNode(() =>
-      environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) })),
-    );
-    // The preflight checks all machines before any of them is changed.
-    const { preflight, machines } = findFit(name, declared, { ...environment.preflight, volumes });
+    const factory = new MachineFactory(child);
+    const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
+    const { preflight, machines } = findFit(name, declared, { ...environment.preflight, volumes }, child);
     const managers = managerEndpoints(machines);
-    shareManagers(managers);
-    const members = declarePerNode(() =>
-      prepareHosts(name, machines, {
-        preflight,
-        settings,
-        engine,
-        limits,
-        managers,
-        files: factory.access.sharedFiles,
-      }),
-    );
+    const files = factory.access.sharedFiles;
+    const members = prepareHosts(name, machines, { preflight, settings, engine, limits, managers, files }, child);
     const hosts = members.map(({ host }) => host);
     const backups = environment.backup ? backUp(hosts, environment.backup, limits) : [];
     // Services must not start before their data is there.
     const after = restoreRequest(name) ? backups : [];
     const unpushed = environment.images.filter(({ repository }) => isBuiltOnNodes(repository));
-    const { references, builds } = declarePerNode(() => buildOnNodes(hosts, unpushed, limits));
+    const { references, builds } = buildOnNodes(hosts, unpushed, limits);
     // A node gets tasks as soon as it joins, and couldn't pull these images for them.
     const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
-    this.swarm = declarePerNode(
-      () => new Swarm(name, { members: joining, managers, cluster: environment.cluster, after, limits }),
-    );
+    this.swarm = new Swarm(name, { members: joining, managers, cluster: environment.cluster, after, limits }, child);
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
-    this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits, volumes };
+    this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits, volumes, provider };
 
     const applications = new Applications(
       {
         ...this.target,
-        endpoints,
         stacks: environment.stacks,
         images: environment.images,
         onNodes: references,
@@ -111,7 +98,7 @@ export class Environment {
         nodes: this.swarm.takingTasks,
       },
       // Swarm doesn't rebalance running tasks: stacks deployed earlier would all run on the first nodes.
-      { dependsOn: this.swarm },
+      { ...child, dependsOn: this.swarm },
     );
 
     const dockerHosts = managers.map(dockerHost);
@@ -124,21 +111,6 @@ export class Environment {
       dockerHosts,
       access: { ...factory.access, ...(unlockKey && { unlockKey }) },
     };
+    this.registerOutputs({ endpoints: this.outputs.endpoints });
   }
-}
-
-let isRunPrepared = false;
-
-/**
- * Makes a run that continues after a failure delete nothing, and end; and keeps the state small and the run fast.
- * Installed once for all environments of a program.
- */
-function prepareRun(): void {
-  if (isRunPrepared) return;
-  isRunPrepared = true;
-  preventDeletionsAfterFailures();
-  endHangingRun();
-  shortenDependencies();
-  omitSourcePositions();
-  dropRegistrationMessages();
 }

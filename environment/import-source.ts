@@ -2,6 +2,7 @@
  * Provides connections for `pulumi import`. An import only has the id of a resource; how to reach its machine is
  * described in the environment file, which Pulumi passes to the provider as configuration. Loaded only for imports.
  */
+import { knownTexts } from '../components/later';
 import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
@@ -46,7 +47,8 @@ function connectionsOf({ nodes, ssh }: EnvironmentFile, what: string): ImportSou
   });
   const [problem] = connections.problems;
   if (problem) throw refused(what, `${problem.path}: ${problem.message}`, 'correct the environment file');
-  return reached;
+  // A file has no outputs of other resources.
+  return reached as ImportSource['nodes'];
 }
 
 function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
@@ -68,7 +70,7 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
         {
           file,
           compose: text,
-          variables: entry.variables,
+          variables: knownTexts(entry.variables),
           ...(over.length > 0 && { layers: over }),
           ...(Object.keys(overrides).length > 0 && { overrides, overridesPlace }),
           ...(Object.keys(envFiles).length > 0 && { envFiles }),

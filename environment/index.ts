@@ -3,6 +3,8 @@ export { Environment, type EnvironmentOutputs } from './environment';
 export type { EnvironmentArgs } from './args';
 export { findFit, Host, prepareHosts, type HostArgs, type HostSettings, type PrepareArgs } from '../components/hosts';
 export { ExistingMachine, type ExistingMachineArgs, type Machine, type NetworkSettings } from '../components/machines';
+export type { ComponentOptions } from '../components/options';
+export { Provider, type ProviderArgs } from '../components/resources';
 export type {
   ClusterArgs,
   ConnectionArgs,

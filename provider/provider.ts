@@ -1,5 +1,6 @@
 /** The provider `swarm`: its resources, which share the connections to the machines. */
 import { messageOf } from '../core/errors';
+import { NOTES_VARIABLE } from '../core/failure-notes';
 import { BackupResource } from './backup/resource';
 import { ClaimResource } from './claim/resource';
 import { ClusterResource } from './cluster/resource';
@@ -13,6 +14,8 @@ import { KeyPairResource } from './key-pair/resource';
 import { NodeImageResource } from './node-image/resource';
 import { Duplicates } from './node/duplicates';
 import { NodeResource } from './node/resource';
+import { withStoredManagers } from './old-formats/missing-managers';
+import { StoredSwarms } from './old-formats/stored-swarms';
 import { type LookedAt, type PreflightMachine } from './preflight/properties';
 import { PreflightResource } from './preflight/resource';
 import { type AnyResource, type Existing, type Found } from './protocol/resource';
@@ -21,14 +24,13 @@ import { type PropertyMap } from './protocol/values';
 import { schema } from './schema';
 import { Access } from './shared/access';
 import { withConnectionLines } from './shared/connection-encoding';
+import { WaitAbandoned } from './shared/failures';
 import { PowerCheck } from './shared/power-check';
-import { SHARING_MANAGERS, type ManagerEndpoint } from './shared/endpoints';
+import { type ManagerEndpoint } from './shared/endpoints';
 import { withLogins } from './shared/inputs';
 import { isSwarmLocked, isSwarmUnreachable } from './shared/no-manager';
 import { allowsLostManagers, areMachinesDeleted } from './shared/override';
 import { ProviderLogin } from './shared/provider-login';
-import { withSharedManagers } from './shared/shared-managers';
-import { StoredManagers } from './shared/stored-managers';
 import { StackResource } from './stack/resource';
 import { StaticAddressResource } from './static-address/resource';
 
@@ -56,7 +58,7 @@ export function provider(
     new HostKeyResource(access),
     new PreflightResource(access, power),
     new HostResource(access),
-    new EngineResource(access, power),
+    new EngineResource(access),
     new BackupResource(access),
     new NodeImageResource(access),
     new ClusterResource(access, importer),
@@ -64,12 +66,11 @@ export function provider(
     new ClaimResource(access.run),
     new StackResource(access, importer),
   ];
-  const storedManagers = new StoredManagers();
   const wrap = (resource: AnyResource): AnyResource => {
     const wrapped = Object.assign(withSharedFailures(resource, access, power), {
       stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
     } satisfies Pick<AnyResource, 'stateEncoding'>);
-    return SHARING_MANAGERS.includes(resource.token) ? withSharedManagers(wrapped, storedManagers) : wrapped;
+    return resource.token === 'swarm:index:Node' ? withStoredManagers(wrapped, new StoredSwarms()) : wrapped;
   };
   return {
     name: 'swarm',
@@ -84,7 +85,9 @@ export function provider(
       },
     },
     configurationKeys: ['login'],
-    configure: (variables) => {
+    configure: (variables, name) => {
+      const notes = process.env[NOTES_VARIABLE];
+      if (notes) access.run.failures.shareThrough(notes, name);
       importer.configure(variables);
       login.configure(variables);
     },
@@ -100,8 +103,9 @@ export function provider(
 function withSharedFailures(resource: AnyResource, { run }: Access, power: PowerCheck): AnyResource {
   const note = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
     work.catch((error: unknown) => {
-      const isRequired = resource.isRequiredByOthers?.(inputs) ?? true;
-      if (typeof inputs.name === 'string' && isRequired) run.recordFailure(inputs.name, messageOf(error));
+      run.failures.isRunEnding = true;
+      const isRequired = (resource.isRequiredByOthers?.(inputs) ?? true) && !(error instanceof WaitAbandoned);
+      if (typeof inputs.name === 'string' && isRequired) run.failures.record('machine', inputs.name, messageOf(error));
       throw error;
     });
   return Object.assign(Object.create(resource) as AnyResource, {
@@ -126,7 +130,10 @@ function withSharedFailures(resource: AnyResource, { run }: Access, power: Power
     },
     delete: (old, context) =>
       resource.delete(old, context).catch((error: unknown) => {
-        if (!areMachinesDeleted(context.urn) || context.signal.aborted) throw error;
+        if (!areMachinesDeleted(context.urn) || context.signal.aborted) {
+          run.failures.isRunEnding = true;
+          throw error;
+        }
         context.warn(run.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${SKIPPED}` : SKIPPED);
       }),
   } satisfies Pick<AnyResource, 'create' | 'update' | 'read' | 'delete'>);

@@ -7,7 +7,7 @@ import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
 import type { Target } from '../environment';
 import { readEnvironment, removablePartsIn, type Settings } from '../environment-file';
-import type { Exit } from '../process';
+import { wasKilled, type Exit } from '../process';
 
 /** Returns the journal's folder, which exists as long as the state may lack something. */
 function journalOf({ project, environment }: Target): string {
@@ -71,9 +71,4 @@ function beginJournal(target: Target): void {
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, `${parts.join('\n')}\n`, { flush: true });
   renameSync(`${file}.new`, file);
-}
-
-/** Status 2 may be a crash of a Go program, 129 and above is a signal; older versions of Pulumi report failures by 255. */
-function wasKilled(status: number): boolean {
-  return status === 2 || (status > 128 && status !== 255);
 }

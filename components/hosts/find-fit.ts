@@ -1,4 +1,5 @@
 import type { Machine, UnsettledMachine } from '../machines';
+import type { ComponentOptions } from '../options';
 import { Preflight, type NodeRole, type PreflightArgs, type PreflightMachine } from '../resources';
 
 /** A machine and its future role. */
@@ -17,8 +18,9 @@ export function findFit<C extends Candidate>(
   environment: string,
   candidates: readonly C[],
   demands: Omit<PreflightArgs, 'machines'>,
+  options?: ComponentOptions,
 ): { preflight: Preflight; machines: (C & { machine: Machine })[] } {
-  const preflight = new Preflight(environment, { machines: candidates.map(preflightMachine), ...demands });
+  const preflight = new Preflight(environment, { machines: candidates.map(preflightMachine), ...demands }, options);
   const machines = candidates.map((one) => {
     const { machine } = one;
     return { ...one, machine: 'settle' in machine ? machine.settle(preflight) : machine };

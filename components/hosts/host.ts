@@ -1,10 +1,10 @@
 import { remote } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
+import { MEMBERS_SUFFIX } from '../../core/failure-notes';
 import { joinScripts, type HostScript } from '../../core/hosts/script';
-import { allowDeletionsDespiteFailureOf } from '../failures';
 import { isLater } from '../later';
 import { replacedWith, type Machine } from '../machines';
-import { PerNodeComponent } from '../per-node';
+import { resourceName, type ComponentOptions } from '../options';
 import {
   Engine,
   Host as HostResource,
@@ -33,14 +33,18 @@ export interface HostArgs extends Partial<HostConcerns> {
 }
 
 /** A machine that is prepared for the swarm: operating system settings and Docker. */
-export class Host extends PerNodeComponent {
+export class Host extends pulumi.ComponentResource {
+  /** Name of this component in the program, after which the resources on the host are named. */
+  readonly resourceName: string;
   readonly machine: Machine;
   readonly engine: Engine;
   /** The resource with settings that depend on other hosts, if there are any. */
   readonly told?: pulumi.Resource;
 
-  constructor(name: string, args: HostArgs, options?: pulumi.ComponentResourceOptions) {
+  constructor(hostName: string, args: HostArgs, options?: ComponentOptions) {
+    const name = resourceName(hostName, options);
     super('swarm:hosts:Host', name, {}, options);
+    this.resourceName = name;
     const { machine, preflight, engine, managers, after = [], limits } = args;
     const { parts = whatSwarmNeeds(machine), memberParts, concerns = [], memberConcerns = [] } = args;
     this.machine = machine;
@@ -52,10 +56,10 @@ export class Host extends PerNodeComponent {
     // A separate resource that nothing depends on: while this machine is down, other nodes can still be added and
     // removed.
     if (memberParts) {
-      this.told = new HostResource(`${name}-members`, { ...host, ...memberParts }, { ...child, dependsOn: setup });
+      this.told = new HostResource(name + MEMBERS_SUFFIX, { ...host, ...memberParts }, { ...child, dependsOn: setup });
     }
-    if (memberConcerns.length > 0) this.told = this.run(`${name}-members`, memberConcerns, limits, this.told ?? setup);
-    if (this.told) allowDeletionsDespiteFailureOf(`${name}-members`);
+    if (memberConcerns.length > 0)
+      this.told = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.told ?? setup);
     this.engine = new Engine(
       name,
       { name: machine.name, connection, ...engine, managers, limits },

@@ -1,7 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Machine } from '../machines';
 import type { Preflight } from '../resources';
-import { swarmProvider } from '../shared-login';
 
 /**
  * Tells the provider which machines there are, as hosts are told of one another: with `--target`, Pulumi asks it nothing
@@ -14,6 +13,6 @@ export async function tellMachines(preflight: Preflight, machines: readonly Mach
     return { name, connection: { host, port, hostKey } };
   });
   const told = { machines: reached, found: preflight.found };
-  await pulumi.runtime.invoke('swarm:index:tellMachines', told, { provider: swarmProvider() });
+  await pulumi.runtime.invoke('swarm:index:tellMachines', told, { parent: preflight });
   return preflight;
 }

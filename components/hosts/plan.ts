@@ -2,6 +2,7 @@ import type * as pulumi from '@pulumi/pulumi';
 import type { HostScript } from '../../core/hosts/script';
 import { NFS_PORT } from '../../core/hosts/settings';
 import type { Machine } from '../machines';
+import { resourceName, type ComponentOptions } from '../options';
 import {
   KeyPair,
   type DockerDisk,
@@ -72,8 +73,9 @@ export class HostPlan {
     _machines: readonly Machine[],
     _preflight: Preflight,
     private readonly files?: NfsService,
+    options?: ComponentOptions,
   ) {
-    this.keys = (settings.sshKeys ?? []).map((user) => userKey(user, environment));
+    this.keys = (settings.sshKeys ?? []).map((user) => userKey(user, environment, options));
   }
 
   /**
@@ -145,7 +147,8 @@ export class HostPlan {
   }
 }
 
-function userKey(user: string, environment: string): UserKeyArgs {
-  const { publicKey, privateKey } = new KeyPair(`ssh-${user}`, { comment: `${user} on the hosts of ${environment}` });
+function userKey(user: string, environment: string, options?: ComponentOptions): UserKeyArgs {
+  const comment = `${user} on the hosts of ${environment}`;
+  const { publicKey, privateKey } = new KeyPair(resourceName(`ssh-${user}`, options), { comment }, options);
   return { user, publicKey, privateKey };
 }

@@ -1,4 +1,5 @@
 import type { Machine } from '../machines';
+import type { ComponentOptions } from '../options';
 import type { NfsService } from '../resources';
 import { Host, type HostArgs } from './host';
 import { tellMachines } from './known-machines';
@@ -26,12 +27,13 @@ export function prepareHosts<M extends Unprepared>(
   environment: string,
   machines: readonly M[],
   { settings, files, ...shared }: PrepareArgs,
+  options?: ComponentOptions,
 ): (M & { host: Host })[] {
   const all = machines.map(({ machine }) => machine);
-  const plan = new HostPlan(environment, settings, all, shared.preflight, files);
+  const plan = new HostPlan(environment, settings, all, shared.preflight, files, options);
   const told = tellMachines(shared.preflight, all);
   const make = ({ name, machine, ...own }: Unprepared, after: HostArgs['after'] = []): Host =>
-    new Host(name, { machine, ...shared, after: [told, ...after], ...plan.of(machine, own) });
+    new Host(name, { machine, ...shared, after: [told, ...after], ...plan.of(machine, own) }, options);
   const server = machines.find(({ name }) => plan.isServer(name));
   const serverHost = server && make(server);
   const after = serverHost?.told && [serverHost.told];

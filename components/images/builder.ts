@@ -3,9 +3,10 @@ import { Provider } from '@pulumi/docker/provider';
 import * as pulumi from '@pulumi/pulumi';
 import { commandOf, joinScripts, type Host } from '../hosts';
 import { replacedWith } from '../machines';
+import { resourceName, type ComponentOptions } from '../options';
 import type { ConnectionArgs } from '../resources';
 import { dockerHost } from '../swarm';
-import { writeForThisRun } from './files-for-run';
+import { FilesForRun } from './files-for-run';
 import mayUseDocker from './scripts/may-use-docker.sh';
 import { sshFiles, sshOptions, type SshLogin } from './ssh-options';
 
@@ -29,8 +30,11 @@ export class ImageBuilder extends pulumi.ComponentResource {
    * Resources that images depend on. The provider isn't listed: if Pulumi skips a provider, it aborts the whole run.
    */
   readonly ready: readonly pulumi.Resource[];
+  /** The files for `ssh`. They can be removed as soon as all images of this builder are pushed. */
+  readonly files = new FilesForRun();
 
-  constructor(name: string, { host, folder }: ImageBuilderArgs, options?: pulumi.ComponentResourceOptions) {
+  constructor(builderName: string, { host, folder }: ImageBuilderArgs, options?: ComponentOptions) {
+    const name = resourceName(builderName, options);
     super('swarm:images:ImageBuilder', name, {}, options);
     this.host = host;
     const { connection } = host.machine;
@@ -39,7 +43,7 @@ export class ImageBuilder extends pulumi.ComponentResource {
       {
         host: dockerHost({ connection }),
         sshOpts: pulumi
-          .all([loginOf(connection), write(connection, folder)])
+          .all([loginOf(connection), write(this.files, connection, folder)])
           .apply(([login]) => sshOptions(login, folder)),
         // Previews must work without the machine.
         disableDockerDaemonCheck: true,
@@ -77,10 +81,10 @@ function loginOf({ proxy, ...own }: ConnectionArgs): pulumi.Output<SshLogin> {
 }
 
 /** Writes the files for `ssh`. Does nothing in a preview, which doesn't connect to machines. */
-function write(connection: ConnectionArgs, folder: string): pulumi.Output<void> {
+function write(files: FilesForRun, connection: ConnectionArgs, folder: string): pulumi.Output<void> {
   if (pulumi.runtime.isDryRun()) return pulumi.output(undefined);
   const written = pulumi.output(connection).apply((known) => {
-    writeForThisRun(sshFiles(known, folder));
+    files.write(sshFiles(known, folder));
   });
   return pulumi.unsecret(written);
 }

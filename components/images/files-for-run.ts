@@ -1,20 +1,26 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 
-const written = new Set<string>();
+/** Files that only this user can read, and that are removed at the latest when the process ends. */
+export class FilesForRun {
+  private readonly written = new Set<string>();
 
-/** Writes files that only this user can read, and deletes them when the program ends, after all resources are done. */
-export function writeForThisRun(files: Readonly<Record<string, string>>): void {
-  if (written.size === 0) process.once('exit', removeWritten);
-  for (const [file, content] of Object.entries(files)) {
-    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    // Without this, a file left by a killed run would keep its permissions.
-    fs.rmSync(file, { force: true });
-    fs.writeFileSync(file, content, { mode: 0o600, flag: 'wx' });
-    written.add(file);
+  /** @param files contents by path */
+  write(files: Readonly<Record<string, string>>): void {
+    // After a failed build, nothing else tells that the run is over.
+    if (this.written.size === 0) process.once('exit', this.remove);
+    for (const [file, content] of Object.entries(files)) {
+      fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+      // Without this, a file left by a killed run would keep its permissions.
+      fs.rmSync(file, { force: true });
+      fs.writeFileSync(file, content, { mode: 0o600, flag: 'wx' });
+      this.written.add(file);
+    }
   }
-}
 
-function removeWritten(): void {
-  for (const file of written) fs.rmSync(file, { force: true });
+  readonly remove = (): void => {
+    process.off('exit', this.remove);
+    for (const file of this.written) fs.rmSync(file, { force: true });
+    this.written.clear();
+  };
 }

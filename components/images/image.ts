@@ -6,6 +6,7 @@ import { contentTag, readContext } from '../../core/docker/build-context';
 import { messageOf } from '../../core/errors';
 import { registryOf } from '../../core/registries';
 import { commandOf, joinScripts } from '../hosts';
+import { resourceName, type ComponentOptions } from '../options';
 import type { RegistryLoginArgs } from '../resources';
 import type { ImageBuilder } from './builder';
 import pushIndex from './scripts/push-index.sh';
@@ -39,11 +40,12 @@ export class Image extends pulumi.ComponentResource {
   readonly reference: pulumi.Output<string>;
 
   /** @throws RunError if the context can't be read */
-  constructor(name: string, args: ImageArgs, options?: pulumi.ComponentResourceOptions) {
+  constructor(image: string, args: ImageArgs, options?: ComponentOptions) {
+    const name = resourceName(image, options);
     // As in ComposeStack: dependencies must outlive the resources inside the component.
     const { dependsOn, ...rest } = options ?? {};
     super('swarm:images:Image', name, {}, rest);
-    const tag = tagOf(name, args);
+    const tag = tagOf(image, args);
     const target = { ...args, imageName: `${args.repository}:${tag}` };
     const platforms = Object.entries(args.platforms).sort(([one], [other]) => (one < other ? -1 : 1));
     const [only, ...others] = platforms;

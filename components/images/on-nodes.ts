@@ -24,7 +24,9 @@ export function buildOnNodes(hosts: readonly Host[], sources: readonly Source[],
   const buildOn = (host: Host): NodeImage[] => {
     const { name, connection, madeBy } = host.machine;
     const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine), dependsOn: host.engine };
-    return images.map((image) => new NodeImage(`${name}/${image.name}`, { ...image.build, name, connection }, options));
+    return images.map(
+      (image) => new NodeImage(`${host.resourceName}/${image.name}`, { ...image.build, name, connection }, options),
+    );
   };
   return {
     references: new Map(images.map(({ name, build }) => [name, build.image])),

@@ -1,8 +1,9 @@
-import type * as pulumi from '@pulumi/pulumi';
+import * as pulumi from '@pulumi/pulumi';
 import type { AddressSettings } from '../../core/static-address';
-import { PerNodeComponent } from '../per-node';
+import { isLater } from '../later';
+import { resourceName, type ComponentOptions } from '../options';
 import { HostKey, StaticAddress, type ConnectionArgs, type Preflight } from '../resources';
-import type { Machine, UnsettledMachine } from './machine';
+import { BOOTING_TRIES, type Machine, type UnsettledMachine } from './machine';
 
 /** Network settings that are written together with the machine's address. */
 export interface NetworkSettings extends Omit<AddressSettings, 'address'> {
@@ -12,9 +13,9 @@ export interface NetworkSettings extends Omit<AddressSettings, 'address'> {
 
 export interface ExistingMachineArgs {
   /** Advertise address. Default: detected by the preflight. */
-  address?: string;
+  address?: pulumi.Input<string>;
   /** If hostKey isn't set, the machine's host key is recorded on first contact. */
-  connection: ConnectionArgs & { host: string };
+  connection: ConnectionArgs;
   /** Trusted host keys, the preferred one first. Not needed if the connection has a hostKey. Default: none. */
   knownHostKeys?: readonly string[];
   /**
@@ -25,19 +26,24 @@ export interface ExistingMachineArgs {
 }
 
 /** An existing machine. It is never created or destroyed; the resource only records its host key and address. */
-export class ExistingMachine extends PerNodeComponent implements UnsettledMachine {
-  readonly address?: string;
-  readonly endpoint: string;
+export class ExistingMachine extends pulumi.ComponentResource implements UnsettledMachine {
+  readonly address?: pulumi.Input<string>;
+  readonly endpoint: pulumi.Input<string>;
   readonly connection: ConnectionArgs;
   readonly comesTo?: UnsettledMachine['comesTo'];
+  readonly firstContactTries?: number;
   private readonly network?: NetworkSettings;
+  private readonly resourceName: string;
 
   constructor(
     readonly name: string,
     { address, connection, knownHostKeys, network }: ExistingMachineArgs,
-    options?: pulumi.ComponentResourceOptions,
+    options?: ComponentOptions,
   ) {
-    super('swarm:machines:Existing', name, {}, options);
+    super('swarm:machines:Existing', resourceName(name, options), {}, options);
+    this.resourceName = resourceName(name, options);
+    // Such an address comes from a machine that another resource may just have created.
+    if (isLater(connection.host)) this.firstContactTries = BOOTING_TRIES;
     const pinned = this.pinned(connection, knownHostKeys);
     const isGivenAddress = network !== undefined && address !== undefined;
     this.address = address;
@@ -57,13 +63,18 @@ export class ExistingMachine extends PerNodeComponent implements UnsettledMachin
       return { name, endpoint, connection, address: address ?? preflight.machine(name).address };
     }
     const args = { ...network, foundAt: comesTo?.foundAt, name, address, connection };
-    const settled = new StaticAddress(name, args, { parent: this, dependsOn: preflight });
+    const settled = new StaticAddress(this.resourceName, args, { parent: this, dependsOn: preflight });
     return { name, endpoint, address, connection: { ...connection, host: settled.address } };
   }
 
   private pinned(connection: ConnectionArgs, known: readonly string[] | undefined): ConnectionArgs {
     if (connection.hostKey !== undefined) return connection;
-    const { hostKey } = new HostKey(this.name, { name: this.name, connection, known }, { parent: this });
+    const patient = { dialErrorLimit: this.firstContactTries, ...connection };
+    const { hostKey } = new HostKey(
+      this.resourceName,
+      { name: this.name, connection: patient, known },
+      { parent: this },
+    );
     return { ...connection, hostKey };
   }
 }

@@ -1,3 +1,4 @@
+import type { ComponentOptions } from '../options';
 import type * as Aws from './aws';
 import { ExistingMachine, type ExistingMachineArgs } from './existing';
 import { JumpHosts, type JumpHostArgs } from './jump-hosts';
@@ -24,8 +25,13 @@ type VirtualBoxDeclaration = { kind: 'virtualbox'; name: string } & Omit<Virtual
 export class MachineFactory {
   private readonly networks = new Map<string, UmlNetwork>();
   private readonly groups = new Map<string, VirtualBoxGroup>();
-  private readonly jumpHosts = new JumpHosts();
+  private readonly jumpHosts: JumpHosts;
   private aws?: Aws.AwsMachineFactory;
+
+  /** @param options of all machines, and of what they share */
+  constructor(private readonly options?: ComponentOptions) {
+    this.jumpHosts = new JumpHosts(options);
+  }
 
   create(declaration: MachineDeclaration): Machine | UnsettledMachine {
     switch (declaration.kind) {
@@ -36,7 +42,7 @@ export class MachineFactory {
       case 'virtualbox':
         return this.virtualBox(declaration);
       case 'aws':
-        this.aws ??= new (loadAws().AwsMachineFactory)();
+        this.aws ??= new (loadAws().AwsMachineFactory)(this.options);
         return this.aws.create(declaration);
     }
   }
@@ -47,28 +53,41 @@ export class MachineFactory {
   }
 
   private existing({ name, jumpHost, connection, ...args }: ExistingDeclaration): ExistingMachine {
-    const proxy = jumpHost && this.jumpHosts.pinned(jumpHost);
-    return new ExistingMachine(name, { ...args, connection: proxy ? { ...connection, proxy } : connection });
+    const proxy = jumpHost && this.jumpHosts.pinned(jumpHost, name);
+    return new ExistingMachine(
+      name,
+      { ...args, connection: proxy ? { ...connection, proxy } : connection },
+      this.options,
+    );
   }
 
   private uml(declaration: UmlDeclaration): UmlMachine {
     const { name, address, memory, disk, ports, login } = declaration;
-    return new UmlMachine(name, { network: this.networkOf(declaration), address, memory, disk, ports, login });
+    return new UmlMachine(
+      name,
+      { network: this.networkOf(declaration), address, memory, disk, ports, login },
+      this.options,
+    );
   }
 
   private virtualBox(declaration: VirtualBoxDeclaration): VirtualBoxMachine {
     const { name, address, memory, cpus, disk, login } = declaration;
-    return new VirtualBoxMachine(name, { group: this.groupOf(declaration), address, memory, cpus, disk, login });
+    return new VirtualBoxMachine(
+      name,
+      { group: this.groupOf(declaration), address, memory, cpus, disk, login },
+      this.options,
+    );
   }
 
   private networkOf({ lab, subnet }: UmlNetworkArgs): UmlNetwork {
-    const network = this.networks.get(lab) ?? new UmlNetwork(`lab-${lab}`, { lab, subnet });
+    const network = this.networks.get(lab) ?? new UmlNetwork(`lab-${lab}`, { lab, subnet }, this.options);
     this.networks.set(lab, network);
     return network;
   }
 
   private groupOf({ group, subnet, image }: VirtualBoxGroupArgs): VirtualBoxGroup {
-    const shared = this.groups.get(group) ?? new VirtualBoxGroup(`virtualbox-${group}`, { group, subnet, image });
+    const shared =
+      this.groups.get(group) ?? new VirtualBoxGroup(`virtualbox-${group}`, { group, subnet, image }, this.options);
     this.groups.set(group, shared);
     return shared;
   }

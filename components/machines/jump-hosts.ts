@@ -1,9 +1,11 @@
+import { knownText } from '../later';
+import { resourceName, type ComponentOptions } from '../options';
 import { HostKey, type ConnectionArgs } from '../resources';
 
 /** The connection to a jump host. */
 export interface JumpHostArgs {
   /** If hostKey isn't set, the jump host's key is recorded on first contact. */
-  connection: Omit<ConnectionArgs, 'proxy'> & { host: string; port?: number };
+  connection: Omit<ConnectionArgs, 'proxy'> & { port?: number };
   /** Trusted host keys, the preferred one first. Default: none. */
   knownHostKeys?: readonly string[];
 }
@@ -12,13 +14,19 @@ export interface JumpHostArgs {
 export class JumpHosts {
   private readonly keys = new Map<string, HostKey>();
 
-  /** Returns the connection to a jump host, including its host key. */
-  pinned({ connection, knownHostKeys }: JumpHostArgs): Omit<ConnectionArgs, 'proxy'> {
+  constructor(private readonly options?: ComponentOptions) {}
+
+  /**
+   * Returns the connection to a jump host, including its host key.
+   * @param machine name of a machine behind it. A jump host whose address is only known later is recorded for each.
+   */
+  pinned({ connection, knownHostKeys: known }: JumpHostArgs, machine = ''): Omit<ConnectionArgs, 'proxy'> {
     if (connection.hostKey !== undefined) return connection;
-    const { host, port = 22 } = connection;
-    const name = `jump-${host}${port === 22 ? '' : `:${port}`}`;
+    const { port = 22 } = connection;
+    const host = knownText(connection.host) ?? `of-${machine}`;
+    const name = resourceName(`jump-${host}${port === 22 ? '' : `:${port}`}`, this.options);
     const key =
-      this.keys.get(name) ?? new HostKey(name, { name: `jump host ${host}`, connection, known: knownHostKeys });
+      this.keys.get(name) ?? new HostKey(name, { name: `jump host ${host}`, connection, known }, this.options);
     this.keys.set(name, key);
     return { ...connection, hostKey: key.hostKey };
   }

@@ -1,6 +1,9 @@
 import type * as pulumi from '@pulumi/pulumi';
 import type { ConnectionArgs, Preflight, PreflightMachine } from '../resources';
 
+/** An SSH server answers a minute or two after a cloud reports its machine as running; 40 attempts take three minutes. */
+export const BOOTING_TRIES = 40;
+
 /** A computer that is reachable over SSH. Resources that use its connection wait until the machine exists. */
 export interface Machine {
   /** Name of the machine and of its node. */

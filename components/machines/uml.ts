@@ -1,5 +1,6 @@
 import { local } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
+import { resourceName, type ComponentOptions } from '../options';
 import type { ConnectionArgs } from '../resources';
 import type { Machine } from './machine';
 
@@ -18,7 +19,8 @@ export class UmlNetwork extends pulumi.ComponentResource {
   readonly environment: Readonly<Record<'LAB' | 'LAB_SUBNET', string>>;
   readonly network: local.Command;
 
-  constructor(name: string, { lab, subnet }: UmlNetworkArgs, options?: pulumi.ComponentResourceOptions) {
+  constructor(networkName: string, { lab, subnet }: UmlNetworkArgs, options?: ComponentOptions) {
+    const name = resourceName(networkName, options);
     super('swarm:machines:UmlNetwork', name, {}, options);
     this.environment = { LAB: lab, LAB_SUBNET: subnet };
     this.network = new local.Command(
@@ -60,14 +62,14 @@ export class UmlMachine extends pulumi.ComponentResource implements Machine {
   constructor(
     readonly name: string,
     args: UmlMachineArgs,
-    options?: pulumi.ComponentResourceOptions,
+    options?: ComponentOptions,
   ) {
-    super('swarm:machines:Uml', name, {}, options);
+    super('swarm:machines:Uml', resourceName(name, options), {}, options);
     this.address = args.address;
     this.endpoint = forwardAddress(args.address);
     const environment = this.settings(args);
     const machine = new local.Command(
-      name,
+      resourceName(name, options),
       {
         create: `${LAB} machine up`,
         update: `${LAB} machine up`,
@@ -79,7 +81,7 @@ export class UmlMachine extends pulumi.ComponentResource implements Machine {
       },
       { parent: this, dependsOn: args.network.network, deleteBeforeReplace: true },
     );
-    this.forward(args.ports, environment, machine);
+    this.forward(resourceName(`${name}-ports`, options), args.ports, environment, machine);
     this.connection = { host: this.endpoint, port: 22, ...args.login, hostKey: machine.stdout.apply(readHostKey) };
     this.madeBy = machine;
     this.registerOutputs({ address: this.address });
@@ -100,9 +102,14 @@ export class UmlMachine extends pulumi.ComponentResource implements Machine {
    * Forwards ports in a separate command: otherwise, a change of ports would make the machine's output unknown in
    * previews, and with it the connection of every resource on the machine.
    */
-  private forward(ports: readonly number[], environment: Record<string, string>, machine: local.Command): void {
+  private forward(
+    name: string,
+    ports: readonly number[],
+    environment: Record<string, string>,
+    machine: local.Command,
+  ): void {
     new local.Command(
-      `${this.name}-ports`,
+      name,
       {
         create: `${LAB} machine ports`,
         update: `${LAB} machine ports`,

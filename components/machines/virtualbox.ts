@@ -1,5 +1,6 @@
 import { local } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
+import { resourceName, type ComponentOptions } from '../options';
 import { KeyPair, type ConnectionArgs } from '../resources';
 import type { Machine } from './machine';
 import { hardwareAddresses, metaData, networkConfig, userData } from './virtualbox/seed';
@@ -31,17 +32,19 @@ export class VirtualBoxGroup extends pulumi.ComponentResource {
   readonly environment: Readonly<Record<'VM_GROUP' | 'VM_SUBNET', string>>;
   /** Creates the network and the base disk. */
   readonly command: local.Command;
+  private readonly resourceName: string;
   private ownLogin?: KeyPair;
 
   constructor(
     private readonly name: string,
     { group, subnet, image }: VirtualBoxGroupArgs,
-    options?: pulumi.ComponentResourceOptions,
+    options?: ComponentOptions,
   ) {
-    super('swarm:machines:VirtualBoxGroup', name, {}, options);
+    super('swarm:machines:VirtualBoxGroup', resourceName(name, options), {}, options);
+    this.resourceName = resourceName(name, options);
     this.environment = { VM_GROUP: group, VM_SUBNET: subnet };
     this.command = new local.Command(
-      name,
+      this.resourceName,
       {
         create: `${VM} group up`,
         update: `${VM} group up`,
@@ -63,7 +66,7 @@ export class VirtualBoxGroup extends pulumi.ComponentResource {
 
   /** The key pair for machines without a login key of their own; created when it is first needed. */
   get loginKey(): KeyPair {
-    this.ownLogin ??= new KeyPair(this.name, { comment: `login of ${this.name}` }, { parent: this });
+    this.ownLogin ??= new KeyPair(this.resourceName, { comment: `login of ${this.name}` }, { parent: this });
     return this.ownLogin;
   }
 }
@@ -103,17 +106,17 @@ export class VirtualBoxMachine extends pulumi.ComponentResource implements Machi
   constructor(
     readonly name: string,
     args: VirtualBoxMachineArgs,
-    options?: pulumi.ComponentResourceOptions,
+    options?: ComponentOptions,
   ) {
-    super('swarm:machines:VirtualBox', name, {}, options);
+    super('swarm:machines:VirtualBox', resourceName(name, options), {}, options);
     const { group, address, login } = args;
     this.address = address;
     this.endpoint = address;
-    const hostKeyPair = new KeyPair(name, { comment: name }, { parent: this });
+    const hostKeyPair = new KeyPair(resourceName(name, options), { comment: name }, { parent: this });
     const hostKey = hostKeyPair.publicKey.apply(withoutComment);
     const key = login.key ?? group.loginKey;
     const machine = new local.Command(
-      name,
+      resourceName(name, options),
       {
         create: `${VM} machine up`,
         update: `${VM} machine up`,

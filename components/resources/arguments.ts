@@ -175,6 +175,8 @@ export interface FirstContact {
   port?: pulumi.Input<number>;
   /** Jump host through which the machine is reached. It has no jump host of its own. */
   proxy?: ConnectionArgs;
+  /** How often to try to connect; -1 for no limit. Default: 10. */
+  dialErrorLimit?: pulumi.Input<number>;
 }
 
 /** A manager of the swarm. A resource is given all managers, and uses one that works. */

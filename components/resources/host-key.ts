@@ -13,8 +13,8 @@ export class HostKey extends pulumi.CustomResource {
   declare readonly fingerprint: pulumi.Output<string>;
 
   constructor(name: string, args: HostKeyArgs, options?: pulumi.CustomResourceOptions) {
-    const { host, port, proxy } = args.connection;
-    const connection = withSecrets({ host, port, proxy });
+    const { host, port, proxy, dialErrorLimit } = args.connection;
+    const connection = withSecrets({ host, port, proxy, dialErrorLimit });
     super('swarm:index:HostKey', name, { hostKey: undefined, fingerprint: undefined, ...args, connection }, options);
   }
 }

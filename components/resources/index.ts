@@ -11,5 +11,6 @@ export * from './key-pair';
 export * from './node';
 export * from './node-image';
 export * from './preflight';
+export * from './provider';
 export * from './stack';
 export * from './static-address';

@@ -2,6 +2,7 @@ import * as pulumi from '@pulumi/pulumi';
 import type { Host } from '../hosts';
 import { registryOf } from '../../core/registries';
 import { Image, ImageBuilder } from '../images';
+import type { ComponentOptions } from '../options';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
 /** Arguments that are the same for all stacks. */
@@ -61,13 +62,17 @@ export class Applications {
   private readonly images = new Map<string, Image>();
   private readonly builders = new Map<string, ImageBuilder>();
 
-  /** @param options of every stack */
+  /** @param options of every stack and image; only stacks wait for `dependsOn` */
   constructor(
     private readonly args: ApplicationsArgs,
-    private readonly options: { dependsOn: pulumi.Resource },
+    private readonly options: ComponentOptions & { dependsOn: pulumi.Resource },
   ) {
     for (const { name } of args.images) this.reference(name);
     for (const { name } of args.stacks) this.stack(name);
+    // The process of an inline program outlives the run.
+    pulumi.all([...this.images.values()].map(({ reference }) => reference)).apply(() => {
+      for (const { files } of this.builders.values()) files.remove();
+    });
   }
 
   /** URLs of published ports, by stack and service. */
@@ -106,7 +111,10 @@ export class Applications {
         },
         // With the images among the dependencies, another stack releases its exclusive resources only when they are
         // pushed.
-        { dependsOn: [this.options.dependsOn, ...dependsOn.map((other) => this.stack(other)), ...needed] },
+        {
+          ...this.options,
+          dependsOn: [this.options.dependsOn, ...dependsOn.map((other) => this.stack(other)), ...needed],
+        },
       );
     });
   }
@@ -140,7 +148,7 @@ export class Applications {
           platforms: Object.fromEntries(builders) as Record<string, ImageBuilder>,
           login: this.args.registries?.[registryOf(declared.repository)],
         },
-        { dependsOn: dependsOn.map((stack) => this.stack(stack)) },
+        { ...this.options, dependsOn: dependsOn.map((stack) => this.stack(stack)) },
       );
     });
   }
@@ -149,7 +157,11 @@ export class Applications {
     return once(this.builders, name, () => {
       const host = this.args.hosts.find(({ machine }) => machine.name === name);
       if (!host) throw new pulumi.RunError(`there is no host ${name} to build images`);
-      return new ImageBuilder(name, { host, folder: `${this.args.buildersFolder}/${name}` });
+      return new ImageBuilder(
+        name,
+        { host, folder: `${this.args.buildersFolder}/${name}` },
+        { ...this.options, dependsOn: [] },
+      );
     });
   }
 }

@@ -4,6 +4,8 @@ import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
 import type { ComposeFiles } from '../../core/swarm/compose/files';
 import { overrideName, type ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import type { ComposeFile } from '../../core/swarm/compose/parse';
+import { knownTexts } from '../later';
+import { resourceName, type ComponentOptions } from '../options';
 import {
   Claim,
   type ClaimArgs,
@@ -30,6 +32,8 @@ export interface EndpointArgs {
 
 export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes'> {
   clusterId: pulumi.Input<string>;
+  /** The provider of the swarm's environment, as in its `target`. Default: as the options say. */
+  provider?: pulumi.ProviderResource;
   /**
    * Path of the compose file or its folder; a list of paths, merged like `docker stack deploy -c a -c b`; or the
    * content of a compose file. Files that it refers to are relative to the first compose file, or to the program's
@@ -72,20 +76,20 @@ export class ComposeStack extends pulumi.ComponentResource {
   /** URLs of published ports, by service. */
   readonly endpoints: pulumi.Output<Record<string, string[]>>;
 
-  constructor(name: string, args: ComposeStackArgs, options?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: ComposeStackArgs, options?: ComponentOptions) {
     // Passes the dependencies on to the resources inside. If the component itself had them, Pulumi could delete them
     // before the stack; and if one failed, it would report that the component was never registered.
     const { dependsOn, ...rest } = options ?? {};
-    super('swarm:stacks:ComposeStack', name, {}, rest);
+    super('swarm:stacks:ComposeStack', resourceName(name, options), {}, { provider: args.provider, ...rest });
     const { clusterId, variables = {}, overrides = {}, secrets = {}, registries = {}, managers } = args;
     const texts = textsOf(args, name);
     const { envFiles, ...sources } = readEnvFiles(sourcesOf(name, texts, { variables, overrides }));
     const claims = (args.claims ?? []).map((claimed) => {
       const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] } };
-      return new Claim(claimed, claim, { parent: this, dependsOn }).name;
+      return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn }).name;
     });
     const stack = new Stack(
-      name,
+      resourceName(name, options),
       {
         clusterId,
         name,
@@ -111,7 +115,8 @@ export class ComposeStack extends pulumi.ComponentResource {
     );
     this.endpoints = pulumi
       .all([stack.services, pulumi.output(args.endpoints)])
-      .apply(([services, endpoints]) => urlsOf(services, endpoints));
+      // Mocks that only return a resource's inputs have no services.
+      .apply(([services, endpoints]) => urlsOf((services as typeof services | undefined) ?? {}, endpoints));
     this.registerOutputs({ endpoints: this.endpoints });
   }
 }
@@ -141,7 +146,6 @@ function sourcesOf(
   { now, text, file, layers }: StackTexts,
   { variables, overrides }: Required<Pick<ComposeStackArgs, 'variables' | 'overrides'>>,
 ): ComposeSources {
-  const own = Object.entries(variables).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
   const later = Object.keys(variables).filter((name) => typeof variables[name] !== 'string');
   const built = Object.entries(overrides).filter(([, { image }]) => image !== undefined && typeof image !== 'string');
   const over = Object.entries(overrides).map(([service, { image }]): [string, ServiceOverride] => {
@@ -155,7 +159,7 @@ function sourcesOf(
       layers,
       stack,
       unknown,
-      variables: Object.fromEntries(own),
+      variables: knownTexts(variables),
       overrides: Object.fromEntries(over),
     },
     whole: pulumi.output({ text, file, layers, variables, overrides, stack }),

@@ -1,6 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Host } from '../hosts';
 import { replacedWith, type Machine } from '../machines';
+import type { ComponentOptions } from '../options';
 import {
   Cluster,
   Node,
@@ -54,13 +55,11 @@ export class Swarm extends pulumi.ComponentResource {
   readonly nodes: readonly NodeSummary[];
   /** Ids of the active nodes, by name. */
   readonly takingTasks: Readonly<Record<string, pulumi.Output<string>>>;
+  private readonly namePrefix: string;
 
-  constructor(
-    name: string,
-    { members, managers, cluster, after = [], limits }: SwarmArgs,
-    options?: pulumi.ComponentResourceOptions,
-  ) {
+  constructor(name: string, { members, managers, cluster, after = [], limits }: SwarmArgs, options?: ComponentOptions) {
     super('swarm:swarm:Swarm', name, {}, options);
+    this.namePrefix = options?.namePrefix ?? '';
     const engines = members.filter(({ role }) => role === 'manager').map(({ host }) => host.engine);
     const { clusterId, unlockKey } = new Cluster(
       name,
@@ -84,7 +83,7 @@ export class Swarm extends pulumi.ComponentResource {
     const { host, role, labels = {}, otherLabels, availability = 'active' } = member;
     const { name, address, connection } = host.machine;
     const { nodeId } = new Node(
-      name,
+      this.namePrefix + name,
       {
         clusterId: this.clusterId,
         name,

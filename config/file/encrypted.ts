@@ -26,7 +26,8 @@ export function encryptedProblems(paths: readonly Path[]): Problem[] {
     .filter((path) => !canBeSecret(path))
     .map((path) => ({
       path: pathText(path),
-      message: 'would be shown in plain text; only passwords, and variables and secrets of stacks, can be encrypted',
+      message:
+        'would be shown in plain text; only passwords, private keys, and variables and secrets of stacks, can be encrypted',
     }));
 }
 
@@ -35,5 +36,5 @@ export function canBeSecret(path: Path): boolean {
   const [section, name, kind] = path;
   if (section === 'stacks') return path.length === 4 && (kind === 'variables' || kind === 'secrets');
   if (section === 'backup') return SECRETS_OF_BACKUPS.includes(String(name));
-  return ['password', 'privateKeyPassword', 'sudoPassword'].includes(String(path.at(-1)));
+  return ['password', 'privateKey', 'privateKeyPassword', 'sudoPassword'].includes(String(path.at(-1)));
 }

@@ -1,5 +1,6 @@
 import type { NodeEntry } from '../schema';
 import type { Connections } from '../ssh';
+import type { LoginSecrets } from '../ssh/secrets';
 
 /** What is needed to declare a machine, in addition to the settings under `machines`. */
 export interface DeclarationContext {
@@ -11,6 +12,7 @@ export interface DeclarationContext {
   /** Path of the node in the file, `nodes[0]`. */
   at: string;
   connections: Connections;
+  secrets: LoginSecrets;
   /** TCP ports that the stacks publish. */
   ports: readonly number[];
   /** UDP port of overlay traffic. Default: Docker's. */

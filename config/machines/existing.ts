@@ -1,6 +1,6 @@
 /** Declares existing machines, and checks their settings. */
 import type { JumpHostArgs, MachineDeclaration, NetworkSettings } from '../../components/machines';
-import { withSecrets } from '../../components/resources';
+import { isLater } from '../../components/later';
 import { checkAddressSettings } from '../../core/static-address';
 import type { Problem } from '../../core/problem';
 import type { EnvironmentFile, NodeEntry } from '../schema';
@@ -9,10 +9,17 @@ import type { DeclarationContext } from './context';
 
 type Hosts = EnvironmentFile['hosts'];
 
-export function declareExisting(hosts: Hosts, { node, at, connections }: DeclarationContext): MachineDeclaration {
+export function declareExisting(
+  hosts: Hosts,
+  { node, at, connections, secrets }: DeclarationContext,
+): MachineDeclaration {
   const { name, address } = node;
   const { jumpHost, ...reach } = connections.forExisting(node, at);
   const network = networkOf(hosts, node);
+  const markSecrets = ({ connection, knownHostKeys }: SshTarget): JumpHostArgs => ({
+    connection: { ...secrets.markAll(connection), port: connection.port },
+    knownHostKeys,
+  });
   return {
     kind: 'existing',
     name,
@@ -21,10 +28,6 @@ export function declareExisting(hosts: Hosts, { node, at, connections }: Declara
     ...markSecrets(reach),
     jumpHost: jumpHost && markSecrets(jumpHost),
   };
-}
-
-function markSecrets({ connection, knownHostKeys }: SshTarget): JumpHostArgs {
-  return { connection: { ...withSecrets(connection), port: connection.port }, knownHostKeys };
 }
 
 function networkOf(hosts: Hosts, { network }: NodeEntry): NetworkSettings | undefined {
@@ -46,6 +49,8 @@ function addressProblems(hosts: Hosts, node: NodeEntry, at: string): Problem[] {
   const network = networkOf(hosts, node);
   if (network === undefined) return [];
   if (address === undefined) return [{ path: `${at}.address`, message: 'missing; `network` needs the address to set' }];
+  // The provider checks it once it is known.
+  if (isLater(address)) return [];
   const place = (field: 'prefixLength' | 'gateway' | 'nameservers'): string =>
     `${node.network?.[field] === undefined ? 'hosts' : at}.network.${field}`;
   return checkAddressSettings(

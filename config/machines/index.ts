@@ -56,9 +56,10 @@ function networkProblems({ machines, hosts, nodes }: EnvironmentFile): Problem[]
 
 /** Reports missing addresses of machines that are created with a fixed address. */
 function addressProblems({ nodes }: EnvironmentFile): Problem[] {
-  return nodes.flatMap(({ address }, index) =>
-    address === undefined ? [{ path: `nodes[${index}].address`, message: 'missing' }] : [],
-  );
+  return nodes.flatMap(({ address }, index) => {
+    const message = address === undefined ? 'missing' : 'must be text, as the machine is created with this address';
+    return typeof address === 'string' ? [] : [{ path: `nodes[${index}].address`, message }];
+  });
 }
 
 function awsKeyProblems({ machines, nodes }: EnvironmentFile): Problem[] {

@@ -1,10 +1,9 @@
 /** Declares lab machines, and checks their settings. */
-import type { MachineDeclaration, UmlMachineArgs } from '../../components/machines';
-import { secretText } from '../../components/resources';
+import type { MachineDeclaration } from '../../components/machines';
+import { knownText } from '../../components/later';
 import type { Problem } from '../../core/problem';
 import type { EnvironmentFile, NodeEntry } from '../schema';
 import { REACH_KEYS } from '../schema/login';
-import type { LabLogin } from '../ssh';
 import type { DeclarationContext } from './context';
 
 type UmlMachines = Extract<EnvironmentFile['machines'], { kind: 'uml' }>;
@@ -12,14 +11,11 @@ type UmlMachines = Extract<EnvironmentFile['machines'], { kind: 'uml' }>;
 /** @param machines settings of all lab machines */
 export function declareUml(
   machines: UmlMachines,
-  { node, connections, ports }: DeclarationContext,
+  { node, connections, secrets, ports }: DeclarationContext,
 ): MachineDeclaration {
-  const { name, address = '' } = node;
-  return { ...machines, name, address, ports, login: secretLogin(connections.forLab(name)) };
-}
-
-function secretLogin({ user, privateKey }: LabLogin): UmlMachineArgs['login'] {
-  return { user, privateKey: privateKey && secretText(privateKey) };
+  const { user, privateKey } = connections.forLab(node.name);
+  const login = { user, privateKey: privateKey && secrets.mark(privateKey) };
+  return { ...machines, name: node.name, address: knownText(node.address) ?? '', ports, login };
 }
 
 /** Checks the settings of lab machines. */
@@ -37,7 +33,8 @@ export function umlProblems({ nodes, ssh }: EnvironmentFile, { subnet }: UmlMach
   ];
 }
 
-function nodeProblems({ name, address }: NodeEntry, at: string, subnet: string): Problem[] {
+function nodeProblems(node: NodeEntry, at: string, subnet: string): Problem[] {
+  const [name, address] = [node.name, knownText(node.address)];
   const problems: Problem[] = [];
   if (!/^[a-z0-9-]+$/.test(name)) {
     problems.push({ path: `${at}.name`, message: 'must consist of lower-case letters, digits and hyphens' });

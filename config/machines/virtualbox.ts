@@ -1,5 +1,6 @@
 /** Declares VirtualBox machines, and checks their settings. */
 import * as pulumi from '@pulumi/pulumi';
+import { knownText } from '../../components/later';
 import type { MachineDeclaration, VirtualBoxLogin } from '../../components/machines';
 import type { Problem } from '../../core/problem';
 import type { EnvironmentFile, NodeEntry } from '../schema';
@@ -14,8 +15,8 @@ export function declareVirtualBox(
   machines: VirtualBoxMachines,
   { node, connections }: DeclarationContext,
 ): MachineDeclaration {
-  const { name, address = '' } = node;
-  return { ...machines, name, address, login: secretLogin(connections.forNew(name)) };
+  const { name } = node;
+  return { ...machines, name, address: knownText(node.address) ?? '', login: secretLogin(connections.forNew(name)) };
 }
 
 function secretLogin({ user, key }: NewLogin): VirtualBoxLogin {
@@ -58,7 +59,8 @@ function imageProblems({ file, url, checksum }: VirtualBoxMachines['image']): Pr
   return [];
 }
 
-function nodeProblems({ name, address }: NodeEntry, at: string, subnet: string): Problem[] {
+function nodeProblems(node: NodeEntry, at: string, subnet: string): Problem[] {
+  const [name, address] = [node.name, knownText(node.address)];
   const problems: Problem[] = [];
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) {
     const message = 'must consist of lower-case letters, digits and inner hyphens, at most 63 characters';

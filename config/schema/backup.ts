@@ -4,7 +4,7 @@ import { schedule, volumeName } from '../../core/hosts/backup-rules';
 import { folder as folderRule } from '../../core/hosts/rules';
 import { backup as definition, folderBackup, keep as retention, volumeBackup } from '../../core/settings/backup';
 import { textLike } from './hosts/rule';
-import { about, text, texts } from './values';
+import { about, input, inputs as texts, text } from './values';
 
 const { inputs } = definition;
 const count = z.int().min(0).optional();
@@ -27,11 +27,11 @@ const folder = z.strictObject({
 });
 
 export const backup = z.strictObject({
-  repository: text.meta(about(inputs.repository)),
-  password: text.meta(about(inputs.password)),
+  repository: input(text).meta(about(inputs.repository)),
+  password: input(text).meta(about(inputs.password)),
   credentials: texts.default({}).meta(about(inputs.credentials)),
-  privateKey: text.optional().meta(about(inputs.privateKey)),
-  hostKey: text.optional().meta(about(inputs.hostKey)),
+  privateKey: input(text).optional().meta(about(inputs.privateKey)),
+  hostKey: input(text).optional().meta(about(inputs.hostKey)),
   schedule: textLike(schedule).optional().meta(about(inputs.schedule)),
   keep: z
     .strictObject({
@@ -45,8 +45,8 @@ export const backup = z.strictObject({
   hookSeconds: seconds.meta(about(inputs.hookSeconds)),
   volumes: z.record(textLike(volumeName), volume).default({}).meta(about(inputs.volumes)),
   folders: z.record(textLike(folderRule), folder).default({}).meta(about(inputs.folders)),
-  onFailure: text.optional().meta(about(inputs.onFailure)),
-  onSuccess: text.optional().meta(about(inputs.onSuccess)),
+  onFailure: input(text).optional().meta(about(inputs.onFailure)),
+  onSuccess: input(text).optional().meta(about(inputs.onSuccess)),
 });
 
 export type BackupEntry = z.output<typeof backup>;

@@ -1,7 +1,7 @@
 /** Settings to reach machines over SSH. */
 import { z } from 'zod';
 import { connection } from '../../core/settings/connection';
-import { file, host, port, text } from './values';
+import { file, host, input, port, text } from './values';
 
 const { user, port: sshPort, password, agentSocketPath, sudo } = connection.properties;
 
@@ -19,10 +19,19 @@ const login = (shared: Before = '') => ({
   privateKeyFile: file.optional().meta({
     description:
       'File on this computer with the private key to log in with; `~` is the home folder. ' +
-      `Default: ${shared}~/.ssh/id_ed25519, unless a password or an agent is set.`,
+      `Default: ${shared}~/.ssh/id_ed25519, unless a key, a password or an agent is set.`,
   }),
-  privateKeyPassword: text.optional().meta({ description: `Passphrase of the key file. Default: ${shared}none.` }),
-  password: text
+  privateKey: input(text)
+    .optional()
+    .meta({
+      description:
+        'The private key itself, in OpenSSH or PEM format, in place of `privateKeyFile`. Encrypt it with ' +
+        `\`pulumi config set --secret --path\`. Default: ${shared}none.`,
+    }),
+  privateKeyPassword: input(text)
+    .optional()
+    .meta({ description: `Passphrase of the private key. Default: ${shared}none.` }),
+  password: input(text)
     .optional()
     .meta({ description: `${password.description} A key is more secure. Default: ${shared}none.` }),
   agentSocketPath: file.optional().meta({ description: `${agentSocketPath.description} Default: ${shared}none.` }),
@@ -34,9 +43,7 @@ const privileges = (shared: Before = '') => ({
     .boolean()
     .optional()
     .meta({ description: `${sudo.description} Default: ${shared}true if \`sudoPassword\` is set.` }),
-  sudoPassword: z
-    .string()
-    .regex(/^[^\n\r\0]+$/, { error: 'must be one line, and not empty' })
+  sudoPassword: input(z.string().regex(/^[^\n\r\0]+$/, { error: 'must be one line, and not empty' }))
     .optional()
     .meta({
       description:
@@ -46,11 +53,11 @@ const privileges = (shared: Before = '') => ({
     }),
 });
 
-export const hostKey = z
-  .string()
-  .regex(/^(ssh|ecdsa-sha2|sk-(ssh|ecdsa-sha2))-\S+ [A-Za-z0-9+/]+={0,2}( .*)?$/, {
+export const hostKey = input(
+  z.string().regex(/^(ssh|ecdsa-sha2|sk-(ssh|ecdsa-sha2))-\S+ [A-Za-z0-9+/]+={0,2}( .*)?$/, {
     error: 'must be a public host key, "<type> <base64>" as ssh-keyscan prints it, without the address in front',
-  })
+  }),
+)
   .optional()
   .meta({
     description:
@@ -59,7 +66,7 @@ export const hostKey = z
   });
 
 export const jumpHost = z.strictObject({
-  host: host.meta({ description: 'Name or address of the jump host.' }),
+  host: input(host).meta({ description: 'Name or address of the jump host.' }),
   hostKey,
   ...login(SHARED),
   port: login().port,
@@ -86,7 +93,7 @@ export const ssh = z.strictObject({
 
 /** Settings of a node for the connection to its machine. */
 export const reach = {
-  host: host.optional().meta({ description: 'Host name or address for SSH. Default: the address of the node.' }),
+  host: input(host).optional().meta({ description: 'Host name or address for SSH. Default: the address of the node.' }),
   hostKey,
   ...login(SHARED),
   ...privileges(SHARED),

@@ -6,7 +6,7 @@ import { network } from './hosts/network';
 import { packages } from './hosts/packages';
 import { reach } from './login';
 import { awsNode } from './machines-aws';
-import { about, text, texts } from './values';
+import { about, input, text, texts } from './values';
 
 export const node = z.strictObject({
   name: text.meta({
@@ -15,12 +15,14 @@ export const node = z.strictObject({
   role: z
     .enum(['manager', 'worker'])
     .meta({ description: 'Role of the node in the swarm. The number of managers must be odd.' }),
-  address: text.optional().meta({
-    description:
-      'Advertise address, at which other nodes reach this one. It cannot change. Default, for existing machines: `host`, ' +
-      'if that is an address of the machine itself; otherwise its only address, preferring IPv4 and ignoring those of ' +
-      'Docker and of virtual bridges. If there are several, an error lists them.',
-  }),
+  address: input(text)
+    .optional()
+    .meta({
+      description:
+        'Advertise address, at which other nodes reach this one. It cannot change. Default, for existing machines: `host`, ' +
+        'if that is an address of the machine itself; otherwise its only address, preferring IPv4 and ignoring those of ' +
+        'Docker and of virtual bridges. If there are several, an error lists them.',
+    }),
   labels: texts.default({}).meta(about(definition.echoed.labels)),
   availability: z
     .enum(['active', 'pause', 'drain'])

@@ -1,19 +1,23 @@
 import { z } from 'zod';
 import { registryLogin } from '../../core/settings/stack';
-import { about, text } from './values';
+import { about, input, text } from './values';
 
 const { username } = registryLogin.properties;
 
 const registry = z.strictObject({
-  username: text.optional().meta({
-    ...about(username),
-    description: 'User name with which stacks pull images from this registry. Nodes need no login of their own.',
-  }),
-  password: text.optional().meta({
-    description:
-      'Password or access token. Encrypt it with `pulumi config set --secret --path`. Only stacks with images from this ' +
-      'registry get it.',
-  }),
+  username: input(text)
+    .optional()
+    .meta({
+      ...about(username),
+      description: 'User name with which stacks pull images from this registry. Nodes need no login of their own.',
+    }),
+  password: input(text)
+    .optional()
+    .meta({
+      description:
+        'Password or access token. Encrypt it with `pulumi config set --secret --path`. Only stacks with images from this ' +
+        'registry get it.',
+    }),
   certificateAuthority: text.optional().meta({
     description:
       'Certificate of the authority that signed the certificate of the registry, PEM. Every node trusts it for this registry, ' +

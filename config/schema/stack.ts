@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { serviceOverride, stack as definition } from '../../core/settings/stack';
-import { about, file, text, texts } from './values';
+import { about, file, inputs, text } from './values';
 
 const { replicas, constraints } = serviceOverride.properties;
 const { variables, pull, convergeTimeoutSeconds } = definition.inputs;
@@ -23,8 +23,8 @@ export const stack = z.strictObject({
         'Path of the compose file, or of a folder with a compose.yaml, relative to the project’s folder. With a list, each ' +
         'file is merged over the files before it, as with `docker stack deploy -c one -c other`.',
     }),
-  variables: texts.default({}).meta(about(variables)),
-  secrets: texts.default({}).meta({ description: 'Contents of the secrets in the compose file, by name.' }),
+  variables: inputs.default({}).meta(about(variables)),
+  secrets: inputs.default({}).meta({ description: 'Contents of the secrets in the compose file, by name.' }),
   images: z
     .record(z.string(), z.string())
     .default({})

@@ -1,5 +1,6 @@
 /** Values that several parts of an environment file are made of. */
 import { z } from 'zod';
+import { isLater, type Later } from '../../components/later';
 import { describe, type Property } from '../../core/settings/definition';
 
 export const port = z.int().min(1).max(65535);
@@ -24,6 +25,18 @@ export const host = text
 
 /** Values of variables, labels and secrets. YAML reads 1.10 as the number 1.1, so only text is taken. */
 export const texts = z.record(z.string(), z.string());
+
+/** Accepts outputs and promises. Its message marks it among the choices of a setting. */
+export const NOT_LATER = 'is no output or promise';
+const later = z.custom<Later<string>>(isLater, NOT_LATER).meta({ isLater: true });
+
+/** Lets a program give an output or a promise in place of a text. The provider checks such a value once it is known. */
+export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<[Text, typeof later]> {
+  return z.union([schema, later]);
+}
+
+/** Texts by name that a program may give as outputs or promises. */
+export const inputs = z.record(z.string(), input(z.string()));
 
 /** Returns description, default and example of a setting that a resource gets as it stands in the file. */
 export function about(setting: Property): { description: string; examples?: unknown[] } {

@@ -1,4 +1,6 @@
 import * as path from 'node:path';
+import { isLater, knownText } from '../../components/later';
+import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { readText } from '../../core/read-text';
 import type { Connection } from '../../core/ssh/connection';
@@ -11,10 +13,11 @@ import { KeyFiles } from './key-files';
 import { KnownHosts } from './known-hosts';
 
 type Ssh = EnvironmentFile['ssh'];
+type Place = ConnectionArgs & { port: number };
 
 /** A machine and how to log in to it. If the connection has no host key, the key is recorded on first contact. */
 export interface SshTarget {
-  connection: Connection;
+  connection: Place;
   /** Host keys from known_hosts, the preferred one first. */
   knownHostKeys: string[];
 }
@@ -26,7 +29,7 @@ export type LabLogin = Pick<Connection, 'user' | 'privateKey'>;
 export interface NewLogin {
   user: string;
   /** Undefined if the program should generate a key. */
-  key?: Pick<Connection, 'privateKeyPassword'> & { privateKey: string; publicKey: string };
+  key?: Pick<ConnectionArgs, 'privateKeyPassword'> & { privateKey: string; publicKey: string };
 }
 
 /**
@@ -98,7 +101,7 @@ export class Connections {
 
   private jumpHost(jump: JumpHostEntry, at: string): SshTarget {
     const { host, port = 22 } = jump;
-    const place = { host, port, ...this.login(jump, this.ssh, `jump host ${host}`, at) };
+    const place = { host, port, ...this.login(jump, this.ssh, `jump host ${knownText(host) ?? ''}`.trim(), at) };
     return this.pinned(place, jump.hostKey, 'jump host', at);
   }
 
@@ -106,19 +109,23 @@ export class Connections {
    * Adds the host key to a connection. Keys from known_hosts are pinned here only if `recordHostKeys` is off; otherwise
    * each computer would pin a different one.
    */
-  private pinned(place: Connection & { port: number }, given: string | undefined, name: string, at: string): SshTarget {
+  private pinned(target: Place, given: Place['hostKey'], name: string, at: string): SshTarget {
+    const place = { host: knownText(target.host) ?? '<its address>', port: target.port };
     if (given !== undefined) {
-      this.warnOfOldKey(given, `${at}.hostKey`, () => oldHostKey(name, place));
-      return { connection: { ...place, hostKey: given }, knownHostKeys: [] };
+      this.warnOfOldKey(knownText(given), `${at}.hostKey`, () => oldHostKey(name, place));
+      return { connection: { ...target, hostKey: given }, knownHostKeys: [] };
     }
     const file = this.ssh.knownHostsFile ?? '~/.ssh/known_hosts';
     this.knownHosts ??= new KnownHosts(this.readKnownHosts(file));
     const knownHostKeys = this.knownHosts.keysOf(place.host, place.port);
     this.warnOfOldKey(knownHostKeys[0], at, () => oldHostKey(name, place, file));
-    if (this.ssh.recordHostKeys ?? true) return { connection: place, knownHostKeys };
+    if (this.ssh.recordHostKeys ?? true) return { connection: target, knownHostKeys };
     const [hostKey] = knownHostKeys;
-    if (hostKey === undefined) this.otherProblems.push({ path: at, message: unknownHostKey(name, place, file) });
-    return { connection: { ...place, hostKey }, knownHostKeys };
+    const message = isLater(target.host)
+      ? `${name} needs a hostKey, as its address is only known later`
+      : unknownHostKey(name, place, file);
+    if (hostKey === undefined) this.otherProblems.push({ path: at, message });
+    return { connection: { ...target, hostKey }, knownHostKeys };
   }
 
   private warnOfOldKey(hostKey: string | undefined, path: string, message: () => string): void {
@@ -141,13 +148,15 @@ export class Connections {
   /**
    * Combines a node's own login with the shared one. Key, password and agent are taken from one of them, never mixed.
    */
-  private login(own: Login, shared: Login, name: string, at: string): Omit<Connection, 'host'> {
+  private login(own: Login, shared: Login, name: string, at: string): Omit<ConnectionArgs, 'host' | 'port'> {
     const proof = provesIdentity(own) ? own : shared;
     const file = proof.privateKeyFile ?? (provesIdentity(proof) ? undefined : '~/.ssh/id_ed25519');
     const place = `${proof === own ? at : 'ssh'}.privateKeyFile`;
+    if (proof.privateKey !== undefined) this.keys.checkGiven(proof, name, proof === own ? at : 'ssh');
     return withoutUndefined({
       user: own.user ?? shared.user ?? 'root',
-      privateKey: file && this.keys.read(file, name, place, newKey(file), proof.privateKeyPassword),
+      privateKey:
+        proof.privateKey ?? (file && this.keys.read(file, name, place, newKey(file), proof.privateKeyPassword)),
       privateKeyPassword: proof.privateKeyPassword,
       password: proof.password,
       agentSocketPath: proof.agentSocketPath && expandHome(proof.agentSocketPath),
@@ -179,7 +188,7 @@ function scan({ host, port }: Connection, options = ''): string {
 const COMPARE = '(first compare the fingerprint with the one shown on the machine)';
 
 /** Returns the sudo settings of a node. The shared sudo password only applies to the shared user. */
-function privileges(own: NodeEntry, shared: Ssh): Pick<Connection, 'sudo' | 'sudoPassword'> {
+function privileges(own: NodeEntry, shared: Ssh): Pick<ConnectionArgs, 'sudo' | 'sudoPassword'> {
   const isOther = own.user !== undefined && own.user !== shared.user;
   const sudoPassword = own.sudoPassword ?? (isOther ? undefined : shared.sudoPassword);
   if (!(own.sudo ?? shared.sudo ?? sudoPassword !== undefined)) return {};
@@ -187,7 +196,9 @@ function privileges(own: NodeEntry, shared: Ssh): Pick<Connection, 'sudo' | 'sud
 }
 
 function provesIdentity(login: Login): boolean {
-  return [login.privateKeyFile, login.password, login.agentSocketPath].some((value) => value !== undefined);
+  return [login.privateKey, login.privateKeyFile, login.password, login.agentSocketPath].some(
+    (value) => value !== undefined,
+  );
 }
 
 function withoutUndefined<T extends object>(value: T): T {

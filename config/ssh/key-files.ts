@@ -3,6 +3,7 @@ import type { Problem } from '../../core/problem';
 import { readText } from '../../core/read-text';
 import { absentKey, foreignFormat, needsPassphrase, withoutIndentation } from '../../core/ssh/private-key';
 import { expandHome } from '../file/paths';
+import type { Login } from '../schema';
 
 /**
  * Reads private key files, each once. Each unusable file results in one problem that lists the affected nodes. In a
@@ -22,14 +23,23 @@ export class KeyFiles {
     return [...this.failures.values()].filter(({ isAbsent }) => isAbsent).map(problemOf);
   }
 
-  read(file: string, name: string, place: string, fix: string, passphrase?: string): string | undefined {
+  read(file: string, name: string, place: string, fix: string, passphrase?: unknown): string | undefined {
     const failed = this.failures.get(`${place} ${file}`);
     if (failed) failed.names.push(name);
     else if (!this.keys.has(file)) this.readFirst(file, name, place, fix, passphrase);
     return this.keys.get(file);
   }
 
-  private readFirst(file: string, name: string, place: string, fix: string, passphrase?: string): void {
+  /** Checks a key that is given as a text, and not as a file. @param at path of the login */
+  checkGiven({ privateKey, privateKeyFile, privateKeyPassword }: Login, name: string, at: string): void {
+    const path = `${at}.privateKey`;
+    const what =
+      privateKeyFile === undefined ? unusableText(privateKey, privateKeyPassword) : 'remove it, or privateKeyFile';
+    const names = [...(this.failures.get(path)?.names ?? []), name];
+    if (what !== undefined) this.failures.set(path, { path, names, what, isAbsent: false });
+  }
+
+  private readFirst(file: string, name: string, place: string, fix: string, passphrase?: unknown): void {
     const fail = (what: string, isAbsent = false): void => {
       const failure = { path: place, names: [name], what: `private key file ${file}: ${what}`, isAbsent };
       this.failures.set(`${place} ${file}`, failure);
@@ -63,8 +73,18 @@ function problemOf({ path, names, what }: Failure): Problem {
   return { path, message: `${names.join(', ')}: ${what}` };
 }
 
+/** Returns why a given key can't be used; undefined if it can, or if it is only known later. */
+function unusableText(key: Login['privateKey'], passphrase: unknown): string | undefined {
+  if (typeof key !== 'string') return undefined;
+  if (!key.includes('PRIVATE KEY'))
+    return 'is not a private key; give the content of the key file, or its path as privateKeyFile';
+  return passphrase === undefined && needsPassphrase(key)
+    ? 'is protected by a passphrase; set privateKeyPassword'
+    : undefined;
+}
+
 /** Returns why the text of a file can't be used as a private key; undefined if it can. */
-function unusable(text: string, file: string, passphrase: string | undefined): string | undefined {
+function unusable(text: string, file: string, passphrase: unknown): string | undefined {
   const format = foreignFormat(text, file);
   if (format !== undefined) return format;
   if (!text.includes('PRIVATE KEY')) return 'is not a private key; use the file name without .pub';

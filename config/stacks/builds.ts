@@ -74,7 +74,7 @@ export function declareBuilds(
 }
 
 const SHOWN =
-  'contains an encrypted variable, which could be read from the image; pass it to the container as a secret instead';
+  'contains an encrypted variable or an output, which could be read from the image; pass it to the container as a secret instead';
 
 interface FoundBuild extends StackBuild {
   /** The entry of `images` that a variable of the compose file refers to. */
@@ -96,9 +96,11 @@ function stackBuilds(
   if ('failure' in read) return [];
   const { model, root, warnings } = parseCompose(read.compose);
   if (!model) return [];
-  const others = Object.fromEntries(secrets.map((variable) => [variable, `${entry.variables[variable] ?? ''}x`]));
-  const variables = { ...read.compose.variables, ...others };
-  const withOthers = buildsOf(parseCompose({ ...read.compose, variables }).root).map(textOf);
+  const { variables: known, unknown } = read.compose;
+  const others = Object.fromEntries([...secrets, ...unknown].map((name) => [name, `${known[name] ?? ''}x`]));
+  const withOthers = buildsOf(
+    parseCompose({ ...read.compose, variables: { ...known, ...others }, unknown: [] }).root,
+  ).map(textOf);
   const found = buildsOf(root).map((build): FoundBuild => {
     const declared = Object.values(entry.images).find((name) => repositoryOf(name, file.images) === build.image);
     return {

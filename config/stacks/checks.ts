@@ -98,6 +98,7 @@ function findUnplaceableServices({ model, root }: ParsedStack, nodes: readonly D
   return Object.entries(model.services).flatMap(([name, { deploy }]) => {
     // A global service runs on all matching nodes, which may be none.
     if (deploy.replicas === 0 || deploy.mode.startsWith('global')) return [];
+    if (root.source.dependsOnUnknown(['services', name, 'deploy', 'placement'])) return [];
     const { constraints } = deploy.placement;
     const idle = nodesMatching(constraints, nodes);
     if (parseAll(constraints).length === 0 || idle.some(({ availability }) => availability === 'active')) return [];
@@ -152,7 +153,7 @@ interface Subnet extends Network {
 /** Reports subnets that overlap each other or contain the address of a machine, which would break their routing. */
 export function subnetProblems(
   stacks: readonly ParsedStack[],
-  machines: readonly { name: string; address?: string; host?: string }[],
+  machines: Parameters<typeof addressesOf>[0],
 ): ComposeProblem[] {
   const addresses = addressesOf(machines);
   const subnets = stacks.flatMap(subnetsOf);

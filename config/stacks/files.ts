@@ -24,7 +24,7 @@ export function composeOf(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
   { load, images, builds }: { load: LoadCompose; images: EnvironmentFile['images']; builds: boolean },
-): { compose: Required<Omit<ComposeFile, 'given' | 'unknown'>>; passedOver: string[] } | { failure: string } {
+): { compose: Required<Omit<ComposeFile, 'given'>>; passedOver: string[] } | { failure: string } {
   const loaded = load(entry.compose);
   if ('failure' in loaded) return loaded;
   const overridesPlace = overridesPlaceOf(stack);

@@ -1,3 +1,4 @@
+import { knownText, knownTexts } from '../../components/later';
 import type { Problem } from '../../core/problem';
 import type { NetworkModel } from '../../core/swarm/compose/model';
 import { parseCompose } from '../../core/swarm/compose/parse';
@@ -81,7 +82,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     report(found);
     if (!model) return [];
     const stack = { name, model, root };
-    const contents = contentProblems(stack, compose, entry.secrets);
+    const contents = contentProblems(stack, compose, knownTexts(entry.secrets));
     problems.push(...contents.problems);
     report(contents.composeProblems);
     unused.push(...unusedByStack(stack, entry, compose));
@@ -90,6 +91,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
   problems.push(...portProblems(read));
   const declared = nodes.map((node) => ({
     ...node,
+    address: knownText(node.address),
     availability: availabilityOf(environment, node),
     hasOwnAvailability: node.availability !== undefined,
     hasOtherLabels: membership.otherLabels === 'keep',
@@ -110,7 +112,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
     encryptedNetworks: read.some(({ model: { networks } }) => Object.values(networks).some(isEncrypted)),
-    images: read.flatMap(({ model }) => Object.values(model.services).map(({ image }) => image)),
+    images: read.flatMap(knownImages),
     registryDependencies: findRegistryDependencies(environment, read),
     networkDependencies: findNetworkDependencies(read),
     claims: exclusiveResources(read),
@@ -121,6 +123,13 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
       .flatMap((stack) => [...placementWarnings(stack, declared), ...unpinnedWarnings(stack, declared, policies)])
       .map(formatProblem),
   };
+}
+
+/** Lists the images of a stack, but for those with a variable that is only known later. */
+function knownImages({ model, root }: ParsedStack): string[] {
+  return Object.entries(model.services).flatMap(([name, { image }]) =>
+    root.source.dependsOnUnknown(['services', name, 'image']) ? [] : [image],
+  );
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Images that are built for the stacks of an environment. */
+import { isLater, knownTexts } from '../../components/later';
 import { NO_REGISTRY } from '../../core/registries';
 import type { ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import type { EnvironmentFile } from '../schema';
@@ -24,11 +25,11 @@ export function imagesOfStack(entry: StackEntry, images: Images): string[] {
   return [...Object.values(entry.images), ...Object.values(imagesByService(entry, images))];
 }
 
-/** Returns the variables and overrides of a stack before its images are built: references have no tag yet. */
+/** Returns the variables and overrides of a stack before its images are built: references have no tag yet. `unknown`: names of the variables that are outputs. */
 export function knownBeforeBuild(
   entry: StackEntry,
   images: Images,
-): { variables: Record<string, string>; overrides: Record<string, ServiceOverride> } {
+): { variables: Record<string, string>; overrides: Record<string, ServiceOverride>; unknown: string[] } {
   const built = Object.entries(entry.images).map(
     ([variable, image]) => [variable, repositoryOf(image, images)] as const,
   );
@@ -36,7 +37,8 @@ export function knownBeforeBuild(
     return [service, { ...override, ...(image !== undefined && { image: repositoryOf(image, images) }) }] as const;
   });
   return {
-    variables: { ...entry.variables, ...Object.fromEntries(built) },
+    variables: { ...knownTexts(entry.variables), ...Object.fromEntries(built) },
     overrides: Object.fromEntries(overrides),
+    unknown: Object.keys(entry.variables).filter((name) => isLater(entry.variables[name])),
   };
 }

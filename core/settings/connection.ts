@@ -44,7 +44,12 @@ export const loginType = object('Login', 'How to log in to machines.', login);
 export const firstContact = object(
   'FirstContact',
   'How to reach a machine whose host key is not known yet. Nobody logs in to it.',
-  { host: connection.properties.host, port: connection.properties.port, proxy },
+  {
+    host: connection.properties.host,
+    port: connection.properties.port,
+    proxy,
+    dialErrorLimit: connection.properties.dialErrorLimit,
+  },
   ['host'],
 );
 

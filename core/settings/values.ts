@@ -182,6 +182,8 @@ export interface FirstContact {
   port?: number;
   /** Jump host through which the machine is reached. It has no jump host of its own. */
   proxy?: Connection;
+  /** How often to try to connect; -1 for no limit. Default: 10. */
+  dialErrorLimit?: number;
 }
 
 /** A manager of the swarm. A resource is given all managers, and uses one that works. */

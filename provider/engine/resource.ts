@@ -27,7 +27,6 @@ import {
   withLogins,
 } from '../shared/inputs';
 import { limitFailures } from '../shared/limits';
-import { PowerCheck } from '../shared/power-check';
 import { isUnreachable } from '../shared/unreachable';
 import { convergeEngine } from './converge';
 import { describeEngine } from './describe';
@@ -44,16 +43,12 @@ const NOT_CHANGED =
 /** A Docker engine. The id of the resource is the name of the machine. */
 export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   readonly token = 'swarm:index:Engine';
-  /** Only a change of the engine needs the managers. */
-  readonly unstored = (): string[] => ['managers'];
 
-  private readonly rollingUpdate = new RollingUpdate();
+  private readonly rollingUpdate: RollingUpdate;
   private readonly updater: EngineUpdater;
 
-  constructor(
-    private readonly access: Access,
-    private readonly power = new PowerCheck(access),
-  ) {
+  constructor(private readonly access: Access) {
+    this.rollingUpdate = new RollingUpdate(access.run.failures);
     this.updater = new EngineUpdater(access, this.rollingUpdate);
   }
 
@@ -159,10 +154,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
       return { id, inputs, outputs: lastKnownOutputsOf(known, before, facts) };
     } catch (error) {
       if (context.signal.aborted || !isConnectionFailure(error)) throw error;
-      // If all machines are off, the update of Preflight says so once.
-      if (!(await this.power.areAllOffBeside(known, context))) {
-        context.warn(`${error.message}\n  showing the last known state of its engine`);
-      }
+      context.warn(`${error.message}\n  showing the last known state of its engine`);
       return { id, inputs, outputs: lastKnownOutputsOf(known, before) };
     }
   }

@@ -11,6 +11,7 @@ import {
   type UpdateCandidate,
 } from '../../core/swarm/membership/rolling-update';
 import { type OperationContext } from '../protocol/resource';
+import { Failures } from '../shared/failures';
 import { Mutex } from '../shared/mutex';
 
 type Context = Pick<OperationContext, 'signal' | 'status'>;
@@ -56,12 +57,13 @@ interface Entry extends UpdateCandidate, Partial<Pick<NodeUpdate<unknown>, 'find
 export class RollingUpdate {
   private readonly entries = new Map<string, Entry>();
   private readonly mutex = new Mutex((names) => names.find((name) => this.entries.get(name)?.state === 'changing'));
-  private stoppedAt: string | undefined;
   private hasBegun = false;
   private arrivedAt = 0;
   private progressAt = 0;
   private timer: NodeJS.Timeout | undefined;
   private isDeciding = false;
+
+  constructor(private readonly failures = new Failures()) {}
 
   /** Announces a node that will be updated, so that nodes which come after it wait for it a while. */
   announce(name: string, rank: UpdateRank): void {
@@ -142,7 +144,7 @@ export class RollingUpdate {
   }
 
   private stop(name: string): void {
-    this.stoppedAt ??= name;
+    this.failures.record('rolling update', name);
     for (const entry of [...this.entries.values()]) {
       if (entry.state === 'expected') this.entries.delete(entry.name);
       entry.wait?.abort();
@@ -150,12 +152,13 @@ export class RollingUpdate {
   }
 
   private assertNotStopped({ machine, step }: Pick<NodeUpdate<unknown>, 'machine' | 'step'>): void {
-    if (this.stoppedAt === undefined) return;
+    const [stoppedAt] = this.failures.names('rolling update');
+    if (stoppedAt === undefined) return;
     throw new StepError({
       machine,
       step,
-      cause: `not started: the rolling update stopped at ${this.stoppedAt}`,
-      fix: `fix the error of ${this.stoppedAt}, then run it again: it continues from there`,
+      cause: `not started: the rolling update stopped at ${stoppedAt}`,
+      fix: `fix the error of ${stoppedAt}, then run it again: it continues from there`,
     });
   }
 

@@ -19,7 +19,6 @@ import { isUnreachable } from '../shared/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
 import { hostChanges, OTHER_HOSTS, UNCHECKED } from './diff';
-import { emptyPartsEncoding } from './empty-parts';
 import { differingPaths, readSettings } from './read-settings';
 import { otherHostsDigest } from './member';
 import { partsOf, type Part } from './parts';
@@ -37,7 +36,6 @@ const HOST_NOT_CHECKED = 'the next run checks its host, as long as the machine i
  */
 export class HostResource implements Resource<HostInputs, HostOutputs> {
   readonly token = 'swarm:index:Host';
-  readonly stateEncoding = emptyPartsEncoding;
 
   constructor(private readonly access: Access) {}
 
@@ -132,7 +130,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   }
 
   /** Returns false for a resource that only updates data about other hosts, as nothing on the machine depends on it. */
-  isRequiredByOthers({ hostname }: HostInputs): boolean {
+  isRequiredByOthers({ hostname }: PreviewInputs<HostInputs>): boolean {
     return hostname !== undefined;
   }
 

@@ -126,11 +126,13 @@ async function waitForManagers(access: Access, inputs: NodeInputs, context: Oper
   };
   await waitUntil(wait, context, async (): Promise<Observation<true>> => {
     const missing = missingManagers(await listNodes(access, inputs, context), inputs.managers);
-    const failed = missing.find((name) => access.run.failureOf(name) !== undefined);
+    const failed = missing.find((name) => access.run.failures.ofMachine(name) !== undefined);
     if (failed) {
       const cause = `the new manager ${failed} has failed`;
       throw new StepError({ machine: inputs.name, step: 'demoting to worker', cause, fix: wait.fix });
     }
-    return missing.length === 0 ? { done: true } : { pending: `${missing.join(', ')} not joined yet` };
+    if (missing.length === 0) return { done: true };
+    access.run.failures.abandonWaitIfEnding(wait, context);
+    return { pending: `${missing.join(', ')} not joined yet` };
   });
 }

@@ -187,7 +187,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   }
 }
 
-/** Returns the managers that a stored node knows of. If the state has them only in the Cluster, that is at most itself. */
+/** Returns the managers that a stored node knows of. In state format 2 (old-formats/), that is at most itself. */
 function formerManagers({ inputs, outputs }: Omit<Existing<NodeInputs, NodeOutputs>, 'id'>): NodeInputs['managers'] {
   const { name, address, connection } = inputs;
   const { managers } = withLogins<Partial<NodeInputs>>(inputs);

@@ -7,9 +7,10 @@ import { chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-add
 import { dockerArchitecture } from '../../core/swarm/preflight/findings';
 import { type Finding, type MachineState } from '../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../core/swarm/preflight/table';
-import { compileLess } from '../../core/v8-flags';
+import { checkAddress } from '../../core/swarm/rules';
 import { membersAmong } from '../host/member';
 import {
+  type CheckFailure,
   type CheckResult,
   type Diff,
   type Existing,
@@ -21,7 +22,7 @@ import {
 import { UNKNOWN } from '../protocol/values';
 import { type Access } from '../shared/access';
 import { PowerCheck } from '../shared/power-check';
-import { assertNotImported, SHORT_TIMEOUTS, machineFailures, getResolved } from '../shared/inputs';
+import { assertNotImported, SHORT_TIMEOUTS, machineFailures, getResolved, toCheckFailure } from '../shared/inputs';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examine, type MachineToCheck } from './examine';
@@ -50,8 +51,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.access.run.isUpdate = true;
     this.access.run.volumePolicies = getResolved(volumes);
     if (Array.isArray(machines)) this.access.run.machineCount = machines.length;
-    compileLess(this.access.run.machineCount);
-    return { failures: machineFailures(machines, 'machines') };
+    return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
   }
 
   diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
@@ -98,7 +98,6 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const { found, settings } = old.outputs as PreflightOutputs;
     // After a run that refused to change the managers, the inputs name only the new ones.
     const managers = inputs.machines.filter(({ name, role }) => [role, found[name]?.role].includes('manager'));
-    this.power.recordManagers(inputs.machines, managers);
     if (await this.power.areAllOff(managers, context)) {
       return { ...old, outputs: { found, settings, areOff: true } };
     }
@@ -163,7 +162,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (findings.some(({ severity }) => severity === 'error')) {
       const refusal = new PreflightRefusal(findings);
       // Other resources don't have to wait for any of these machines.
-      for (const { name } of machines) this.access.run.recordFailure(name, refusal.message);
+      for (const { name } of machines) this.access.run.failures.record('machine', name, refusal.message);
       throw refusal;
     }
     if (findings.length === 0) return;
@@ -215,6 +214,15 @@ function describeState(
 ): Pick<LookedAt, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution'> {
   const { sshPort, kernel: kernelVersion, distribution } = state;
   return { sshPort, kernelVersion, architecture: dockerArchitecture(state), distribution };
+}
+
+/** Checks addresses that were outputs of other resources in the program, before any machine is changed. */
+function addressFailures(machines: PreviewInputs<PreflightInputs>['machines']): CheckFailure[] {
+  if (machines === UNKNOWN) return [];
+  return machines.flatMap((machine, index) => {
+    const address = machine === UNKNOWN ? undefined : getResolved(machine.address);
+    return address === undefined ? [] : checkAddress(address, `machines[${index}].address`).map(toCheckFailure);
+  });
 }
 
 function managersAmong(machines: readonly PreflightMachine[]): PreflightMachine[] {

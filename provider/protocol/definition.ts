@@ -14,8 +14,8 @@ export interface ProviderDefinition {
   refusal?(token: string): string;
   /** Configuration keys whose change requires a new call of `configure`. Resources are never replaced for them. */
   configurationKeys?: readonly string[];
-  /** Receives the provider's configuration, `<name>:config:<key>` to value, with secrets as plain text. */
-  configure?(variables: Record<string, string>): void;
+  /** Receives the provider's configuration, `<name>:config:<key>` to value, with secrets as plain text, and its resource's name. */
+  configure?(variables: Record<string, string>, name: string): void;
   /** Called once, when the run ends or is cancelled. */
   close?(): Promise<void>;
   /** Functions that the program can invoke to pass data to the provider, by token. */

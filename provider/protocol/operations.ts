@@ -8,12 +8,12 @@ import { diffResponse } from './diff-response';
 import { type EngineLog } from './engine';
 import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
+import { Progress } from './progress';
 import { readProperties, writeInputs, writeOutputs } from './properties';
 import { type AnyResource, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
-import { UnstoredInputs } from './unstored-inputs';
 import { typeOf } from './urn';
-import { containsUnknown, decode, secretTexts, type Decoded, type Encoded, type PropertyMap } from './values';
+import { containsUnknown, decode, secretTexts, UNKNOWN, type Decoded, type Encoded, type PropertyMap } from './values';
 
 interface OperationRequest {
   getUrn(): string;
@@ -24,7 +24,7 @@ export class Operations {
   private readonly cancellation = new AbortController();
   private readonly resources: ReadonlyMap<string, AnyResource>;
   private readonly warned = new Set<string>();
-  private readonly unstored = new UnstoredInputs();
+  private readonly progress = new Progress();
 
   constructor(
     private readonly definition: ProviderDefinition,
@@ -46,7 +46,7 @@ export class Operations {
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
     // If a failure names a property, the engine prints its whole value. The path is enough, and reveals no secret.
     const lines = failures.map(({ property, reason }) => (property === '' ? reason : `${property}: ${reason}`));
-    this.unstored.keep(resource, context.urn, news);
+    this.progress.checked(context.urn, resource.isRequiredByOthers?.(news.value) ?? true);
     const inputs = writeInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
     const reasons = lines.map((line) => new rpc.CheckFailure().setReason(mask(line)));
     return new rpc.CheckResponse().setInputs(inputs).setFailuresList(reasons);
@@ -65,22 +65,26 @@ export class Operations {
     const warn = (message: string): void => {
       this.log.warn(urn, message);
     };
-    const news = this.unstored.complete(urn, readProperties(resource, request.getNews()));
+    const news = readProperties(resource, request.getNews());
     const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
     const secretPaths = new Set([...old.secretPaths, ...news.secretPaths]);
     const diff = resource.diff(old, news.value, { urn, warn, secretPaths });
-    return diffResponse(diff, request.getIgnorechangesList(), request.getNews());
+    const response = diffResponse(diff, request.getIgnorechangesList(), request.getNews());
+    // Pulumi compares the dependents of a resource that it is about to delete, with the inputs from it unknown.
+    const isReplaced = response.getReplacesList().length > 0 || news.value.connection === UNKNOWN;
+    this.progress.compared(urn, isReplaced ? 'replace' : response.getDiffsList().length > 0 ? 'update' : 'same');
+    return response;
   }
 
   async create(request: rpc.CreateRequest): Promise<rpc.CreateResponse> {
     const resource = this.resource(request.getUrn());
-    const inputs = this.unstored.complete(request.getUrn(), readProperties(resource, request.getProperties()));
+    const inputs = readProperties(resource, request.getProperties());
     await showChanges(this.log, request.getUrn(), resource, inputs);
     if (request.getPreview()) {
       const outputs = resource.preview(inputs.value) as PropertyMap;
       return new rpc.CreateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
-    return this.operate(request, resource, inputs, async (context) => {
+    return this.change(request, resource, inputs, async (context) => {
       const { id, outputs } = await resource.create(known(inputs.value), context);
       return new rpc.CreateResponse().setId(id).setProperties(writeOutputs(resource, inputs, outputs));
     });
@@ -105,13 +109,13 @@ export class Operations {
   async update(request: rpc.UpdateRequest): Promise<rpc.UpdateResponse> {
     const resource = this.resource(request.getUrn());
     const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
-    const inputs = this.unstored.complete(request.getUrn(), readProperties(resource, request.getNews()));
+    const inputs = readProperties(resource, request.getNews());
     await showChanges(this.log, request.getUrn(), resource, inputs, old);
     if (request.getPreview()) {
       const outputs = resource.preview(inputs.value, old) as PropertyMap;
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
-    return this.operate(request, resource, inputs, async (context) => {
+    return this.change(request, resource, inputs, async (context) => {
       const outputs = await resource.update(old, known(inputs.value), context);
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     });
@@ -124,6 +128,7 @@ export class Operations {
     const outputs = readProperties(resource, request.getProperties()).value;
     const old = { id: request.getId(), inputs: inputs.value, outputs };
     return this.operate(request, resource, inputs, async (context) => {
+      this.progress.beforeDeletion(context.urn);
       await resource.delete(old, context);
       return new Empty();
     });
@@ -153,6 +158,19 @@ export class Operations {
 
   private resource(urn: string): AnyResource {
     return this.resources.get(typeOf(urn)) ?? this.refuse(typeOf(urn));
+  }
+
+  /** Runs a creation or an update. */
+  private change<Response>(
+    request: OperationRequest,
+    resource: AnyResource,
+    inputs: Decoded,
+    work: (context: OperationContext) => Promise<Response>,
+  ): Promise<Response> {
+    const isRequired = resource.isRequiredByOthers?.(inputs.value) ?? true;
+    return this.operate(request, resource, inputs, (context) =>
+      this.progress.change(context.urn, isRequired, () => work(context)),
+    );
   }
 
   /** Runs an operation with its timeout and cancellation. A partial result is kept in the state. */

@@ -10,9 +10,7 @@ export function readProperties({ stateEncoding }: AnyResource, properties: Encod
 }
 
 export function writeInputs(resource: AnyResource, { value, secretPaths }: Decoded): Struct {
-  const unstored = resource.unstored?.(value) ?? [];
-  const stored = Object.entries(value).filter(([name]) => !unstored.includes(name));
-  return write(resource, Object.fromEntries(stored), secretPaths);
+  return write(resource, value, secretPaths);
 }
 
 /** @param inputs the inputs that belong to the outputs */

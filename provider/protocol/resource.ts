@@ -118,7 +118,7 @@ export interface Resource<Inputs, Outputs> {
   /** Returns the outputs to store while no manager of the swarm can be reached. Default: the last known state. */
   outputsWhenUnreachable?(old: Existing<Inputs, Outputs>): Outputs;
   /** Returns true if other resources of the machine can't succeed after this one has failed. Default: true. */
-  isRequiredByOthers?(inputs: Inputs): boolean;
+  isRequiredByOthers?(inputs: PreviewInputs<Inputs>): boolean;
   update(old: Existing<Inputs, Outputs>, inputs: Inputs, context: OperationContext): Promise<Outputs>;
   delete(old: Existing<Inputs, Outputs>, context: OperationContext): Promise<void>;
   /** Returns the paths of the outputs to encrypt, given those of the secret inputs. Default: the same paths. */
@@ -128,8 +128,6 @@ export interface Resource<Inputs, Outputs> {
   ): ReadonlySet<PropertyPath>;
   /** Names of the inputs that `check` computes from others. Default none. */
   readonly derived?: readonly string[];
-  /** Returns the names of the inputs that aren't stored in the state: `read` and `delete` don't get them. Default none. */
-  unstored?(inputs: PropertyMap): readonly string[];
   /** Default: all properties are stored as they are. */
   readonly stateEncoding?: StateEncoding;
 }

@@ -7,7 +7,6 @@ import { type ProviderDefinition } from './definition';
 import { configurationDiff } from './diff-response';
 import { type EngineLog } from './engine';
 import { unimplemented } from './failures';
-import { HangDetector } from './hang-detector';
 import { Operations } from './operations';
 import { withSecretsMarked } from './secret-inputs';
 import { unary } from './unary';
@@ -19,7 +18,6 @@ export function providerService(
   log: EngineLog,
 ): Record<string, grpc.UntypedHandleCall> {
   const operations = new Operations(definition, log);
-  const hangDetector = new HangDetector();
   return {
     handshake: unary((request: rpc.ProviderHandshakeRequest) => {
       log.connect(request.getEngineAddress());
@@ -38,25 +36,21 @@ export function providerService(
     }),
     diffConfig: unary((request: rpc.DiffRequest) => configurationDiff(request, definition.configurationKeys)),
     configure: unary((request: rpc.ConfigureRequest) => {
-      definition.configure?.(Object.fromEntries(request.getVariablesMap().toObject()));
+      definition.configure?.(Object.fromEntries(request.getVariablesMap().toObject()), request.getName() ?? '');
       return new rpc.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true);
     }),
     check: unary((request: rpc.CheckRequest) => operations.check(request)),
     diff: unary((request: rpc.DiffRequest) => operations.diff(request)),
-    create: unary((request: rpc.CreateRequest) => hangDetector.track(() => operations.create(request))),
-    read: unary((request: rpc.ReadRequest) => hangDetector.track(() => operations.read(request))),
-    update: unary((request: rpc.UpdateRequest) => hangDetector.track(() => operations.update(request))),
-    delete: unary((request: rpc.DeleteRequest) =>
-      hangDetector.trackDeletion(request.getUrn(), () => operations.delete(request)),
-    ),
+    create: unary((request: rpc.CreateRequest) => operations.create(request)),
+    read: unary((request: rpc.ReadRequest) => operations.read(request)),
+    update: unary((request: rpc.UpdateRequest) => operations.update(request)),
+    delete: unary((request: rpc.DeleteRequest) => operations.delete(request)),
     cancel: unary(async () => {
       await operations.cancel();
       return new Empty();
     }),
     parameterize: unary(() => unimplemented('Parameterize')),
-    invoke: unary((request: rpc.InvokeRequest) =>
-      request.getTok() === `${definition.name}:index:standstill` ? hangDetector.report() : operations.invoke(request),
-    ),
+    invoke: unary((request: rpc.InvokeRequest) => operations.invoke(request)),
     call: unary((request: rpc.CallRequest) => operations.refuse(request.getTok())),
     construct: unary(() => unimplemented('Construct')),
     getMapping: unary(() => new rpc.GetMappingResponse()),

@@ -5,6 +5,11 @@ export function environmentOf(urn: string): string {
   return urn.split('::')[0]?.split(':').pop() ?? '';
 }
 
+/** Returns the name of the Pulumi project. */
+export function projectOf(urn: string): string {
+  return urn.split('::')[1] ?? '';
+}
+
 /** Returns the type of the resource, without those of its parents: `swarm:index:Node`. */
 export function typeOf(urn: string): string {
   return urn.split('::')[2]?.split('$').pop() ?? '';

@@ -11,6 +11,3 @@ export interface ManagerEndpoint extends MachineEndpoint {
   /** Advertise address. */
   address: string;
 }
-
-/** Types of the resources that take their managers as a shared text, too (shared-managers.ts). */
-export const SHARING_MANAGERS: readonly string[] = ['swarm:index:Engine', 'swarm:index:Node'];

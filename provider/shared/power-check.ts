@@ -13,21 +13,7 @@ export class PowerCheck {
   /** Results, by the names and SSH addresses of the managers. */
   private readonly answers = new Map<string, Promise<boolean>>();
 
-  /** The managers of each machine's environment, by the machine. */
-  private readonly managers = new Map<string, readonly MachineEndpoint[]>();
-
   constructor(private readonly access: Pick<Access, 'ssh'>) {}
-
-  /** Records which managers belong to the machines of an environment, for {@link areAllOffBeside}. */
-  recordManagers(machines: readonly MachineEndpoint[], managers: readonly MachineEndpoint[]): void {
-    for (const machine of machines) this.managers.set(idOf(machine), managers);
-  }
-
-  /** Returns true if all managers of a machine's environment are off; false if this run hasn't read which they are. */
-  async areAllOffBeside(machine: MachineEndpoint, context: Context): Promise<boolean> {
-    const managers = this.managers.get(idOf(machine)) ?? [];
-    return managers.length > 0 && this.areAllOff(managers, context);
-  }
 
   /** Returns true if no manager accepts an SSH connection. All are tried at the same time; one success is enough. */
   async areAllOff(managers: readonly MachineEndpoint[], context: Context): Promise<boolean> {

@@ -4,6 +4,7 @@ import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type MemberHost } from '../host/member-host';
 import { type Unknown } from '../protocol/values';
 import { type MachineEndpoint, type ManagerEndpoint } from './endpoints';
+import { Failures, WaitAbandoned } from './failures';
 
 type Managers = Map<string, Map<string, ManagerEndpoint>>;
 
@@ -12,8 +13,7 @@ export class Run {
   private readonly declared: Managers = new Map();
   /** Managers of earlier runs, by swarm id and machine name. */
   private readonly formerManagers: Managers = new Map();
-  /** Errors by machine name. */
-  private readonly failures = new Map<string, string>();
+  readonly failures = new Failures();
   /** Why a change of the managers was refused, by swarm id. */
   private readonly refusals = new Map<string, string>();
   /** Ids of the swarms that are being replaced. */
@@ -37,7 +37,6 @@ export class Run {
   /** Stacks that this run still has to finish, each with the stack that it waits for. */
   private readonly openStacks = new Map<string, string | undefined>();
   private readonly settledStacks = new Set<string>();
-  private readonly failedStacks = new Set<string>();
   /** Names of the stacks that each stack depends on. */
   private readonly neededStacks = new Map<string, readonly string[]>();
   /** Names of the machines that passed preflight in an earlier run. */
@@ -134,7 +133,7 @@ export class Run {
     try {
       return await work();
     } catch (error) {
-      this.failedStacks.add(stack);
+      if (!(error instanceof WaitAbandoned)) this.failures.record('stack', stack);
       throw error;
     } finally {
       this.markStackFinished(stack);
@@ -161,18 +160,15 @@ export class Run {
    */
   canWaitFor(holder: string, stack: string): boolean {
     // Pulumi skips stacks that depend on a failed one.
-    const isPassedOver = [...this.failedStacks].some((failed) => this.dependsOn(holder, failed));
+    const isPassedOver = this.failures
+      .names('stack')
+      .some((failed) => failed === holder || this.dependsOn(holder, failed));
     if (isPassedOver || !this.openStacks.has(holder)) return false;
     for (let at: string | undefined = holder; at !== undefined; at = this.openStacks.get(at)) {
       if (at === stack || this.dependsOn(at, stack)) return false;
     }
     this.openStacks.set(stack, holder);
     return true;
-  }
-
-  /** Records a failure on a machine, so that other resources do not wait for what should have followed there. */
-  recordFailure(machine: string, message: string): void {
-    this.failures.set(machine, message);
   }
 
   /** Records that a change of the managers was refused: then no node leaves the swarm in this run. */
@@ -201,9 +197,5 @@ export class Run {
     const isFirst = !this.shownMessages.has(message);
     this.shownMessages.add(message);
     return isFirst;
-  }
-
-  failureOf(machine: string): string | undefined {
-    return this.failures.get(machine);
   }
 }

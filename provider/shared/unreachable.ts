@@ -18,9 +18,9 @@ export async function isUnreachable(
   context: OperationContext,
 ): Promise<boolean> {
   const { run } = access;
-  const failure = run.failureOf(machine.name) ?? (await connectionFailure(access, machine, context));
+  const failure = run.failures.ofMachine(machine.name) ?? (await connectionFailure(access, machine, context));
   if (failure === undefined) return false;
-  run.recordFailure(machine.name, failure);
+  run.failures.record('machine', machine.name, failure);
   context.warn(run.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
   return true;
 }

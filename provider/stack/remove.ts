@@ -39,7 +39,8 @@ export async function removeStack(
   const check = async (): Promise<Observation<Held[]>> => {
     const { left, held } = await access.onManager(swarm, context, (manager) => removeNetworks(manager, stack, context));
     const isOpen = ({ holder }: Held): boolean => holder !== undefined && access.run.canWaitFor(holder, stack);
-    const isPatient = Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || held.some(isOpen);
+    const isPatient =
+      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!access.run.failures.isRunEnding && held.some(isOpen));
     if (left.length === 0 && (held.length === 0 || !isPatient)) return { done: held };
     return { pending: [...left, ...held.map(({ network }) => network)].join(', ') };
   };

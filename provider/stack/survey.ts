@@ -47,7 +47,9 @@ export async function assertDeployable(
     warnAboutDownNodes(shared.run, contents.nodes, context);
     const found = refusalsOf(model, name, contents);
     const passing = found.find(({ holder }) => holder !== undefined && shared.run.canWaitFor(holder, name));
-    return passing ? { pending: passing.message } : { done: found };
+    if (!passing) return { done: found };
+    shared.run.failures.abandonWaitIfEnding(wait, context);
+    return { pending: passing.message };
   });
   if (refusals.length === 0) return;
   throw new StepError({

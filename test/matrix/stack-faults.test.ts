@@ -12,7 +12,8 @@ import { FAILURES, FaultyStacks, IN_THE_WAY, REFUSALS } from '../support/stack-f
 
 /** How long swarm sends requests to the tasks of a machine that went without a word. */
 const NOTICED_MS = 60_000;
-const AGAIN = 'urn:pulumi:e2e-stack-faults::swarm::swarm:stacks:ComposeStack$swarm:index:Stack::again';
+const AGAIN =
+  'urn:pulumi:e2e-stack-faults::swarm::swarm:index:Environment$swarm:stacks:ComposeStack$swarm:index:Stack::again';
 
 describe('stacks on a running swarm', () => {
   const machines = LabMachines.withDocker('stf', '10.94.0');

@@ -78,7 +78,9 @@ describe('the hosts of an environment', () => {
   it('can be changed alone with --target, also in what takes the addresses of the others', async () => {
     hosts = { ...hosts, firewall: { allow: [{ port: 8080 }] } };
     configure();
-    const targets = ['urn:pulumi:e2e-hosts::swarm::swarm:hosts:Host$swarm:index:Host::n1-members'];
+    const targets = [
+      'urn:pulumi:e2e-hosts::swarm::swarm:index:Environment$swarm:hosts:Host$swarm:index:Host::n1-members',
+    ];
     const alone = await setUpDuring(async () => succeed(await environment.up({ targets })));
     expect(alone).toEqual({ n1: ['firewall'] });
     expect(await setUpDuring(async () => succeed(await up()))).toEqual({ n2: ['firewall'], n3: ['firewall'] });

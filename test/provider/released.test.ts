@@ -73,6 +73,20 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   // Managers alone add nothing to these cases.
   if (worker === undefined) return;
 
+  // In 1764206, `home` is a named environment, whose resources also get other names.
+  if (release === '1764206') {
+    it('is taken over after a first up that has moved only a part of its resources', async () => {
+      const { config, project } = machines;
+      await machines.configure({ ...config, machines: { kind: 'existing', architecture: 'arm64' } });
+      await expect(project.run('up')).rejects.toThrow('preflight found');
+      // Pulumi excludes no resource that changes its provider, as those of a named environment do.
+      if (name !== 'home') await project.run('up', '--exclude', '**Preflight::*', '--exclude-dependents');
+      await machines.configure(config);
+      expect(realChanges(await project.run('up'))).toEqual(firstChanges);
+      expectUntouchedMachines();
+    });
+  }
+
   it('has every node leave the swarm in a destroy as the first command', async () => {
     await machines.project.run('destroy');
     expect(machines.simulation.machines.filter(({ membership }) => membership).map(({ name }) => name)).toEqual([]);

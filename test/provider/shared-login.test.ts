@@ -25,7 +25,7 @@ const withLogin = (owner: Connected, login: object): object => ({
   connection: { ...owner.connection, ...login },
 });
 
-const SHARED = 'pulumi:providers:swarm::swarm';
+const SHARED = 'swarm:index:Environment$pulumi:providers:swarm::swarm';
 const BY_PULUMI = 'pulumi:providers:swarm::default';
 
 describe('nodes that are logged in to with one key', () => {

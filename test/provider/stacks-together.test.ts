@@ -88,7 +88,7 @@ describe('what one stack has', () => {
     };
     const failed = await up(next);
     expect(failed.succeeded).toBe(false);
-    expect(failed.text).toContain('error: a deletion failed that other resources wait for');
+    expect(failed.text).toContain('it is busy');
     expect(running()).toContain('shop_on-8080');
     succeed(await up({ ...next, ...onNetwork }));
     expect(running()).toEqual(['app_on-8095', 'edge_on-8091', 'edge_on-8092', 'proxy_on-8080']);

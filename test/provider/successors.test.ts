@@ -32,7 +32,7 @@ describe('nodes that are to be replaced by others', () => {
     expect(failed.succeeded).toBe(false);
     expect(members()).toEqual(expect.arrayContaining(['n1', 'n2', 'n3']));
     expect(failed.text).toMatch(
-      /no space left[^]*error: some resources failed, so nothing was deleted\n +fix: .*\n(?! +at )/,
+      /no space left[^]*some resources failed, so what has left the environment is not deleted yet/,
     );
     succeed(await environment.up());
     expect(members()).toEqual(['n4', 'n5', 'n6']);

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { type EngineEvent, type ImportResource } from '@pulumi/pulumi/automation';
 import { parse, stringify } from 'yaml';
+import { upInPasses } from '../../command/pulumi/passes';
+import { type Step } from '../../command/removals';
 import { messageOf } from '../../core/errors';
 import { cutOff, make, type Interruption } from './make';
 import { projectRoot } from './plugin';
@@ -27,6 +29,8 @@ export interface Outcome {
   done: string[];
   /** Properties that differ from the program, such as `Node node4: labels.zone`, in order. */
   differences: string[];
+  /** URNs of the resources whose operation has failed. */
+  failed: string[];
 }
 
 export interface ExportedState {
@@ -41,6 +45,8 @@ export interface RunOptions {
   replace?: string[];
   /** URNs of the only resources to change. Default: all. */
   targets?: string[];
+  /** Runs Pulumi once with `--continue-on-error`, as a user of plain Pulumi may. */
+  continueOnError?: boolean;
   /** Adds Pulumi's own log to the output, like `--logtostderr -v=9`. */
   verbosity?: number;
 }
@@ -94,15 +100,29 @@ export class Environment {
     await pulumi(['config', 'set', '--secret', '--path', key, value, ...this.stack], { environment: this.variables });
   }
 
-  /** Runs `pulumi up` with the options of `make up`. */
+  /** Runs `pulumi up` as `make up` does, again after a failure. */
   async up(options: RunOptions = {}): Promise<Outcome> {
     const { refresh, replace = [], targets = [], verbosity } = options;
-    const args = ['up', '--yes', '--skip-preview', '--continue-on-error'];
+    const args = options.continueOnError ? ['--continue-on-error'] : [];
     if (refresh) args.push('--refresh');
     for (const urn of replace) args.push('--replace', urn);
     for (const urn of targets) args.push('--target', urn);
     if (verbosity !== undefined) args.push('--logtostderr', `--verbose=${verbosity}`);
-    return this.run(args, options);
+    const outcome = emptyOutcome();
+    const up = async (more: readonly string[], variables: Record<string, string>) => {
+      const before = outcome.failed.length;
+      await this.run(['up', '--yes', '--skip-preview', ...more], { ...options, variables }, outcome);
+      const failed = outcome.failed.slice(before);
+      const status = outcome.succeeded || (before > 0 && failed.length === 0) ? 0 : 1;
+      return { status, failed, isInterrupted: options.interruptWhen !== undefined };
+    };
+    const preview = (more: readonly string[]) =>
+      pulumi(['preview', '--json', ...more, ...this.stack], { environment: this.variables }).then(
+        (text) => (JSON.parse(text) as { steps?: Step[] }).steps ?? [],
+        (error: unknown) => void (outcome.text += messageOf(error)),
+      );
+    await upInPasses({ up, preview, say: (line) => (outcome.text += `\n${line}\n`) }, args);
+    return outcome;
   }
 
   async preview({ refresh }: Pick<RunOptions, 'refresh'> = {}): Promise<Outcome> {
@@ -170,9 +190,12 @@ export class Environment {
     return ['--stack', this.name];
   }
 
-  private async run(args: string[], { interruptWhen }: Pick<RunOptions, 'interruptWhen'> = {}): Promise<Outcome> {
+  private async run(
+    args: string[],
+    { interruptWhen, variables }: Pick<RunOptions, 'interruptWhen'> & { variables?: Record<string, string> } = {},
+    outcome = emptyOutcome(),
+  ): Promise<Outcome> {
     const interrupt = new AbortController();
-    const outcome: Outcome = { succeeded: true, text: '', changes: {}, operations: [], done: [], differences: [] };
     const onEvent = (event: EngineEvent): void => {
       if (!interrupt.signal.aborted && interruptWhen?.(event)) interrupt.abort();
       record(event, outcome);
@@ -183,7 +206,12 @@ export class Environment {
     };
     const begin = Date.now();
     try {
-      const options = { environment: this.variables, onOutput, onEvent, interrupt: interrupt.signal };
+      const options = {
+        environment: { ...this.variables, ...variables },
+        onOutput,
+        onEvent,
+        interrupt: interrupt.signal,
+      };
       await pulumi([...args, '--color=never', ...this.stack], options);
     } catch (error) {
       outcome.succeeded = false;
@@ -197,12 +225,17 @@ export class Environment {
   }
 }
 
+function emptyOutcome(): Outcome {
+  return { succeeded: true, text: '', changes: {}, operations: [], done: [], differences: [], failed: [] };
+}
+
 function record(event: EngineEvent, outcome: Outcome): void {
   const { metadata } = event.resourcePreEvent ?? {};
   const places = Object.keys(metadata?.detailedDiff ?? {}).sort();
   outcome.differences.push(...places.map((place) => `${nameOf(metadata?.urn ?? '')}: ${place}`));
   note(metadata, outcome.operations);
   note(event.resOutputsEvent?.metadata, outcome.done);
+  if (event.resOpFailedEvent) outcome.failed.push(event.resOpFailedEvent.metadata.urn);
   if (event.summaryEvent) outcome.changes = event.summaryEvent.resourceChanges;
 }
 

@@ -45,10 +45,10 @@ export class Installation {
     mkdirSync(this.folder);
   }
 
-  /** Packs the working tree. */
+  /** Packs the working tree, one test file at a time, as npm builds the package in it. */
   async pack(): Promise<Tarball> {
     const args = ['pack', '--json', '--pack-destination', this.base];
-    const { stdout } = await run('npm', args, { cwd: projectRoot, env: this.variables });
+    const { stdout } = await run('flock', [projectRoot, 'npm', ...args], { cwd: projectRoot, env: this.variables });
     const [packed] = JSON.parse(stdout.slice(stdout.search(/^\[/m))) as {
       filename: string;
       size: number;
@@ -82,9 +82,9 @@ export class Installation {
     return `git+file://${repository}`;
   }
 
-  /** @param source a tarball or a URL */
-  async install(source: string): Promise<void> {
-    await run('npm', ['install', ...QUICKLY, source], { cwd: this.folder, env: this.variables });
+  /** @param sources tarballs, URLs or packages */
+  async install(...sources: string[]): Promise<void> {
+    await run('npm', ['install', ...QUICKLY, ...sources], { cwd: this.folder, env: this.variables });
   }
 
   /** Runs the package's command directly, as npx takes another second of processor time. */

@@ -6,6 +6,10 @@ const read = (file: string): string => readFileSync(path.join(__dirname, '../..'
 
 const FILES = ['yaml/Pulumi.yaml', 'python/Pulumi.yaml', 'python/requirements.txt', 'python/__main__.py'];
 
+it('docs/library.md shows examples/hetzner/index.ts as it is', () => {
+  expect(read('docs/library.md')).toContain(read('examples/hetzner/index.ts'));
+});
+
 it.each(FILES)('docs/languages.md shows examples/%s as it is', (file) => {
   const blocks = read('docs/languages.md').split(/^```\w*\n/m);
   expect(blocks).toContain(read(`examples/${file}`));

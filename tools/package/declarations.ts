@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { environmentJsonSchema } from '../reference/schema';
+import { argumentsJsonSchema } from '../reference/schema';
 import { typeText } from './type-text';
 
 const ENTRY = 'environment/index';
@@ -39,8 +39,8 @@ export function writeDeclarations(root: string, target: string, folders: readonl
 }
 
 function environmentArgs(): string {
-  const type = typeText(environmentJsonSchema());
-  return `/** The settings under \`swarm:environment\` in an environment file. */\nexport interface EnvironmentArgs ${type}\n`;
+  const type = typeText(argumentsJsonSchema());
+  return `import type { Input } from '@pulumi/pulumi';\n/** The settings under \`swarm:environment\` in an environment file. */\nexport interface EnvironmentArgs ${type}\n`;
 }
 
 /** Matches `import type { A, type B } from './c';` and the same with export. */

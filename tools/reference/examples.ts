@@ -31,6 +31,7 @@ export const examples: Readonly<Record<string, unknown>> = {
   instanceType: 'm7g.large',
   user: 'odroid',
   privateKeyFile: '~/.ssh/cluster',
+  privateKey: { secure: '…' },
   privateKeyPassword: { secure: '…' },
   password: { secure: '…' },
   sudoPassword: { secure: '…' },

@@ -22,12 +22,24 @@ export interface JsonSchema {
   oneOf?: JsonSchema[];
   anyOf?: JsonSchema[];
   $ref?: string;
+  /** Marks the choice of an output or a promise, which only programs have. */
+  isLater?: true;
 }
 
 /** Returns the schema of the value of `swarm:environment`. */
 export function environmentJsonSchema(): JsonSchema {
+  return JSON.parse(JSON.stringify(argumentsJsonSchema()), (_, value: JsonSchema | null) => {
+    if (!value?.anyOf?.[1]?.isLater) return value;
+    const { anyOf, ...rest } = value;
+    return { ...rest, ...anyOf[0] };
+  }) as JsonSchema;
+}
+
+/** Returns the schema of the arguments of `Environment`. */
+export function argumentsJsonSchema(): JsonSchema {
   return z.toJSONSchema(environmentSchema, {
     io: 'input',
+    unrepresentable: 'any',
     // Zod adds JavaScript's limits for integers, which mean nothing to users.
     override: ({ jsonSchema }) => {
       if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;

@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import type { ComponentOptions } from '../../options';
 import { AwsMachine, type AwsMachineArgs } from './machine';
 import { AwsNetwork, type AwsNetworkArgs } from './network';
 import type { NfsExport } from './shared-files';
@@ -22,9 +23,11 @@ export class AwsMachineFactory {
   private network?: AwsNetwork;
   private readonly machines: AwsMachine[] = [];
 
+  constructor(private readonly options?: ComponentOptions) {}
+
   create({ name, network, ...args }: AwsMachineDeclaration): AwsMachine {
-    this.network ??= new AwsNetwork('aws', network);
-    const machine = new AwsMachine(name, { ...args, network: this.network });
+    this.network ??= new AwsNetwork('aws', network, this.options);
+    const machine = new AwsMachine(name, { ...args, network: this.network }, this.options);
     this.machines.push(machine);
     return machine;
   }

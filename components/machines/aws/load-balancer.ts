@@ -17,6 +17,19 @@ export interface AwsLoadBalancerArgs {
   title: string;
 }
 
+/** AWS takes 32 letters, digits and hyphens as the name of a balancer or target group, of which Pulumi appends 8. */
+const FITS_AWS = /^(?!internal-)[a-z0-9][a-z0-9-]{0,23}$/i;
+
+/** Lets AWS choose the name if Pulumi can't derive one from the name of the resource. */
+function awsName(name: string): { namePrefix?: string } {
+  return FITS_AWS.test(name) ? {} : { namePrefix: 'swarm-' };
+}
+
+/** Keeps the name that such a resource got before its environment's name became a part of its own. */
+function keepingName(name: string): pulumi.CustomResourceOptions {
+  return FITS_AWS.test(name) ? {} : { ignoreChanges: ['namePrefix'] };
+}
+
 /** A network load balancer for the published TCP ports. Nodes that don't answer get no connections. */
 export class AwsLoadBalancer extends pulumi.ComponentResource {
   readonly dnsName: pulumi.Output<string>;
@@ -29,6 +42,7 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
     const balancer = new lb.LoadBalancer(
       name,
       {
+        ...awsName(name),
         loadBalancerType: 'network',
         internal: !args.isPublic,
         subnets: [...args.subnetIds],
@@ -38,7 +52,7 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
         tags,
       },
       // Removing a subnet replaces the load balancer, and a target group can't belong to two of them.
-      { ...child, dependsOn: [...args.routes], deleteBeforeReplace: true },
+      { ...child, ...keepingName(name), dependsOn: [...args.routes], deleteBeforeReplace: true },
     );
     this.targetGroups = args.ports.map(({ port }) => [
       port,
@@ -56,7 +70,11 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
     child: AwsChildOptions,
   ): lb.TargetGroup {
     const settings = { port, protocol: 'TCP', tags: { Name: `${title}-${port}` } };
-    const group = new lb.TargetGroup(name, { ...settings, vpcId, targetType: 'instance' }, child);
+    const group = new lb.TargetGroup(
+      name,
+      { ...settings, ...awsName(name), vpcId, targetType: 'instance' },
+      { ...child, ...keepingName(name) },
+    );
     new lb.Listener(
       name,
       { ...settings, loadBalancerArn: arn, defaultActions: [{ type: 'forward', targetGroupArn: group.arn }] },

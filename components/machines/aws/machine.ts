@@ -1,7 +1,8 @@
 import * as ec2 from '@pulumi/aws/ec2';
 import * as pulumi from '@pulumi/pulumi';
+import { resourceName, type ComponentOptions } from '../../options';
 import { KeyPair, type ConnectionArgs, type NodeRole } from '../../resources';
-import type { Machine } from '../machine';
+import { BOOTING_TRIES, type Machine } from '../machine';
 import { imageParameter } from './images';
 import type { AwsNetwork } from './network';
 import { LOGIN_USER, userData } from './user-data';
@@ -43,9 +44,6 @@ const IGNORED_CHANGES: (keyof ec2.InstanceArgs)[] = [
 /** Managers get a second security group from a separate resource, which the instance would otherwise remove. */
 const MANAGED_ELSEWHERE: (keyof ec2.InstanceArgs)[] = ['vpcSecurityGroupIds'];
 
-/** An SSH server answers a minute or two after the instance is "running"; 40 attempts take at least three minutes. */
-const FIRST_CONTACT_TRIES = 40;
-
 /**
  * An EC2 instance. Its advertise address is the private one, which never changes. The public address changes after a
  * stop and start; a refresh picks it up.
@@ -56,20 +54,22 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
   readonly openPorts: readonly number[];
   readonly connection: ConnectionArgs;
   readonly madeBy: pulumi.Resource;
-  readonly firstContactTries = FIRST_CONTACT_TRIES;
+  readonly firstContactTries = BOOTING_TRIES;
   /** The machine's line in a known_hosts file. */
   readonly knownHost: pulumi.Output<string>;
+  private readonly resourceName: string;
 
   constructor(
     readonly name: string,
     args: AwsMachineArgs,
-    options?: pulumi.ComponentResourceOptions,
+    options?: ComponentOptions,
   ) {
-    super('swarm:machines:Aws', name, {}, options);
+    super('swarm:machines:Aws', resourceName(name, options), {}, options);
+    this.resourceName = resourceName(name, options);
     const { network } = args;
-    const hostKey = new KeyPair(name, { comment: name }, { parent: this });
+    const hostKey = new KeyPair(this.resourceName, { comment: name }, { parent: this });
     const instance = this.launch(args, hostKey);
-    network.loadBalancer?.attach(name, instance.id, { parent: this, provider: network.provider });
+    network.loadBalancer?.attach(this.resourceName, instance.id, { parent: this, provider: network.provider });
 
     const joined = args.role === 'manager' ? this.joinManagers(network, instance) : instance.id;
     const address = network.args.publicAddresses ? instance.publicIp : instance.privateIp;
@@ -93,7 +93,7 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
 
   private launch({ network, zone, instanceType, image, disk }: AwsMachineArgs, hostKey: KeyPair): ec2.Instance {
     const instance = new ec2.Instance(
-      this.name,
+      this.resourceName,
       {
         ami: network.image(imageParameter(image, instanceType)),
         instanceType,
@@ -127,7 +127,7 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
    */
   private joinManagers(network: AwsNetwork, instance: ec2.Instance): pulumi.Output<string> {
     const attachment = new ec2.NetworkInterfaceSecurityGroupAttachment(
-      this.name,
+      this.resourceName,
       { securityGroupId: network.securityGroups.manager.id, networkInterfaceId: instance.primaryNetworkInterfaceId },
       { parent: this, provider: network.provider },
     );

@@ -2,6 +2,7 @@ import * as ec2 from '@pulumi/aws/ec2';
 import { Provider } from '@pulumi/aws/provider';
 import * as ssm from '@pulumi/aws/ssm';
 import * as pulumi from '@pulumi/pulumi';
+import { resourceName, type ComponentOptions } from '../../options';
 import { KeyPair } from '../../resources';
 import { AwsLoadBalancer } from './load-balancer';
 import type { AwsChildOptions } from './options';
@@ -47,15 +48,18 @@ export class AwsNetwork extends pulumi.ComponentResource {
   readonly privateKey: pulumi.Output<string>;
   readonly loadBalancer?: AwsLoadBalancer;
   readonly sharedFiles?: AwsSharedFiles;
+  private readonly name: string;
   private readonly vpc: Vpc;
   private readonly images = new Map<string, pulumi.Output<string>>();
 
   constructor(
-    private readonly name: string,
+    networkName: string,
     readonly args: AwsNetworkArgs,
-    options?: pulumi.ComponentResourceOptions,
+    options?: ComponentOptions,
   ) {
+    const name = resourceName(networkName, options);
     super('swarm:machines:AwsNetwork', name, {}, options);
+    this.name = name;
     this.provider = new Provider(
       name,
       { region: args.region, defaultTags: { tags: { 'swarm:environment': args.environment } } },

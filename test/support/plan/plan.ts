@@ -184,15 +184,10 @@ const ABBREVIATIONS: Record<string, (value: Value | undefined) => unknown> = {
   managers: (value) =>
     Array.isArray(value)
       ? value.map((one) => (one === UNKNOWN ? '[unknown]' : ((one as { name?: string } | null)?.name ?? one)))
-      : sharedManagers(value),
+      : undefined,
   stdin: (value) => (typeof value === 'string' ? setUpVariables(value) : undefined),
   compose: () => '[compose file]',
 };
-
-function sharedManagers(text: Value | undefined): string | undefined {
-  if (typeof text !== 'string') return undefined;
-  return `shared: ${(JSON.parse(text) as { name: string }[]).map(({ name }) => name).join(', ')}`;
-}
 
 /** Returns the variables at the beginning of a set-up script. The script itself is covered by other tests. */
 function setUpVariables(script: string): Record<string, string | string[]> {

@@ -162,5 +162,5 @@ const ISOLATED = path.join(__dirname, 'isolated.ts');
 
 /** Returns the changes that concern more than Pulumi's bookkeeping: all but new components, and those of providers. */
 export function realChanges({ changes }: Result): string[] {
-  return changes.filter((change) => !/^(\S+ pulumi:providers:|create swarm:index:Environment )/.test(change));
+  return changes.filter((change) => !/^(\S+ pulumi:providers:|create swarm:index:(Named)?Environment )/.test(change));
 }

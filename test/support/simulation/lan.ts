@@ -18,6 +18,8 @@ export interface ReachableMachine {
 
 export class Lan {
   readonly machines: ReachableMachine[] = [];
+  /** Set to true before {@link connect} to give all machines the port of the first. */
+  hasOnePort = false;
   private readonly servers = new Map<string, MachineSshServer>();
 
   /** @param clientKey for logging in to all machines. Default: a new one */
@@ -32,7 +34,10 @@ export class Lan {
    */
   async connect(hostKeys: Readonly<Record<string, KeyPair | undefined>> = {}): Promise<this> {
     const missing = this.simulation.machines.filter(({ name }) => !this.servers.has(name));
-    for (const machine of missing) this.machines.push(await this.serve(machine, hostKeys[machine.name]));
+    for (const machine of missing)
+      this.machines.push(
+        await this.serve(machine, hostKeys[machine.name], this.hasOnePort ? this.machines[0]?.port : undefined),
+      );
     return this;
   }
 

@@ -1,5 +1,5 @@
 /** On which nodes `make run` runs a command, and how it shows what they say. */
-import { selectNodes, nodesAmong, resourcesIn, prefixLines } from '../../../command/nodes';
+import { selectNodes, nodesAmong, ofOneSwarm, resourcesIn, prefixLines } from '../../../command/nodes';
 
 const secret = (value: unknown): object => ({
   '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270',
@@ -39,14 +39,27 @@ describe('the nodes of an environment', () => {
     const own = node('node1', 'manager');
     const without = {
       type: 'swarm:index:Node',
+      provider: 'urn::id',
       inputs: { name: 'node2', role: 'worker', connection: { host: 'node2' } },
     };
     const login = { privateKey: secret('the shared key') };
-    const provider = { type: 'pulumi:providers:swarm', inputs: { login } };
+    const provider = { type: 'pulumi:providers:swarm', urn: 'urn', id: 'id', inputs: { login } };
+    const other = { ...provider, id: 'other', inputs: { login: { privateKey: 'of another environment' } } };
     const connections = nodesAmong(
-      resourcesIn(JSON.stringify({ deployment: { resources: [provider, own, without] } })),
+      resourcesIn(JSON.stringify({ deployment: { resources: [provider, other, own, without] } })),
     );
     expect(connections.map(({ connection }) => connection.privateKey)).toEqual(['the key', 'the shared key']);
+  });
+
+  it('are only those of the swarm with its name if the program has several', () => {
+    const swarm = (name: string) => [
+      { urn: `urn:pulumi:home::swarm::swarm:index:Cluster::${name}`, type: 'swarm:index:Cluster', provider: name },
+      { ...node(`of-${name}`, 'manager'), urn: '', type: 'swarm:index:Node', provider: name },
+    ];
+    const both = [...swarm('home'), ...swarm('work')];
+    expect(nodesAmong(ofOneSwarm(both, 'home') ?? []).map(({ name }) => name)).toEqual(['of-home']);
+    expect(ofOneSwarm(both, 'other')).toBeUndefined();
+    expect(ofOneSwarm(swarm('work'), 'home')).toEqual(swarm('work'));
   });
 
   it('are reached as their connections say in the short form of the state', () => {

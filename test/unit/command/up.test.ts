@@ -20,7 +20,7 @@ function up(options = '', variables: Record<string, string> = {}): string | unde
 it('starts Pulumi twice: for the run, which asks nothing and goes on after a failure, and for the summary', () => {
   expect(clone.command('up home').status).toBe(0);
   expect(clone.takeCalls()).toEqual([
-    'up --stack home --yes --skip-preview --suppress-outputs --continue-on-error',
+    'up --stack home --yes --skip-preview --suppress-outputs',
     'stack export --show-secrets --stack home',
   ]);
 });

@@ -106,7 +106,7 @@ describe('the environment odroid', () => {
     const recording = await run('odroid', { ...odroid, hosts }, { outputs: deployed });
     expect(recording.get('Preflight odroid').dependsOn.filter((id) => !id.startsWith('HostKey '))).toEqual([]);
     for (const { name } of odroid.nodes) {
-      expect(recording.get(`StaticAddress ${name}`).dependsOn).toEqual(['Preflight odroid']);
+      expect(recording.get(`StaticAddress ${name}`).dependsOn).toEqual([`HostKey ${name}`, 'Preflight odroid']);
       expect(recording.get(`Host ${name}`).dependsOn).toContain(`StaticAddress ${name}`);
       for (const later of [`Host ${name}-members`, `Engine ${name}`]) {
         expect(recording.get(later).dependsOn).toContain(`Host ${name}`);

@@ -170,7 +170,7 @@ describe('a service that can’t be built is complained of with file and line', 
     const value = parse(yaml.replaceAll('HOME', home).replace('{ secure: v1:abc }', 'hunter2')) as unknown;
     const source = { name: 'test', file: 'Pulumi.test.yaml', fileText: fileText(yaml, home), value };
     const shown =
-      `${home}/long.yaml:4: services.web.build: contains an encrypted variable, which could be read from ` +
+      `${home}/long.yaml:4: services.web.build: contains an encrypted variable or an output, which could be read from ` +
       'the image; pass it to the container as a secret instead';
     expect(() => readEnvironment(source)).toThrow(new EnvironmentError([shown]));
   });

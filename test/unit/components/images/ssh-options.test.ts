@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import { writeForThisRun } from '../../../../components/images/files-for-run';
+import { FilesForRun } from '../../../../components/images/files-for-run';
 import { sshFiles, sshOptions } from '../../../../components/images/ssh-options';
 import type { Connection } from '../../../../core/ssh/connection';
 import { generateKey, SshServer } from '../../ssh/server';
@@ -26,7 +26,7 @@ function login({ privateKey, proxy }: Connection): Parameters<typeof sshOptions>
 
 /** As Docker's client calls it: options, user, port, host, command. @returns what it printed, errors included */
 async function ssh(connection: Connection): Promise<string> {
-  writeForThisRun(sshFiles(connection, folder));
+  new FilesForRun().write(sshFiles(connection, folder));
   const { host, user = '', port } = connection;
   const args = [...sshOptions(login(connection), folder), '-l', user, '-p', String(port), '--', host, 'echo', 'hello'];
   return new Promise((resolve) => {

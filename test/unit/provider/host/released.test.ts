@@ -44,7 +44,11 @@ type Released = ReturnType<typeof readReleased>;
 /** What this version gives a host, in both resources. */
 async function partsNow({ config, state }: Released, name: string): Promise<Part[]> {
   const file = environmentSchema.parse(config);
-  const nodes = file.nodes.map((node) => ({ ...node, address: node.address ?? '' }));
+  const nodes = file.nodes.map((node) => ({
+    ...node,
+    address: node.address as string,
+    hostKey: node.hostKey as string,
+  }));
   const program = (): void => {
     const candidates = nodes.map(({ name, role, address }) => ({
       name,

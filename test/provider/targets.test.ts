@@ -1,4 +1,4 @@
-/** The state has the managers once, and commands that run no program find them there. With the real Pulumi engine. */
+/** Commands for one node, which get nothing but what that node has stored. With the real Pulumi engine. */
 import { changesOf, succeed, type Environment } from '../support/environment';
 import { pulumi } from '../support/pulumi';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
@@ -10,7 +10,8 @@ describe('a swarm of three managers and three workers', () => {
   let environment: Environment;
 
   const config = () => simulatedEnvironment(lan.machines, key.path, nodes);
-  const urnOf = (name: string) => `urn:pulumi:${environment.name}::swarm::swarm:swarm:Swarm$swarm:index:Node::${name}`;
+  const urnOf = (name: string) =>
+    `urn:pulumi:${environment.name}::swarm::swarm:index:Environment$swarm:swarm:Swarm$swarm:index:Node::${name}`;
   const onlyFor = (name: string, command: string, ...more: string[]) => {
     const args = [command, '--yes', '--skip-preview', '--stack', environment.name, '--target', urnOf(name), ...more];
     return pulumi(args, { environment: { ...environment.variables } });
@@ -18,12 +19,8 @@ describe('a swarm of three managers and three workers', () => {
   const resources = async () =>
     (await environment.state()).deployment.resources as {
       urn: string;
-      type: string;
-      inputs?: object;
       outputs?: object;
     }[];
-  const typesWithManagers = async () =>
-    (await resources()).filter(({ inputs = {} }) => 'managers' in inputs).map(({ type }) => type);
 
   beforeAll(async () => {
     for (const [index, { name }] of simulation.addMachines(6).entries())
@@ -35,11 +32,6 @@ describe('a swarm of three managers and three workers', () => {
 
   afterEach(() => {
     expect(simulation.record.violations).toEqual([]);
-  });
-
-  it('has its managers only in the Cluster, and at most 6 KB of state for a node', async () => {
-    expect(await typesWithManagers()).toEqual(['swarm:index:Cluster']);
-    expect(JSON.stringify(await resources()).length / nodes.size).toBeLessThan(6000);
   });
 
   it('has one node changed by --target', async () => {
@@ -56,7 +48,6 @@ describe('a swarm of three managers and three workers', () => {
     expect((await resources()).find(({ urn }) => urn === urnOf('n4'))?.outputs).toMatchObject({
       labels: { zone: 'by hand' },
     });
-    expect(await typesWithManagers()).toEqual(['swarm:index:Cluster']);
   });
 
   it('has one node destroyed by --target, while the first manager is off', async () => {
@@ -64,11 +55,5 @@ describe('a swarm of three managers and three workers', () => {
     await onlyFor('n5', 'destroy', '--target-dependents');
     simulation.machine('n1').setPower('on');
     expect(simulation.swarm.members.map(({ hostname }) => hostname).sort()).toEqual(['n1', 'n2', 'n3', 'n4', 'n6']);
-  });
-
-  it('gives each node a list again if a manager has a login of its own, which is encrypted in the state', async () => {
-    await environment.encrypt('nodes[0].sudoPassword', 'only for n1');
-    succeed(await environment.up());
-    expect(await typesWithManagers()).toHaveLength(1 + nodes.size);
   });
 });

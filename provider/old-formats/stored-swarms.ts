@@ -1,5 +1,5 @@
 /**
- * Finds a swarm's managers in the state. Pulumi gives a provider only the properties of one resource at a time, and
+ * Finds a swarm's managers in a state of format 2. Pulumi gives a provider only the properties of one resource at a time, and
  * `pulumi destroy` comes to the Cluster after its nodes, so the provider has the state exported.
  */
 import { execFile } from 'node:child_process';
@@ -9,10 +9,10 @@ import { promisify } from 'node:util';
 import { messageOf, StepError } from '../../core/errors';
 import { grouped } from '../../core/records';
 import { withoutRoute } from '../../core/ssh/login';
-import { environmentOf, nameOf } from '../protocol/urn';
+import { environmentOf, nameOf, projectOf } from '../protocol/urn';
 import { SIGNATURE_KEY, type PropertyMap } from '../protocol/values';
-import { withoutConnectionLines } from './connection-encoding';
-import { type ManagerEndpoint } from './endpoints';
+import { withoutConnectionLines } from '../shared/connection-encoding';
+import { type ManagerEndpoint } from '../shared/endpoints';
 
 /** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
 const EXPORT_MS = 120_000;
@@ -26,39 +26,45 @@ export interface StoredResource {
   outputs?: PropertyMap;
 }
 
-/** Reads the state at most once in a run. */
-export class StoredManagers {
-  private swarms?: Promise<Map<string, ManagerEndpoint[]>>;
+export interface StoredSwarm {
+  /** Without logins and jump hosts. */
+  managers: ManagerEndpoint[];
+  /** Outputs of those of its nodes that are stored in a later format. */
+  laterNodes: PropertyMap[];
+}
 
-  constructor(
-    private readonly read: (environment: string, signal: AbortSignal) => Promise<StoredResource[]> = exportState,
-  ) {}
+/** Reads the state at most once in a run. */
+export class StoredSwarms {
+  private swarms?: Promise<Map<string, StoredSwarm>>;
+
+  constructor(private readonly read: (stack: string, signal: AbortSignal) => Promise<StoredResource[]> = exportState) {}
 
   /**
-   * Returns the managers of a node's swarm, without logins and jump hosts.
+   * Returns the swarm of a node.
    * @throws StepError if the state can't be read, or is not the one with this node
    */
-  async of(clusterId: string, urn: string): Promise<ManagerEndpoint[]> {
-    const environment = environmentOf(urn);
+  async of(clusterId: string, urn: string): Promise<StoredSwarm> {
+    // Only states in a folder or bucket have this format, and their organization always has the same name.
+    const stack = `organization/${projectOf(urn)}/${environmentOf(urn)}`;
     try {
-      const managers = (await (this.swarms ??= this.readSwarms(environment))).get(clusterId);
-      if (!managers) throw new Error(`it has no swarm ${clusterId}`);
-      return managers;
+      const swarm = (await (this.swarms ??= this.readSwarms(stack))).get(clusterId);
+      if (!swarm) throw new Error(`it has no swarm ${clusterId}`);
+      return swarm;
     } catch (error) {
       throw new StepError({
         machine: nameOf(urn),
         step: 'reading the managers from the state',
         cause: messageOf(error).trim(),
-        fix: `run it in the project’s folder, where \`pulumi stack export --stack ${environment}\` has to work`,
+        fix: `run it where \`pulumi stack export --stack ${stack}\` works, such as in the project’s folder`,
       });
     }
   }
 
-  private async readSwarms(environment: string): Promise<Map<string, ManagerEndpoint[]>> {
+  private async readSwarms(stack: string): Promise<Map<string, StoredSwarm>> {
     const signal = AbortSignal.timeout(EXPORT_MS);
     for (let attempt = 1; ; attempt++) {
       try {
-        return managersBySwarm(await this.read(environment, signal));
+        return swarmsById(await this.read(stack, signal));
       } catch (error) {
         if (signal.aborted) throw new Error(`no answer within ${EXPORT_MS / 1000} s`, { cause: error });
         if (attempt === ATTEMPTS) throw error;
@@ -68,10 +74,10 @@ export class StoredManagers {
 }
 
 /**
- * Returns the managers by swarm id: those that the Cluster declares, and the nodes that still are managers. After a failed
+ * Returns the swarms by id. Their managers are those that the Cluster declares, and the nodes that still are managers. After a failed
  * change of the managers, only the latter may answer.
  */
-function managersBySwarm(resources: readonly StoredResource[]): Map<string, ManagerEndpoint[]> {
+function swarmsById(resources: readonly StoredResource[]): Map<string, StoredSwarm> {
   const parts = ['swarm:index:Cluster', 'swarm:index:Node'].flatMap((type) =>
     resources.filter((one) => one.type === type),
   );
@@ -79,7 +85,8 @@ function managersBySwarm(resources: readonly StoredResource[]): Map<string, Mana
   return new Map(
     [...swarms].map(([clusterId, own]) => {
       const byName = grouped(own.flatMap(managersIn), ({ name }) => name);
-      return [clusterId, [...byName.values()].flatMap((same) => same.slice(0, 1))];
+      const laterNodes = own.flatMap(({ inputs, outputs }) => (inputs?.managers && outputs?.nodeId ? [outputs] : []));
+      return [clusterId, { managers: [...byName.values()].flatMap((same) => same.slice(0, 1)), laterNodes }];
     }),
   );
 }
@@ -96,11 +103,11 @@ function managersIn({ type, inputs = {}, outputs }: StoredResource): ManagerEndp
 }
 
 /** Needs neither the passphrase nor the lock, which the running command has. */
-async function exportState(environment: string, signal: AbortSignal): Promise<StoredResource[]> {
+async function exportState(stack: string, signal: AbortSignal): Promise<StoredResource[]> {
   // The Pulumi that has started this process may not be in PATH.
   const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
   const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';
-  const args = ['stack', 'export', '--non-interactive', '--stack', environment];
+  const args = ['stack', 'export', '--non-interactive', '--stack', stack];
   const { stdout } = await promisify(execFile)(pulumi, args, { maxBuffer: Infinity, signal });
   return (JSON.parse(stdout) as { deployment?: { resources?: StoredResource[] } }).deployment?.resources ?? [];
 }

@@ -1,0 +1,15 @@
+import type * as pulumi from '@pulumi/pulumi';
+
+/** Options of the components of this package, and of functions that declare several of them. */
+export interface ComponentOptions extends pulumi.ComponentResourceOptions {
+  /**
+   * Text before the names of Pulumi resources, so that two environments of a program can have nodes and stacks of the
+   * same name. Machines, nodes and stacks keep their own names. Default: none.
+   */
+  namePrefix?: string;
+}
+
+/** Returns the name of the Pulumi resource for a machine, node, stack or other named thing. */
+export function resourceName(name: string, { namePrefix = '' }: ComponentOptions = {}): string {
+  return namePrefix + name;
+}

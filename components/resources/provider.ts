@@ -1,0 +1,24 @@
+import * as pulumi from '@pulumi/pulumi';
+import type { ConnectionArgs } from './arguments';
+import { lacksKey, secretText } from './connection';
+
+export interface ProviderArgs {
+  /**
+   * Login of the machines, which the state then has only once. It must be known in previews, as Pulumi doesn't call a
+   * provider whose configuration is unknown. Default: each resource stores its own.
+   */
+  login?: Pick<ConnectionArgs, 'privateKey' | 'privateKeyPassword'>;
+}
+
+/** The provider of one swarm: its resources learn of each other through it, such as which nodes a firewall lets in. */
+export class Provider extends pulumi.ProviderResource {
+  constructor(name: string, { login }: ProviderArgs = {}, options?: pulumi.ResourceOptions) {
+    const secret = login && {
+      privateKey: login.privateKey && secretText(login.privateKey),
+      privateKeyPassword: login.privateKeyPassword && secretText(login.privateKeyPassword),
+    };
+    // Without the key on this computer, a preview would show a change of the login.
+    const own = { ignoreChanges: login && lacksKey(login) ? ['login'] : [] };
+    super('swarm', name, { login: secret }, pulumi.mergeOptions(own, options));
+  }
+}

@@ -1,0 +1,29 @@
+/**
+ * After a failure, `up` runs Pulumi again for the other resources (command/pulumi/passes.ts). Each pass has new provider
+ * processes, which learn from a file what has failed in the earlier ones. The notes hold names, and no messages.
+ */
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+
+/** Environment variable with the path of the file. */
+export const NOTES_VARIABLE = 'SWARM_FAILURES';
+
+/** Ends the names of resources that only tell a host about the others. Their failure prevents no deletion. */
+export const MEMBERS_SUFFIX = '-members';
+
+export interface FailureNote {
+  /** Name of the provider resource; environments of a program may have machines of the same name. */
+  provider: string;
+  /** `wait`: the resource only stopped waiting for another one, so the next pass can try it again. */
+  kind: 'machine' | 'stack' | 'rolling update' | 'wait';
+  /** Of the machine or the stack; for a wait, the URN of the resource. */
+  name: string;
+}
+
+export function appendNote(file: string, note: FailureNote): void {
+  appendFileSync(file, `${JSON.stringify(note)}\n`);
+}
+
+export function readNotes(file: string): FailureNote[] {
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as FailureNote);
+}

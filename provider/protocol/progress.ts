@@ -1,0 +1,67 @@
+/**
+ * Keeps a run with failures from deleting anything. Pulumi stops at a failure by itself, but with `--continue-on-error` it
+ * still deletes what has left the program, such as a node whose successor never joined, and what a skipped resource was to
+ * replace. The failure may be that of another provider, so this looks at which resources are done, not at errors.
+ */
+import { StepError } from '../../core/errors';
+import { nameOf, typeOf } from './urn';
+
+const FIX = 'correct what failed, then run it again';
+
+export class Progress {
+  private readonly declared = new Set<string>();
+  /** Declared resources that haven't been found unchanged, created or updated yet. */
+  private readonly unfinished = new Set<string>();
+  /** Resources that are deleted in the middle of the run, before their replacement or that of a dependency. */
+  private readonly replaced = new Set<string>();
+  private readonly deleted = new Set<string>();
+  private failed?: string;
+
+  /** @param isRequired false if deletions needn't wait for this resource */
+  checked(urn: string, isRequired: boolean): void {
+    this.declared.add(urn);
+    if (isRequired) this.unfinished.add(urn);
+  }
+
+  /** @throws StepError for a replacement after a failure. Unlike a failed deletion, this ends every run. */
+  compared(urn: string, result: 'same' | 'update' | 'replace'): void {
+    if (result === 'same') this.unfinished.delete(urn);
+    if (result !== 'replace') return;
+    if (this.failed !== undefined) throw refusal(urn, 'replacing it', `${labelOf(this.failed)} has failed`);
+    this.replaced.add(urn);
+  }
+
+  /** Runs the creation or update of a resource. */
+  async change<Result>(urn: string, isRequired: boolean, work: () => Promise<Result>): Promise<Result> {
+    // Pulumi recreates even an excluded resource that went with a dependency, from its outdated inputs.
+    if (this.deleted.has(urn) && !this.declared.has(urn)) {
+      throw refusal(urn, 'creating it again', 'it is excluded from this run');
+    }
+    try {
+      const result = await work();
+      this.unfinished.delete(urn);
+      return result;
+    } catch (error) {
+      if (isRequired) this.unfinished.add((this.failed ??= urn));
+      throw error;
+    }
+  }
+
+  /** @throws StepError if the resource has left the program while another one isn't done */
+  beforeDeletion(urn: string): void {
+    const [other] = this.unfinished;
+    if (other !== undefined && !this.declared.has(urn) && !this.replaced.has(urn)) {
+      throw refusal(urn, 'deleting it', `${labelOf(this.failed ?? other)} has failed or was skipped`);
+    }
+    this.deleted.add(urn);
+  }
+}
+
+function refusal(urn: string, step: string, reason: string): StepError {
+  return new StepError({ machine: labelOf(urn), step, cause: `refused, because ${reason}`, fix: FIX });
+}
+
+/** Returns type and name, such as `Node node4`. */
+function labelOf(urn: string): string {
+  return `${typeOf(urn).split(':').pop() ?? ''} ${nameOf(urn)}`;
+}

@@ -1,0 +1,190 @@
+/** The packed package as a library: programs of a user's own, the examples among them, run by plain Pulumi. */
+import { cpSync, readFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { Installation, type Result } from '../support/installation';
+import { projectRoot } from '../support/plugin';
+import { keeperVariables, SECRETS_PROVIDER } from '../support/secrets-keeper';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
+
+const installation = new Installation();
+let variables: Record<string, string>;
+
+const pulumi = (args: string, more = {}): Promise<Result> =>
+  installation.run('pulumi', [...args.split(' '), '--non-interactive'], { ...variables, ...more });
+const succeed = ({ status, text }: Result): string => {
+  if (status !== 0) throw new Error(text);
+  return text;
+};
+const copyExample = (name: string): void => {
+  cpSync(path.join(projectRoot, 'examples', name), installation.folder, { recursive: true });
+};
+const UP = 'up --yes --skip-preview';
+
+/** Provides a network of machines that all have SSH at the same port. */
+function network(machines: number) {
+  const provided = machinesForPulumi();
+  const { simulation, lan } = provided;
+  beforeAll(async () => {
+    simulation.addMachines(machines);
+    lan.hasOnePort = true;
+    await lan.connect();
+  });
+  const members = (): string[] => simulation.swarm.members.map(({ hostname }) => hostname).sort();
+  const args = () => ({
+    machines: { kind: 'existing' },
+    ssh: { privateKeyFile: provided.key.path },
+    nodes: lan.machines.map((machine, index) => ({ ...machine, role: index === 0 ? 'manager' : 'worker' })),
+  });
+  return { ...provided, members, args };
+}
+
+beforeAll(async () => {
+  const { file } = await installation.pack();
+  // The last two are those of `pulumi new typescript`.
+  await installation.install(file, '@pulumi/hcloud@1.41.0', 'typescript@5', '@types/node@20');
+  variables = {
+    ...(await keeperVariables()),
+    PATH: `${path.join(projectRoot, 'test/support/cloud-plugin')}:${process.env.PATH}`,
+    PULUMI_BACKEND_URL: `file://${installation.folder}`,
+    PULUMI_HOME: path.join(installation.folder, 'home'),
+    PULUMI_CONFIG_PASSPHRASE: 'of the test',
+    PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: 'true',
+    PULUMI_SKIP_UPDATE_CHECK: 'true',
+  };
+});
+afterAll(() => {
+  installation.remove();
+});
+
+it('the example with mocks passes under jest', async () => {
+  copyExample('mocks');
+  const config = JSON.stringify({ rootDir: installation.folder, transform: {} });
+  const jest = await installation.run(path.join(projectRoot, 'node_modules/.bin/jest'), ['--config', config]);
+  expect(succeed(jest)).toMatch(/Tests: +1 passed/);
+});
+
+describe('the inline example', () => {
+  const [first, second] = [network(1), network(2)];
+
+  it('previews and deploys two stacks in one process', async () => {
+    copyExample('inline');
+    installation.write('customers.json', JSON.stringify({ ada: first.args(), bob: second.args() }));
+    const { stdout, ...result } = await installation.run('node', ['deploy.js', 'customers.json'], variables);
+    succeed({ stdout, ...result });
+    expect(stdout).toMatch(/^ada: \d\d to create\nada: ssh:.*\nbob: \d\d to create\nbob: ssh:.*\n$/);
+    expect([first.members(), second.members()]).toEqual([['n1'], ['n1', 'n2']]);
+  });
+});
+
+describe('the example with servers of another provider', () => {
+  const { simulation, lan, members } = network(4);
+  const edit = (from: string, to: string): void => {
+    installation.write('index.ts', installation.read('index.ts').replace(from, to));
+  };
+  const servers = (...names: string[]) => ({
+    SERVERS: JSON.stringify(Object.fromEntries(names.map((name, index) => [name, lan.machines[index]?.host]))),
+    // The first run has checked the types.
+    PULUMI_NODEJS_TRANSPILE_ONLY: 'true',
+  });
+  const all = ['manager1', 'worker1', 'worker2'];
+
+  beforeAll(async () => {
+    copyExample('hetzner');
+    edit('ssh: {', `ssh: { port: ${lan.machines[0]?.port},`);
+    const compilerOptions = { strict: true, target: 'es2020', module: 'nodenext', skipLibCheck: true };
+    installation.write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['index.ts'] }));
+    const config = { sshKeyName: 'mine', privateKey: lan.clientKey.private };
+    installation.write('Pulumi.shop.yaml', JSON.stringify({ config }));
+    succeed(await pulumi(`stack init shop --secrets-provider ${SECRETS_PROVIDER}`));
+  });
+
+  it('has 20 lines, and previews every node and stack while the addresses are unknown', async () => {
+    expect(readFileSync(path.join(projectRoot, 'examples/hetzner/index.ts'), 'utf8').match(/\n/g)).toHaveLength(20);
+    const planned = succeed(await pulumi('preview')).match(/swarm:index:(Node|Stack) \S+(?= create)/g);
+    const nodes = all.map((name) => `swarm:index:Node shop-${name}`);
+    expect([...new Set(planned)].sort()).toEqual([...nodes, 'swarm:index:Stack shop-web']);
+    expect(lan.accepted).toBe(0);
+  });
+
+  it('makes the servers a swarm that runs its stack, and stores no key in plain text', async () => {
+    succeed(await pulumi(UP, servers(...all)));
+    expect(members()).toEqual(all);
+    const [web] = simulation.swarm.workload.services.values();
+    expect(web?.Spec.TaskTemplate.ContainerSpec?.Env).toEqual([`NGINX_HOST=${lan.machines[0]?.host}`]);
+    expect(succeed(await pulumi('stack export'))).not.toContain('PRIVATE KEY');
+    succeed(await pulumi('preview --expect-no-changes', servers(...all)));
+  });
+
+  it('keeps a node and its server if the server of its successor fails, even with --continue-on-error', async () => {
+    edit('worker2', 'worker3');
+    // A host key that had to be recorded would be missing, and so end the run in the check of the preflight.
+    edit(
+      'name, role, host:',
+      `name, role, hostKey: name === 'worker3' ? '${lan.machines[3]?.hostKey}' : undefined, host:`,
+    );
+    const { status, text } = await pulumi(`${UP} --continue-on-error`, servers(...all));
+    expect(text).toMatch(/Node shop-worker2: deleting it failed: refused, because .* has failed or was skipped/);
+    expect([status === 0, members()]).toEqual([false, all]);
+    expect(succeed(await pulumi('stack export'))).toContain('Server::worker2');
+    succeed(await pulumi(UP, servers(...all, 'worker3')));
+    expect(members()).toEqual(['manager1', 'worker1', 'worker3']);
+  });
+});
+
+describe('two environments with equal node names in one program', () => {
+  const [home, work] = [network(2), network(3)];
+  /** @param names of the environments. They are children of one component. */
+  const write = (names: string[], options = {}): void => {
+    const hosts = { entries: true, firewall: {} };
+    const args = { home: { ...home.args(), hosts }, work: { ...work.args(), hosts } };
+    installation.write(
+      'index.js',
+      `const pulumi = require('@pulumi/pulumi');
+      const { Environment } = require('pulumi-swarm');
+      const [names, args, options] = ${JSON.stringify([names, args, options])};
+      const parent = new pulumi.ComponentResource('my:index:Company', 'company');
+      for (const name of names) new Environment(name, args[name], { parent, ...options });`,
+    );
+  };
+  const knownOf = ({ simulation }: typeof home): unknown[] =>
+    simulation.machines.map(({ settings: { entries, firewall } }) => ({ entries, firewall }));
+
+  beforeAll(async () => {
+    const plugins = { providers: [{ name: 'swarm', path: './node_modules/pulumi-swarm/provider' }] };
+    const runtime = { name: 'nodejs', options: { typescript: false } };
+    installation.write('Pulumi.yaml', JSON.stringify({ name: 'company', runtime, main: 'index.js', plugins }));
+    succeed(await pulumi(`stack init both --secrets-provider ${SECRETS_PROVIDER}`));
+  });
+
+  it('each have only their own nodes in their firewalls and /etc/hosts', async () => {
+    write(['home']);
+    succeed(await pulumi(UP));
+    const alone = knownOf(home);
+    write(['home', 'work'], { protect: true });
+    succeed(await pulumi(UP));
+    expect([home.members(), work.members()]).toEqual([
+      ['n1', 'n2'],
+      ['n1', 'n2', 'n3'],
+    ]);
+    expect(knownOf(home)).toEqual(alone);
+    expect(knownOf(work)[0]).not.toEqual(alone[0]);
+    succeed(await pulumi('preview --refresh --expect-no-changes'));
+  });
+
+  it('have the parent that they are given, and aren’t destroyed with protect', async () => {
+    const node = 'my:index:Company$swarm:index:NamedEnvironment$swarm:swarm:Swarm$swarm:index:Node::work-n3';
+    expect(succeed(await pulumi('stack export'))).toContain(node);
+    expect((await pulumi('destroy --yes --skip-preview')).text).toContain('protected');
+    expect([home.members().length, work.members().length]).toEqual([2, 3]);
+  });
+
+  it('are destroyed from outside the project’s folder', async () => {
+    write(['home', 'work']);
+    succeed(await pulumi(UP));
+    const PATH = `${path.join(installation.folder, 'node_modules/pulumi-swarm/provider')}:${variables.PATH}`;
+    succeed(await pulumi('destroy --yes --skip-preview --cwd / --stack organization/company/both', { PATH }));
+    expect([...home.simulation.machines, ...work.simulation.machines].filter(({ membership }) => membership)).toEqual(
+      [],
+    );
+  });
+});
