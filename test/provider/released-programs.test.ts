@@ -27,6 +27,8 @@ describe('a preview', () => {
 
   it.each([
     ['fda450f', 'this version’s program', []],
+    ['fda450f', 'index.ts', []],
+    ['fda450f', 'stacks.ts', HELLO],
     ['1764206', 'this version’s program', []],
     ['1764206', 'index.ts', []],
     ['1764206', 'stacks.ts', HELLO],
