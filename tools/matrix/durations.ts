@@ -9,6 +9,7 @@ export const DURATIONS: Durations = {
   backup: 600,
   'backup-restic': 320,
   'backup-volumes': 480,
+  bucket: 40,
   cluster: 270,
   commands: 180,
   database: 200,
