@@ -19,7 +19,9 @@ export function previewSteps(
   command: readonly string[],
 ): Step[] | undefined {
   const passed = options.filter((option) => !NOT_FOR_PREVIEW.test(option));
-  const { status, stdout, stderr } = project.tryPulumi([...command, '--stack', environment, ...passed, '--json']);
+  // Without the replacement steps, a stack that is deleted to make room for another one would have no step at all.
+  const args = [...command, '--stack', environment, ...passed, '--show-replacement-steps', '--json'];
+  const { status, stdout, stderr } = project.tryPulumi(args);
   const preview = parsePreview(stdout);
   if (status === 0 && preview) return preview.steps ?? [];
   const errors = (preview?.diagnostics ?? []).filter(({ severity }) => severity === 'error');

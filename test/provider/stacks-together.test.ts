@@ -51,6 +51,12 @@ describe('what one stack has', () => {
     rmSync(folder, { recursive: true });
   });
 
+  it('isn’t taken from its stack without a question in an environment with confirm', async () => {
+    environment.configure({ ...settings({ proxy: stack('proxy', [8080], { network: 'front' }) }), confirm: true });
+    await expect(environment.make('up')).rejects.toThrow(/ stack web [^]*to agree, add YES=1/);
+    expect(running()).toEqual(['web_on-8080']);
+  });
+
   it('goes to the stack that replaces it in the same run, as the preview says', async () => {
     environment.configure(settings({ proxy: stack('proxy', [8080], { network: 'front' }) }));
     const { operations } = succeed(await environment.preview());

@@ -117,7 +117,9 @@ export class Environment {
       return { status, failed, isInterrupted: options.interruptWhen !== undefined };
     };
     const preview = (more: readonly string[]) =>
-      pulumi(['preview', '--json', ...more, ...this.stack], { environment: this.variables }).then(
+      pulumi(['preview', '--json', '--show-replacement-steps', ...more, ...this.stack], {
+        environment: this.variables,
+      }).then(
         (text) => (JSON.parse(text) as { steps?: Step[] }).steps ?? [],
         (error: unknown) => void (outcome.text += messageOf(error)),
       );
