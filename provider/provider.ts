@@ -20,6 +20,7 @@ import { type LookedAt, type PreflightMachine } from './preflight/properties';
 import { PreflightResource } from './preflight/resource';
 import { type AnyResource, type Existing, type Found } from './protocol/resource';
 import { type ProviderDefinition } from './protocol/definition';
+import { Progress } from './protocol/progress';
 import { type PropertyMap } from './protocol/values';
 import { schema } from './schema';
 import { Access } from './shared/access';
@@ -76,6 +77,7 @@ export function provider(
     name: 'swarm',
     version,
     schema: () => schema(version),
+    progress: new Progress(),
     retired: ['swarm:index:AdvertiseAddress'],
     resources: (resources as unknown as AnyResource[]).map(wrap),
     functions: {

@@ -1,3 +1,4 @@
+import { type Progress } from './progress';
 import { type AnyResource } from './resource';
 import { type PropertyMap } from './values';
 
@@ -8,6 +9,8 @@ export interface ProviderDefinition {
   /** Returns the Pulumi package schema as JSON. */
   schema(): string;
   resources: AnyResource[];
+  /** Keeps a run with failures from deleting resources. Default: Pulumi alone decides. */
+  progress?: Progress;
   /** Resource types of earlier versions without any effect: they are removed from the state silently. */
   retired?: readonly string[];
   /** Returns why a type outside of `resources` is not supported. Default: it doesn't exist. */

@@ -8,7 +8,6 @@ import { diffResponse } from './diff-response';
 import { type EngineLog } from './engine';
 import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
-import { Progress } from './progress';
 import { readProperties, writeInputs, writeOutputs } from './properties';
 import { type AnyResource, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
@@ -24,7 +23,6 @@ export class Operations {
   private readonly cancellation = new AbortController();
   private readonly resources: ReadonlyMap<string, AnyResource>;
   private readonly warned = new Set<string>();
-  private readonly progress = new Progress();
 
   constructor(
     private readonly definition: ProviderDefinition,
@@ -46,7 +44,7 @@ export class Operations {
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
     // If a failure names a property, the engine prints its whole value. The path is enough, and reveals no secret.
     const lines = failures.map(({ property, reason }) => (property === '' ? reason : `${property}: ${reason}`));
-    this.progress.checked(context.urn, resource.isRequiredByOthers?.(news.value) ?? true);
+    this.definition.progress?.checked(context.urn, resource.isRequiredByOthers?.(news.value) ?? true);
     const inputs = writeInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
     const reasons = lines.map((line) => new rpc.CheckFailure().setReason(mask(line)));
     return new rpc.CheckResponse().setInputs(inputs).setFailuresList(reasons);
@@ -72,7 +70,10 @@ export class Operations {
     const response = diffResponse(diff, request.getIgnorechangesList(), request.getNews());
     // Pulumi compares the dependents of a resource that it is about to delete, with the inputs from it unknown.
     const isReplaced = response.getReplacesList().length > 0 || news.value.connection === UNKNOWN;
-    this.progress.compared(urn, isReplaced ? 'replace' : response.getDiffsList().length > 0 ? 'update' : 'same');
+    this.definition.progress?.compared(
+      urn,
+      isReplaced ? 'replace' : response.getDiffsList().length > 0 ? 'update' : 'same',
+    );
     return response;
   }
 
@@ -128,7 +129,7 @@ export class Operations {
     const outputs = readProperties(resource, request.getProperties()).value;
     const old = { id: request.getId(), inputs: inputs.value, outputs };
     return this.operate(request, resource, inputs, async (context) => {
-      this.progress.beforeDeletion(context.urn);
+      this.definition.progress?.beforeDeletion(context.urn);
       await resource.delete(old, context);
       return new Empty();
     });
@@ -168,8 +169,11 @@ export class Operations {
     work: (context: OperationContext) => Promise<Response>,
   ): Promise<Response> {
     const isRequired = resource.isRequiredByOthers?.(inputs.value) ?? true;
-    return this.operate(request, resource, inputs, (context) =>
-      this.progress.change(context.urn, isRequired, () => work(context)),
+    return this.operate(
+      request,
+      resource,
+      inputs,
+      (context) => this.definition.progress?.change(context.urn, isRequired, () => work(context)) ?? work(context),
     );
   }
 

@@ -13,6 +13,7 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../../provider/protocol/resource';
+import { nameOf } from '../../provider/protocol/urn';
 import { containsUnknown, UNKNOWN } from '../../provider/protocol/values';
 
 /** Output that is shown while the command runs. */
@@ -207,10 +208,6 @@ function changedInputs(old: object, news: object): string[] {
 function changeOf(name: string, old: object, news: object): PropertyChange {
   const kind = !(name in old) ? 'add' : name in news ? 'update' : 'delete';
   return { kind, replace: name === 'triggers' };
-}
-
-function nameOf(urn: string): string {
-  return urn.split('::').slice(3).join('::');
 }
 
 function withoutLineEnd(text: string): string {

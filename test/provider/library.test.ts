@@ -178,6 +178,15 @@ describe('two environments with equal node names in one program', () => {
     expect([home.members().length, work.members().length]).toEqual([2, 3]);
   });
 
+  it('keep their nodes if one is renamed with an alias', async () => {
+    const renamed =
+      "name.replace('work', 'office'), args[name], { parent, aliases: name === 'work' ? [{ name }] : [] }";
+    installation.write('index.js', installation.read('index.js').replace(/name, args\[name\], \{.*\}/, renamed));
+    expect(succeed(await pulumi('preview'))).toMatch(
+      /Cluster office update[^]*Resources:\n +~ 1 to update\n +\d+ unchanged/,
+    );
+  });
+
   it('are destroyed from outside the project’s folder', async () => {
     write(['home', 'work']);
     succeed(await pulumi(UP));

@@ -1,0 +1,54 @@
+import fc from 'fast-check';
+import { Progress } from '../../../provider/protocol/progress';
+
+const urn = (name: string): string => `urn:pulumi:home::swarm::swarm:index:Node::${name}`;
+const succeeding = (): Promise<void> => Promise.resolve();
+const failing = (): Promise<void> => Promise.reject(new Error('no space left'));
+const mayDelete = (progress: Progress, name: string): boolean => {
+  try {
+    progress.beforeDeletion(urn(name));
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+it('a resource that has left the program is deleted only if every required one is unchanged or done', async () => {
+  const resource = fc.record({ fate: fc.constantFrom('same', 'done', 'failed', 'skipped'), isRequired: fc.boolean() });
+  const property = fc.asyncProperty(fc.array(resource), async (resources) => {
+    const progress = new Progress();
+    for (const [index, { fate, isRequired }] of resources.entries()) {
+      const own = urn(`n${index}`);
+      progress.checked(own, isRequired);
+      progress.compared(own, fate === 'same' ? 'same' : 'update');
+      if (fate === 'done') await progress.change(own, isRequired, succeeding);
+      if (fate === 'failed') await expect(progress.change(own, isRequired, failing)).rejects.toThrow('no space');
+    }
+    const isComplete = resources.every(({ fate, isRequired }) => !isRequired || ['same', 'done'].includes(fate));
+    expect(mayDelete(progress, 'old')).toBe(isComplete);
+  });
+  await fc.assert(property, { seed: 1 });
+});
+
+it('a resource that is replaced is deleted while others are still under way', () => {
+  const progress = new Progress();
+  for (const name of ['busy', 'declared']) progress.checked(urn(name), true);
+  progress.compared(urn('dependent'), 'replace');
+  expect(['declared', 'dependent', 'old'].map((name) => mayDelete(progress, name))).toEqual([true, true, false]);
+});
+
+it('a replacement after a failure is refused with the name of the failed resource', async () => {
+  const progress = new Progress();
+  await expect(progress.change(urn('n1'), true, failing)).rejects.toThrow('no space');
+  expect(() => {
+    progress.compared(urn('n2'), 'replace');
+  }).toThrow('Node n2: replacing it failed: refused, because Node n1 has failed');
+});
+
+it('a deleted resource is created again only from inputs that this run has checked', async () => {
+  const progress = new Progress();
+  progress.beforeDeletion(urn('n1'));
+  await expect(progress.change(urn('n1'), true, succeeding)).rejects.toThrow('it is excluded from this run');
+  progress.checked(urn('n1'), true);
+  await expect(progress.change(urn('n1'), true, succeeding)).resolves.toBeUndefined();
+});
