@@ -27,7 +27,8 @@ function homeFolder(): string {
 
 /** Returns the folder for all files outside the project's folder. Same rule in lab/lib/common.sh and setup/lib.sh. */
 export function cacheFolder(): string {
-  const { SWARM_CACHE, XDG_CACHE_HOME } = process.env;
-  const caches = XDG_CACHE_HOME ?? path.join(homeFolder(), '.cache');
-  return SWARM_CACHE ?? path.join(caches, 'pulumi-swarm');
+  // As in a shell's `${NAME:-default}`, an empty variable counts as unset.
+  const { SWARM_CACHE = '', XDG_CACHE_HOME = '' } = process.env;
+  const caches = XDG_CACHE_HOME === '' ? path.join(homeFolder(), '.cache') : XDG_CACHE_HOME;
+  return SWARM_CACHE === '' ? path.join(caches, 'pulumi-swarm') : SWARM_CACHE;
 }

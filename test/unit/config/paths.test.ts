@@ -1,3 +1,4 @@
+import { cacheFolder } from '../../../config/file/paths';
 import { schemaProblems } from '../../../config/problems';
 import { environmentSchema } from '../../../config/schema';
 import { boards } from '../../support/complaints';
@@ -12,6 +13,11 @@ liveInHome({
 });
 
 const home = (): string => process.env.HOME ?? '';
+
+it('the cache is in the home folder if its variables are empty, as for the scripts', () => {
+  jest.replaceProperty(process, 'env', { HOME: '/home/me', SWARM_CACHE: '', XDG_CACHE_HOME: '' });
+  expect(cacheFolder()).toBe('/home/me/.cache/pulumi-swarm');
+});
 
 describe('a path of an environment', () => {
   it('begins with ~ in the home folder, whatever it is for', () => {
