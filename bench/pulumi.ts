@@ -1,4 +1,5 @@
 /** Runs `pulumi` for the benchmark, with a separate state. */
+import { EventLog } from '../command/pulumi/event-log';
 import { run, type RunOptions } from './process';
 import { type Context } from './ways';
 
@@ -44,8 +45,7 @@ function runOptions({ project, signal }: Context, title: string, options: Pulumi
       PULUMI_BACKEND_URL: `file://${stateFolder}`,
       PULUMI_CONFIG_PASSPHRASE: 'of the benchmark',
       PULUMI_CONFIG_PASSPHRASE_FILE: undefined,
-      // Required for --event-log.
-      PULUMI_DEBUG_COMMANDS: 'true',
+      ...EventLog.variables,
       ...env,
     },
   };

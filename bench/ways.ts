@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { type EngineEvent } from '@pulumi/pulumi/automation';
+import { EventLog } from '../command/pulumi/event-log';
 import { type LabMachine } from '../test/support/lab';
-import { EventLog } from './event-log';
 import { type PhaseSeconds, type PreviewRun } from './figures';
 import {
   bootMachines,
@@ -71,7 +71,6 @@ export class BenchEnvironment {
   /** Boots the machines, and runs `pulumi up`. */
   async up(): Promise<{ seconds: PhaseSeconds; providerBytes: number }> {
     const { root, signal, say } = this.context;
-    const eventFile = path.join(this.folder, 'events.json');
     const stopwatch = new Stopwatch();
     await this.configure((config) => config);
     recordStep({ phase: 'machines', what: 'all' }, stopwatch, say);
@@ -81,14 +80,14 @@ export class BenchEnvironment {
       await waitForAnswers(root, signal);
       recordStep({ phase: 'service', what: 'home' }, stopwatch, say);
     };
-    const log = new EventLog(eventFile, (event) => {
+    const log = new EventLog((event) => {
       const step = stepOfEvent(event);
       if (step) recordStep(step, stopwatch, say);
       // Starts with the deployment, as the script does.
       if (isStackStarted(event)) answers ??= settled(answered());
-    });
+    }, this.folder);
     try {
-      await this.pulumi(['up', '--yes', '--event-log', eventFile], LIMIT, (pid) => (usage = new UsageWatch(pid)));
+      await this.pulumi(['up', '--yes', ...log.args], LIMIT, (pid) => (usage = new UsageWatch(pid)));
       stopwatch.record('returned');
     } finally {
       log.close();
@@ -114,10 +113,9 @@ export class BenchEnvironment {
    */
   async change(change: (config: LabConfig) => LabConfig, onEvent?: (event: EngineEvent) => void): Promise<number> {
     await this.configure(change);
-    const eventFile = path.join(this.folder, 'changes.json');
-    const log = new EventLog(eventFile, (event) => onEvent?.(event));
+    const log = new EventLog((event) => onEvent?.(event), this.folder);
     try {
-      return await this.pulumi(['up', '--yes', '--skip-preview', '--event-log', eventFile], LIMIT);
+      return await this.pulumi(['up', '--yes', '--skip-preview', ...log.args], LIMIT);
     } finally {
       log.close();
     }
