@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parseDocument, visit, isMap, isPair, isScalar } from 'yaml';
+import { ownValue } from '../../core/records';
 import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
 
@@ -113,8 +114,12 @@ export function prepareCopy(copy: string, packages: string): void {
 /** Keys in which Pulumi stores how values are encrypted. */
 const ENCRYPTION_KEYS = ['encryptionsalt', 'encryptedkey', 'secretsprovider'];
 
-/** Keys that may be encrypted, and whose value has to be a URL. */
-const URL_KEYS = ['onFailure', 'onSuccess'];
+/** Keys that may be encrypted and whose value is checked, with a beginning that passes the check. */
+const PREFIXES: Readonly<Record<string, string>> = {
+  onFailure: 'https://',
+  onSuccess: 'https://',
+  privateKey: 'PRIVATE KEY ',
+};
 
 /**
  * Replaces encrypted values in an environment file by hashes, so that changes are visible without decrypting them.
@@ -130,9 +135,9 @@ export function withoutEncryption(text: string): string {
       if (items.length !== 1 || !only || !isScalar(only.key) || only.key.value !== 'secure') return undefined;
       const encrypted = isScalar(only.value) ? String(only.value.value) : '';
       const pair = parents.at(-1);
-      const scheme = isPair(pair) && URL_KEYS.includes(String(pair.key)) ? 'https://' : '';
+      const prefix = (isPair(pair) ? ownValue(PREFIXES, String(pair.key)) : undefined) ?? '';
       return document.createNode(
-        `${scheme}encrypted-${createHash('sha256').update(encrypted).digest('hex').slice(0, 16)}`,
+        `${prefix}encrypted-${createHash('sha256').update(encrypted).digest('hex').slice(0, 16)}`,
       );
     },
   });

@@ -1,6 +1,9 @@
 /** Which environments a change concerns, and what becomes of encrypted values. */
+import { tmpdir } from 'node:os';
 import { affectedBy, withoutEncryption } from '../../../../command/review/revisions';
 import { changedSecrets } from '../../../../command/review/settings';
+import { boards } from '../../../support/complaints';
+import { readYaml } from '../../../support/environment-file';
 
 const file = (encrypted: string): string => `encryptionsalt: v1:salt
 config:
@@ -31,6 +34,11 @@ it('encrypted values become hashes of themselves, and need no salt', () => {
   expect([one === same, one === other]).toEqual([true, false]);
   expect(withoutEncryption('onFailure: { secure: a }')).toMatch(/^onFailure: https:\/\/encrypted-/);
   expect(withoutEncryption('a: [')).toBe('a: [');
+});
+
+it('an encrypted private key becomes a value that passes the checks of the file', () => {
+  const file = boards({ ssh: '{ privateKey: { secure: a } }' });
+  expect(() => readYaml(withoutEncryption(file), tmpdir())).not.toThrow();
 });
 
 it('names the places of secrets that change, or are new', () => {
