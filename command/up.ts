@@ -4,6 +4,7 @@ import { environmentCommand, targetOf, withPulumiOptions, type Target } from './
 import { readEnvironment, settingsIn, type Settings } from './environment-file';
 import { bootLab, labSharer } from './lab';
 import type { Exit } from './process';
+import type { EventListener } from './pulumi/event-log';
 import { runOperation } from './pulumi/operation';
 import { upInPasses, type Pass } from './pulumi/passes';
 import { previewSteps } from './pulumi/preview-steps';
@@ -66,13 +67,12 @@ export async function up(target: Target): Promise<number> {
 }
 
 /** Runs `pulumi up` once. */
-async function pulumiUp(target: Target, options: readonly string[], variables: Record<string, string>): Promise<Pass> {
+async function pulumiUp(target: Target, options: readonly string[], env: Record<string, string>): Promise<Pass> {
   const failed: string[] = [];
-  Object.assign(process.env, variables);
-  const exit = await runOperation(target, 'up', [...UP_OPTIONS, ...options], ({ resOpFailedEvent: failure }) => {
+  const onEvent: EventListener = ({ resOpFailedEvent: failure }) => {
     if (failure && failure.metadata.op !== 'refresh') failed.push(failure.metadata.urn);
-  });
-  return { ...exit, failed };
+  };
+  return { ...(await runOperation(target, 'up', [...UP_OPTIONS, ...options], { onEvent, env })), failed };
 }
 
 /** Readies plugins and state for `pulumi up` or `preview`. */

@@ -14,12 +14,18 @@ import { printSteps } from './steps';
 /** Time for Pulumi to report a signal that it has got itself. */
 const REPORT_MS = 3000;
 
-/** @param onEvent called with each of Pulumi's events, in which secrets are hidden */
+interface Extras {
+  /** Called with each of Pulumi's events, in which secrets are hidden. */
+  onEvent?: EventListener;
+  /** Additional environment variables. */
+  env?: Record<string, string>;
+}
+
 export async function runOperation(
   target: Target,
   operation: 'up' | 'destroy',
   options: readonly string[],
-  onEvent?: EventListener,
+  { onEvent, env }: Extras = {},
 ): Promise<Exit> {
   const { folder, variables } = target.project;
   const signals = new SignalRelay();
@@ -33,7 +39,7 @@ export async function runOperation(
   const start = (): ChildProcess => {
     const child = spawn('pulumi', [operation, '--stack', target.environment, ...options, ...events.args], {
       cwd: folder,
-      env: { ...variables, ...EventLog.variables },
+      env: { ...variables, ...env, ...EventLog.variables },
       stdio: ['inherit', isShortened ? 'pipe' : 'inherit', 'inherit'],
     });
     if (child.stdout) printSteps(child.stdout);
