@@ -144,7 +144,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
 
   /** The backups stay in their repository. */
   async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
-    // After a rename or a replacement, another resource has set up the same files.
+    // After a replacement, another resource has set up the same files. The script recognizes a rename by itself.
     if (this.declared.has(machineOf(inputs.connection))) return;
     const ssh = await this.reach(inputs, 'its schedule of backups stays', context);
     if (!ssh) return;

@@ -1,4 +1,5 @@
 /** Swarms of simulated machines that released versions set up (test/released): this version takes them over. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   hostConversion,
   readReleased,
@@ -7,6 +8,7 @@ import {
 } from '../support/released/fixtures';
 import { ReleasedMachines } from '../support/released/machines';
 import { realChanges } from '../support/released/project';
+import { QUICK } from '../support/simulation/pace';
 
 describe.each(releasedEnvironments())('the state that %s wrote for its environment %s', (release, name) => {
   const released = readReleased(release, name);
@@ -48,6 +50,9 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   it('is taken over by up without a restart or a new set-up, even if a machine is off', async () => {
     const { project, simulation } = machines;
     simulation.machine('n3').setPower('off');
+    // As long as the swarm takes the node for ready, a service isn't pinned without a look at its volumes.
+    simulation.swarm.settle();
+    await sleep(QUICK.down);
     const first = await project.run('up');
     expect(realChanges(first)).toEqual(firstChanges);
     simulation.machine('n3').setPower('on');
@@ -100,17 +105,12 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     const renamed = rest.at(-1)?.name ?? '';
     const newNodes = rest.map((node) => (node.name === renamed ? { ...node, name: 'renamed' } : node));
     await machines.configure({ ...config, nodes: newNodes });
-    const unscheduled: string[] = [];
-    simulation.faults.add({
-      request: 'exec end backups',
-      times: Infinity,
-      happens: ({ name }) => void unscheduled.push(name),
-    });
     const changes = realChanges(await project.run('up')).filter((change) => !conversion.includes(change));
 
     expect(members()).toEqual(staying);
     expect(simulation.machine(worker).membership).toBeUndefined();
     expect(simulation.machine(renamed).hostname).toBe('renamed');
+    const unscheduled = simulation.machines.filter(({ areBackupsEnded }) => areBackupsEnded).map(({ name }) => name);
     expect(unscheduled).toEqual('backup' in config ? [worker] : []);
     // Labels record which node has a volume.
     const others = simulation.record.steps.filter(

@@ -1,9 +1,12 @@
 # shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
-# Ends the schedule. The backups stay in their repository.
+# Ends the schedule, unless the machine has got it again under another name. The backups stay in their repository.
 begin 'end the schedule of backups'
-if [ -e "$units/swarm-backup.timer" ]; then
-  systemctl disable --quiet --now swarm-backup.timer
-  rm -f "$units"/swarm-backup.{timer,service}
-  systemctl daemon-reload
+# shellcheck disable=SC1091 # written by write-settings.sh
+if [ ! -e "$folder/settings" ] || [ "$(. "$folder/settings" && printf %s "$MACHINE")" = "$MACHINE" ]; then
+  if [ -e "$units/swarm-backup.timer" ]; then
+    systemctl disable --quiet --now swarm-backup.timer
+    rm -f "$units"/swarm-backup.{timer,service}
+    systemctl daemon-reload
+  fi
+  rm -rf "$folder" "$program" /var/lib/pulumi-swarm/backup/{due,result,running}
 fi
-rm -rf "$folder" "$program" /var/lib/pulumi-swarm/backup/{due,result,running}

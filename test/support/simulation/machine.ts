@@ -37,6 +37,7 @@ export class SimulatedMachine {
   engine: EngineState = 'up';
   /** Settings of the operating system, by their place; see host.ts. */
   settings: Record<string, string> = {};
+  areBackupsEnded = false;
   /** Parts of the host that scripts have set up, in order. */
   readonly partsSetUp: string[] = [];
   /** Index of the last committed entry in a manager's Raft log. */

@@ -102,7 +102,11 @@ const SCRIPTS: Script[] = [
   {
     name: 'end backups',
     matches: (_command, stdin) => stdin.includes("\nbegin 'end the schedule of backups'\n"),
-    run: () => '',
+    // The settings of its backups have the same name as the machine.
+    run: (machine, stdin) => {
+      machine.areBackupsEnded ||= stdin.includes(`MACHINE='${machine.hostname}'`);
+      return '';
+    },
   },
   {
     name: 'set-up',

@@ -50,6 +50,13 @@ describe('the set-up of backups', () => {
     expect(fs.readFileSync(path.join(folder, 'known_hosts'), 'utf8')).toBe('backup ssh-ed25519 AAAA\n');
   });
 
+  it('stays when the backups of the machine’s former name are removed', () => {
+    root.setUp({ name: 'renamed' });
+    expect(root.apply(noBackup)).toEqual(SILENT_SUCCESS);
+    expect(fs.existsSync(root.etc('pulumi-swarm/backup/settings'))).toBe(true);
+    expect(root.log('systemctl')).not.toContain('disable --quiet --now swarm-backup.timer');
+  });
+
   it('has a refresh see changes by hand, and removes everything but the backups', () => {
     const look = (): string[] =>
       root
