@@ -4,6 +4,8 @@
 export interface StateResource {
   urn: string;
   type: string;
+  /** False for a component. */
+  custom?: boolean;
   parent?: string;
   dependencies?: string[];
   propertyDependencies?: Record<string, string[] | null>;
@@ -18,8 +20,8 @@ const KEPT = new Set(['swarm:index:KeyPair']);
  * What was done on machines. Commands and resources of this provider adopt what still exists when they are created again;
  * machines of a cloud are found by a refresh.
  */
-function isOnMachine({ type }: StateResource): boolean {
-  return /^(swarm:index|command|docker|docker-build):/.test(type) && !KEPT.has(type);
+function isOnMachine({ type, custom }: StateResource): boolean {
+  return custom !== false && /^(swarm:index|command|docker|docker-build):/.test(type) && !KEPT.has(type);
 }
 
 /** Returns the other resources, without references to those that were left out. */

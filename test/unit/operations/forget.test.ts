@@ -17,6 +17,11 @@ const NODE = {
 };
 
 describe('a state without its lost machines', () => {
+  it('keeps the component Environment, which is the parent of what stays', () => {
+    const component = { urn: urn('swarm:index:Environment', 'home'), type: 'swarm:index:Environment', custom: false };
+    expect(withoutMachines([component, NODE])).toEqual([component]);
+  });
+
   it('has the rest, which refers to nothing that is gone', () => {
     expect(withoutMachines([KEY, HOST_KEY, INSTANCE, NODE])).toEqual([
       KEY,
