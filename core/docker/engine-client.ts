@@ -4,11 +4,11 @@
  * Not dockerode: bundled beside ssh2 and grpc-js it costs each run 35 ms and 4 MB, most of it for an image builder that
  * isn't used here, and its calls would have to be wrapped all the same for time limits and for errors.
  */
-import { type IncomingMessage, request } from 'node:http';
+import { type Agent, type IncomingMessage, request } from 'node:http';
 import { messageOf, StepError } from '../errors';
 import { type SshConnection } from '../ssh/session';
 import { TimeLimitError, untilAborted, whenAborted, within } from '../ssh/time-limit';
-import { socketAgents, type SocketAgents } from './socket-agent';
+import { socketAgents, type SocketAgents, type SocketOpener } from './socket-agent';
 import { type ApiFilter } from './types';
 
 /** Part of the answer of a manager that needs the unlock key (moby, daemon/cluster). */
@@ -88,7 +88,10 @@ export class EngineClient {
   private readonly agents: SocketAgents;
   private readonly timeoutSeconds: number;
 
-  constructor(ssh: Pick<SshConnection, 'machine' | 'openUnixSocket'>, options: ClientOptions = {}) {
+  constructor(
+    private readonly ssh: Pick<SshConnection, 'machine'> & SocketOpener,
+    options: ClientOptions = {},
+  ) {
     this.machine = ssh.machine;
     this.agents = socketAgents(ssh, options.socketPath ?? SOCKET);
     this.timeoutSeconds = options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
@@ -118,7 +121,10 @@ export class EngineClient {
   async bytes(call: ApiRequest, options: CallOptions = {}): Promise<Buffer> {
     const seconds = options.timeoutSeconds ?? this.timeoutSeconds;
     return this.withReadableErrors(call.step, options.signal, () =>
-      within({ signal: options.signal, seconds }, async (signal) => readAll(await this.send(call, signal))),
+      within({ signal: options.signal, seconds }, (signal) => {
+        const answer = async (): Promise<Buffer> => readAll(await this.send(call, signal));
+        return this.ssh.relaysSockets ? this.agents.turns.run(signal, answer) : answer();
+      }),
     );
   }
 
@@ -145,7 +151,8 @@ export class EngineClient {
   }
 
   private async send(call: ApiRequest, signal: AbortSignal): Promise<IncomingMessage> {
-    const response = await exchange(this.agents, call, signal);
+    const { kept, single } = this.agents;
+    const response = await exchange(isRepeatable(call) || this.ssh.relaysSockets ? kept : single, call, signal);
     this.apiVersion = String(response.headers['api-version'] ?? '') || this.apiVersion;
     if (response.statusCode !== undefined && response.statusCode < 300) return response;
     throw new ApiError(this.machine, call.step, response.statusCode ?? 0, errorMessage(await readAll(response)));
@@ -179,13 +186,17 @@ export class EngineClient {
   }
 }
 
+function isRepeatable({ method = 'GET', repeatable = false }: ApiRequest): boolean {
+  return method === 'GET' || repeatable;
+}
+
 /** Sends one request and waits for the headers of the answer. */
-function exchange(agents: SocketAgents, call: ApiRequest, signal: AbortSignal): Promise<IncomingMessage> {
+function exchange(agent: Agent, call: ApiRequest, signal: AbortSignal): Promise<IncomingMessage> {
   const body = call.body === undefined ? undefined : JSON.stringify(call.body);
   const { method = 'GET' } = call;
   return new Promise((resolve, reject) => {
     const sent = request({
-      agent: method === 'GET' || call.repeatable ? agents.kept : agents.single,
+      agent,
       method,
       path: pathOf(call),
       headers: {
@@ -196,8 +207,9 @@ function exchange(agents: SocketAgents, call: ApiRequest, signal: AbortSignal): 
       signal,
     });
     sent.once('response', resolve).on('error', (error) => {
-      // The engine may have closed an idle connection: then it hasn't read this call, or the call is repeatable.
-      if (sent.reusedSocket && !signal.aborted) exchange(agents, call, signal).then(resolve, reject);
+      // The engine may have closed an idle connection.
+      if (sent.reusedSocket && isRepeatable(call) && !signal.aborted)
+        exchange(agent, call, signal).then(resolve, reject);
       else reject(error);
     });
     sent.end(body);

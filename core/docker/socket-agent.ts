@@ -3,12 +3,19 @@ import { Agent } from 'node:http';
 import { type Duplex } from 'node:stream';
 import { type SshConnection } from '../ssh/session';
 import { SharedReads } from './shared-reads';
+import { Turns } from './turns';
 
 /** Opens connections to Unix sockets of a machine. */
-export type SocketOpener = Pick<SshConnection, 'openUnixSocket'>;
+export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> & Partial<Pick<SshConnection, 'relaysSockets'>>;
 
-/** Idle connections to keep. With sudo, each one is a process on the machine and one of few SSH sessions. */
-const MOST_IDLE = 1;
+/**
+ * Connections to keep. A forwarded one is cheap to open. A relayed one starts sudo and a docker client, which takes a
+ * slow machine seconds, but it also holds their memory and one of few SSH sessions.
+ */
+const KEPT = { forwarded: 1, relayed: 3 };
+
+/** Seconds without a free relayed connection after which another one is opened. */
+const PATIENCE_SECONDS = 1;
 
 /**
  * Methods that Agent calls on a TCP socket to keep it. An SSH channel has no timers and doesn't keep the process alive.
@@ -27,12 +34,13 @@ export class SocketAgent extends Agent {
     private readonly path: string,
     isKept: boolean,
   ) {
-    super({ keepAlive: isKept, maxFreeSockets: MOST_IDLE });
+    super({ keepAlive: isKept, maxFreeSockets: KEPT.forwarded });
   }
 
   /** Called by Agent if it has no idle connection. */
   createConnection(_options: unknown, created: (error: unknown, socket?: Duplex) => void): void {
     this.opener.openUnixSocket(this.path).then((socket) => {
+      if (this.opener.relaysSockets) this.maxFreeSockets = KEPT.relayed;
       created(null, Object.assign(socket, LIKE_TCP));
     }, created);
   }
@@ -47,9 +55,11 @@ export interface SocketAgents {
   kept: SocketAgent;
   /**
    * Opens a connection for each call. If a reused connection breaks, it is unknown whether the engine had read the
-   * call, which matters for calls that change something.
+   * call, so that a change can't be sent again. Not worth the price of a relayed connection.
    */
   single: SocketAgent;
+  /** Makes calls wait for one of the relayed connections that are kept. */
+  turns: Turns;
   /** Merges concurrent reads. */
   reads: SharedReads;
 }
@@ -63,6 +73,7 @@ export function socketAgents(opener: SocketOpener, path: string): SocketAgents {
   const agents = ofMachine.get(path) ?? {
     kept: new SocketAgent(opener, path, true),
     single: new SocketAgent(opener, path, false),
+    turns: new Turns(KEPT.relayed, PATIENCE_SECONDS),
     reads: new SharedReads(),
   };
   ofMachine.set(path, agents);

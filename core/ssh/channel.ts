@@ -5,6 +5,7 @@ import { type ClientChannel } from 'ssh2';
 import { type FailureParts } from '../errors';
 import { type Connection, DEFAULT_USER } from './connection';
 import { Output } from './output';
+import { sudoFix } from './sudo-refusals';
 
 const DEFAULT_OUTPUT_LIMIT = 1024 * 1024;
 /** How much of a failed command's output is shown in the error message. */
@@ -140,19 +141,7 @@ export function explainExit(result: ExecResult, connection: Connection): Pick<Fa
   const ending = result.signal ? `ended by ${result.signal}` : `exit code ${result.code}`;
   const output = lastLines(result.stderr) || lastLines(result.stdout);
   const cause = output ? `${output} (${ending})` : ending;
-  return { cause, fix: sudoFix(result.stderr, connection) };
-}
-
-/** Returns the fix if sudo refused the command, else undefined. */
-function sudoFix(stderr: string, { user = DEFAULT_USER }: Connection): string | undefined {
-  if (/^sudo: .*(incorrect password attempt|no password was provided)/m.test(stderr)) {
-    return `correct the sudoPassword of user ${user}`;
-  }
-  if (/^(sudo: .*not allowed|Sorry, user .*(may not run sudo|not allowed)|\S+ is not in the sudoers)/m.test(stderr)) {
-    return `allow user ${user} to run all commands with sudo (a file in /etc/sudoers.d), or connect as root`;
-  }
-  if (!/^sudo: .*password is required/m.test(stderr)) return undefined;
-  return `set the sudoPassword of user ${user}, or allow sudo without one (NOPASSWD in /etc/sudoers.d)`;
+  return { cause, fix: sudoFix(result.stderr, connection.user ?? DEFAULT_USER) };
 }
 
 /** Returns the end of a command's output, shortened for a message. */

@@ -51,6 +51,8 @@ export interface ExecOptions extends OutputOptions {
  * A connection to one machine. Get it from a ConnectionPool for each use, because the pool replaces lost connections.
  */
 export class SshConnection {
+  /** True if each connection to a socket starts a process on the machine; see {@link openUnixSocket}. */
+  relaysSockets: boolean;
   private readonly channels: Channels;
   private readonly whenLost: (() => void)[] = [];
   private lost = false;
@@ -63,6 +65,7 @@ export class SshConnection {
     private readonly client: Client,
   ) {
     this.channels = new Channels(client);
+    this.relaysSockets = needsSudo(connection);
     const onLost = (): void => {
       this.markLost();
     };
@@ -130,12 +133,13 @@ export class SshConnection {
     const options = { signal, step: `connecting to ${path}`, timeoutSeconds: OPEN_SECONDS };
     const relay = `docker --host ${quote(`unix://${path}`)} system dial-stdio`;
     return this.withinLimits(options, async (limit) => {
-      if (needsSudo(this.connection)) return this.relay(relay, limit);
+      if (this.relaysSockets) return this.relay(relay, limit);
       try {
         return await this.channels.unixSocket(path, limit);
       } catch (error) {
         if (isConnectFailure(error)) throw this.closedSocket(path, options.step);
         if (!isProhibited(error)) throw error;
+        this.relaysSockets = true;
         return this.relay(relay, limit);
       }
     });

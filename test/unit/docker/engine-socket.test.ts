@@ -1,6 +1,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Scene } from './engine';
+import { type EngineApi } from '../../../core/docker/engine-api';
+import { type Route, Scene } from './engine';
 
 describe('the Engine API where the socket can not be forwarded', () => {
   const scene = new Scene();
@@ -42,6 +43,51 @@ describe('the Engine API where the socket can not be forwarded', () => {
     );
     expect(await api.info()).toEqual({ Version: '26.1.5' });
     expect(scene.ssh.commandLines.join()).not.toContain('sesame');
+  });
+
+  describe('with sudo', () => {
+    async function start(routes: Record<string, Route>): Promise<EngineApi> {
+      const api = await scene.start({ ...version, ...routes }, { connection: { sudo: true } });
+      install('docker', DOCKER);
+      install('sudo', SUDO);
+      return api;
+    }
+
+    it('starts one docker client for any number of questions and changes in a row', async () => {
+      const api = await start({ 'POST /swarm/leave': () => Buffer.alloc(0) });
+      for (let round = 0; round < 5; round++) {
+        await api.info();
+        await api.swarmLeave(false);
+      }
+      expect(scene.ssh.commandLines).toHaveLength(1);
+    });
+
+    it('shares a few docker clients among bursts of calls', async () => {
+      const api = await start({});
+      const burst = (size: number): Promise<unknown> => Promise.all(Array.from({ length: size }, () => api.info()));
+      await burst(3);
+      for (let round = 0; round < 5; round++) await burst(12);
+      expect(scene.engine.requests).toHaveLength(63);
+      // A computer that stalls for a second adds one.
+      expect(scene.ssh.commandLines.length).toBeLessThan(6);
+    });
+
+    it('answers a question while three other calls hang', async () => {
+      const api = await start({ 'POST /swarm/leave': () => undefined });
+      for (let call = 0; call < 3; call++) api.swarmLeave(false).catch(() => undefined);
+      expect(await api.info({ timeoutSeconds: 20 })).toEqual({ Version: '26.1.5' });
+    });
+
+    it('does not send a change again when its connection breaks', async () => {
+      const api = await start({ 'POST /swarm/leave': (_request, response) => void response.destroy() });
+      install(
+        'docker',
+        DOCKER.replace('process.stdin.pipe', "s.on('close', () => process.exit()); process.stdin.pipe"),
+      );
+      await api.info();
+      await expect(api.swarmLeave(false)).rejects.toMatchObject({ kind: 'dropped' });
+      expect(scene.engine.requests.map(({ path }) => path)).toEqual(['/info', '/swarm/leave']);
+    });
   });
 
   it('says why that failed', async () => {
