@@ -41,6 +41,8 @@ export class SocketAgent extends Agent {
   createConnection(_options: unknown, created: (error: unknown, socket?: Duplex) => void): void {
     this.opener.openUnixSocket(this.path).then((socket) => {
       if (this.opener.relaysSockets) this.maxFreeSockets = KEPT.relayed;
+      // Agent forgets an idle connection when it closes, which an SSH channel doesn't do by itself at its end.
+      socket.once('end', () => socket.destroy());
       created(null, Object.assign(socket, LIKE_TCP));
     }, created);
   }

@@ -1,6 +1,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type EngineApi } from '../../../core/docker/engine-api';
+import { until } from '../ssh/server';
 import { type Route, Scene } from './engine';
 
 describe('the Engine API where the socket can not be forwarded', () => {
@@ -9,7 +10,7 @@ describe('the Engine API where the socket can not be forwarded', () => {
 
   /** Stands in for `docker system dial-stdio`. */
   const DOCKER =
-    '#!/bin/sh\nexec node -e "const s = require(\'net\').connect(process.argv[1]); process.stdin.pipe(s).pipe(process.stdout)" "${2#unix://}"\n';
+    '#!/bin/sh\nexec node -e "const s = require(\'net\').connect(process.argv[1]); process.stdin.pipe(s.on(\'close\', () => process.exit())).pipe(process.stdout)" "${2#unix://}"\n';
   const SUDO = '#!/bin/sh\nshift 2; exec "$@"\n';
 
   const install = (name: string, script: string): void => {
@@ -78,12 +79,17 @@ describe('the Engine API where the socket can not be forwarded', () => {
       expect(await api.info({ timeoutSeconds: 20 })).toEqual({ Version: '26.1.5' });
     });
 
+    it('sends a change over a new connection after the engine has ended the idle one, as at a restart', async () => {
+      const api = await start({ 'POST /swarm/leave': () => Buffer.alloc(0) });
+      await api.info();
+      scene.engine.endIdle();
+      await until(() => scene.ssh.openSessions === 0);
+      await api.swarmLeave(false);
+      expect(scene.engine.connections).toBe(2);
+    });
+
     it('does not send a change again when its connection breaks', async () => {
       const api = await start({ 'POST /swarm/leave': (_request, response) => void response.destroy() });
-      install(
-        'docker',
-        DOCKER.replace('process.stdin.pipe', "s.on('close', () => process.exit()); process.stdin.pipe"),
-      );
       await api.info();
       await expect(api.swarmLeave(false)).rejects.toMatchObject({ kind: 'dropped' });
       expect(scene.engine.requests.map(({ path }) => path)).toEqual(['/info', '/swarm/leave']);
