@@ -3,8 +3,8 @@
 export type PackageManager = 'apt' | 'dnf';
 
 interface DockerRepository {
-  /** Its folder on download.docker.com/linux. */
-  folder: string;
+  /** Its folder on download.docker.com/linux, for a release. */
+  folder: (release: number) => string;
   /** Oldest supported release. */
   since: number;
   /** In the package manager's spelling. */
@@ -25,11 +25,13 @@ const debianPackages = (release: number): string[] => (release >= 13 ? ['docker.
 const APT_ARCHITECTURES = ['amd64', 'arm64', 'armhf', 's390x'];
 const RHEL_ARCHITECTURES = ['x86_64', 'aarch64', 's390x'];
 
-/** Distributions built from RHEL's sources. In Docker's repositories they all use the folder for CentOS. */
-const likeRhel = (folder: string): Distribution => ({
+const likeRhel = (folder: DockerRepository['folder']): Distribution => ({
   manager: 'dnf',
   docker: { folder, since: 8, architectures: RHEL_ARCHITECTURES },
 });
+
+/** Built from RHEL's sources. The folder for CentOS 8 ended with Docker 26.1.3 (docker/for-linux, issue 1517). */
+const rebuiltRhel = likeRhel((release) => (release < 9 ? 'rhel' : 'centos'));
 
 /**
  * By ID in /etc/os-release.
@@ -40,30 +42,31 @@ export const DISTRIBUTIONS: Partial<Record<string, Distribution>> = {
   debian: {
     manager: 'apt',
     own: debianPackages,
-    docker: { folder: 'debian', since: 11, architectures: APT_ARCHITECTURES },
+    docker: { folder: () => 'debian', since: 11, architectures: APT_ARCHITECTURES },
   },
   ubuntu: {
     manager: 'apt',
     own: () => ['docker.io'],
-    docker: { folder: 'ubuntu', since: 20.04, architectures: APT_ARCHITECTURES },
+    docker: { folder: () => 'ubuntu', since: 20.04, architectures: APT_ARCHITECTURES },
   },
   // The 64-bit system for the same boards has the ID debian.
   raspbian: {
     manager: 'apt',
     own: debianPackages,
-    docker: { folder: 'raspbian', since: 11, architectures: ['armhf'] },
+    // The folder for Raspbian ends with release 12; Docker's own install script takes Debian's after that.
+    docker: { folder: (release) => (release < 13 ? 'raspbian' : 'debian'), since: 11, architectures: ['armhf'] },
   },
   fedora: {
     manager: 'dnf',
     own: () => ['moby-engine', 'docker-cli'],
-    docker: { folder: 'fedora', since: 41, architectures: ['x86_64', 'aarch64', 's390x'] },
+    docker: { folder: () => 'fedora', since: 41, architectures: ['x86_64', 'aarch64', 's390x'] },
   },
   amzn: { manager: 'dnf', own: () => ['docker'] },
-  rhel: likeRhel('rhel'),
-  centos: likeRhel('centos'),
-  rocky: likeRhel('centos'),
-  almalinux: likeRhel('centos'),
-  ol: likeRhel('centos'),
+  rhel: likeRhel(() => 'rhel'),
+  centos: likeRhel(() => 'centos'),
+  rocky: rebuiltRhel,
+  almalinux: rebuiltRhel,
+  ol: rebuiltRhel,
 };
 
 /** Lists the distributions with Docker packages of their own, for messages. */

@@ -60,7 +60,7 @@ function dockerRepository(source: Extract<EngineSource, { kind: 'docker' }>, pla
   const { manager, id, release, codename, packageArchitecture } = place;
   const { keyPath } = REPOSITORY_PATHS[manager];
   const channel = source.channel ?? 'stable';
-  const folder = `${(source.url ?? DOCKER_URL).replace(/\/+$/, '')}/${DISTRIBUTIONS[id]?.docker?.folder ?? id}`;
+  const folder = `${(source.url ?? DOCKER_URL).replace(/\/+$/, '')}/${DISTRIBUTIONS[id]?.docker?.folder(release) ?? id}`;
   const lines =
     manager === 'apt'
       ? aptLines({ url: folder, suite: codename, components: [channel], keyPath, packageArchitecture })

@@ -101,6 +101,20 @@ gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-docker-ce
     ]);
   });
 
+  it.each(['rocky', 'almalinux', 'ol'])('are RHEL’s for %s 8, as those of CentOS 8 have ended', (id) => {
+    const textOf = (release: string): string | undefined =>
+      choose(rocky({ distribution: `${id} ${release}` }), docker).repository?.text;
+    expect(textOf('8.10')).toContain('baseurl=https://download.docker.com/linux/rhel/8/aarch64/stable\n');
+    expect(textOf('9.4')).toContain('baseurl=https://download.docker.com/linux/centos/9/aarch64/stable\n');
+  });
+
+  it('are Debian’s for Raspbian 13, which has none of its own', () => {
+    const facts = debian({ distribution: 'raspbian 13', codename: 'trixie', packageArchitecture: 'armhf' });
+    const { repository } = choose(facts, docker);
+    expect(repository?.text).toContain('URIs: https://download.docker.com/linux/debian\nSuites: trixie\n');
+    expect(repository?.key.url).toBe('https://download.docker.com/linux/debian/gpg');
+  });
+
   it.each(['amd64', 'arm64', 'armhf', 's390x'])('are there for Debian and Ubuntu on %s', (packageArchitecture) => {
     expect(choose(debian({ packageArchitecture }), docker).repository).toBeDefined();
     expect(choose(debian({ distribution: 'ubuntu 24.04', packageArchitecture }), docker).repository).toBeDefined();
