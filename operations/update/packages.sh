@@ -1,17 +1,15 @@
 # shellcheck shell=sh
 # Updates the packages of an operating system with apt or dnf. ACTION: look, which only refreshes the lists of packages;
 # download; or update, which also completes an interrupted update. Held packages keep their version.
+# Runs after package-manager.sh.
 # Prints `package <name> <new version>` for each package with a newer version, `held <name>` for each that doesn't get
 # its newer version, and `reboot <package>` for each reason to reboot.
 # sh has no pipefail: output is stored before it is filtered, so that a failure isn't taken for an empty list.
 set -eu
-export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=a LC_ALL=C
 PATH=$PATH:/usr/sbin:/sbin
 
 # Packages whose old version stays in use until the next boot: those of dnf's needs-restarting, and their names in Debian.
 REBOOT='^(linux-image-.+|kernel|kernel-core|kernel-rt|libc6|glibc|linux-firmware|firmware-.+|systemd|udev|dbus|dbus-broker|dbus-daemon|microcode_ctl|(amd64|intel)-microcode)$'
-
-apt_get() { apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "$@"; }
 
 if command -v apt-get >/dev/null; then
   # Prints `package` and `held` lines. An interrupted installation may have left broken dependencies.
@@ -25,8 +23,10 @@ if command -v apt-get >/dev/null; then
   # After a power cut during an installation, apt-get refuses to work until dpkg has finished it, which `update` does.
   download() { [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit)" ] || apt_get upgrade --with-new-pkgs --download-only; }
   update() {
-    # If this fails, apt-get waits for a package manager that is running, or reports the problem.
-    dpkg --configure -a --force-confold || true
+    # The node is drained: now is the time to restart the services that use an old library.
+    unset NEEDRESTART_SUSPEND
+    export NEEDRESTART_MODE=a
+    finish_interrupted
     apt_get upgrade --with-new-pkgs --fix-broken --no-remove
   }
   # Prints the time of installation, in seconds since 1970, and the name of each package.
@@ -36,7 +36,7 @@ if command -v apt-get >/dev/null; then
   }
 elif command -v dnf >/dev/null; then
   # A repository may be set to count as empty while it can't be reached.
-  strict_dnf() { dnf --setopt=skip_if_unavailable=False --setopt='*.skip_if_unavailable=False' "$@"; }
+  strict_dnf() { patiently dnf --setopt=skip_if_unavailable=False --setopt='*.skip_if_unavailable=False' "$@"; }
   # Exit status 100 means that there are updates. Packages that replace others are listed again below a heading. After a
   # long name, the entry continues on the next line.
   check_update() {

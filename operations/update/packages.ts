@@ -1,9 +1,13 @@
 /** The packages of a machine's operating system: which have newer versions, and whether the machine has to reboot for them. */
 import { StepError } from '../../core/errors';
+import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { type SshConnection } from '../../core/ssh/session';
 import { RUN_STDIN } from '../../provider/engine/facts';
 import { type OperationContext } from '../../provider/protocol/resource';
 import script from './packages.sh';
+
+/** It needs the variable ACTION before it. */
+export const UPDATE_SCRIPT: string = packageManagerScript + script;
 
 export interface PackageUpdates {
   /** Packages that have a newer version, without held ones. */
@@ -40,9 +44,10 @@ export async function managePackages(
 ): Promise<PackageUpdates> {
   context.status(STEPS[action]);
   const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, {
-    stdin: `ACTION=${action}\n${script}`,
+    stdin: `ACTION=${action}\n${UPDATE_SCRIPT}`,
     timeoutSeconds: LIMIT_SECONDS,
     signal: context.signal,
+    onStderr: reportWaiting(context),
   });
   if (code === 0) return parseUpdates(stdout);
   const lines = stderr.trim().split('\n');

@@ -5,13 +5,8 @@
 # updates; unhold, which reverts that; or download, which changes no installed package, fails if the version is not
 # available, and unpacks the new dockerd, which daemon.sh then uses to validate daemon.json.
 set -eu
-export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 PATH=$PATH:/usr/sbin:/sbin
 AT='='
-
-apt_get() {
-  apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "$@"
-}
 
 # Prints the newest version of a package that matches the pin, or nothing. An epoch is compared only if the pin has one.
 pinned() {
@@ -42,10 +37,10 @@ install() { # options of apt-get
   apt_get install --no-install-recommends --allow-downgrades --allow-change-held-packages "$@" $list
 }
 
-hold() {
-  [ -n "$VERSION" ] || return 0
-  for package in $PACKAGES; do echo "$package hold"; done | dpkg --set-selections
-}
+# shellcheck disable=SC2086,SC2016 # a list of packages; the fields are dpkg's
+held() { dpkg-query -W -f '${db:Status-Want} ${Package}\n' $PACKAGES 2>/dev/null | sed -n 's/^hold //p'; }
+
+hold_packages() { printf '%s hold\n' "$@" | dpkg --set-selections; }
 
 # Unpacks the new dockerd. If that is not easily possible, the current one has to validate the file.
 unpack_dockerd() {
@@ -64,21 +59,12 @@ unpack_dockerd() {
   done
 }
 
-# The apt of an interrupted run may still be working: waits up to 5 minutes for its lock.
-finish_interrupted() {
-  tries=150
-  until message=$(dpkg --configure -a --force-confold 2>&1); do
-    tries=$((tries - 1))
-    # apt itself fixes other errors, or reports them better.
-    case $message in *lock*) ;; *) return ;; esac
-    [ "$tries" -gt 0 ] || { echo "$message" >&2; return 1; }
-    sleep 2
-  done
-}
-
 case $ACTION in
   download)
-    install --download-only 2>/dev/null || { apt_get update && install --download-only; }
+    { first=$(install --download-only 2>&1 >&3); } 3>&1 || case $? in
+      "$STILL_LOCKED") printf '%s\n' "$first" >&2 && exit 1 ;;
+      *) apt_get update && install --download-only || exit ;;
+    esac
     unpack_dockerd
     exit
     ;;
@@ -88,7 +74,7 @@ case $ACTION in
     ;;
   unhold)
     # shellcheck disable=SC2086 # a list of packages
-    apt-mark -q unhold $PACKAGES
+    patiently apt-mark -q unhold $PACKAGES
     exit
     ;;
 esac
@@ -97,16 +83,8 @@ esac
 due=/run/pulumi-swarm-engine-change
 [ ! -e /run/docker.pid ] || : >"$due"
 
-# On most machines the first attempt succeeds; on a slow board the rest takes long. Its error is shown if all attempts
-# fail.
-exec 3>&1
-if ! first=$(install 2>&1 >&3); then
-  finish_interrupted
-  apt_get update
-  # With the packages as arguments, apt refuses to fix missing dependencies of another installation.
-  apt_get install --fix-broken --no-install-recommends >/dev/null 2>&1 || true
-  install || { echo "$first" >&2; exit 1; }
-fi
+keep_holds
+with_repairs install
 hold
 # Debian's packages do both themselves, and the check is faster than a repeated command.
 if [ ! -e /etc/systemd/system/multi-user.target.wants/docker.service ] || ! systemctl is-active -q docker; then

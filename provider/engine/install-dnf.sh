@@ -2,7 +2,6 @@
 # Runs after install-wanted.sh: installs Docker's packages with dnf, version 4 or 5, and completes an interrupted
 # installation. Variables as in install-apt.sh. Does not unpack the new dockerd: the current one validates daemon.json.
 set -eu
-export LC_ALL=C
 PATH=$PATH:/usr/sbin:/sbin
 AT=-
 
@@ -21,18 +20,30 @@ install() { # options of dnf
   # The certificate authorities that dockerd needs to trust registries.
   rpm -q ca-certificates >/dev/null 2>&1 || list="$list ca-certificates"
   # shellcheck disable=SC2086 # a list of packages
-  dnf -y install --allowerasing --setopt=install_weak_deps=False "$@" $list
+  patiently dnf -y install --allowerasing --setopt=install_weak_deps=False "$@" $list
 }
 
-# Held packages can only be replaced after they have been released.
-# shellcheck disable=SC2086 # a list of packages
-release_packages() { dnf -q versionlock delete $PACKAGES >/dev/null 2>&1 || true; }
+# Version 4 lists `name-epoch:version-release`, version 5 `Package name: name`. Holds are read and written without the
+# repositories, as an unreachable one may be why a change has failed.
+held() {
+  list=$(dnf -q --disablerepo='*' versionlock list 2>/dev/null) || return 0
+  for package in $PACKAGES; do
+    ! printf '%s\n' "$list" | grep -qE "^($package-[0-9]|Package name: $package\$)" || echo "$package"
+  done
+}
 
-# shellcheck disable=SC2086 # a list of packages
-hold() { [ -z "$VERSION" ] || dnf -q versionlock add $PACKAGES; }
+hold_packages() { dnf -q --disablerepo='*' versionlock add "$@"; }
+
+# Other versions of a held package are hidden until it is released.
+release_packages() {
+  keep_holds
+  # shellcheck disable=SC2086 # a list of packages
+  [ -z "$were_held" ] || patiently dnf -q --disablerepo='*' versionlock delete $were_held >/dev/null
+}
 
 # In version 4, the command is in a separate package.
-[ -z "$VERSION" ] || dnf -q versionlock list >/dev/null 2>&1 || dnf -y install 'dnf-command(versionlock)'
+[ -z "$VERSION" ] || dnf -q --disablerepo='*' versionlock list >/dev/null 2>&1 ||
+  patiently dnf -y install 'dnf-command(versionlock)'
 
 case $ACTION in
   hold)
@@ -57,7 +68,7 @@ due=/run/pulumi-swarm-engine-change
 release_packages
 # Not all packages declare their conflicts. Their dependencies are kept, as other packages may use them.
 # shellcheck disable=SC2086 # a list of packages
-[ -z "$CONFLICTS" ] || dnf -y remove --setopt=clean_requirements_on_remove=False $CONFLICTS
+[ -z "$CONFLICTS" ] || patiently dnf -y remove --setopt=clean_requirements_on_remove=False $CONFLICTS
 install
 hold
 systemctl enable -q --now docker

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Defines the function that prints the packages to install. Comes before install-apt.sh or install-dnf.sh, which define
-# what it uses: AT, the separator between package and version; pinned, which prints the version of a package that
-# matches the pin; and versions, which prints all available versions.
+# Comes before install-apt.sh or install-dnf.sh, which define what it uses: AT, the separator between package and
+# version; pinned, which prints the version of a package that matches the pin; versions, which prints all available
+# versions; held, which prints those of PACKAGES that are held; and hold_packages.
 
 # Prints each package with its pinned version, if it has a matching one. Fails if the first package, the engine, has
 # none.
@@ -19,4 +19,19 @@ wanted() {
     }
     echo "$package${version:+$AT$version}"
   done
+}
+
+# A change of version releases the packages. If the script ends before `hold`, they are held as before: the next update
+# of the machine would otherwise replace Docker without a drain.
+keep_holds() {
+  were_held=$(held)
+  # shellcheck disable=SC2086 # a list of packages
+  trap '[ -z "$were_held" ] || hold_packages $were_held >/dev/null 2>&1 || true' EXIT
+  trap 'exit 1' HUP INT PIPE TERM
+}
+
+hold() {
+  # shellcheck disable=SC2086 # a list of packages
+  [ -z "$VERSION" ] || patiently hold_packages $PACKAGES
+  trap - EXIT
 }

@@ -1,6 +1,7 @@
 /** Installs Docker's packages on a machine and reports the progress. */
 import { type Software } from '../../core/engine/software';
 import { StepError } from '../../core/errors';
+import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
 import { type OperationContext } from '../protocol/resource';
@@ -20,8 +21,8 @@ export interface Installation {
 
 /** Installation scripts by package manager; they need variables before them. */
 export const INSTALL_SCRIPTS: Readonly<Record<Software['manager'], string>> = {
-  apt: `${wantedScript}${aptScript}`,
-  dnf: `${wantedScript}${dnfScript}`,
+  apt: packageManagerScript + wantedScript + aptScript,
+  dnf: packageManagerScript + wantedScript + dnfScript,
 };
 
 type Action = 'download' | 'install' | 'hold' | 'unhold';
@@ -55,6 +56,7 @@ export async function changePackages(
     stdin: withVariables(variables, INSTALL_SCRIPTS[manager]),
     timeoutSeconds: limitSeconds,
     signal: context.signal,
+    onStderr: reportWaiting(context),
     onStdout: (line) => {
       const progress = installProgress(line);
       if (progress) context.status(progress);

@@ -1,9 +1,8 @@
 # shellcheck shell=sh
 # Sets up the repository of Docker's packages. ACTION: fetch, which prints the key at KEY_URL in base64 and changes
 # nothing; write or remove. MANAGER: apt or dnf. FILE and KEY_FILE: paths of the repository's file and key. For write:
-# TEXT, the content of the file, and KEY in base64.
+# TEXT, the content of the file, and KEY in base64. Runs after package-manager.sh.
 set -eu
-export LC_ALL=C
 PATH=$PATH:/usr/sbin:/sbin
 
 # Uses apt's own download, which knows the machine's proxies; curl may be missing on machines with apt.
@@ -24,16 +23,15 @@ download() { # address, file
 trust_authorities() { # addresses
   case "$MANAGER $1" in apt*https:*) ;; *) return 0 ;; esac
   [ ! -s /etc/ssl/certs/ca-certificates.crt ] || return 0
-  install='apt-get -q -y -o DPkg::Lock::Timeout=300 install --no-install-recommends ca-certificates'
   # If they can't be installed, the download reports the error.
-  $install >/dev/null 2>&1 || { apt-get -q update && $install; } >/dev/null 2>&1 || true
+  with_repairs apt_get install --no-install-recommends ca-certificates >/dev/null 2>&1 || true
 }
 
 # Reads only this repository, as errors of others don't matter. But if another file contains the same repository with a
 # different key, apt can no longer read any of them.
 refresh() {
   if [ "$MANAGER" = apt ]; then
-    apt-get -q -o DPkg::Lock::Timeout=300 -o Dir::Etc::SourceList="$FILE" -o Dir::Etc::SourceParts=- \
+    apt_get -o Dir::Etc::SourceList="$FILE" -o Dir::Etc::SourceParts=- \
       -o APT::Get::List-Cleanup=0 -o APT::Update::Error-Mode=any update || return 1
     apt-get indextargets >/dev/null || {
       also_named
@@ -41,7 +39,8 @@ refresh() {
     }
   else
     # With Fedora's settings, an unreachable repository counts as an empty one.
-    dnf -q -y makecache --setopt=skip_if_unavailable=False --disablerepo='*' --enablerepo="$(sed -n 's/^\[\(.*\)\]$/\1/p' "$FILE")"
+    patiently dnf -q -y makecache --setopt=skip_if_unavailable=False --disablerepo='*' \
+      --enablerepo="$(sed -n 's/^\[\(.*\)\]$/\1/p' "$FILE")"
   fi
 }
 

@@ -2,6 +2,7 @@
 import { type PackageManager } from '../../core/engine/distributions';
 import { REPOSITORY_PATHS, type Repository } from '../../core/engine/repository';
 import { StepError } from '../../core/errors';
+import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { binaryKey, keyRefusal } from '../../core/openpgp';
 import { type SshConnection } from '../../core/ssh/session';
 import { type OperationContext } from '../protocol/resource';
@@ -9,6 +10,9 @@ import { RUN_STDIN } from './facts';
 import { withVariables } from './install';
 import { aptFailure, dnfFailure } from './install-output';
 import script from './repository.sh';
+
+/** It needs variables before it. */
+export const REPOSITORY_SCRIPT: string = packageManagerScript + script;
 
 /** A machine on which a repository is set up. */
 export interface RepositoryTarget {
@@ -61,10 +65,15 @@ async function run(
   { ssh, manager, limitSeconds }: RepositoryTarget,
   step: string,
   variables: Record<string, string>,
-  { signal }: OperationContext,
+  context: OperationContext,
 ): Promise<string> {
   const all = { MANAGER: manager, KEY_FILE: REPOSITORY_PATHS[manager].keyPath, ...variables };
-  const options = { stdin: withVariables(all, script), timeoutSeconds: limitSeconds, signal };
+  const options = {
+    stdin: withVariables(all, REPOSITORY_SCRIPT),
+    timeoutSeconds: limitSeconds,
+    signal: context.signal,
+    onStderr: reportWaiting(context),
+  };
   const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, options);
   if (code === 0) return stdout;
   throw new StepError({ machine: ssh.machine, step, ...(manager === 'apt' ? aptFailure : dnfFailure)('', stderr) });

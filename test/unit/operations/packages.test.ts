@@ -1,6 +1,5 @@
 /** The scripts that refresh package lists, with the real apt and dnf in namespaces that have no network. */
-import { parseUpdates } from '../../../operations/update/packages';
-import script from '../../../operations/update/packages.sh';
+import { parseUpdates, UPDATE_SCRIPT } from '../../../operations/update/packages';
 import { aptFailure } from '../../../provider/engine/install-output';
 import { packages } from '../../../provider/host/packages';
 import { MachineRoot, type RunResult } from '../../support/machine-root';
@@ -21,7 +20,7 @@ const look = (before = ''): RunResult =>
 for folder in /run /var/cache /var/log; do mount -t tmpfs none $folder; done
 ${before}
 ACTION=look sh <<'END'
-${script}
+${UPDATE_SCRIPT}
 END`);
 
 describe('with apt', () => {

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import { INSTALL_SCRIPTS, withVariables } from '../../../provider/engine/install';
 import { aptFailure } from '../../../provider/engine/install-output';
-import repositoryScript from '../../../provider/engine/repository.sh';
+import { REPOSITORY_SCRIPT } from '../../../provider/engine/repository';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
 
 let root: MachineRoot;
@@ -38,7 +38,7 @@ describe('the authorities that have signed the certificates of registries', () =
 
   it('are there before a repository’s key is fetched over HTTPS', () => {
     const variables = { MANAGER: 'apt', ACTION: 'fetch', KEY_URL: 'https://mirror.lan/gpg' };
-    const script = repositoryScript.replace('/usr/lib/apt/apt-helper', 'apt-helper');
+    const script = REPOSITORY_SCRIPT.replace('/usr/lib/apt/apt-helper', 'apt-helper');
     root.install('apt-helper', 'echo "apt-helper" >>$LOG/calls; for file; do :; done; echo key >"$file"');
     expect(root.run(withVariables(variables, script)).status).toBe(0);
     expect(root.log('calls')).toEqual([expect.stringMatching(/install .*ca-certificates$/), 'apt-helper']);
@@ -92,7 +92,7 @@ describe('the repository of Docker', () => {
       TEXT,
       KEY: '',
     };
-    return root.run(withVariables(variables, repositoryScript));
+    return root.run(withVariables(variables, REPOSITORY_SCRIPT));
   };
 
   it('is taken away again where another file names it with another key, as apt would read none of them', () => {

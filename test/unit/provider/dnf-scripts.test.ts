@@ -11,7 +11,7 @@ import { parseFacts } from '../../../provider/engine/facts';
 import factsScript from '../../../provider/engine/facts.sh';
 import { INSTALL_SCRIPTS, withVariables } from '../../../provider/engine/install';
 import { dnfFailure, installProgress } from '../../../provider/engine/install-output';
-import repositoryScript from '../../../provider/engine/repository.sh';
+import { REPOSITORY_SCRIPT } from '../../../provider/engine/repository';
 
 const installScript = INSTALL_SCRIPTS.dnf;
 const recorded = (name: string): string =>
@@ -62,7 +62,7 @@ function fake(name: string, script: string): void {
 }
 
 function run(variables: Record<string, string>, script: string): SpawnSyncReturns<string> {
-  const inside = `mount -t tmpfs run /run && mount --bind ${folder}/etc /etc && touch /run/docker.pid && PATH=${folder}/bin exec sh -c "$(cat)"`;
+  const inside = `mount -t tmpfs run /run && mount --bind ${folder}/etc /etc && touch /run/docker.pid && SCRIPT=$$ PATH=${folder}/bin exec sh -c "$(cat)"`;
   return spawnSync('unshare', ['--mount', 'sh', '-c', inside], {
     input: withVariables(variables, script.replaceAll('PATH=$PATH:/usr/sbin:/sbin', '')),
     env: { PATH: process.env.PATH ?? '', RECORDED: path.join(__dirname, '../../support/recorded') },
@@ -79,7 +79,7 @@ describe('a machine with dnf', () => {
       'rpm',
       `echo 'package.rpm=installed install x86_64 0:4.16.1.3-34.el9'
        cat "$RECORDED/rpm-query.txt"
-       exit 1`,
+       [ "$2" = --quiet ]`,
     );
     const { stdout } = run({ PACKAGES: 'docker-ce podman-docker', REPOSITORIES: '' }, factsScript);
     expect(parseFacts(stdout)).toMatchObject({
@@ -95,7 +95,7 @@ describe('a machine with dnf', () => {
   });
 
   it('says what is held there in the words of dnf 5 as well', () => {
-    fake('rpm', 'exit 1');
+    fake('rpm', 'exit 0');
     fake('dnf', `printf '# Added by a command\nPackage name: docker-ce-cli\nevr = 1:27.3.1-1.fc41\n'`);
     const { stdout } = run({ PACKAGES: 'docker-ce', REPOSITORIES: '' }, factsScript);
     expect(parseFacts(stdout).heldPackages).toEqual(['docker-ce-cli']);
@@ -107,10 +107,10 @@ describe('a machine with dnf', () => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
     const changing = calls().filter((line) => !/repoquery|versionlock list|^rpm/.test(line));
     expect(changing).toEqual([
-      `dnf -q versionlock delete ${PACKAGES}`,
+      'dnf -q --disablerepo=* versionlock delete docker-ce docker-ce-cli',
       'dnf -y remove --setopt=clean_requirements_on_remove=False docker moby-engine',
       'dnf -y install --allowerasing --setopt=install_weak_deps=False docker-ce-3:27.3.1-1.el9 docker-ce-cli-3:27.3.1-1.el9 containerd.io ca-certificates',
-      `dnf -q versionlock add ${PACKAGES}`,
+      `dnf -q --disablerepo=* versionlock add ${PACKAGES}`,
       'systemctl enable -q --now docker',
       'systemctl restart docker',
     ]);
@@ -127,13 +127,35 @@ describe('a machine with dnf', () => {
     fs.rmSync(path.join(folder, 'calls'));
     run({ PACKAGES, CONFLICTS: '', VERSION: '', ACTION: 'install' }, installScript);
     expect(calls().join('\n')).toMatch(new RegExp(`install .*False ${PACKAGES} ca-certificates\n`));
-    expect(calls().join('\n')).not.toMatch(/versionlock (add|list)/);
+    expect(calls().join('\n')).not.toMatch(/versionlock add|dnf-command/);
   });
 
   it('only downloads where nothing may change yet', () => {
     run({ PACKAGES, CONFLICTS: 'docker', VERSION: '', ACTION: 'download' }, installScript);
     expect(calls().filter((line) => !/versionlock|^rpm/.test(line))).toEqual([
       `dnf -y install --allowerasing --setopt=install_weak_deps=False --downloadonly ${PACKAGES} ca-certificates`,
+    ]);
+  });
+
+  it.each([
+    ['a download', { ACTION: 'download', VERSION: '28' }, DNF],
+    ['a version that does not exist', { ACTION: 'download', VERSION: '99' }, DNF],
+    [
+      'an installation that fails',
+      { ACTION: 'install', VERSION: '28' },
+      `case "$*" in *' install '*) exit 1 ;; esac; ${DNF}`,
+    ],
+    [
+      'a lost connection',
+      { ACTION: 'install', VERSION: '28' },
+      `case "$*" in *' install '*) kill -HUP $SCRIPT; exit 1 ;; esac; ${DNF}`,
+    ],
+  ])('holds its packages as before after %s', (_case, variables, dnf) => {
+    fake('dnf', dnf);
+    run({ PACKAGES, CONFLICTS: '', ...variables }, installScript);
+    expect(calls().filter((line) => /versionlock (add|delete)/.test(line))).toEqual([
+      'dnf -q --disablerepo=* versionlock delete docker-ce docker-ce-cli',
+      'dnf -q --disablerepo=* versionlock add docker-ce docker-ce-cli',
     ]);
   });
 
@@ -167,7 +189,7 @@ describe('a repository on a machine with dnf', () => {
   const read = (file: string): string => fs.readFileSync(path.join(folder, file), 'utf8');
 
   it('is written with its key, and read alone', () => {
-    const { status, stdout, stderr } = run(variables, repositoryScript);
+    const { status, stdout, stderr } = run(variables, REPOSITORY_SCRIPT);
     expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
     expect([read(FILE), read(KEY_FILE)]).toEqual([variables.TEXT, 'key']);
     expect(calls()).toEqual([
@@ -179,7 +201,7 @@ describe('a repository on a machine with dnf', () => {
     fs.mkdirSync(path.join(folder, 'etc/yum.repos.d'));
     fs.writeFileSync(path.join(folder, FILE), 'before');
     fake('dnf', 'cat "$RECORDED/dnf-unreadable.txt" >&2; exit 1');
-    const { status, stderr } = run(variables, repositoryScript);
+    const { status, stderr } = run(variables, REPOSITORY_SCRIPT);
     expect(status).not.toBe(0);
     expect(dnfFailure('', stderr)).toMatchObject({
       fix: expect.stringContaining('address of engine.source') as string,
@@ -190,14 +212,14 @@ describe('a repository on a machine with dnf', () => {
 
   it('has its key fetched without anything being written', () => {
     fake('curl', 'for last; do :; done; while [ "$1" != -o ]; do shift; done; echo "key of $last" >"$2"');
-    const { stdout } = run({ MANAGER: 'dnf', ACTION: 'fetch', KEY_URL: 'https://mirror.lan/gpg' }, repositoryScript);
+    const { stdout } = run({ MANAGER: 'dnf', ACTION: 'fetch', KEY_URL: 'https://mirror.lan/gpg' }, REPOSITORY_SCRIPT);
     expect(Buffer.from(stdout, 'base64').toString()).toBe('key of https://mirror.lan/gpg\n');
     expect(fs.readdirSync(path.join(folder, 'etc'))).toEqual(['os-release']);
   });
 
   it('goes again', () => {
-    run(variables, repositoryScript);
-    run({ ...variables, ACTION: 'remove' }, repositoryScript);
+    run(variables, REPOSITORY_SCRIPT);
+    run({ ...variables, ACTION: 'remove' }, REPOSITORY_SCRIPT);
     expect(fs.existsSync(path.join(folder, FILE))).toBe(false);
     expect(fs.existsSync(path.join(folder, KEY_FILE))).toBe(false);
   });

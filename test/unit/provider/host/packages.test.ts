@@ -21,7 +21,9 @@ describe('with apt', () => {
       `echo 'installed bind9-dnsutils, dnsutils (= 1:9)\ninstalled curl, \nnot-installed vim, '`,
     );
     root.install('dpkg', 'echo "dpkg $*" >>$LOG/calls');
-    const cases = failures.map((message, index) => `${index + 1}) echo '${message}'; exit 100 ;;`).join(' ');
+    const cases = failures
+      .map((message, index) => (message ? `${index + 1}) echo '${message}' >&2; exit 100 ;;` : ''))
+      .join(' ');
     root.install(
       'apt-get',
       `echo "$*" | sed 's/.*force-confold //' >>$LOG/calls; case $(grep -vc dpkg $LOG/calls) in ${cases} esac; echo 'Setting up'`,
@@ -47,8 +49,8 @@ describe('with apt', () => {
     expect(root.log('calls')).toEqual([
       'install --no-install-recommends vim',
       'dpkg --configure -a --force-confold',
-      'install --fix-broken --no-install-recommends',
       'update',
+      'install --fix-broken --no-install-recommends',
       'install --no-install-recommends vim',
     ]);
   });
@@ -62,7 +64,7 @@ describe('with apt', () => {
 
   it('a name that no repository has is an error in apt’s own words', () => {
     const unknown = 'Reading package lists...\nE: Unable to locate package vimm';
-    const { status, stderr } = install(['vimm'], unknown, unknown, unknown, unknown);
+    const { status, stderr } = install(['vimm'], unknown, '', '', unknown);
     expect(status).toBe(1);
     expect(stderr).toBe(
       'node1: install packages failed: E: Unable to locate package vimm\n' +
@@ -76,7 +78,7 @@ describe('with dnf', () => {
   const withoutApt = (): string => {
     const programs = path.join(root.folder, 'programs');
     fs.mkdirSync(programs);
-    const wanted = ['bash', 'sh', 'cat', 'grep', 'head', 'tail', 'paste', 'sed'];
+    const wanted = ['bash', 'sh', 'cat', 'grep', 'head', 'tail', 'paste', 'sed', 'awk'];
     for (const name of wanted) fs.symlinkSync(`/usr/bin/${name}`, path.join(programs, name));
     return `${path.join(root.folder, 'bin')}:${programs}`;
   };
