@@ -2,6 +2,7 @@
 import { type Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { messageOf, StepError } from '../../core/errors';
+import { wholeNumber } from '../../core/hosts/numbers';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
 import { type OperationContext } from '../../provider/protocol/resource';
@@ -49,7 +50,7 @@ export async function sizesOf(
   signal: AbortSignal,
 ): Promise<(number | undefined)[]> {
   const lines = (await runOnFiles(ssh, 'sizes', paths, signal)).split('\n');
-  return paths.map((_, index) => (/^\d+$/.test(lines[index] ?? '') ? Number(lines[index]) : undefined));
+  return paths.map((_, index) => wholeNumber(lines[index]));
 }
 
 export function sizeText(bytes: number): string {

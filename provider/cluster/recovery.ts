@@ -1,6 +1,7 @@
 /** Recovers a swarm that has permanently lost quorum, from the managers that are left. */
 import { commandLine } from '../../core/command-line';
 import { StepError } from '../../core/errors';
+import { wholeNumber } from '../../core/hosts/numbers';
 import { quote } from '../../core/ssh/shell';
 import { within } from '../../core/ssh/time-limit';
 import { type Candidate } from '../../core/swarm/membership/formation';
@@ -78,7 +79,7 @@ async function findSurvivors(
     const options = { stdin: `ROOT=${quote(root)}\n${raftState}`, signal: context.signal };
     const output = await machine.ssh.run('reading its copy of the swarm state', RUN_STDIN, options);
     const group = (local.RemoteManagers ?? []).map(({ NodeID }) => NodeID);
-    const commit = Number(/^commit=(\d+)$/m.exec(output)?.[1]);
+    const commit = wholeNumber(/^commit=(.*)$/m.exec(output)?.[1]);
     return [{ name: manager.name, nodeId: local.NodeID, group, commit, autolock: output.includes('autolock=yes') }];
   });
   return (await Promise.all(found)).flat();

@@ -47,8 +47,9 @@ function movingKeys(wanted: DaemonConfiguration | undefined, found: MachineFacts
 /** Returns true if a data folder contains the certificate of a swarm member; works without a running engine. */
 async function hasMembership(ssh: SshConnection, settings: typeof DEFAULTS, signal: AbortSignal): Promise<boolean> {
   const folder = `${quote(settings['data-root'])}${settings['userns-remap'] === '' ? '' : '/*.*'}`;
-  const { stdout } = await ssh.exec(`ls ${folder}/swarm/certificates/swarm-node.crt`, { signal });
-  return stdout !== '';
+  // Unlike the failure of `ls`, an empty answer can only mean that there is none.
+  const command = `for file in ${folder}/swarm/certificates/swarm-node.crt; do [ ! -e "$file" ] || echo "$file"; done`;
+  return (await ssh.run('looking for the certificate of a swarm', command, { signal })) !== '';
 }
 
 function folderSettings(file: MachineFacts['daemonFile']): typeof DEFAULTS {

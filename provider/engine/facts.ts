@@ -3,6 +3,7 @@ import { type PackageManager } from '../../core/engine/distributions';
 import { REPOSITORY_PATHS } from '../../core/engine/repository';
 import { PACKAGES_OF_INTEREST, type SoftwareFacts } from '../../core/engine/software';
 import { StepError } from '../../core/errors';
+import { megabytesOf } from '../../core/hosts/numbers';
 import { type SshConnection } from '../../core/ssh/session';
 import { installFindings } from '../../core/swarm/preflight/findings';
 import script from './facts.sh';
@@ -16,7 +17,8 @@ export interface MachineFacts extends SoftwareFacts {
   isRunning: boolean;
   /** A change was interrupted before the engine had applied it. */
   isRestartDue: boolean;
-  diskFreeMegabytes: number;
+  /** Undefined if it is unknown. */
+  diskFreeMegabytes?: number;
   /** Packages that are excluded from updates. */
   heldPackages: string[];
   /** Packages that an interrupted installation has left incomplete. */
@@ -69,7 +71,7 @@ export function parseFacts(output: string): MachineFacts {
     hasDocker: get('dockerd') !== '',
     isRunning: get('running') === 'yes',
     isRestartDue: get('restartDue') !== '',
-    diskFreeMegabytes: Number(get('diskFreeMegabytes')),
+    diskFreeMegabytes: megabytesOf(get('diskFreeKilobytes')),
     packages: Object.fromEntries(installed.map(({ name, version }) => [name, version])),
     heldPackages: [
       ...installed.filter(({ selection }) => selection === 'hold').map(({ name }) => name),

@@ -3,7 +3,7 @@
 # nothing. Plain POSIX shell, as bash may not be installed yet. Starts few processes, as each is slow on a small board.
 # FEATURES: kernel features to check, as module:KERNEL_CONFIGURATION_OPTION; without a module if there is none. SOCKETS:
 # ports that have to be free, as protocol:port:hexadecimal. NAMES: host names to resolve. DATA_ROOT: the data folder of
-# Docker. Runs after own-connection.sh.
+# Docker. Runs after own-connection.sh. A probe that fails prints an empty value, or `unknown.<probe>=`.
 set -u
 PATH=$PATH:/usr/sbin:/sbin
 newline='
@@ -17,6 +17,7 @@ features() {
   # shellcheck disable=SC2086 # a list of modules
   loadable=$(modprobe --all --quiet --show-depends $modules 2>/dev/null)
   configured=$(configuration | grep -E "^CONFIG_($options)=y$")
+  if [ -z "$configured" ] && ! command -v modprobe >/dev/null; then echo unknown.features= && return; fi
   for pair in $FEATURES; do feature "${pair%%:*}" "${pair#*:}"; done
 }
 
@@ -62,15 +63,16 @@ sockets() {
       next
     }
     /^\/proc\// { folder = substr($0, 1, length($0) - length("/fd:")); next }
-    match($0, /socket:\[[0-9]+/) { process[substr($0, RSTART + 8, RLENGTH - 8)] = folder }
+    match($0, /socket:\[[0-9]+/) { process[substr($0, RSTART + 8, RLENGTH - 8)] = folder; isListed = 1 }
     END {
+      if (taken && !isListed) exit 1
       for (i = 1; i <= taken; i++) {
         owner = "kernel"
         if (inode[i] in process) { file = process[inode[i]] "/comm"; getline owner <file; close(file) }
         print "port." port[i] "=" owner
       }
     }
-  ' $tables -
+  ' $tables - && [ -n "$tables" ] || echo unknown.ports=
 }
 
 # Prints the available controllers of control groups, version 2 or 1.
@@ -85,20 +87,23 @@ control_groups() {
   fi
 }
 
-# Prints the names that can't be resolved. Looks them up at the same time.
+# Prints the names that can't be resolved: getent ends with 2 then, or timeout with 124. Looks them up at the same time.
 names() {
-  command -v getent >/dev/null || return
   for name in $NAMES; do
-    { timeout 5 getent ahosts "$name" >/dev/null || echo "notFound.$name="; } &
+    {
+      timeout 5 getent ahosts "$name" >/dev/null 2>&1
+      case $? in 0) ;; 2 | 124) echo "notFound.$name=" ;; *) echo unknown.names= ;; esac
+    } &
   done
   wait
 }
 
-# free_under FOLDER: prints the free megabytes of the disk that contains the folder, or would contain it.
+# free_under FOLDER: prints the free kilobytes of the disk that contains the folder, or would contain it.
 free_under() {
   folder=$1
   until [ -d "$folder" ]; do folder=${folder%/*} folder=${folder:-/}; done
-  df -Pm "$folder" 2>/dev/null | { read -r _ && read -r _ _ _ free _ && echo "$free"; }
+  # The df of uutils, which Ubuntu has since 25.10, knows no -m.
+  df -Pk "$folder" 2>/dev/null | { read -r _ && read -r _ _ _ free _ && echo "$free"; }
 }
 
 # Checks whether the machine is a manager, by its certificate, which also works while its engine is stopped.
@@ -108,7 +113,11 @@ swarm_role() {
     root=$(sed -n 's/.*"data-root" *: *"\([^"]*\)".*/\1/p' /etc/docker/daemon.json)
   certificate=${root:-/var/lib/docker}/swarm/certificates/swarm-node.crt
   [ -r "$certificate" ] || return
-  ! grep -v '^-' "$certificate" | base64 -d 2>/dev/null | LC_ALL=C grep -q swarm-manager || echo managesSwarm=yes
+  case $(grep -v '^-' "$certificate" | base64 -d 2>/dev/null | LC_ALL=C tr -cd 'a-z-') in
+    *swarm-manager*) echo managesSwarm=yes ;;
+    *swarm-worker*) ;;
+    *) echo unknown.role= ;;
+  esac
 }
 
 # has PROGRAM...: prints those of the programs that are installed.
@@ -116,18 +125,18 @@ has() { for program in "$@"; do ! command -v "$program" >/dev/null || printf '%s
 
 read -r kernel </proc/sys/kernel/osrelease
 echo "kernel=$kernel"
-printf 'architecture=' && uname -m
-printf 'user=' && id -u
+printf 'architecture=' && uname -m || echo
+printf 'user=' && id -u || echo
 # shellcheck source=/dev/null
 [ ! -r /etc/os-release ] || . /etc/os-release
 echo "distribution=${ID-linux} ${VERSION_ID-}"
 printf 'programs=' && has dockerd apt-get dnf perl python3 /usr/libexec/platform-python && echo
-printf 'clock=' && date +%s
-echo "diskFreeMegabytes=$(free_under /var/lib)"
-echo "dataRootFreeMegabytes=$(free_under "$DATA_ROOT")"
+printf 'clock=' && date +%s || echo
+echo "diskFreeKilobytes=$(free_under /var/lib)"
+echo "dataRootFreeKilobytes=$(free_under "$DATA_ROOT")"
 ssh_connection | { read -r _ _ _ port && echo "sshPort=$port"; }
 # Prints lines such as `2: eth0    inet 10.0.0.2/24 …`, without a key.
-ip -oneline address show up 2>/dev/null
+ip -oneline address show up 2>/dev/null || echo unknown.addresses=
 control_groups
 [ ! -r /etc/resolv.conf ] || while read -r word value _; do
   [ "$word" != nameserver ] || echo "nameServer=$value"

@@ -1,5 +1,5 @@
 /** Collects the state of a machine. */
-import { DEFAULT_PORT } from '../../core/ssh/connection';
+import { megabytesOf, wholeNumber } from '../../core/hosts/numbers';
 import ownConnection from '../../core/ssh/own-connection.sh';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
@@ -59,24 +59,27 @@ export function parseLook(output: string, times: { sentAt: number; answeredAt: n
   const under = (prefix: string): [string, string][] =>
     [...values].filter(([key]) => key.startsWith(prefix)).map(([key, value]) => [key.slice(prefix.length), value]);
   const portOwners = new Map(under('port.').map(([port, owner]) => [port.replace(':', '/'), owner]));
+  const isKnown = (probe: string): boolean => !values.has(`unknown.${probe}`);
+  // If Docker keeps its certificate in another folder, its port shows the role.
+  const managesSwarm = values.has('managesSwarm') || portOwners.get('tcp/2377') === 'dockerd';
+  const [user, clock] = [wholeNumber(get('user')), wholeNumber(get('clock'))];
   return {
     kernel: get('kernel'),
-    architecture: get('architecture'),
+    architecture: get('architecture') || undefined,
     distribution: get('distribution'),
-    isRoot: get('user') === '0',
+    isRoot: user === undefined ? undefined : user === 0,
     programs: new Set(splitWords(get('programs')).map((program) => program.split('/').pop() ?? '')),
-    clockAheadSeconds: clockAhead(Number(get('clock')), times),
-    diskFreeMegabytes: Number(get('diskFreeMegabytes')),
-    dataRootFreeMegabytes: Number(get('dataRootFreeMegabytes')),
-    sshPort: Number(get('sshPort')) || DEFAULT_PORT,
-    addresses: parseAddresses(output),
+    clockAheadSeconds: clock === undefined ? undefined : clockAhead(clock, times),
+    diskFreeMegabytes: megabytesOf(get('diskFreeKilobytes')),
+    dataRootFreeMegabytes: megabytesOf(get('dataRootFreeKilobytes')),
+    sshPort: wholeNumber(get('sshPort')),
+    addresses: isKnown('addresses') ? parseAddresses(output) : undefined,
     controlGroups: controlGroups(under('cgroups.')),
     hasNameServer: values.has('nameServer'),
-    namesNotFound: under('notFound.').map(([name]) => name),
-    portOwners,
-    // If Docker keeps its certificate in another folder, its port shows the role.
-    managesSwarm: values.has('managesSwarm') || portOwners.get('tcp/2377') === 'dockerd',
-    features: new Map(under('feature.')) as Map<string, FeatureState>,
+    namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,
+    portOwners: isKnown('ports') ? portOwners : undefined,
+    managesSwarm: managesSwarm || (isKnown('role') ? false : undefined),
+    features: isKnown('features') ? (new Map(under('feature.')) as Map<string, FeatureState>) : undefined,
   };
 }
 

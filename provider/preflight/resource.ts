@@ -213,7 +213,12 @@ function describeState(
   state: MachineState,
 ): Pick<LookedAt, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution'> {
   const { sshPort, kernel: kernelVersion, distribution } = state;
-  return { sshPort, kernelVersion, architecture: dockerArchitecture(state), distribution };
+  return {
+    ...(sshPort !== undefined && { sshPort }),
+    kernelVersion,
+    architecture: dockerArchitecture(state),
+    distribution,
+  };
 }
 
 /** Checks addresses that were outputs of other resources in the program, before any machine is changed. */

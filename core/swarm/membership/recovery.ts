@@ -10,8 +10,9 @@ export interface Survivor {
   group: readonly string[];
   /**
    * Index of the last Raft log entry that it knows to be committed. Up to this entry, all managers have the same log.
+   * Undefined if the log can't be read.
    */
-  commit: number;
+  commit?: number;
   /** True if autolock is on, so that its keys are encrypted on disk. */
   autolock: boolean;
 }
@@ -47,6 +48,11 @@ export function planRecovery(survivors: readonly [Survivor, ...Survivor[]]): Rec
       fix: `start the managers that are down; if they are lost for good, see ${page('quorum.md')}`,
     };
   }
-  const newest = survivors.reduce((best, other) => (other.commit > best.commit ? other : best));
+  const unread = survivors.filter(({ commit }) => commit === undefined).map(({ name }) => name);
+  if (survivors.length > 1 && unread.length > 0) {
+    const cause = `${reason}; it is unknown which of ${names} has the newest state: the log of ${unread.join(', ')} can't be read`;
+    return { allowed: false, cause, fix: `start the managers that are down, or recover by hand: ${page('quorum.md')}` };
+  }
+  const newest = survivors.reduce((best, other) => ((other.commit ?? 0) > (best.commit ?? 0) ? other : best));
   return { allowed: true, on: newest.name, reason };
 }

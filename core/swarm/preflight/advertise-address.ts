@@ -23,14 +23,18 @@ const GIVE_ONE = 'set `address` of the node to the address that the other nodes 
  * 3. its only address, ignoring bridges of Docker and virtual machines; IPv4 is preferred to IPv6.
  *
  * Only chooses an address that the machine has, and never one of several equally good ones.
+ * @param addresses undefined if they are unknown
  * @param sshHost address or host name of the SSH server; a host name is ignored
  * @param former the address that was chosen before
  */
 export function chooseAdvertiseAddress(
-  addresses: readonly InterfaceAddress[],
+  addresses: readonly InterfaceAddress[] | undefined,
   sshHost: string,
   former?: string,
 ): AddressChoice {
+  if (!addresses && former !== undefined) return { address: former };
+  if (!addresses)
+    return { cause: 'its addresses are unknown: `ip address` failed', fix: `install iproute2, or ${GIVE_ONE}` };
   const usable = addresses.filter(isUsable);
   const kept = [former, sshHost].find((wanted) => wanted !== undefined && usable.some(at(wanted)));
   if (kept !== undefined) return { address: canonicalAddress(kept) };

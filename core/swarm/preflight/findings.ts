@@ -45,17 +45,46 @@ export function machineFindings(
     ...portFindings(role, state, settings),
     ...publishedPortFindings(state, settings),
     ...nameFindings(state),
+    ...unknownFindings(state, settings),
   ].map((finding) => ({ machine: name, ...finding }));
   return [...facts, ...kernelFindings(name, state, settings), ...controlGroupFindings(name, state)];
 }
 
-/** Returns the architecture in Docker's spelling, if Docker supports it. */
-export function dockerArchitecture({ architecture }: Pick<MachineState, 'architecture'>): string {
+/** Returns the architecture in Docker's spelling, if Docker supports it; `unknown` if it is. */
+export function dockerArchitecture({ architecture = 'unknown' }: Pick<MachineState, 'architecture'>): string {
   return ARCHITECTURES[architecture] ?? architecture;
 }
 
+/** Returns one warning for all facts that are needed, but whose probes have failed. */
+function unknownFindings(state: MachineState, { dataRoot }: Plans): Facts[] {
+  const space = {
+    'free space under /var/lib (df)': state.diskFreeMegabytes,
+    ...(dataRoot !== undefined && { [`free space under ${dataRoot} (df)`]: state.dataRootFreeMegabytes }),
+  };
+  const facts = {
+    'user (id)': state.isRoot,
+    'architecture (uname)': state.architecture,
+    'clock (date)': state.clockAheadSeconds,
+    ...(!hasDocker(state) && space),
+    'ports in use (ls, awk)': state.portOwners,
+    'name resolution (timeout, getent)': state.namesNotFound,
+    'role in an existing swarm (base64)': state.managesSwarm,
+    'kernel features (modprobe)': state.features,
+  };
+  const unknown = Object.entries(facts).flatMap(([name, value]) => (value === undefined ? [name] : []));
+  if (unknown.length === 0) return [];
+  return [
+    {
+      severity: 'warning',
+      what: `unknown: ${unknown.join(', ')}`,
+      why: 'a problem there would only be noticed later',
+      fix: 'check that these programs are installed and work',
+    },
+  ];
+}
+
 function rootFindings({ isRoot }: MachineState): Facts[] {
-  if (isRoot) return [];
+  if (isRoot !== false) return [];
   return [
     {
       severity: 'error',
@@ -67,6 +96,7 @@ function rootFindings({ isRoot }: MachineState): Facts[] {
 }
 
 function architectureFindings(state: MachineState, { architecture: wanted }: PreflightSettings): Facts[] {
+  if (state.architecture === undefined) return [];
   const found = dockerArchitecture(state);
   if (wanted !== undefined && wanted !== found) {
     const why = `machines.architecture of the environment is ${wanted}`;
@@ -104,8 +134,8 @@ function dataRootFindings({ dataRootFreeMegabytes }: MachineState, { dataRoot }:
   return dataRoot === undefined ? [] : spaceFindings(dataRoot, dataRootFreeMegabytes);
 }
 
-function spaceFindings(folder: string, freeMegabytes: number): Facts[] {
-  if (freeMegabytes >= NEEDED_DISK_MEGABYTES) return [];
+function spaceFindings(folder: string, freeMegabytes: number | undefined): Facts[] {
+  if (freeMegabytes === undefined || freeMegabytes >= NEEDED_DISK_MEGABYTES) return [];
   return [
     {
       severity: 'error',
@@ -148,12 +178,12 @@ const PROGRAM_NAMES: Partial<Record<string, string>> = {
 
 /** Returns the program that uses a port, unless it is Docker, or the kernel's own VXLAN interfaces. */
 function takenBy(port: string, { portOwners }: MachineState): string[] {
-  const owner = portOwners.get(port);
+  const owner = portOwners?.get(port);
   if (owner === undefined || owner === 'dockerd' || owner === 'kernel') return [];
   return [PROGRAM_NAMES[owner] ?? owner];
 }
 
-function nameFindings({ hasNameServer, namesNotFound }: MachineState): Facts[] {
+function nameFindings({ hasNameServer, namesNotFound = [] }: MachineState): Facts[] {
   if (namesNotFound.length > 0) {
     return [
       {

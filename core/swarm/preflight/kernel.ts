@@ -103,6 +103,7 @@ export function kernelFindings(
   { kernel, features, programs }: MachineState,
   settings: PreflightSettings,
 ): Finding[] {
+  if (!features) return [];
   const isThere = (name: string): boolean => (features.get(name) ?? 'missing') !== 'missing';
   const missing = needsOf(settings).filter(
     ({ anyOf, partOf }) => !anyOf.some((set) => set.every(isThere)) && (partOf === undefined || isThere(partOf)),

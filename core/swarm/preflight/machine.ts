@@ -43,36 +43,36 @@ export type SwarmPort = string;
 /** `unknown`: the feature can only be built in, and the kernel's configuration can't be read. */
 export type FeatureState = 'loaded' | 'available' | 'builtin' | 'missing' | 'unknown';
 
-/** The inspected state of a machine. */
+/** The inspected state of a machine. A fact is undefined if its probe has failed. */
 export interface MachineState {
   kernel: string;
   /** Output of `uname -m`. */
-  architecture: string;
+  architecture?: string;
   /** `debian 13`, from /etc/os-release. */
   distribution: string;
-  isRoot: boolean;
+  isRoot?: boolean;
   /** The installed programs among those that were checked, without their folders. */
   programs: ReadonlySet<string>;
   /** Seconds that its clock is ahead of this computer's; 0 if the difference is too small to measure. */
-  clockAheadSeconds: number;
+  clockAheadSeconds?: number;
   /** Free space in /var/lib. */
-  diskFreeMegabytes: number;
+  diskFreeMegabytes?: number;
   /** Free space in the folder for Docker's data. */
-  dataRootFreeMegabytes: number;
+  dataRootFreeMegabytes?: number;
   /** Port of its SSH server inside its own network. */
-  sshPort: number;
-  addresses: readonly InterfaceAddress[];
+  sshPort?: number;
+  addresses?: readonly InterfaceAddress[];
   /** Undefined if there are no control groups. */
   controlGroups?: { version: 1 | 2; controllers: ReadonlySet<string> };
   hasNameServer: boolean;
   /** Host names that it couldn't resolve. */
-  namesNotFound: readonly string[];
+  namesNotFound?: readonly string[];
   /** The program that uses a port that the swarm or a service needs: name of a process, or `kernel`. */
-  portOwners: ReadonlyMap<string, string>;
+  portOwners?: ReadonlyMap<string, string>;
   /** True if it is already a manager of a swarm. */
-  managesSwarm: boolean;
+  managesSwarm?: boolean;
   /** By name of the module, or of the option if there is no module. */
-  features: ReadonlyMap<string, FeatureState>;
+  features?: ReadonlyMap<string, FeatureState>;
 }
 
 /** A machine of the environment. */

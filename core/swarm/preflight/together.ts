@@ -25,10 +25,9 @@ export function clockFindings(
   states: ReadonlyMap<string, MachineState>,
   concerned: ReadonlySet<string> = new Set(states.keys()),
 ): Finding[] {
-  const clocks: Clock[] = [...states].map(([machine, { clockAheadSeconds: aheadSeconds }]) => ({
-    machine,
-    aheadSeconds,
-  }));
+  const clocks = [...states].flatMap(([machine, { clockAheadSeconds: aheadSeconds }]): Clock[] =>
+    aheadSeconds === undefined ? [] : [{ machine, aheadSeconds }],
+  );
   const all = [{ machine: THIS_COMPUTER, aheadSeconds: 0 }, ...clocks];
   const right = medianOf(all.map(({ aheadSeconds }) => aheadSeconds));
   return all
@@ -117,6 +116,7 @@ export function secondSwarm(
 export function mixedArchitectures(states: ReadonlyMap<string, MachineState>): Finding[] {
   const machines = new Map<string, string[]>();
   for (const [name, state] of states) {
+    if (state.architecture === undefined) continue;
     const architecture = dockerArchitecture(state);
     machines.set(architecture, [...(machines.get(architecture) ?? []), name]);
   }

@@ -4,14 +4,20 @@
 # settings are used.
 begin 'check the host'
 
+# Two digests that are unknown must not count as equal.
+NO_DIGEST=unknown\ digest
+
 # show_setting PATH FOUND WANTED: prints a setting, separated by tabs; nothing if it neither exists nor is wanted.
-show_setting() { [ -z "$2$3" ] || printf '%s\t%s\t%s\n' "$1" "${2//[$'\t\n']/ }" "${3//[$'\t\n']/ }"; }
+show_setting() {
+  [ "$3" != "$NO_DIGEST" ] || stop "it is unknown whether $1 is set up: sha256sum failed" 'check that sha256sum works'
+  [ -z "$2$3" ] || printf '%s\t%s\t%s\n' "$1" "${2//[$'\t\n']/ }" "${3//[$'\t\n']/ }"
+}
 
 # digest WORD TEXT: prints the word and a hash of the text; nothing for a blank text.
 digest() {
   local sum
   [[ $2 == *[![:space:]]* ]] || return 0
-  sum=$(sha256sum <<<"$2")
+  sum=$(sha256sum <<<"$2") || { echo "$NO_DIGEST" && return; }
   printf '%s %s' "$1" "${sum:0:12}"
 }
 

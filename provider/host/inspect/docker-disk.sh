@@ -12,7 +12,7 @@ mounted=$(findmnt --noheadings --output SOURCE "$DOCKER_DISK_MOUNT" 2>/dev/null 
 if [ -n "$mounted" ] && [ "$(readlink -f "$mounted")" = "$(readlink -f /dev/pulumi_swarm/docker)" ]; then
   disk=$(vgs --noheadings --options pv_name pulumi_swarm 2>/dev/null | xargs -r readlink -f || true)
   found="$disk $(findmnt --noheadings --output FSTYPE "$DOCKER_DISK_MOUNT" | tail -n 1)"
-  unused=$(unused_mib "$disk" || true)
+  unused=$(unused_mib "$disk") || unused='' found+=', size unknown'
   [ "${unused:-0}" -le "$slack" ] || found+=", $unused MiB of it unused"
   [ -e /etc/systemd/system/docker.service.d/pulumi-swarm-disk.conf ] || found+=' until the next boot'
 fi

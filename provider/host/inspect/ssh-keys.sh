@@ -10,6 +10,12 @@ key_of() {
     setpriv --reuid="$(id -u "$1")" --regid="$(id -g "$1")" --clear-groups bash --norc -s
 }
 
+# key_state USER: a home folder on another server may not answer.
+key_state() {
+  local key
+  if key=$(key_of "$1"); then digest key "$key"; else echo unknown; fi
+}
+
 users=() former=()
 [ -z "$SSH_USERS" ] || mapfile -t users <<<"$SSH_USERS"
 [ ! -e "$record" ] || mapfile -t -s 1 former <"$record"
@@ -17,9 +23,9 @@ mapfile -t public_keys <<<"$SSH_PUBLIC_KEYS"
 mapfile -t private_keys <<<"$SSH_PRIVATE_KEYS"
 for index in "${!users[@]}"; do
   wanted=$(base64 -d <<<"${private_keys[index]}" && printf '%s\n' "from=\"$SSH_FROM\" ${public_keys[index]}" "$SSH_CONFIG")
-  show_setting "sshKeys.${users[index]}" "$(digest key "$(key_of "${users[index]}")")" "$(digest key "$wanted")"
+  show_setting "sshKeys.${users[index]}" "$(key_state "${users[index]}")" "$(digest key "$wanted")"
 done
 for user in "${former[@]}"; do
-  [[ " ${users[*]} " == *" $user "* ]] || show_setting "sshKeys.$user" "$(digest key "$(key_of "$user")")" ''
+  [[ " ${users[*]} " == *" $user "* ]] || show_setting "sshKeys.$user" "$(key_state "$user")" ''
 done
 show_setting sshKeys "$(digest 'keys of hosts' "$(block /etc/ssh/ssh_known_hosts)")" "$(digest 'keys of hosts' "$SSH_KNOWN_HOSTS")"

@@ -11,21 +11,21 @@ disk=$(readlink -f "$DOCKER_DISK")
 # first_data DISK: prints the first position with data among 64 samples of 1 MiB, evenly spread over the disk.
 first_data() {
   local size mib=1048576 sample at
-  size=$(blockdev --getsize64 "$1")
+  size=$(blockdev --getsize64 "$1") || return
   for ((sample = 0; sample < 64; sample++)); do
     at=$(((size - mib) * sample / 63))
     cmp --quiet --bytes=$mib --ignore-initial="$at:0" "$1" /dev/zero || { echo "$at" && return; }
   done
 }
 
-# found_on DISK: prints the contents of a disk; nothing for an empty one.
+# found_on DISK: prints the contents of a disk; nothing for an empty one. Fails if one of its probes does.
 found_on() {
   local data
-  lsblk --noheadings --list --output NAME,TYPE,FSTYPE,MOUNTPOINT "$1" | sed 1d | sed 's/^/holds /; s/  */ /g; s/ $//'
-  lsblk --noheadings --nodeps --output MOUNTPOINT "$1" | sed -n 's/^ *\(.\+\)/mounted at \1/p'
-  find "/sys/class/block/${1##*/}/holders" -mindepth 1 -printf 'used by %f\n'
-  wipefs --noheadings --output TYPE,OFFSET "$1" | sed 's/  */ at /; s/^/signature of /'
-  data=$(first_data "$1")
+  lsblk --noheadings --list --output NAME,TYPE,FSTYPE,MOUNTPOINT "$1" | sed 1d | sed 's/^/holds /; s/  */ /g; s/ $//' &&
+    lsblk --noheadings --nodeps --output MOUNTPOINT "$1" | sed -n 's/^ *\(.\+\)/mounted at \1/p' &&
+    find "/sys/class/block/${1##*/}/holders" -mindepth 1 -printf 'used by %f\n' &&
+    wipefs --noheadings --output TYPE,OFFSET "$1" | sed 's/  */ at /; s/^/signature of /' &&
+    data=$(first_data "$1") || return
   [ -z "$data" ] || printf 'data in the MiB from byte %s on\n' "$data"
 }
 
@@ -33,7 +33,7 @@ disks() {
   lsblk --noheadings --nodeps --paths --output NAME,SIZE,TYPE | awk '$3 == "disk" { print $1 " (" $2 ")" }' | paste -sd ,
 }
 
-is_empty() { [ -z "$(ls -A "$1" 2>/dev/null)" ]; }
+is_empty() { [ ! -e "$1" ] || [ -z "$(ls -A "$1" || echo unknown)" ]; }
 
 # check_folder_empty FOLDER: fails if the mount would hide existing data of Docker.
 check_folder_empty() {
@@ -45,7 +45,8 @@ this again, then copy the data back; or remove dockerDisk from the environment f
 make_volume() {
   local found
   [ -b "$disk" ] || stop "there is no disk $DOCKER_DISK" "choose one of: $(disks)"
-  found=$(found_on "$disk" | sort -u | paste -sd ';' | sed 's/;/; /g')
+  found=$(found_on "$disk" | sort -u | paste -sd ';' | sed 's/;/; /g') ||
+    stop "it is unknown whether $DOCKER_DISK is empty" 'check that lsblk, wipefs and blockdev can read it'
   [ -z "$found" ] || stop "$DOCKER_DISK is not empty: $found" "if nothing on it is needed, empty it by hand: wipefs --all $DOCKER_DISK \
 && blkdiscard --zeroout $DOCKER_DISK; else choose another disk"
   check_folder_empty "$DOCKER_DISK_MOUNT"
@@ -61,7 +62,9 @@ fill_disk() {
   [ -e "$volume" ] || lvcreate --quiet --quiet --yes --wipesignatures y --name docker --extents 100%FREE pulumi_swarm
   [ "$(vgs --noheadings --options vg_free_count pulumi_swarm | tr -d ' ')" = 0 ] ||
     lvextend --quiet --quiet --extents +100%FREE "$volume"
-  before=$(blkid --output value --match-tag TYPE "$volume" || true)
+  # Status 2 means that there is none.
+  before=$(blkid --output value --match-tag TYPE "$volume" || [ $? = 2 ]) ||
+    stop "it is unknown whether $volume has a file system" "check that this works: blkid $volume"
   case $before in
     '') "mkfs.$DOCKER_DISK_FILESYSTEM" -q "$volume" ;;
     "$DOCKER_DISK_FILESYSTEM") ;;

@@ -51,13 +51,13 @@ describe('a daemon.json that has Docker keep its data elsewhere', () => {
     const daemonFile = Buffer.from(JSON.stringify(found)).toString('base64');
     const facts = `${FACTS}dockerd=/usr/bin/dockerd\ndaemonFile=${daemonFile}\n`;
     const calls: string[] = [];
-    const exec = (command: string): Promise<ExecResult> => {
-      if (!command.startsWith('ls ')) return Promise.reject(new Error(GOES_ON));
-      calls.push(command);
-      const there = certificates.filter((path) => command === `ls ${path}${CERTIFICATE}`);
-      return Promise.resolve({ ...done, stdout: there.join('\n') });
+    const run = (_step: string, command: string): Promise<string> => {
+      const [, file] = /^for file in (\S+);/.exec(command) ?? [];
+      if (file === undefined) return Promise.resolve(facts);
+      calls.push(file);
+      return Promise.resolve(certificates.filter((path) => file === path + CERTIFICATE).join('\n'));
     };
-    const ssh = { machine: 'node1', exec, run: () => Promise.resolve(facts) } as unknown as SshConnection;
+    const ssh = { machine: 'node1', exec: () => Promise.reject(new Error(GOES_ON)), run } as unknown as SshConnection;
     const access = { ssh: () => Promise.resolve(ssh) } as unknown as Access;
     const inputs = { name: 'node1', connection: { host: 'node1' }, daemon: { ...wanted } };
     const change = convergeEngine(access, new EngineUpdater(access, new RollingUpdate()), inputs, contextOf('dev'));
@@ -74,7 +74,7 @@ describe('a daemon.json that has Docker keep its data elsewhere', () => {
   });
 
   it('is taken by a machine that is in none', async () => {
-    expect(await tryOut(GOES_ON, {}, { 'data-root': '/srv/docker' })).toEqual([`ls '/var/lib/docker'${CERTIFICATE}`]);
+    expect(await tryOut(GOES_ON, {}, { 'data-root': '/srv/docker' })).toEqual([`'/var/lib/docker'${CERTIFICATE}`]);
   });
 
   it('is taken where the disk that Docker’s data is on has been mounted there', async () => {

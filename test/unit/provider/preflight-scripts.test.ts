@@ -1,13 +1,17 @@
 /** The script by which preflight looks at a machine, run for real: as root, in network namespaces of its own. */
 import { execFileSync } from 'node:child_process';
 import { release } from 'node:os';
+import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
+import { machineFindings } from '../../../core/swarm/preflight/findings';
 import { type MachineState, type Plans } from '../../../core/swarm/preflight/machine';
+import { clockFindings } from '../../../core/swarm/preflight/together';
 import { readState } from '../../../provider/preflight/machine-state';
 import { certificateOf } from '../../support/simulation/certificate';
-import { settings } from '../core/swarm/preflight/builders';
+import { fit, settings } from '../core/swarm/preflight/builders';
 
 const { signal } = new AbortController();
 
+const CERTIFICATES = '/var/lib/docker/swarm/certificates';
 const MANAGER = certificateOf('a'.repeat(25), 'b'.repeat(25));
 /** As much of one as tells its role. */
 const WORKER = `-----BEGIN CERTIFICATE-----\n${Buffer.from('swarm-worker').toString('base64')}\n-----END CERTIFICATE-----`;
@@ -29,7 +33,7 @@ describe('the look at a machine', () => {
     expect(state).toMatchObject({ kernel: release(), isRoot: true, clockAheadSeconds: 0, portOwners: new Map() });
     expect(state.diskFreeMegabytes).toBeGreaterThan(0);
     expect(state.programs).toContain('perl');
-    expect(state.features.get('overlay')).toMatch(/^(loaded|available|builtin|missing)$/);
+    expect(state.features?.get('overlay')).toMatch(/^(loaded|available|builtin|missing)$/);
     expect(state.controlGroups?.controllers).toContain('memory');
   });
 
@@ -67,7 +71,39 @@ describe('the look at a machine', () => {
 
   it('tells the names that have no address there', async () => {
     const { namesNotFound } = await lookAfter('true', { names: ['localhost', 'nowhere.invalid', 'gone.invalid'] });
-    expect([...namesNotFound].sort()).toEqual(['gone.invalid', 'nowhere.invalid']);
+    expect(namesNotFound?.toSorted()).toEqual(['gone.invalid', 'nowhere.invalid']);
+  });
+
+  /** Returns commands that replace programs by a script. */
+  const replacing = (names: string, script: string): string =>
+    `mount -t tmpfs none /boot; for name in ${names}; do printf '#!/bin/sh\\n%s\\n' '${script}' >/boot/$name; done; ` +
+    'chmod +x /boot/*; export PATH=/boot:$PATH';
+
+  it('tells the free space with the df of uutils, which knows no -m', async () => {
+    const df = replacing('df', 'case $1 in -*m*) exit 1 ;; esac; exec /usr/bin/df "$@"');
+    const state = await lookAfter(`mount -t tmpfs -o size=7m none /var/lib; ${df}`);
+    expect(state.diskFreeMegabytes).toBe(7);
+  });
+
+  it('gives one warning and no false finding if its probes fail', async () => {
+    const certificate = `mount -t tmpfs none /var/lib; mkdir -p ${CERTIFICATES}; echo '${MANAGER}' >${CERTIFICATES}/swarm-node.crt`;
+    const broken = replacing('df id uname date ip awk timeout base64', 'exit 127');
+    const state = await lookAfter(`${certificate}; ${broken}; exec 2>/dev/null`, { names: ['localhost'] });
+    const machine = { ...state, programs: fit().programs, features: undefined, hasNameServer: true };
+    const findings = machineFindings({ name: 'node1', role: 'manager' }, machine, settings);
+    expect(findings.filter(({ what }) => !what.startsWith('control groups'))).toMatchObject([
+      {
+        severity: 'warning',
+        what:
+          'unknown: user (id), architecture (uname), clock (date), free space under /var/lib (df), ports in use (ls, awk), ' +
+          'name resolution (timeout, getent), role in an existing swarm (base64), kernel features (modprobe)',
+      },
+    ]);
+    expect(clockFindings(new Map([['node1', state]]))).toEqual([]);
+    expect(chooseAdvertiseAddress(state.addresses, 'node1')).toMatchObject({
+      cause: 'its addresses are unknown: `ip address` failed',
+    });
+    expect(chooseAdvertiseAddress(state.addresses, 'node1', '10.0.0.7')).toEqual({ address: '10.0.0.7' });
   });
 
   describe('tells how its kernel has what a swarm needs', () => {
@@ -89,7 +125,7 @@ describe('the look at a machine', () => {
       const configuration = ['NET=y', 'IP_VS_NFCT=y', 'VXLAN=y', 'VETH=m'].map((line) => `echo CONFIG_${line}`);
       const features = await featuresOf(configuration.join('; '));
       const names = ['ip_vs', 'xt_mark', 'xt_nat', 'vxlan', 'IP_VS_NFCT', 'veth', 'IP_VS_PROTO_TCP'];
-      expect(names.map((name) => `${name} ${features.get(name) ?? 'not told'}`)).toEqual([
+      expect(names.map((name) => `${name} ${features?.get(name) ?? 'not told'}`)).toEqual([
         ...['ip_vs loaded', 'xt_mark available', 'xt_nat builtin', 'vxlan builtin', 'IP_VS_NFCT builtin'],
         ...['veth missing', 'IP_VS_PROTO_TCP missing'],
       ]);
@@ -97,7 +133,7 @@ describe('the look at a machine', () => {
 
     it('and what its configuration alone would tell is unknown without that', async () => {
       const features = await featuresOf('exit 1');
-      expect([features.get('IP_VS_NFCT'), features.get('xt_nat'), features.get('vxlan')]).toEqual([
+      expect([features?.get('IP_VS_NFCT'), features?.get('xt_nat'), features?.get('vxlan')]).toEqual([
         ...['unknown', 'builtin', 'missing'],
       ]);
     });

@@ -20,6 +20,7 @@ remember() { { [ -s "$record.$1" ] || { echo "$2" >"$record.$1" && sync "$record
 require_room() {
   local free
   free=$(df --output=avail --block-size=1 "$2" | tail -n 1)
+  [[ $1/$free =~ ^[0-9]+/\ *[0-9]+$ ]] || stop "it is unknown whether $2 has enough room" 'check that df and du work there'
   [ "$1" -lt "$free" ] || stop "$(($1 / 1000000)) MB are needed, but $2 has only $((free / 1000000)) MB free" 'make room there'
 }
 
@@ -39,7 +40,8 @@ download() {
 # download_once SNAPSHOT SOURCE STAGE
 download_once() { [ -e "$record.fetched" ] || { download "$@" && note_step "$record.fetched" "$3"; }; }
 
-has_files() { [ -n "$(ls -A --ignore=lost+found --ignore=.restore "$1" 2>/dev/null)" ]; }
+# has_files FOLDER: also true if it can't be listed, as files that may be there must not be replaced without a copy.
+has_files() { [ -e "$1" ] && [ -n "$(ls -A --ignore=lost+found --ignore=.restore "$1" 2>/dev/null || echo unknown)" ]; }
 
 # copy_mode FROM TO
 copy_mode() { chown --reference="$1" "$2" && chmod --reference="$1" "$2"; }

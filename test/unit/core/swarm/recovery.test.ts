@@ -22,6 +22,13 @@ describe('a swarm that has lost quorum', () => {
     });
   });
 
+  it('is not recovered from one of several if it is unknown which knows most', () => {
+    expect(planRecovery([survivor(1, 5, { commit: undefined }), survivor(4, 5)])).toMatchObject({
+      cause: expect.stringContaining("the log of node1 can't be read") as string,
+    });
+    expect(planRecovery([survivor(1, 3, { commit: undefined })])).toMatchObject({ on: 'node1' });
+  });
+
   it('is left alone while a majority answers: it can elect a leader by itself', () => {
     expect(planRecovery([survivor(1, 3), survivor(2, 3)])).toMatchObject({
       cause:
@@ -56,7 +63,7 @@ it('whatever is left, one manager is chosen, which knows as much as any, and onl
       expect(plan.allowed).toBe(survivors.length < quorumOf(size) && survivors.every(({ autolock }) => !autolock));
       if (!plan.allowed) return;
       const chosen = survivors.filter(({ name }) => name === plan.on);
-      expect(chosen.map(({ commit }) => commit)).toEqual([Math.max(...survivors.map(({ commit }) => commit))]);
+      expect(chosen.map(({ commit }) => commit)).toEqual([Math.max(...survivors.map(({ commit = NaN }) => commit))]);
     }),
     { numRuns: 500 },
   );

@@ -37,6 +37,14 @@ describe('the restore of a volume', () => {
     return root.newest();
   };
 
+  it('says that the room is unknown if df fails, not that there is none', async () => {
+    const backup = backUp();
+    root.install('df', 'exit 1');
+    await expect(fetchVolume(root.ssh, 'today', backup, signal)).rejects.toThrow(
+      /it is unknown whether \S+ has enough room/,
+    );
+  });
+
   it('downloads while a container runs, replaces the files only without one, and only once', async () => {
     const backup = backUp();
     root.shell(`echo damaged >${VOLUME}/_data/table`);

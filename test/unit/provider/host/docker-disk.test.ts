@@ -210,3 +210,19 @@ mount --move $LOG/dev /dev
     expect([type, blkid('UUID')]).toEqual(['ext4', id]);
   });
 });
+
+it.each(['wipefs', 'lsblk', 'blockdev'])(
+  'leaves a disk alone if %s fails, as it is unknown whether it is empty',
+  (name) => {
+    root.install(name, 'exit 1');
+    expect(apply().stderr).toContain(`it is unknown whether ${disk} is empty`);
+    expect(root.log('made')).toEqual([]);
+  },
+);
+
+it('makes no file system if blkid fails, as there may be one', () => {
+  root.install('vgs', `case "$*" in *pv_name*) echo ${disk} ;; *) echo 0 ;; esac`);
+  root.install('blkid', 'exit 4');
+  expect(apply().stderr).toContain('it is unknown whether /dev/pulumi_swarm/docker has a file system');
+  expect(root.log('made').join()).not.toContain('mkfs');
+});

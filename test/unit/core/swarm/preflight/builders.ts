@@ -28,7 +28,7 @@ export function fit(changes: Partial<MachineState> = {}): MachineState {
 }
 
 /** All features there, but those. */
-export function featuresBut(...missing: string[]): MachineState['features'] {
+export function featuresBut(...missing: string[]): NonNullable<MachineState['features']> {
   const names = neededFeatures(encrypted).map(({ name }) => name);
   return new Map(names.map((name) => [name, missing.includes(name) ? 'missing' : 'available']));
 }
