@@ -19,11 +19,12 @@ export function hostSettings({ hosts, cluster, registries }: EnvironmentFile): H
   const authorities = Object.entries(registries).flatMap(([host, { certificateAuthority }]): [string, string][] =>
     certificateAuthority === undefined ? [] : [[host, certificateAuthority]],
   );
-  const { firewall, ...others } = hosts;
+  const { firewall, openSwarmPorts, ...others } = hosts;
   return {
     ...others,
     ...(authorities.length > 0 ? { registryAuthorities: Object.fromEntries(authorities) } : {}),
     ...(firewall ? { firewall: { ...firewall, dataPathPort } } : {}),
+    ...(openSwarmPorts ? { openSwarmPorts: { dataPathPort } } : {}),
   };
 }
 

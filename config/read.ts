@@ -121,6 +121,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       encryptedNetworks: found.encryptedNetworks,
       architecture: expectedArchitecture(entries),
       setupOpensPorts: entries.hosts.firewall && true,
+      setupOpensFirewalls: entries.hosts.openSwarmPorts,
       names: neededNames(entries, found.images),
       publishedPorts: found.meshPorts,
       dataRoot: unusualDataRoot(entries),

@@ -40,6 +40,8 @@ export class Host extends pulumi.ComponentResource {
   readonly engine: Engine;
   /** The resource with settings that depend on other hosts, if there are any. */
   readonly told?: pulumi.Resource;
+  /** The resource that opens the swarm's ports in the machine's firewall, if any does. */
+  readonly portsOpened?: pulumi.Resource;
 
   constructor(hostName: string, args: HostArgs, options?: ComponentOptions) {
     const name = resourceName(hostName, options);
@@ -53,10 +55,10 @@ export class Host extends pulumi.ComponentResource {
     const host = { name: machine.name, connection, ...(limits && { limits }) };
     const system = new HostResource(name, { ...host, ...parts }, { ...child, dependsOn: [preflight, ...after] });
     const setup = concerns.length > 0 ? this.run(name, concerns, limits, system) : system;
-    // A separate resource that nothing depends on: while this machine is down, other nodes can still be added and
-    // removed.
+    // A separate resource, which succeeds while this machine is down: other nodes can still be added and removed.
     if (memberParts) {
       this.told = new HostResource(name + MEMBERS_SUFFIX, { ...host, ...memberParts }, { ...child, dependsOn: setup });
+      if (memberParts.openSwarmPorts) this.portsOpened = this.told;
     }
     if (memberConcerns.length > 0)
       this.told = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.told ?? setup);

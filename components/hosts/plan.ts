@@ -35,6 +35,8 @@ export interface HostSettings {
   nfs?: NfsSettings;
   /** Rules for incoming connections. Default: none. */
   firewall?: FirewallSettings;
+  /** Opens the ports of the swarm to the other nodes in ufw or firewalld, where one is active. Default: no. */
+  openSwarmPorts?: HostParts['openSwarmPorts'];
 }
 
 /** Settings for a single host. */
@@ -84,12 +86,14 @@ export class HostPlan {
    */
   of({ name }: Machine, own: OwnSettings = {}): HostConcerns {
     const { entries = false, kernelModules = [], sysctl = {}, registryAuthorities = {}, firewall } = this.settings;
+    const { openSwarmPorts } = this.settings;
     const isServer = this.isServer(name);
     const folders = { nfs: this.sharedFolders(name) };
     const memberParts: HostParts = {
       ...(entries && { entries }),
       ...(this.keys.length > 0 && { sshKeys: this.keys }),
       ...(firewall && { firewall: this.firewallRules(firewall, isServer) }),
+      ...(openSwarmPorts && { openSwarmPorts }),
       ...(isServer && folders),
     };
     return {

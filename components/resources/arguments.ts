@@ -56,6 +56,12 @@ export interface HostFirewall {
   allow?: readonly AllowedTraffic[];
 }
 
+/** The ports of the swarm, to be opened to the other nodes in the ufw or firewalld of a host. */
+export interface OpenSwarmPorts {
+  /** UDP port of overlay networks. Default: 4789. */
+  dataPathPort?: number;
+}
+
 /** A folder that a host exports over NFS. */
 export interface NfsExport {
   /** Folder on the server. It is created if it is missing. */
@@ -322,6 +328,8 @@ export interface PreflightArgs {
   architecture?: pulumi.Input<string>;
   /** Whether setting up the machines opens the ports of the swarm to new nodes, so that a closed port is no error. Default: false. */
   setupOpensPorts?: pulumi.Input<boolean>;
+  /** Whether the hosts have `openSwarmPorts`. Connections to machines with an active ufw or firewalld are not tested then. Default: false. */
+  setupOpensFirewalls?: pulumi.Input<boolean>;
   /** Host names that machines must be able to resolve, such as those of registries. */
   names?: pulumi.Input<pulumi.Input<string>[]>;
   /** Ports that services publish on every node, such as `tcp/80`. */
@@ -360,6 +368,8 @@ export interface HostArgs {
   nfs?: NfsSettings;
   /** Firewall of the host. */
   firewall?: HostFirewall;
+  /** Opens the ports of the swarm in ufw or firewalld, if one is active. */
+  openSwarmPorts?: OpenSwarmPorts;
   /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
   members?: pulumi.Input<pulumi.Input<MemberHostArgs>[]>;
 }

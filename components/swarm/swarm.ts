@@ -69,7 +69,12 @@ export class Swarm extends pulumi.ComponentResource {
     this.clusterId = clusterId;
     // Without autolock there is no key, but a preview would show an unknown value.
     if (cluster?.spec?.autolock) this.unlockKey = unlockKey;
-    this.nodes = members.map((member) => this.join(member, managers, limits));
+    // firewalld rejects a connection to a closed port, and a join fails at once then.
+    const opened = members.flatMap(({ role, host }) => (role === 'manager' ? (host.portsOpened ?? []) : []));
+    this.nodes = members.map((member) => {
+      const own = member.host.portsOpened ? [member.host.portsOpened] : [];
+      return this.join({ ...member, after: [...(member.after ?? []), ...opened, ...own] }, managers, limits);
+    });
     const active = new Set(
       members.filter(({ availability = 'active' }) => availability === 'active').map(({ host }) => host.machine.name),
     );

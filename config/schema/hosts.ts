@@ -6,6 +6,7 @@ import { firewall } from './hosts/firewall';
 import { kernelModules, sysctl } from './hosts/kernel';
 import { network } from './hosts/network';
 import { nfs } from './hosts/nfs';
+import { openSwarmPorts } from './hosts/open-swarm-ports';
 import { packages } from './hosts/packages';
 import { sshKeys } from './hosts/ssh-keys';
 
@@ -23,5 +24,6 @@ export const hosts = z.strictObject({
   kernelModules: kernelModules.optional(),
   nfs: nfs.optional(),
   firewall: firewall.optional(),
+  openSwarmPorts: openSwarmPorts.optional(),
   dockerDisk: dockerDisk.optional(),
 });

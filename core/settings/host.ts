@@ -78,6 +78,12 @@ export const hostFirewall = object(
   ['policy'],
 );
 
+export const openSwarmPorts = object(
+  'OpenSwarmPorts',
+  'The ports of the swarm, to be opened to the other nodes in the ufw or firewalld of a host.',
+  { dataPathPort: hostFirewall.properties.dataPathPort },
+);
+
 export const nfsExport = object(
   'NfsExport',
   'A folder that a host exports over NFS.',
@@ -166,6 +172,11 @@ export const host = {
     sshKeys: setting(list(userKey), 'Users who can log in from every host to every other.', plain),
     nfs: setting(hostFolders, 'Folders to export and mount over NFS.', plain),
     firewall: setting(hostFirewall, 'Firewall of the host.', plain),
+    openSwarmPorts: setting(
+      openSwarmPorts,
+      'Opens the ports of the swarm in ufw or firewalld, if one is active.',
+      plain,
+    ),
     members: setting(
       list(memberHost),
       'All hosts, including this one. Default: the machines of the Preflight that this resource depends on.',

@@ -37,6 +37,7 @@ export const types: readonly NamedType[] = [
   host.memberHost,
   host.allowedTraffic,
   host.hostFirewall,
+  host.openSwarmPorts,
   host.nfsExport,
   host.nfsMount,
   host.nfsService,

@@ -122,6 +122,11 @@ export const preflight = {
       'Whether setting up the machines opens the ports of the swarm to new nodes, so that a closed port is no error.',
       { default: false },
     ),
+    setupOpensFirewalls: setting(
+      boolean,
+      'Whether the hosts have `openSwarmPorts`. Connections to machines with an active ufw or firewalld are not tested then.',
+      { default: false },
+    ),
     names: setting(list(text), 'Host names that machines must be able to resolve, such as those of registries.'),
     publishedPorts: setting(list(text), 'Ports that services publish on every node, such as `tcp/80`.'),
     dataRoot: setting(text, 'Folder where Docker stores its data.', { default: DATA_ROOT }),

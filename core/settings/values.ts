@@ -55,6 +55,12 @@ export interface HostFirewall {
   allow?: AllowedTraffic[];
 }
 
+/** The ports of the swarm, to be opened to the other nodes in the ufw or firewalld of a host. */
+export interface OpenSwarmPorts {
+  /** UDP port of overlay networks. Default: 4789. */
+  dataPathPort?: number;
+}
+
 /** A folder that a host exports over NFS. */
 export interface NfsExport {
   /** Folder on the server. It is created if it is missing. */
@@ -349,6 +355,8 @@ export interface PreflightInputs {
   architecture?: string;
   /** Whether setting up the machines opens the ports of the swarm to new nodes, so that a closed port is no error. Default: false. */
   setupOpensPorts?: boolean;
+  /** Whether the hosts have `openSwarmPorts`. Connections to machines with an active ufw or firewalld are not tested then. Default: false. */
+  setupOpensFirewalls?: boolean;
   /** Host names that machines must be able to resolve, such as those of registries. */
   names?: string[];
   /** Ports that services publish on every node, such as `tcp/80`. */
@@ -387,6 +395,8 @@ export interface HostInputs {
   nfs?: HostFolders;
   /** Firewall of the host. */
   firewall?: HostFirewall;
+  /** Opens the ports of the swarm in ufw or firewalld, if one is active. */
+  openSwarmPorts?: OpenSwarmPorts;
   /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
   members?: MemberHost[];
 }

@@ -71,6 +71,7 @@ function triedValues(parts: HostParts): Tried[] {
       [`sshKeys[${index}].publicKey`, publicKey, rules.oneLine],
     ]),
     ...firewallValues(parts.firewall),
+    ['openSwarmPorts.dataPathPort', parts.openSwarmPorts?.dataPathPort, rules.portOrRange],
     ...nfsValues(parts.nfs),
   ];
 }

@@ -1,4 +1,5 @@
 /** Describes the changes of a host for the preview. */
+import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { type Existing, type PreviewInputs } from '../protocol/resource';
 import { UNKNOWN, type Unknown } from '../protocol/values';
 import { changeLine } from '../shared/drift';
@@ -53,7 +54,7 @@ function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[N
 /** Returns the settings of a host by path, each as a text that changes whenever the setting does. */
 export function settingsOf({ nfs, firewall, ...parts }: HostParts): Places {
   const { hostname, packages = [], kernelModules = [], sysctl = {}, registryAuthorities = {}, ...others } = parts;
-  const { dockerDisk, entries, sshKeys = [] } = others;
+  const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = others;
   return {
     ...(hostname !== undefined && { hostname }),
     ...Object.fromEntries(packages.map((name) => [`packages.${name.replace(/ .*/, '')}`, 'installed'])),
@@ -66,6 +67,9 @@ export function settingsOf({ nfs, firewall, ...parts }: HostParts): Places {
     ...(entries && { entries: 'names and addresses of all hosts' }),
     ...Object.fromEntries(sshKeys.map(({ user, publicKey }) => [`sshKeys.${user}`, publicKey])),
     ...(firewall && firewall.policy !== 'none' && under('firewall', { ...firewall }, formatTraffic)),
+    ...(openSwarmPorts && {
+      openSwarmPorts: `open to the other nodes, with data path port ${openSwarmPorts.dataPathPort ?? DATA_PATH_PORT}`,
+    }),
     ...(nfs && nfsSettings(nfs)),
   };
 }

@@ -43,11 +43,11 @@ export function otherHostsDigest(
   inputs: PreviewInputs<HostInputs>,
   members: WithUnknowns<MemberHost[]> | undefined,
 ): string | Unknown | undefined {
-  const { name, entries, sshKeys, nfs, firewall } = inputs;
-  const plain = getResolved({ name, entries, nfs, firewall });
+  const { name, entries, sshKeys, nfs, firewall, openSwarmPorts } = inputs;
+  const plain = getResolved({ name, entries, nfs, firewall, openSwarmPorts });
   if (!plain) return UNKNOWN;
   const hasKeys = sshKeys === UNKNOWN || (sshKeys !== undefined && sshKeys.length > 0);
-  const settings = plain as Pick<HostInputs, 'name' | 'entries' | 'nfs' | 'firewall'>;
+  const settings = plain as SharedSettings;
   const interest = interestOf(settings, hasKeys);
   if (!interest || members === undefined) return undefined;
   if (members === UNKNOWN) return UNKNOWN;
@@ -68,16 +68,19 @@ interface Interest {
   select: (member: MemberHost) => unknown[];
 }
 
+/** The settings that may need data about other hosts. */
+type SharedSettings = Pick<HostInputs, 'name' | 'entries' | 'nfs' | 'firewall' | 'openSwarmPorts'>;
+
 /** Returns undefined if the host needs no data about others. */
 function interestOf(
-  { name, entries, nfs, firewall }: Pick<HostInputs, 'name' | 'entries' | 'nfs' | 'firewall'>,
+  { name, entries, nfs, firewall, openSwarmPorts }: SharedSettings,
   hasKeys: boolean,
 ): Interest | undefined {
   if (hasKeys) return { key: 'all', select: (member) => [member] };
   if (entries) return { key: 'names', select: ({ name: other, address }) => [[other, address]] };
   const isGuarded = firewall !== undefined && firewall.policy !== 'none';
   const isServer = nfs?.server === name && nfs.exports.some(({ clients }) => clients.includes('members'));
-  if (isGuarded || isServer) return { key: 'addresses', select: ({ address }) => [address] };
+  if (isGuarded || isServer || openSwarmPorts) return { key: 'addresses', select: ({ address }) => [address] };
   const servers = new Set(nfs?.mounts.map(({ server = nfs.server }) => server));
   servers.delete(name);
   servers.delete(undefined);

@@ -18,6 +18,7 @@ import inspectCertificates from './inspect/registry-certificates.sh';
 import inspectSshKeys from './inspect/ssh-keys.sh';
 import { type MemberHost } from './member-host';
 import { nfs, noNfs } from './nfs';
+import { inspectOpenPorts, openPorts } from './open-ports';
 import { packages } from './packages';
 import { type HostInputs, type PartName } from './properties';
 import { registryCertificates } from './registry-certificates';
@@ -71,6 +72,7 @@ export function partsOf(inputs: HostInputs, members: readonly MemberHost[]): Par
         ? noFirewall
         : firewall({ dataPathPort: DATA_PATH_PORT, allow: [], ...rules, policy, members: addresses }),
     ]),
+    ...part('openSwarmPorts', inputs.openSwarmPorts, inspectOpenPorts, (ports) => [openPorts(ports, name, members)]),
     ...part('nfs', inputs.nfs, nfsPaths + inspectNfs, (settings) => [
       settings.exports.length + settings.mounts.length === 0 ? noNfs : nfs(settings, name, members, settings.service),
     ]),

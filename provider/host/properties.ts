@@ -14,6 +14,7 @@ export const PART_NAMES = [
   'entries',
   'sshKeys',
   'firewall',
+  'openSwarmPorts',
   'nfs',
 ] as const satisfies readonly (keyof HostInputs)[];
 

@@ -5,6 +5,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { type AddressChoice } from '../../core/swarm/preflight/advertise-address';
 import { swarmPorts, type Finding, type MachineState } from '../../core/swarm/preflight/machine';
 import {
+  firewallFindings,
   probesOf,
   reachabilityFindings,
   type Member,
@@ -73,7 +74,8 @@ class ConnectionCheck {
           const process = await ReachProcess.start(ssh, command, this.signal);
           this.processes.set(name, process);
           const taken = await process.listen(token, seconds, swarmPorts(role, this.settings));
-          this.members.push({ name, address, role, isNew, taken });
+          const device = state.addresses?.find((one) => one.address === address)?.interface;
+          this.members.push({ name, address, role, isNew, taken, firewalls: state.firewalls, device });
         }),
       ),
     );
@@ -92,7 +94,11 @@ class ConnectionCheck {
         }),
       ),
     );
-    return [...reachabilityFindings(probes, failures, this.settings), ...this.notes];
+    return [
+      ...reachabilityFindings(probes, failures, this.settings),
+      ...firewallFindings(this.members, failures, this.settings),
+      ...this.notes,
+    ];
   }
 
   close(): void {

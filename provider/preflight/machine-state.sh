@@ -3,7 +3,8 @@
 # nothing. Plain POSIX shell, as bash may not be installed yet. Starts few processes, as each is slow on a small board.
 # FEATURES: kernel features to check, as module:KERNEL_CONFIGURATION_OPTION; without a module if there is none. SOCKETS:
 # ports that have to be free, as protocol:port:hexadecimal. NAMES: host names to resolve. DATA_ROOT: the data folder of
-# Docker. Runs after own-connection.sh. A probe that fails prints an empty value, or `unknown.<probe>=`.
+# Docker. Runs after own-connection.sh and active-firewalls.sh.
+# A probe that fails prints an empty value, or `unknown.<probe>=`.
 set -u
 PATH=$PATH:/usr/sbin:/sbin
 newline='
@@ -131,6 +132,7 @@ printf 'user=' && id -u || echo
 [ ! -r /etc/os-release ] || . /etc/os-release
 echo "distribution=${ID-linux} ${VERSION_ID-}"
 printf 'programs=' && has dockerd apt-get dnf perl python3 /usr/libexec/platform-python && echo
+printf 'firewalls=' && active_firewalls && echo
 printf 'clock=' && date +%s || echo
 echo "diskFreeKilobytes=$(free_under /var/lib)"
 echo "dataRootFreeKilobytes=$(free_under "$DATA_ROOT")"

@@ -1,4 +1,5 @@
 /** Collects the state of a machine. */
+import { activeFirewallsScript, FIREWALLS } from '../../core/hosts/firewalls';
 import { megabytesOf, wholeNumber } from '../../core/hosts/numbers';
 import ownConnection from '../../core/ssh/own-connection.sh';
 import { type SshConnection } from '../../core/ssh/session';
@@ -23,7 +24,7 @@ export async function readState(
 ): Promise<MachineState> {
   const sentAt = Date.now() / 1000;
   const output = await ssh.run('checking the machine', RUN_STDIN, {
-    stdin: `${variables(questions)}\n${ownConnection}${script}`,
+    stdin: `${variables(questions)}\n${ownConnection}${activeFirewallsScript}${script}`,
     timeoutSeconds: 60,
     signal,
   });
@@ -74,6 +75,7 @@ export function parseLook(output: string, times: { sentAt: number; answeredAt: n
     dataRootFreeMegabytes: megabytesOf(get('dataRootFreeKilobytes')),
     sshPort: wholeNumber(get('sshPort')),
     addresses: isKnown('addresses') ? parseAddresses(output) : undefined,
+    firewalls: FIREWALLS.filter((name) => splitWords(get('firewalls')).includes(name)),
     controlGroups: controlGroups(under('cgroups.')),
     hasNameServer: values.has('nameServer'),
     namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,

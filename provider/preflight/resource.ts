@@ -127,7 +127,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     before: PreflightOutputs | undefined,
     context: OperationContext,
   ): Promise<PreflightOutputs> {
-    const { machines, setupOpensPorts = false, names, publishedPorts, dataRoot } = inputs;
+    const { machines, setupOpensPorts = false, setupOpensFirewalls, names, publishedPorts, dataRoot } = inputs;
     const settings = settingsOf(inputs);
     const newOnes = machinesToCheck(inputs, before);
     const found = new Map(Object.entries(before?.found ?? {}));
@@ -136,7 +136,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
         this.access,
         machines.map((machine) => withPreviousAddress(machine, before)),
         newOnes,
-        { ...settings, setupOpensPorts, names, publishedPorts, dataRoot },
+        { ...settings, setupOpensPorts, setupOpensFirewalls, names, publishedPorts, dataRoot },
         context,
       );
       this.judge(machines, findings, context);

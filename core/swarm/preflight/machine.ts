@@ -1,4 +1,5 @@
 /** Types of preflight: the inspected state of a machine, and the findings. */
+import { type Firewall } from '../../hosts/firewalls';
 import { type InterfaceAddress } from './advertise-address';
 
 /** `error`: the machine can't be a node. `warning`: it can, with restrictions. `note`: only for information. */
@@ -15,6 +16,8 @@ export interface Finding {
   why: string;
   /** What to do. */
   fix: string;
+  /** Shell commands that do it, to be run on the machine. Default: none. */
+  commands?: string;
 }
 
 /** Settings of the environment that apply to all machines. */
@@ -62,6 +65,8 @@ export interface MachineState {
   /** Port of its SSH server inside its own network. */
   sshPort?: number;
   addresses?: readonly InterfaceAddress[];
+  /** The active ones. */
+  firewalls: readonly Firewall[];
   /** Undefined if there are no control groups. */
   controlGroups?: { version: 1 | 2; controllers: ReadonlySet<string> };
   hasNameServer: boolean;

@@ -1,4 +1,5 @@
 /** Plans the connection tests between members, and summarizes the failed ones. */
+import { commandsFor, type Firewall } from '../../hosts/firewalls';
 import { grouped } from '../../records';
 import { portName } from './findings';
 import { swarmPorts, type Finding, type MachineRole, type PreflightSettings, type SwarmPort } from './machine';
@@ -11,6 +12,10 @@ export interface Member extends MachineRole {
   taken: ReadonlySet<SwarmPort>;
   /** True if it has to be tested. Connections between two members that were tested before are skipped. */
   isNew: boolean;
+  /** Its active firewalls. Default: none. */
+  firewalls?: readonly Firewall[];
+  /** The network interface with its address, if that is known. */
+  device?: string;
 }
 
 /** A connection test: can `from` reach `to` on this port? */
@@ -31,6 +36,8 @@ export interface ReachabilitySettings extends PreflightSettings {
    * an older one may fail now, and is not tested.
    */
   setupOpensPorts: boolean;
+  /** True if the set-up opens the ports in ufw and firewalld. Connections to their machines are not tested. Default: false. */
+  setupOpensFirewalls?: boolean;
 }
 
 /**
@@ -61,7 +68,8 @@ export function probesOf(members: readonly Member[], settings: ReachabilitySetti
   );
 }
 
-function answeredPorts({ role, taken }: Member, settings: PreflightSettings): SwarmPort[] {
+function answeredPorts({ role, taken, firewalls = [] }: Member, settings: ReachabilitySettings): SwarmPort[] {
+  if (settings.setupOpensFirewalls && firewalls.length > 0) return [];
   return swarmPorts(role, settings).filter((port) => port.startsWith('tcp/') || taken.has(port));
 }
 
@@ -87,6 +95,33 @@ export function reachabilityFindings(
     }
   }
   return [...rows.values()].map(({ between, why, ports }) => finding(between, why, ports, settings));
+}
+
+/** Returns a finding for each active firewall: a note if the set-up opens it, else an error if a test of it has failed. */
+export function firewallFindings(
+  members: readonly Member[],
+  failures: readonly FailedProbe[],
+  { dataPathPort, setupOpensFirewalls }: ReachabilitySettings,
+): Finding[] {
+  const unreached = new Set(failures.map(({ to }) => to));
+  const addresses = members.map(({ address }) => address).sort();
+  return members.flatMap(({ name: machine, isNew, firewalls = [], device }) =>
+    firewalls.flatMap((firewall): Finding[] => {
+      const what = `${firewall} is active`;
+      if (setupOpensFirewalls) {
+        const why = 'connections to it were not checked';
+        return isNew
+          ? [{ machine, severity: 'note', what, why, fix: 'nothing: the set-up opens the swarm’s ports' }]
+          : [];
+      }
+      if (!unreached.has(machine)) return [];
+      const fix = 'set hosts.openSwarmPorts: true, or run the commands below';
+      const commands = commandsFor(firewall, addresses, dataPathPort, device).join('\n');
+      return [
+        { machine, severity: 'error', what, why: 'it may be what keeps the swarm’s ports closed', fix, commands },
+      ];
+    }),
+  );
 }
 
 /** Summarizes the failed tests of one port. */

@@ -1,4 +1,5 @@
 /** Findings as a table for a terminal. */
+import { grouped } from '../../records';
 import { type Finding, type Severity } from './machine';
 
 /**
@@ -22,7 +23,15 @@ export function findingsTable(findings: readonly Finding[]): string {
   const widths = columnWidths([header, ...shown]);
   const lines = [header, ...shown].flatMap((row) => rowLines(row, widths));
   const more = rows.length - shown.length;
-  return [...lines, ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
+  return [...lines, ...(more > 0 ? [`and ${more} more`] : []), ...commandLines(findings)].join('\n');
+}
+
+/** Returns the commands of findings, to stand below the table: its columns would wrap them. */
+function commandLines(findings: readonly Finding[]): string[] {
+  return [...grouped(findings, ({ commands = '' }) => commands)].flatMap(([commands, alike]) => {
+    const heading = `On ${alike.map(({ machine }) => machine).join(', ')}, as root:`;
+    return commands === '' ? [] : ['', heading, commands.replaceAll(/^/gm, '  ')];
+  });
 }
 
 /** Counts the findings of a severity: `3 errors`. */

@@ -17,6 +17,7 @@ export function fit(changes: Partial<MachineState> = {}): MachineState {
     dataRootFreeMegabytes: 3000,
     sshPort: 22,
     addresses: [{ interface: 'eth0', address: '10.0.0.1' }],
+    firewalls: [],
     controlGroups: { version: 2, controllers: new Set(['cpu', 'memory', 'pids']) },
     hasNameServer: true,
     namesNotFound: [],

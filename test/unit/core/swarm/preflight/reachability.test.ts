@@ -1,6 +1,7 @@
 /** Who is asked on which port by whom, and how silences are told. */
 import fc from 'fast-check';
 import {
+  firewallFindings,
   probesOf,
   reachabilityFindings,
   summarize,
@@ -8,6 +9,7 @@ import {
   type Probe,
 } from '../../../../../core/swarm/preflight/reachability';
 import { swarmPorts } from '../../../../../core/swarm/preflight/machine';
+import { findingsTable } from '../../../../../core/swarm/preflight/table';
 import { encrypted, settings } from './builders';
 
 const plain = { ...settings, setupOpensPorts: false };
@@ -131,5 +133,38 @@ describe('the silences', () => {
         expect(sorted(told)).toEqual(sorted(silences));
       }),
     );
+  });
+});
+
+describe('an active ufw or firewalld', () => {
+  const members = [
+    member('1', { firewalls: ['ufw'] }),
+    member('2', { firewalls: ['firewalld'], device: 'eth1' }),
+    member('3'),
+  ];
+  const failuresTo = (name: string): (Probe & { why: string })[] =>
+    probesOf(members, plain).flatMap((probe) => (probe.to === name ? [{ ...probe, why: 'no answer' }] : []));
+
+  it('is no finding while the ports are open', () => {
+    expect(firewallFindings(members, failuresTo('3'), plain)).toEqual([]);
+  });
+
+  it('is named where they are closed, with the setting, and with commands that the table does not wrap', () => {
+    const table = findingsTable(firewallFindings(members, [...failuresTo('1'), ...failuresTo('2')], plain));
+    expect(table).toMatch(/^1 +error: ufw is active .* set hosts.openSwarmPorts: true/m);
+    expect(table).toContain(
+      'On 1, as root:\n  for node in 10.0.0.1 10.0.0.2 10.0.0.3; do\n' +
+        "    ufw prepend allow from $node to any port 2377,7946 proto tcp comment 'pulumi-swarm'\n",
+    );
+    expect(table).toContain('On 2, as root:\n  zone=$(firewall-cmd --get-zone-of-interface=eth1 2>/dev/null || ');
+  });
+
+  it('is not tested if the set-up opens it, which a note says; other machines still are', () => {
+    const opening = { ...plain, setupOpensFirewalls: true };
+    expect(new Set(probesOf(members, opening).map(({ to }) => to))).toEqual(new Set(['3']));
+    expect(firewallFindings(members, [], opening).map(({ severity, what }) => `${severity}: ${what}`)).toEqual([
+      'note: ufw is active',
+      'note: firewalld is active',
+    ]);
   });
 });
