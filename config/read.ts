@@ -102,7 +102,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   const stacks = Object.entries(entries.stacks).map(([stack, entry]) =>
     stackSettings(stack, entry, { file, load, images: entries.images, claims: found.claims[stack], encrypted }),
   );
-  const { protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort, ...spec } =
+  const { protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } =
     entries.cluster;
   const [first] = nodes.sort(byName).map(({ machine }) => machine);
   return {
@@ -115,7 +115,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     backup: backupSettings(entries, name),
     volumes: volumePolicies(entries),
     limits: entries.limits,
-    cluster: { spec, protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort },
+    cluster: { spec, protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort, mtu },
     preflight: {
       dataPathPort,
       encryptedNetworks: found.encryptedNetworks,

@@ -83,7 +83,8 @@ export class Environment extends pulumi.ComponentResource {
     const { references, builds } = buildOnNodes(hosts, unpushed, limits);
     // A node gets tasks as soon as it joins, and couldn't pull these images for them.
     const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
-    this.swarm = new Swarm(name, { members: joining, managers, cluster: environment.cluster, after, limits }, child);
+    const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };
+    this.swarm = new Swarm(name, { members: joining, managers, cluster, after, limits }, child);
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
     this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits, volumes, provider };
 

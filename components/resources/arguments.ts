@@ -462,12 +462,16 @@ export interface ClusterArgs {
   subnetSize?: pulumi.Input<number>;
   /** UDP port of overlay networks, 1024 to 49151. A change rebuilds the swarm, see `protect`. Default: 4789. */
   dataPathPort?: pulumi.Input<number>;
+  /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. Default: what preflight measures when the swarm is formed, at most 1500. A change rebuilds the swarm, see `protect`. */
+  mtu?: pulumi.Input<number>;
   /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
   rotateJoinTokens?: pulumi.Input<string>;
   /** Any text, such as a date. When it changes, the unlock key is replaced. */
   rotateUnlockKey?: pulumi.Input<string>;
   /** All managers of the swarm, an odd number, in any order. */
   managers: readonly ManagerEndpoint[];
+  /** The smallest `mtu` that Preflight has found. Without `mtu`, a new swarm gets it, and a running swarm with a larger one gets a warning. Default: 1500. */
+  pathMtu?: pulumi.Input<number>;
   /** Whether to refuse changes that rebuild the swarm. In a rebuild, every node leaves and joins again, and every service stops. `pulumi destroy` is always allowed. Default: true. */
   protect?: pulumi.Input<boolean>;
   /** How long to wait, in seconds. Used: `drainSeconds`, `readySeconds`, `quorumSeconds` and `engineSeconds`. */

@@ -11,6 +11,8 @@ export class Cluster extends pulumi.CustomResource {
   declare readonly defaultAddressPools: pulumi.Output<string[] | undefined>;
   declare readonly subnetSize: pulumi.Output<number | undefined>;
   declare readonly dataPathPort: pulumi.Output<number | undefined>;
+  /** Largest IP packet between the nodes; undefined if the swarm has Docker's default of 1500 bytes. */
+  declare readonly mtu: pulumi.Output<number | undefined>;
   /** Docker's id of the swarm. */
   declare readonly clusterId: pulumi.Output<string>;
   /** Time when the swarm was created, RFC 3339. */
@@ -22,7 +24,13 @@ export class Cluster extends pulumi.CustomResource {
 
   constructor(name: string, args: ClusterArgs, options?: pulumi.CustomResourceOptions) {
     const inputs = { ...args, managers: managersWithSecrets(args.managers) };
-    const outputs = { clusterId: undefined, createdAt: undefined, locked: undefined, unlockKey: undefined };
+    const outputs = {
+      mtu: undefined,
+      clusterId: undefined,
+      createdAt: undefined,
+      locked: undefined,
+      unlockKey: undefined,
+    };
     // A new cluster that is created first would adopt the old swarm, which is then removed.
     const own = { additionalSecretOutputs: ['unlockKey'], deleteBeforeReplace: true };
     super('swarm:index:Cluster', name, { ...outputs, ...inputs }, pulumi.mergeOptions(own, options));

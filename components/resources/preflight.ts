@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import type { NodeRole, PreflightArgs } from './arguments';
 import { withSecrets } from './connection';
 
@@ -13,6 +14,14 @@ export class Preflight extends pulumi.CustomResource {
   constructor(name: string, { machines, ...args }: PreflightArgs, options?: pulumi.CustomResourceOptions) {
     const marked = machines.map((machine) => ({ ...machine, connection: withSecrets(machine.connection) }));
     super('swarm:index:Preflight', name, { found: undefined, settings: undefined, ...args, machines: marked }, options);
+  }
+
+  /** The smallest MTU between the machines, at most 1500, for `pathMtu` of the cluster. */
+  get pathMtu(): pulumi.Output<number> {
+    // Mocks may leave out all outputs.
+    return this.found.apply((found: Record<string, FoundMachine> | undefined) =>
+      Math.min(ETHERNET_MTU, ...Object.values(found ?? {}).flatMap(({ mtu }) => mtu ?? [])),
+    );
   }
 
   /** Returns what was found on one machine. In a preview, this is known for machines that passed before. */
@@ -36,4 +45,6 @@ export interface FoundMachine {
   architecture: string;
   /** Such as `debian 13`. */
   distribution: string;
+  /** Largest IP packet between it and other machines, if that is less than 1500 bytes. */
+  mtu?: number;
 }

@@ -21,6 +21,7 @@ export const cluster = z.strictObject({
   defaultAddressPools: z.array(text).min(1).optional().meta(about(echoed.defaultAddressPools)),
   subnetSize: z.int().optional().meta(about(echoed.subnetSize)),
   dataPathPort: z.int().optional().meta(about(echoed.dataPathPort)),
+  mtu: z.int().optional().meta(about(echoed.mtu)),
   protect: z.boolean().optional().meta(about(inputs.protect)),
 });
 

@@ -59,7 +59,9 @@ export interface NetworkRequest {
   Labels: Record<string, string>;
   Internal: boolean;
   Attachable: boolean;
-  IPAM?: { Driver?: string; Config: { Subnet: string }[] };
+  Ingress?: boolean;
+  EnableIPv6?: boolean;
+  IPAM?: { Driver?: string; Config: { Subnet: string; Gateway?: string }[] };
 }
 
 export interface ServiceUpdate {

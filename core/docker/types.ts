@@ -197,7 +197,8 @@ export interface ApiNetwork {
   Ingress: boolean;
   Labels: Record<string, string> | null;
   Options: Record<string, string> | null;
-  IPAM?: { Config?: { Subnet?: string }[] | null };
+  EnableIPv6?: boolean;
+  IPAM?: { Config?: { Subnet?: string; Gateway?: string }[] | null };
 }
 
 /** A registry's information about an image. */

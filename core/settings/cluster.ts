@@ -51,6 +51,12 @@ export const cluster = {
       default: DATA_PATH_PORT,
       example: 7789,
     }),
+    mtu: setting(
+      integer,
+      'Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the ' +
+        `overlay networks of stacks. Default: what preflight measures when the swarm is formed, at most 1500. ${REBUILDS}`,
+      { example: 1400 },
+    ),
     rotateJoinTokens: setting(
       text,
       'Any text, such as a date. When it changes, the join tokens of managers and workers are replaced.',
@@ -62,6 +68,12 @@ export const cluster = {
   },
   inputs: {
     managers: { ...managers, description: 'All managers of the swarm, an odd number, in any order.' },
+    pathMtu: setting(
+      integer,
+      'The smallest `mtu` that Preflight has found. Without `mtu`, a new swarm gets it, and a running swarm with a larger ' +
+        'one gets a warning.',
+      { default: 1500 },
+    ),
     protect: setting(
       boolean,
       'Whether to refuse changes that rebuild the swarm. In a rebuild, every node leaves and joins again, and every ' +

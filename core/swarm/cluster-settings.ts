@@ -2,10 +2,11 @@ import { overlap, parseNetwork, subnetAt, type Network } from '../ip-addresses';
 import { type Problem } from '../problem';
 import { cluster } from '../settings/cluster';
 import { type ClusterInputs, type ClusterSpec } from '../settings/values';
+import { LEAST_MTU } from './mtu';
 
 /** The settings of a swarm that have rules. */
 export type ClusterSettings = ClusterSpec &
-  Pick<ClusterInputs, 'rotateUnlockKey' | 'defaultAddressPools' | 'subnetSize' | 'dataPathPort'>;
+  Pick<ClusterInputs, 'rotateUnlockKey' | 'defaultAddressPools' | 'subnetSize' | 'dataPathPort' | 'mtu'>;
 
 type NumberSetting = {
   [Key in keyof ClusterSettings]-?: NonNullable<ClusterSettings[Key]> extends number ? Key : never;
@@ -28,6 +29,8 @@ const BOUNDS: Record<NumberSetting, [least: number, most: number]> = {
   // At least 8 addresses per network: load balancing needs some besides those of the tasks.
   subnetSize: [1, 29],
   dataPathPort: [1024, 49151],
+  // The largest jumbo frames that switches commonly take.
+  mtu: [LEAST_MTU, 9216],
 };
 
 const { defaultAddressPools: pools, subnetSize: size } = cluster.echoed;

@@ -25,6 +25,7 @@ export function knownSettings(inputs: PreviewInputs<ClusterInputs>): ClusterSett
     defaultAddressPools: getResolved(inputs.defaultAddressPools),
     subnetSize: getResolved(inputs.subnetSize),
     dataPathPort: getResolved(inputs.dataPathPort),
+    mtu: getResolved(inputs.mtu),
   };
 }
 

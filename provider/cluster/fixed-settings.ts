@@ -3,12 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { type ApiSwarm } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { cluster } from '../../core/settings/cluster';
+import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type PropertyChange, type PreviewInputs } from '../protocol/resource';
 import { UNKNOWN } from '../protocol/values';
 import { isResolved, valueDiff } from '../shared/inputs';
 import { type ClusterInputs, type FixedSettings } from './properties';
 
-const FIXED = ['defaultAddressPools', 'subnetSize', 'dataPathPort'] as const;
+const FIXED = ['defaultAddressPools', 'subnetSize', 'dataPathPort', 'mtu'] as const;
 
 const { defaultAddressPools, subnetSize, dataPathPort } = cluster.echoed;
 const DEFAULTS: FixedSettings = {
@@ -21,7 +22,7 @@ const DEFAULTS: FixedSettings = {
 export const CONSEQUENCE =
   'all nodes leave and join again, and all services stop; volumes are kept; nodes joined by hand are not moved';
 
-/** Returns the fixed settings of a running swarm. */
+/** Returns the fixed settings of a running swarm, except for its MTU. */
 export function fixedOf({ DefaultAddrPool: pools, SubnetSize, DataPathPort }: ApiSwarm): FixedSettings {
   return {
     defaultAddressPools: pools && pools.length > 0 ? pools : DEFAULTS.defaultAddressPools,
@@ -36,14 +37,16 @@ export function previewFixed(news: PreviewInputs<ClusterInputs>, old?: FixedSett
     defaultAddressPools: news.defaultAddressPools ?? old?.defaultAddressPools ?? UNKNOWN,
     subnetSize: news.subnetSize ?? old?.subnetSize ?? UNKNOWN,
     dataPathPort: news.dataPathPort ?? old?.dataPathPort ?? UNKNOWN,
+    mtu: news.mtu ?? (old ? old.mtu : UNKNOWN),
   };
 }
 
 /** Returns the changes that require a new swarm. Settings that are not declared stay as they are in the swarm. */
 export function fixedChanges(
-  found: FixedSettings,
+  { mtu = ETHERNET_MTU, ...others }: FixedSettings,
   wanted: PreviewInputs<ClusterInputs>,
 ): Record<string, PropertyChange> {
+  const found = { ...others, mtu };
   const declared = FIXED.filter((key) => wanted[key] !== undefined && isResolved(wanted[key]));
   return Object.assign(
     {},
@@ -66,15 +69,21 @@ export function replacementError(cluster: string, keys: string[]): StepError {
 }
 
 /** Refuses to adopt a swarm whose fixed settings differ from the declared ones. @throws StepError */
-export function assertAdoptable(cluster: string, swarm: ApiSwarm, wanted: ClusterInputs): void {
-  const found = fixedOf(swarm);
-  const differing = FIXED.filter((key) => wanted[key] !== undefined && !isDeepStrictEqual(found[key], wanted[key]));
+export function assertAdoptable(
+  cluster: string,
+  id: string,
+  found: Partial<FixedSettings>,
+  wanted: ClusterInputs,
+): void {
+  const differing = FIXED.filter(
+    (key) => key in found && wanted[key] !== undefined && !isDeepStrictEqual(found[key], wanted[key]),
+  );
   if (differing.length === 0) return;
   const list = differing.map((key) => `${key} ${String(found[key])} instead of ${String(wanted[key])}`).join(', ');
   throw new StepError({
     machine: cluster,
     step: 'adopting the swarm',
-    cause: `the existing swarm ${swarm.ID} has ${list}, which can’t be changed`,
+    cause: `the existing swarm ${id} has ${list}, which can’t be changed`,
     fix: `remove ${differing.join(' and ')} from the environment file to adopt the swarm as it is`,
   });
 }

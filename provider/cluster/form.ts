@@ -1,8 +1,10 @@
 import { StepError } from '../../core/errors';
 import { decideFormation } from '../../core/swarm/membership/formation';
+import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type OperationContext } from '../protocol/resource';
 import { type Access } from '../shared/access';
-import { assertAdoptable } from './fixed-settings';
+import { assertAdoptable, fixedOf } from './fixed-settings';
+import { fitNewSwarm, readMtu } from './mtu';
 import { type ClusterInputs } from './properties';
 import { lockedAmong, survey } from './survey';
 import { unlockManagers } from './unlock';
@@ -31,8 +33,12 @@ async function adopt(
   context: OperationContext,
 ): Promise<void> {
   const target = { ...inputs, clusterId };
-  const { name, swarm } = await access.liveManager(target, context);
-  assertAdoptable(inputs.name, swarm, inputs);
+  const manager = await access.liveManager(target, context);
+  const { name, swarm } = manager;
+  assertAdoptable(inputs.name, swarm.ID, fixedOf(swarm), inputs);
+  await fitNewSwarm(manager, inputs, context);
+  const mtu = (await readMtu(manager, context.signal)) ?? ETHERNET_MTU;
+  assertAdoptable(inputs.name, swarm.ID, { mtu }, inputs);
   context.info(`adopting the existing swarm ${clusterId} (found on ${name})`);
   if (locked.length > 0) await unlockManagers(access, target, [], context);
 }
@@ -41,8 +47,9 @@ async function init(access: Access, inputs: ClusterInputs, on: string, context: 
   const manager = inputs.managers.find(({ name }) => name === on);
   if (!manager) throw new Error(`${on} is not among the managers`);
   context.status(`initialising the swarm on ${on}`);
-  const { api } = await access.connect(manager, context);
+  const machine = await access.connect(manager, context);
   const { defaultAddressPools, subnetSize, dataPathPort } = inputs;
   const options = { advertiseAddress: manager.address, defaultAddressPools, subnetSize, dataPathPort };
-  await api.swarmInit(options, { signal: context.signal });
+  await machine.api.swarmInit(options, { signal: context.signal });
+  await fitNewSwarm(machine, inputs, context);
 }

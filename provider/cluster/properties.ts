@@ -7,8 +7,9 @@ export interface ClusterInputs extends ClusterSettings {
   managerAddresses?: Record<string, string>;
 }
 
-/** Settings that a swarm keeps for as long as it exists. */
-export type FixedSettings = Required<Pick<ClusterInputs, 'defaultAddressPools' | 'subnetSize' | 'dataPathPort'>>;
+/** Settings that a swarm keeps for as long as it exists. Without `mtu`, it has Docker's default. */
+export type FixedSettings = Required<Pick<ClusterInputs, 'defaultAddressPools' | 'subnetSize' | 'dataPathPort'>> &
+  Pick<ClusterInputs, 'mtu'>;
 
 export interface ClusterOutputs extends FixedSettings {
   name: string;

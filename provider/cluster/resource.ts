@@ -37,6 +37,7 @@ import { fixedChanges, fixedOf, previewFixed, replacementWarning, replacementErr
 import { formSwarm } from './form';
 import { assertTransition } from './guard';
 import { importCluster } from './import';
+import { readMtu, warnOfMtu } from './mtu';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { ensureQuorum } from './recovery';
 import { fromApi, swarmSpec, withSpecDefaults } from './spec';
@@ -80,6 +81,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
       context.warn(replacementWarning(rebuilds));
       this.access.run.markAsReplaced(outputs.clusterId);
     }
+    warnOfMtu(outputs, news, context);
     const changes = {
       ...valueDiff('name', outputs.name, news.name),
       ...deepDiff('managerAddresses', addressesOf(inputs.managers), addressesOf(news.managers)),
@@ -115,6 +117,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   async create(inputs: ClusterInputs, context: OperationContext): Promise<{ id: string; outputs: ClusterOutputs }> {
     await formSwarm(this.access, inputs, context);
     const outputs = await this.converge(inputs, undefined, context);
+    warnOfMtu(outputs, inputs, context);
     this.access.run.registerResource(outputs.clusterId, context.urn);
     return { id: outputs.clusterId, outputs };
   }
@@ -213,6 +216,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
         createdAt: swarm.CreatedAt,
         spec: fromApi(swarm.Spec),
         ...fixedOf(swarm),
+        mtu: await readMtu({ api }, context.signal),
         unlockKey: await readUnlockKey({ api, swarm }, context),
       };
     });

@@ -3,10 +3,12 @@ import { type ApiNode, type NodeSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../core/swarm/membership/labels';
 import { type MembershipStep } from '../../core/swarm/membership/steps';
+import { readMtu } from '../cluster/mtu';
 import { type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type ConnectedMachine, type SwarmTarget } from '../shared/access';
 import { withDefaultLimits, type Limits } from '../shared/limits';
 import { waitUntil, type Observation } from '../shared/wait';
+import { fitGateway } from './gateway';
 import { changeNode, removeEntry, waitDown, waitEmpty, waitReady } from './members';
 
 export interface StepTarget extends SwarmTarget {
@@ -128,7 +130,10 @@ async function join(
 ): Promise<ApiNode> {
   const machine = machineOf(target);
   const onManager = onOtherManager(access, target, context);
-  const { JoinTokens: tokens } = await onManager(({ api }) => api.swarmInspect({ signal: context.signal }));
+  const [{ JoinTokens: tokens }, mtu] = await onManager((manager) =>
+    Promise.all([manager.api.swarmInspect({ signal: context.signal }), readMtu(manager, context.signal)]),
+  );
+  if (mtu !== undefined) await fitGateway(machine, mtu, context);
   await machine.api.swarmJoin(
     {
       token: role === 'manager' ? tokens.Manager : tokens.Worker,

@@ -1,9 +1,11 @@
-/** Lets the machines check whether the ports of the swarm are open between them. */
+/** Lets the machines check whether the ports of the swarm are open between them, and the MTU. */
 import { randomBytes } from 'node:crypto';
 import { messageOf } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
+import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type AddressChoice } from '../../core/swarm/preflight/advertise-address';
 import { swarmPorts, type Finding, type MachineState } from '../../core/swarm/preflight/machine';
+import { interfaceMtu } from '../../core/swarm/preflight/path-mtu';
 import {
   firewallFindings,
   probesOf,
@@ -14,11 +16,12 @@ import {
   type FailedProbe,
 } from '../../core/swarm/preflight/reachability';
 import { type OperationContext } from '../protocol/resource';
+import { measureMtus, type PathEnd } from './path-mtu';
 import { type PreflightMachine } from './properties';
 import { reachCommand, ReachProcess } from './reach';
 
 /** Maximum time in seconds to listen on the ports, as the machines don't start at the same time. */
-const LISTEN_SECONDS = { least: 10, perMachine: 0.05 };
+const LISTEN_SECONDS = { least: 20, perMachine: 0.05 };
 
 /** A machine whose state is known. */
 export interface Candidate {
@@ -33,18 +36,31 @@ export interface Candidate {
   state: MachineState;
 }
 
-/** Checks the connections between machines. A machine that can't take part causes a note. */
+export interface Connections {
+  findings: Finding[];
+  /** MTU of the machines for which it is known, by name. */
+  mtus: Map<string, number>;
+}
+
+/**
+ * Checks the ports of the new machines, and the MTU between all machines. A machine that can't take part causes a note.
+ */
 export async function checkConnections(
   candidates: readonly Candidate[],
   settings: ReachabilitySettings,
   context: Pick<OperationContext, 'signal' | 'status'>,
-): Promise<Finding[]> {
-  if (candidates.length < 2 || !candidates.some(({ isNew }) => isNew)) return [];
+): Promise<Connections> {
+  const ofInterfaces = candidates
+    .map(({ machine, state, reachableAt }): [string, number] => [machine.name, interfaceMtu(state, reachableAt)])
+    .filter(([, mtu]) => mtu < ETHERNET_MTU);
+  if (candidates.length < 2) return { findings: [], mtus: new Map(ofInterfaces) };
   context.status('checking the connections between the machines');
   const round = new ConnectionCheck(settings, context.signal);
   try {
     await round.open(candidates);
-    return await round.ask();
+    const findings = await round.ask();
+    const isRefused = findings.some(({ severity }) => severity === 'error');
+    return { findings, mtus: new Map([...ofInterfaces, ...(isRefused ? [] : await round.measure())]) };
   } finally {
     round.close();
   }
@@ -53,6 +69,7 @@ export async function checkConnections(
 class ConnectionCheck {
   private readonly processes = new Map<string, ReachProcess>();
   private readonly members: Member[] = [];
+  private readonly ends: PathEnd[] = [];
   private readonly notes: Finding[] = [];
 
   constructor(
@@ -64,6 +81,7 @@ class ConnectionCheck {
   async open(candidates: readonly Candidate[]): Promise<void> {
     const token = randomBytes(8).toString('hex');
     const seconds = Math.ceil(LISTEN_SECONDS.least + LISTEN_SECONDS.perMachine * candidates.length);
+    const dataPath = `udp/${this.settings.dataPathPort}`;
     await Promise.all(
       candidates.map(({ machine: { name, role }, isNew, ssh, choice, reachableAt: address, state }) =>
         this.noteFailure(name, async () => {
@@ -73,9 +91,12 @@ class ConnectionCheck {
           if (command === undefined) throw new Error('there is neither Perl nor Python');
           const process = await ReachProcess.start(ssh, command, this.signal);
           this.processes.set(name, process);
-          const taken = await process.listen(token, seconds, swarmPorts(role, this.settings));
+          // Docker may be starting on a machine that has passed before, and must find its ports free.
+          const taken = await process.listen(token, seconds, isNew ? swarmPorts(role, this.settings) : []);
           const device = state.addresses?.find((one) => one.address === address)?.interface;
           this.members.push({ name, address, role, isNew, taken, firewalls: state.firewalls, device });
+          const answersAt = taken.has(dataPath) ? dataPath : 'icmp/0';
+          this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });
         }),
       ),
     );
@@ -99,6 +120,15 @@ class ConnectionCheck {
       ...firewallFindings(this.members, failures, this.settings),
       ...this.notes,
     ];
+  }
+
+  /** If a machine fails meanwhile, the paths are unknown. */
+  async measure(): Promise<Map<string, number>> {
+    const ends = this.ends.toSorted((one, other) => (one.name < other.name ? -1 : 1));
+    return measureMtus(ends).catch(() => {
+      this.signal.throwIfAborted();
+      return new Map<string, number>();
+    });
   }
 
   close(): void {

@@ -7,6 +7,7 @@ import { within } from '../../core/ssh/time-limit';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-address';
 import { machineFindings } from '../../core/swarm/preflight/findings';
 import { type Finding, type MachineState, type Plans } from '../../core/swarm/preflight/machine';
+import { mtuFindings } from '../../core/swarm/preflight/path-mtu';
 import { sampleOf, type ReachabilitySettings } from '../../core/swarm/preflight/reachability';
 import { clockFindings, mixedArchitectures, secondSwarm, sharedAddresses } from '../../core/swarm/preflight/together';
 import { type OperationContext } from '../protocol/resource';
@@ -34,6 +35,8 @@ export interface Examination {
   states: Map<string, MachineState>;
   /** Advertise addresses, by name of the machine. */
   addresses: Map<string, string>;
+  /** MTU of the machines for which it is known, by name. */
+  mtus: Map<string, number>;
 }
 
 /**
@@ -75,6 +78,7 @@ export async function examine(
   );
   for (const { name, formerAddress } of skipped) if (formerAddress) addresses.set(name, formerAddress);
   const firstMet = new Set(machines.filter((one) => one.formerAddress === undefined).map(({ name }) => name));
+  const { findings: ofConnections, mtus } = await checkConnections(candidates, settings, context);
   const findings = [
     ...seen.filter((one) => one !== undefined && 'severity' in one),
     ...candidates.flatMap(({ machine, isNew, state, choice }) =>
@@ -84,9 +88,10 @@ export async function examine(
     ...clockFindings(states, newOnes),
     ...secondSwarm(machines, states, firstMet),
     ...mixedArchitectures(states),
-    ...(await checkConnections(candidates, settings, context)),
+    ...ofConnections,
+    ...mtuFindings(new Map([...mtus].filter(([name]) => newOnes.has(name)))),
   ];
-  return { findings, states, addresses };
+  return { findings, states, addresses, mtus };
 }
 
 async function checkMachine(

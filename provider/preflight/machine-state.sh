@@ -139,6 +139,7 @@ echo "dataRootFreeKilobytes=$(free_under "$DATA_ROOT")"
 ssh_connection | { read -r _ _ _ port && echo "sshPort=$port"; }
 # Prints lines such as `2: eth0    inet 10.0.0.2/24 …`, without a key.
 ip -oneline address show up 2>/dev/null || echo unknown.addresses=
+for link in /sys/class/net/*; do { read -r mtu <"$link/mtu" && echo "mtu.${link##*/}=$mtu"; } 2>/dev/null; done
 control_groups
 [ ! -r /etc/resolv.conf ] || while read -r word value _; do
   [ "$word" != nameserver ] || echo "nameServer=$value"

@@ -76,6 +76,7 @@ export function parseLook(output: string, times: { sentAt: number; answeredAt: n
     sshPort: wholeNumber(get('sshPort')),
     addresses: isKnown('addresses') ? parseAddresses(output) : undefined,
     firewalls: FIREWALLS.filter((name) => splitWords(get('firewalls')).includes(name)),
+    mtus: new Map(under('mtu.').map(([name, mtu]) => [name, Number(mtu)])),
     controlGroups: controlGroups(under('cgroups.')),
     hasNameServer: values.has('nameServer'),
     namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,

@@ -1,6 +1,7 @@
 /** Inputs and outputs of the resource Preflight. */
 import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { type PreflightInputs } from '../../core/settings/values';
+import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type PreflightSettings } from '../../core/swarm/preflight/machine';
 import { type PreviewInputs } from '../protocol/resource';
 import { getResolved } from '../shared/inputs';
@@ -19,6 +20,8 @@ export interface LookedAt {
   architecture: string;
   /** Such as `debian 13`. */
   distribution: string;
+  /** Largest IP packet between it and other machines, if that is less than 1500 bytes. */
+  mtu?: number;
 }
 
 export interface PreflightOutputs {
@@ -28,6 +31,11 @@ export interface PreflightOutputs {
   settings: PreflightSettings;
   /** Set if a refresh found all managers off. The next update checks this first. */
   areOff?: true;
+}
+
+/** Records an MTU, but not the usual one. Without a measurement, the last known one stays. */
+export function withMeasuredMtu({ mtu: before, ...found }: LookedAt, mtu = before): LookedAt {
+  return mtu !== undefined && mtu < ETHERNET_MTU ? { ...found, mtu } : found;
 }
 
 export function settingsOf(inputs: Omit<PreflightInputs, 'machines' | 'setupOpensPorts'>): PreflightSettings {

@@ -7,7 +7,13 @@ use Fcntl;
 use POSIX ();
 use Socket qw(:DEFAULT inet_pton pack_sockaddr_in6 IPPROTO_TCP);
 
-use constant { ASK_SECONDS => 5, RESEND_SECONDS => 0.5, AT_ONCE => 200, ESP => 50, SPI => 0x73770000 };
+use constant { RESEND_SECONDS => 0.5, AT_ONCE => 200, ESP => 50, SPI => 0x73770000 };
+# Numbers of Linux that Socket lacks in older versions, by address family: ip(7), ipv6(7), RFC 792 and RFC 4443.
+my %IP = (
+  AF_INET()  => { header => 20, level => 0,  discover => 10, icmp => 1,  request => 8,   reply => 0 },
+  AF_INET6() => { header => 40, level => 41, discover => 23, icmp => 58, request => 128, reply => 129 },
+);
+use constant PMTUDISC_PROBE => 3;
 
 $| = 1;
 my $ticks = POSIX::sysconf(&POSIX::_SC_CLK_TCK);
@@ -60,16 +66,21 @@ for my $name (@ports) {
 print join(' ', 'bound', grep { $taken{$_} } @ports), "\n";
 
 # The checks: name, address, socket address, protocol, and result.
-my (@asked, %connecting, @waiting, %senders, $deadline, $resend);
+my (@asked, %connecting, @waiting, %senders, %pingers, $deadline, $resend);
+# Checks are numbered through all rounds, so that a late answer doesn't count for a later check.
+my $first = 0;
 sub ask {
   my ($address, @names) = @_;
   my $family = $address =~ /:/ ? AF_INET6 : AF_INET;
   my $packed = inet_pton($family, $address);
   for my $name (@names) {
-    my ($protocol, $port) = split '/', $name;
+    my ($protocol, $port, $size) = split '/', $name;
     $port //= 0;
     my $to = $family == AF_INET6 ? pack_sockaddr_in6($port, $packed) : pack_sockaddr_in($port, $packed);
-    push @asked, { name => $name, address => $address, family => $family, protocol => $protocol, to => $to };
+    # UDP and ICMP have headers of 8 bytes.
+    my $length = $size ? $size - $IP{$family}{header} - 8 : 0;
+    push @asked,
+      { name => $name, address => $address, family => $family, protocol => $protocol, to => $to, length => $length };
   }
 }
 sub start_connects {
@@ -85,30 +96,50 @@ sub start_connects {
     }
   }
 }
+# Returns a socket whose packets are never fragmented.
+sub sender {
+  my ($family, $type, $protocol) = @_;
+  socket(my $socket, $family, $type, $protocol) or return undef;
+  setsockopt($socket, $IP{$family}{level}, $IP{$family}{discover}, PMTUDISC_PROBE);
+  return $socket;
+}
+sub echo_request {
+  my ($family, $text) = @_;
+  my $type = $IP{$family}{request};
+  my $sum = ($type << 8) + unpack('%32n*', "$text\0");
+  $sum = ($sum & 0xffff) + ($sum >> 16) while $sum >> 16;
+  return pack('CCnN', $type, 0, ~$sum & 0xffff, 0) . $text;
+}
 sub send_all {
   for my $index (0 .. $#asked) {
     my $ask = $asked[$index];
     next if $ask->{answered} || $ask->{protocol} eq 'tcp';
-    my $text = "$token ask $index";
+    my $family = $ask->{family};
+    my $text = sprintf '%-*s', $ask->{length}, "$token ask " . ($first + $index);
     if ($ask->{protocol} eq 'esp') {
-      my $socket = raw_socket($ask->{family}) or next;
+      my $socket = raw_socket($family) or next;
       send($socket, pack('NN', SPI, 1) . $text, 0, $ask->{to});
+    } elsif ($ask->{protocol} eq 'icmp') {
+      my $socket = $pingers{$family} //= sender($family, SOCK_RAW, $IP{$family}{icmp}) or next;
+      send($socket, echo_request($family, $text), 0, $ask->{to});
     } else {
-      socket($senders{$ask->{family}}, $ask->{family}, SOCK_DGRAM, 0) if !$senders{$ask->{family}};
-      send($senders{$ask->{family}}, $text, 0, $ask->{to});
+      my $socket = $senders{$family} //= sender($family, SOCK_DGRAM, 0) or next;
+      send($socket, $text, 0, $ask->{to});
     }
   }
 }
+sub answered { my ($number) = @_; $asked[$number - $first]{answered} = 1 if $number >= $first && $number < $first + @asked }
 sub heard {
   my ($socket, $text, $from, $head) = @_;
-  if ($text =~ /^\Q$token\E ask (\d+)$/) { send($socket, "${head}$token answer $1", 0, $from) }
-  elsif ($text =~ /^\Q$token\E answer (\d+)$/ && $asked[$1]) { $asked[$1]{answered} = 1 }
+  if ($text =~ /^\Q$token\E ask (\d+) *$/) { send($socket, "${head}$token answer $1", 0, $from) }
+  elsif ($text =~ /^\Q$token\E answer (\d+)$/) { answered($1) }
 }
 sub finish {
   for my $ask (grep { !$_->{answered} } @asked) {
     print "silent $ask->{address} $ask->{name} ", $ask->{why} // 'no answer', "\n";
   }
   print "done\n";
+  $first += @asked;
   @asked = @waiting = %connecting = ();
   $deadline = undef;
 }
@@ -121,7 +152,7 @@ sub obey {
     if ($verb eq 'ask') { ask(@arguments) }
     elsif ($verb eq 'go') {
       @waiting = grep { $_->{protocol} eq 'tcp' } @asked;
-      ($deadline, $resend) = (now() + ASK_SECONDS, now());
+      ($deadline, $resend) = (now() + $arguments[0], now());
     }
   }
   return 1;
@@ -134,14 +165,14 @@ while (now() < $seconds) {
     finish() if now() >= $deadline || !grep { !$_->{answered} && !defined $_->{why} } @asked;
   }
   my ($read, $write) = ('', '');
-  my @sockets = (@listeners, @echoes, grep { defined } values %raw, values %senders);
+  my @sockets = (@listeners, @echoes, grep { defined } values %raw, values %senders, values %pingers);
   vec($read, fileno $_, 1) = 1 for \*STDIN, @sockets;
   vec($write, $_, 1) = 1 for keys %connecting;
   next if select($read, $write, undef, defined $deadline ? 0.1 : 1) <= 0;
   last if vec($read, fileno STDIN, 1) && !obey();
   my $readable = sub { vec($read, fileno $_[0], 1) };
   for my $listener (grep { $readable->($_) } @listeners) { accept(my $connection, $listener) }
-  for my $socket (grep { $readable->($_) } @echoes, values %senders) {
+  for my $socket (grep { $readable->($_) } @echoes, grep { defined } values %senders) {
     my $from = recv($socket, my $text, 512, 0);
     heard($socket, $text, $from, '') if defined $from;
   }
@@ -152,6 +183,11 @@ while (now() < $seconds) {
     my $header = $family == AF_INET ? 4 * (ord($packet) & 15) : 0;
     next if length $packet < $header + 8;
     heard($raw{$family}, substr($packet, $header + 8), $from, pack('NN', SPI, 2));
+  }
+  for my $family (grep { $pingers{$_} && $readable->($pingers{$_}) } keys %pingers) {
+    next if !defined recv($pingers{$family}, my $packet, 512, 0);
+    my $reply = substr $packet, $family == AF_INET ? 4 * (ord($packet) & 15) : 0;
+    answered($1) if ord($reply) == $IP{$family}{reply} && $reply =~ /^.{8}\Q$token\E ask (\d+) *$/s;
   }
   for my $number (grep { vec($write, $_, 1) } keys %connecting) {
     my ($ask, $socket) = @{delete $connecting{$number}};

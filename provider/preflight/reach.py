@@ -1,4 +1,5 @@
 # Checks the connections between machines, like reach.pl, on systems without Debian's Perl. Python 3.6 and later.
+import collections
 import errno
 import os
 import select
@@ -8,8 +9,11 @@ import struct
 import sys
 import time
 
-ASK_SECONDS, RESEND_SECONDS, AT_ONCE, ESP, SPI = 5, 0.5, 200, 50, 0x73770000
-
+RESEND_SECONDS, AT_ONCE, ESP, SPI = 0.5, 200, 50, 0x73770000
+# Numbers of Linux that the module socket lacks, by address family: ip(7), ipv6(7), RFC 792 and RFC 4443.
+Family = collections.namedtuple('Family', 'header level discover icmp request reply')
+IP = {socket.AF_INET: Family(20, 0, 10, 1, 8, 0), socket.AF_INET6: Family(40, 41, 23, 58, 128, 129)}
+PMTUDISC_PROBE = 3
 
 
 def first_line():
@@ -80,16 +84,20 @@ for name in ports:
         taken.append(name)
 say('bound', *taken)
 
-asked, waiting, connecting, senders = [], [], {}, {}
+asked, waiting, connecting, senders, pingers = [], [], {}, {}, {}
+# Checks are numbered through all rounds, so that a late answer doesn't count for a later check.
+first = 0
 deadline = resend = None
 
 
 class Ask:
     def __init__(self, address, name):
         self.address, self.name = address, name
-        self.protocol, _, port = name.partition('/')
-        self.to = (address, int(port or 0))
+        self.protocol, port, size = (name.split('/') + ['0', '0'])[:3]
+        self.to = (address, int(port))
         self.family = family_of(address)
+        # UDP and ICMP have headers of 8 bytes.
+        self.length = int(size) - IP[self.family].header - 8
         self.answered, self.why = False, None
 
 
@@ -116,36 +124,55 @@ def send(sender, data, to):
         pass
 
 
+def send_whole(sockets, ask, kind, protocol, data):
+    # Sends a packet that is never fragmented.
+    if ask.family not in sockets:
+        try:
+            sockets[ask.family] = socket.socket(ask.family, kind, protocol)
+        except OSError:
+            return
+        sockets[ask.family].setsockopt(IP[ask.family].level, IP[ask.family].discover, PMTUDISC_PROBE)
+    send(sockets[ask.family], data, ask.to)
+
+
+def echo_request(family, text):
+    total = (IP[family].request << 8) + (sum(text[::2]) << 8) + sum(text[1::2])
+    while total >> 16:
+        total = (total & 0xFFFF) + (total >> 16)
+    return struct.pack('>BBHI', IP[family].request, 0, ~total & 0xFFFF, 0) + text
+
+
 def send_all():
     for index, ask in enumerate(asked):
         if ask.answered or ask.protocol == 'tcp':
             continue
-        text = '{} ask {}'.format(token, index).encode()
+        text = '{} ask {}'.format(token, first + index).encode().ljust(ask.length)
         if ask.protocol == 'esp':
             if ask.family in raw:
                 send(raw[ask.family], struct.pack('>II', SPI, 1) + text, ask.to)
+        elif ask.protocol == 'icmp':
+            send_whole(pingers, ask, socket.SOCK_RAW, IP[ask.family].icmp, echo_request(ask.family, text))
         else:
-            if ask.family not in senders:
-                senders[ask.family] = socket.socket(ask.family, socket.SOCK_DGRAM)
-            send(senders[ask.family], text, ask.to)
+            send_whole(senders, ask, socket.SOCK_DGRAM, 0, text)
 
 
-def heard(receiver, data, source, head):
-    words = data.decode('ascii', 'replace').split(' ')
+def heard(receiver, data, source, head, is_echo=False):
+    words = data.decode('ascii', 'replace').split()
     if len(words) != 3 or words[0] != token or not words[2].isdigit():
         return
-    if words[1] == 'ask':
+    if words[1] == 'ask' and not is_echo:
         send(receiver, head + '{} answer {}'.format(token, words[2]).encode(), source)
-    elif words[1] == 'answer' and int(words[2]) < len(asked):
-        asked[int(words[2])].answered = True
+    elif 0 <= int(words[2]) - first < len(asked):
+        asked[int(words[2]) - first].answered = True
 
 
 def finish():
-    global deadline
+    global deadline, first
     for ask in asked:
         if not ask.answered:
             say('silent', ask.address, ask.name, ask.why or 'no answer')
     say('done')
+    first += len(asked)
     for connection in connecting:
         connection.close()
     for forgotten in (asked, waiting, connecting):
@@ -169,7 +196,7 @@ def obey():
         elif verb == 'go':
             waiting.extend(ask for ask in asked if ask.protocol == 'tcp')
             resend = time.monotonic()
-            deadline = resend + ASK_SECONDS
+            deadline = resend + float(arguments[0])
 
 
 def receive(receiver):
@@ -188,7 +215,7 @@ while time.monotonic() < end:
         if time.monotonic() >= deadline or all(ask.answered or ask.why for ask in asked):
             finish()
     talking = echoes + list(senders.values())
-    sources = [0] + listeners + talking + list(raw.values())
+    sources = [0] + listeners + talking + list(raw.values()) + list(pingers.values())
     readable, writable, _ = select.select(sources, list(connecting), [], 1 if deadline is None else 0.1)
     if 0 in readable:
         obey()
@@ -198,12 +225,15 @@ while time.monotonic() < end:
         elif source in talking:
             data, sender = receive(source)
             heard(source, data, sender, b'')
-    for family, source in raw.items():
+    for family, source in list(raw.items()) + list(pingers.items()):
         if source in readable:
             data, sender = receive(source)
             # Only IPv4 packets include their header (raw(7)).
             header = 4 * (data[0] & 15) if data and family == socket.AF_INET else 0
-            heard(source, data[header + 8 :], sender, struct.pack('>II', SPI, 2))
+            if source is raw.get(family):
+                heard(source, data[header + 8 :], sender, struct.pack('>II', SPI, 2))
+            elif data[header : header + 1] == bytes([IP[family].reply]):
+                heard(source, data[header + 8 :], sender, b'', is_echo=True)
     for connection in writable:
         ask = connecting.pop(connection, None)
         failure = connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)

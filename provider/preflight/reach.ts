@@ -4,6 +4,7 @@
  *
  *     listen TOKEN SECONDS tcp/2377 udp/4789 esp      → bound tcp/2377 udp/4789     (the ports that were free)
  *     ask 10.0.0.2 tcp/2377 udp/4789, and so on; go   → silent 10.0.0.2 udp/4789 no answer, and so on; done
+ *     ask 10.0.0.2 udp/4789/1400 icmp/0/1400; go 1.5  → the same, for packets of 1400 bytes and a wait of 1.5 s
  *
  * The process only answers packets that contain the token. It ends and closes all sockets when its standard input
  * closes, also after a lost connection, or when its time is over.
@@ -69,12 +70,16 @@ export class ReachProcess {
   }
 
   /** Contacts other machines. @param addresses by name @returns the ports that did not answer */
-  async ask(probes: readonly Probe[], addresses: ReadonlyMap<string, string>): Promise<FailedProbe[]> {
+  async ask(
+    probes: readonly Probe[],
+    addresses: ReadonlyMap<string, string>,
+    seconds = ASK_SECONDS,
+  ): Promise<FailedProbe[]> {
     if (probes.length === 0) return [];
     const byAddress = grouped(probes, ({ to }) => addresses.get(to) ?? to);
     this.send(
       ...[...byAddress].map(([address, own]) => `ask ${address} ${own.map(({ port }) => port).join(' ')}`),
-      'go',
+      `go ${seconds}`,
     );
     const failures: FailedProbe[] = [];
     for (;;) {
@@ -100,5 +105,5 @@ export class ReachProcess {
   }
 }
 
-/** Seconds that the process waits for answers; the same as in reach.pl and reach.py. */
+/** Seconds that the process waits for answers. */
 const ASK_SECONDS = 5;

@@ -23,6 +23,7 @@ import { UNKNOWN } from '../protocol/values';
 import { type Access } from '../shared/access';
 import { PowerCheck } from '../shared/power-check';
 import { assertNotImported, SHORT_TIMEOUTS, machineFailures, getResolved, toCheckFailure } from '../shared/inputs';
+import { checkConnections, type Candidate } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examine, type MachineToCheck } from './examine';
@@ -31,6 +32,7 @@ import { machineEncoding } from './state-encoding';
 import {
   knownSettings,
   settingsOf,
+  withMeasuredMtu,
   type LookedAt,
   type PreflightInputs,
   type PreflightMachine,
@@ -101,6 +103,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (await this.power.areAllOff(managers, context)) {
       return { ...old, outputs: { found, settings, areOff: true } };
     }
+    const answering: Candidate[] = [];
     const checks = Object.entries(found).map(async ([name, before]): Promise<[string, LookedAt]> => {
       const machine = inputs.machines.find((one) => one.name === name);
       if (!machine) return [name, before];
@@ -108,13 +111,18 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       try {
         const ssh = await this.access.ssh({ name, connection }, context);
         const state = await readState(ssh, settings, context.signal);
-        return [name, { ...before, ...describeState(state), address: addressNow(machine, before, state, context) }];
+        const address = addressNow(machine, before, state, context);
+        answering.push({ machine, isNew: false, ssh, choice: { address }, reachableAt: address, state });
+        return [name, { ...before, ...describeState(state), address }];
       } catch (error) {
         if (context.signal.aborted || !isConnectionFailure(error)) throw error;
         return [name, before];
       }
     });
-    return { ...old, outputs: { found: Object.fromEntries(await Promise.all(checks)), settings } };
+    const looks = await Promise.all(checks);
+    const { mtus } = await checkConnections(answering, { ...settings, setupOpensPorts: false }, context);
+    const measured = looks.map(([name, look]): [string, LookedAt] => [name, withMeasuredMtu(look, mtus.get(name))]);
+    return { ...old, outputs: { found: Object.fromEntries(measured), settings } };
   }
 
   async delete(): Promise<void> {
@@ -132,7 +140,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const newOnes = machinesToCheck(inputs, before);
     const found = new Map(Object.entries(before?.found ?? {}));
     if (newOnes.size > 0) {
-      const { findings, states, addresses } = await examine(
+      const { findings, states, addresses, mtus } = await examine(
         this.access,
         machines.map((machine) => withPreviousAddress(machine, before)),
         newOnes,
@@ -143,7 +151,10 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       for (const { name, role, connection } of machines) {
         const [state, address] = [states.get(name), addresses.get(name)];
         if (!newOnes.has(name) || !state || !address) continue;
-        found.set(name, { address, role, hostKey: connection.hostKey, ...describeState(state) });
+        found.set(
+          name,
+          withMeasuredMtu({ address, role, hostKey: connection.hostKey, ...describeState(state) }, mtus.get(name)),
+        );
       }
     }
     const there = new Set(machines.map(({ name }) => name));

@@ -4,6 +4,7 @@ import { type NetworkRequest } from '../../core/docker/requests';
 import { type ApiNetwork, type ApiService } from '../../core/docker/types';
 import { type StackModel } from '../../core/swarm/compose/model';
 import { networksOf } from '../../core/swarm/compose/swarm-spec';
+import { swarmMtu, withMtu } from '../../core/swarm/mtu';
 import { fingerprintNetwork, isSame, type Fingerprint } from '../../core/swarm/services/fingerprint';
 import { type OperationContext } from '../protocol/resource';
 import { type RunOnManager, type ConnectedMachine } from '../shared/access';
@@ -75,7 +76,7 @@ export async function removeIfFree(api: EngineApi, id: string, signal: AbortSign
   }
 }
 
-/** Creates the networks that don't exist yet. */
+/** Creates the networks that don't exist yet, with the MTU of the swarm. */
 export async function createNetworks(
   { api }: ConnectedMachine,
   wanted: readonly NetworkRequest[],
@@ -83,10 +84,11 @@ export async function createNetworks(
 ): Promise<void> {
   const { signal } = context;
   if (wanted.length === 0) return;
-  const there = new Set((await api.networks({}, { signal })).map(({ Name }) => Name));
+  const networks = await api.networks({}, { signal });
+  const there = new Set(networks.map(({ Name }) => Name));
   for (const network of wanted.filter(({ Name }) => !there.has(Name))) {
     context.status(`creating the network ${network.Name}`);
-    await api.networkCreate(network, { signal }).catch(ignoreConflict);
+    await api.networkCreate(withMtu(network, swarmMtu(networks)), { signal }).catch(ignoreConflict);
   }
 }
 

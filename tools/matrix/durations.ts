@@ -24,6 +24,7 @@ export const DURATIONS: Durations = {
   'lab-swarm': 90,
   languages: 300,
   membership: 570,
+  mtu: 240,
   'no-checkpoints': 150,
   'node-images': 500,
   odroid: 1800,

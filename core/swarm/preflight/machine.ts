@@ -65,6 +65,8 @@ export interface MachineState {
   /** Port of its SSH server inside its own network. */
   sshPort?: number;
   addresses?: readonly InterfaceAddress[];
+  /** MTU of each interface, by name. */
+  mtus?: ReadonlyMap<string, number>;
   /** The active ones. */
   firewalls: readonly Firewall[];
   /** Undefined if there are no control groups. */

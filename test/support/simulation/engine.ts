@@ -1,10 +1,13 @@
 /** Simulates the parts of the Engine API that the project uses. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { type NetworkRequest } from '../../../core/docker/requests';
+import { mapValues } from '../../../core/records';
 import { type ApiNode, type NodeSpec, type SwarmSpec } from '../../../core/docker/types';
 import { type Membership, type SimulatedMachine } from './machine';
 import { init, type InitRequest, join, type JoinRequest, leave } from './membership';
 import { Refusal } from './refusal';
 import { type Simulation } from './simulation';
+import { networkFrom } from './stack-objects';
 import { STACK_ROUTES } from './stack-routes';
 import { newToken } from './swarm';
 
@@ -68,6 +71,13 @@ function routeOf(route: string): { handle: Handler; id: string } | undefined {
   return handle && { handle, id };
 }
 
+const SWARM_ROUTES = mapValues(
+  STACK_ROUTES,
+  (handle): Handler =>
+    (call) =>
+      handle?.({ ...call, swarm: swarmOf(call) }),
+);
+
 const ROUTES: Partial<Record<string, Handler>> = {
   'GET /info': ({ machine }) => machine.info(),
   'GET /volumes': ({ machine }) => ({ Volumes: [...machine.volumes.values()] }),
@@ -115,12 +125,20 @@ const ROUTES: Partial<Record<string, Handler>> = {
     swarm.assertQuorum();
     swarm.remove(member, force);
   },
-  ...Object.fromEntries(
-    Object.entries(STACK_ROUTES).map(([route, handle]): [string, Handler] => [
-      route,
-      (call) => handle?.({ ...call, swarm: swarmOf(call) }),
-    ]),
-  ),
+  ...SWARM_ROUTES,
+  // Bridges belong to one engine, which needn't be a manager.
+  'GET /networks': (call) =>
+    call.filters.scope?.includes('local') ? [...call.machine.networks.values()] : SWARM_ROUTES['GET /networks']?.(call),
+  'POST /networks/create': (call) => {
+    const network = networkFrom(call.body as NetworkRequest, 'local');
+    if (network.Driver !== 'bridge' || 'com.docker.stack.namespace' in (network.Labels ?? {})) {
+      return SWARM_ROUTES['POST /networks/create']?.(call);
+    }
+    call.machine.networks.set(network.Id, network);
+    return { Id: network.Id };
+  },
+  'DELETE /networks/*': (call) =>
+    call.machine.networks.delete(call.id) ? undefined : SWARM_ROUTES['DELETE /networks/*']?.(call),
   'GET /distribution/*': ({ id, simulation }) => {
     const digest = simulation.digests.get(id.replace(/\/json$/, ''));
     const registry = id.replace(/\/.*/, '');

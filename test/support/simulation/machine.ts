@@ -1,6 +1,6 @@
 /** A simulated machine: its installed Docker, whether it answers, and the swarm to which its engine belongs. */
 import { randomUUID } from 'node:crypto';
-import { type ApiInfo, type ApiSwarmInfo, type ApiVolume } from '../../../core/docker/types';
+import { type ApiInfo, type ApiNetwork, type ApiSwarmInfo, type ApiVolume } from '../../../core/docker/types';
 import { type Member } from './member';
 import { LEADERLESS, type SimulatedSwarm } from './swarm';
 
@@ -48,6 +48,10 @@ export class SimulatedMachine {
   clockAheadSeconds = 0;
   /** Addresses and ports that a firewall blocks, such as `10.64.1.2 udp/4789`. */
   readonly reachesNot = new Set<string>();
+  /** Largest packet that it gets through to other machines, in bytes. */
+  pathMtu = 1500;
+  /** Networks of its engine alone, by id. */
+  readonly networks = new Map<string, ApiNetwork>();
   /** Volumes on its disk, by name. */
   readonly volumes = new Map<string, ApiVolume>();
   /** Open connections. */

@@ -160,12 +160,14 @@ export function isReach(command: string): boolean {
 }
 
 /** Returns the output of reach.pl for a line on its standard input; see provider/preflight/reach.ts. */
-export function reachAnswer({ reachesNot }: SimulatedMachine, asked: string[], line: string): string {
+export function reachAnswer({ reachesNot, pathMtu }: SimulatedMachine, asked: string[], line: string): string {
   const [word, address = '', ...ports] = line.split(' ');
   if (word === 'listen') return `bound ${ports.slice(1).join(' ')}\n`;
   if (word === 'ask') asked.push(...ports.map((port) => `${address} ${port}`));
   if (word !== 'go') return '';
-  const silent = asked.filter((question) => reachesNot.has(question));
+  const silent = asked
+    .splice(0)
+    .filter((question) => reachesNot.has(question) || Number(question.split('/')[2]) > pathMtu);
   return `${silent.map((question) => `silent ${question} no answer\n`).join('')}done\n`;
 }
 

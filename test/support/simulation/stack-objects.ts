@@ -7,32 +7,34 @@ import { type Workload } from './workload';
 
 type FileSpec = ApiSwarmFile['Spec'];
 
+const INGRESS = { Name: 'ingress', Driver: 'overlay', Labels: {}, Internal: false, Attachable: false, Ingress: true };
+
+export function networkFrom({ IPAM, ...request }: NetworkRequest, Scope: ApiNetwork['Scope']): ApiNetwork {
+  return { Id: randomId(), Scope, Ingress: false, Options: {}, ...request, ...(IPAM && { IPAM }) };
+}
+
 export class StackObjects {
   readonly networks = new Map<string, ApiNetwork>();
+  /** Every swarm starts with it. */
+  ingress: ApiNetwork | undefined = networkFrom(INGRESS, 'swarm');
   readonly configs = new Map<string, ApiSwarmFile>();
   readonly secrets = new Map<string, ApiSwarmFile>();
 
   constructor(private readonly workload: Workload) {}
 
-  createNetwork({ Name, Driver, Labels, Options = {}, Attachable, Internal, IPAM }: NetworkRequest): { Id: string } {
-    if (this.networkNamed(Name)) throw new Refusal(409, `network with name ${Name} already exists`);
-    const Id = randomId();
-    const network = {
-      Id,
-      Name,
-      Driver,
-      Scope: 'swarm',
-      Attachable,
-      Internal,
-      Ingress: false,
-      Labels,
-      Options,
-    } as const;
-    this.networks.set(Id, { ...network, ...(IPAM && { IPAM }) });
-    return { Id };
+  createNetwork(request: NetworkRequest): { Id: string } {
+    if (this.networkNamed(request.Name)) throw new Refusal(409, `network with name ${request.Name} already exists`);
+    const network = networkFrom(request, 'swarm');
+    if (network.Ingress) this.ingress = network;
+    else this.networks.set(network.Id, network);
+    return { Id: network.Id };
   }
 
   removeNetwork(id: string): void {
+    if (id === this.ingress?.Id) {
+      this.ingress = undefined;
+      return;
+    }
     if (!this.networks.has(id)) throw new Refusal(500, `network ${id} not found`);
     if (this.workload.isOnNetwork(id)) throw precondition(`network ${id} is in use by task`);
     this.networks.delete(id);

@@ -45,7 +45,9 @@ export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>>
     swarm.workload.remove(id);
   },
   'GET /networks': ({ swarm, filters: { label } }) =>
-    [...swarm.objects.networks.values()].filter(({ Labels }) => isLabelled(Labels, label)),
+    [...swarm.objects.networks.values(), swarm.objects.ingress ?? []]
+      .flat()
+      .filter(({ Labels }) => isLabelled(Labels, label)),
   'POST /networks/create': ({ swarm, body }) => swarm.objects.createNetwork(body as NetworkRequest),
   'DELETE /networks/*': ({ swarm, id }) => {
     const user = [...swarm.workload.services.values()].find(({ Spec }) => JSON.stringify(Spec).includes(id));

@@ -3,6 +3,7 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import { type Probe } from '../../../core/swarm/preflight/reachability';
+import { measureMtus } from '../../../provider/preflight/path-mtu';
 import { reachCommand, ReachProcess } from '../../../provider/preflight/reach';
 import { fit } from '../core/swarm/preflight/builders';
 import { until } from '../ssh/server';
@@ -124,6 +125,29 @@ describe('members that ask one another', () => {
     // Side by side, as each waits seconds for answers that don't come.
     others.push(await Cable.lay());
     await Promise.all([findBlocked('perl', cable), ...others.map((other) => findBlocked('python3', other))]);
+  });
+
+  it('measure the MTU of a path that drops larger packets without a word, by UDP and by ICMP', async () => {
+    const measure = async (program: 'perl' | 'python3', answersAt: string): Promise<object> => {
+      const between = await Cable.lay();
+      others.push(between);
+      // A veth drops frames over its MTU, and allows 4 more bytes for a VLAN tag.
+      between.run('b', 'ip link set eth0 mtu 1373');
+      const processes = await startBoth(program, program, between);
+      await Promise.all(processes.map((process) => process.listen('token', 20, PORTS)));
+      // Only a sends: the kernel of b would refuse what exceeds its own interface.
+      const unanswered = {
+        ask: (probes: readonly Probe[]) => Promise.resolve(probes.map((one) => ({ ...one, why: '' }))),
+      };
+      return Object.fromEntries(
+        await measureMtus([
+          { name: 'a', address: '10.0.0.1', process: processes[0], answersAt, interfaceMtu: 1500 },
+          { name: 'b', address: '10.0.0.2', process: unanswered, answersAt, interfaceMtu: 1500 },
+        ]),
+      );
+    };
+    const ways = (['perl', 'python3'] as const).flatMap((one) => ['udp/4789', 'icmp/0'].map((at) => measure(one, at)));
+    expect(await Promise.all(ways)).toEqual(ways.map(() => ({ a: 1377, b: 1377 })));
   });
 
   it.each(['perl', 'python3'] as const)('leave alone a port that something else has, %s', async (program) => {

@@ -1,0 +1,70 @@
+/**
+ * The MTU of a swarm: the largest IP packet between its nodes. The option of the ingress network records it, so that it
+ * holds for every run and for swarms that were set up by hand. Docker subtracts the headers of VXLAN and IPsec from the
+ * option of an overlay network itself (moby, libnetwork/drivers/overlay, maxMTU).
+ */
+import { type NetworkRequest } from '../docker/requests';
+import { type ApiNetwork } from '../docker/types';
+
+/** What Docker assumes without the option. */
+export const ETHERNET_MTU = 1500;
+
+/** Every IPv4 host must accept packets of this size (RFC 791). */
+export const LEAST_MTU = 576;
+
+const OPTION = 'com.docker.network.driver.mtu';
+
+/** Connects the containers of overlay networks, and the routing mesh, to the machine's own network. */
+export const GATEWAY_BRIDGE = 'docker_gwbridge';
+
+/** The options that Docker gives the gateway bridge. Source: Docker documentation, "Customize the docker_gwbridge". */
+const GATEWAY_OPTIONS = {
+  'com.docker.network.bridge.name': GATEWAY_BRIDGE,
+  'com.docker.network.bridge.enable_icc': 'false',
+  'com.docker.network.bridge.enable_ip_masquerade': 'true',
+};
+
+/** Returns the MTU that a network was created with; undefined without one. */
+export function mtuOf(network: Pick<NetworkRequest | ApiNetwork, 'Options'> | undefined): number | undefined {
+  return Number(network?.Options?.[OPTION]) || undefined;
+}
+
+/** Returns the MTU of a swarm; undefined if it has Docker's default. @param networks as a manager lists them */
+export function swarmMtu(networks: readonly ApiNetwork[]): number | undefined {
+  return mtuOf(networks.find(({ Ingress }) => Ingress));
+}
+
+/** Gives an overlay network the swarm's MTU, unless it has one of its own. */
+export function withMtu(network: NetworkRequest, mtu: number | undefined): NetworkRequest {
+  if (mtu === undefined || network.Driver !== 'overlay' || mtuOf(network) !== undefined) return network;
+  return { ...network, Options: { ...network.Options, [OPTION]: String(mtu) } };
+}
+
+/** Returns the request for an ingress network with an MTU, and otherwise the settings of the old one. */
+export function ingressWith(mtu: number, old?: ApiNetwork): NetworkRequest {
+  return { ...copyWith(mtu, old ?? { Name: 'ingress', Driver: 'overlay', Options: {} }), Ingress: true };
+}
+
+/** Returns the request for a gateway bridge with an MTU, and otherwise the settings of the old one. */
+export function gatewayWith(mtu: number, old?: ApiNetwork): NetworkRequest {
+  return copyWith(mtu, old ?? { Name: GATEWAY_BRIDGE, Driver: 'bridge', Options: GATEWAY_OPTIONS });
+}
+
+function copyWith(
+  mtu: number,
+  old: Pick<ApiNetwork, 'Name' | 'Driver' | 'Options'> & Partial<ApiNetwork>,
+): NetworkRequest {
+  const { Name, Driver, Options, Labels, EnableIPv6, IPAM } = old;
+  const options = Object.entries(Options ?? {}).filter(([key]) => !key.endsWith('.vxlanid_list'));
+  const Config = (IPAM?.Config ?? []).flatMap(({ Subnet, Gateway }) => (Subnet ? [{ Subnet, Gateway }] : []));
+  return {
+    Name,
+    Driver,
+    Options: { ...Object.fromEntries(options), [OPTION]: String(mtu) },
+    Labels: Labels ?? {},
+    Internal: false,
+    Attachable: false,
+    EnableIPv6,
+    IPAM: Config.length > 0 ? { Config } : undefined,
+  };
+}

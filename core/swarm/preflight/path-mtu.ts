@@ -1,0 +1,63 @@
+/** Plans the search for the largest packet that gets from one machine to another (path MTU, RFC 8899). */
+import { ETHERNET_MTU, LEAST_MTU } from '../mtu';
+import { type Finding, type MachineState } from './machine';
+
+/** What is known of a path: its MTU is at least `fits`, and less than `tooLarge`. Bytes of whole IP packets. */
+export interface MtuRange {
+  fits: number;
+  tooLarge: number;
+}
+
+/** With ten sizes in a round, three rounds find any size below 1500. */
+const SIZES_PER_ROUND = 10;
+
+/** Each machine sends to this many others. More would overflow the receivers' buffers, which looks like a small MTU. */
+const PARTNERS = 3;
+
+/**
+ * Returns the pairs to measure. Each member sends to the next one, so that every boundary between two groups of machines
+ * is crossed in both directions, and to others that are evenly spread.
+ */
+export function pathsAmong<T>(members: readonly T[]): { from: T; to: T }[] {
+  const others = members.length - 1;
+  const count = Math.min(PARTNERS, others);
+  const distances = Array.from({ length: count }, (_, step) => 1 + Math.floor((step * others) / count));
+  return members.flatMap((from, index) =>
+    distances.map((distance) => ({ from, to: members[(index + distance) % members.length] as T })),
+  );
+}
+
+/** Returns the sizes to try next, none if the MTU is found. The largest possible one is always among them. */
+export function sizesToTry({ fits, tooLarge }: MtuRange): number[] {
+  const open = tooLarge - fits - 1;
+  const count = Math.min(SIZES_PER_ROUND, open);
+  return Array.from({ length: count }, (_, step) => fits + Math.ceil(((step + 1) * open) / count));
+}
+
+/** Returns the range after a round. A lost packet that is smaller than an answered one was lost for another reason. */
+export function narrowed(range: MtuRange, tried: readonly number[], lost: ReadonlySet<number>): MtuRange {
+  const fits = Math.max(range.fits, ...tried.filter((size) => !lost.has(size)));
+  return { fits, tooLarge: Math.min(range.tooLarge, ...tried.filter((size) => size > fits)) };
+}
+
+/** Returns the MTU of the interface with an address, at most that of Ethernet: larger ones rarely hold for all paths. */
+export function interfaceMtu({ addresses, mtus }: MachineState, address: string | undefined): number {
+  const name = addresses?.find((one) => one.address === address)?.interface;
+  return Math.max(LEAST_MTU, Math.min(ETHERNET_MTU, mtus?.get(name ?? '') ?? ETHERNET_MTU));
+}
+
+/** Returns a note on the smallest MTU, if it is less than that of Ethernet. @param mtus by name of the machine */
+export function mtuFindings(mtus: ReadonlyMap<string, number>): Finding[] {
+  const least = Math.min(...mtus.values());
+  const names = [...mtus].filter(([, mtu]) => mtu === least).map(([name]) => name);
+  if (least >= ETHERNET_MTU) return [];
+  return [
+    {
+      machine: names.length > PARTNERS ? `${names.length} machines` : names.join(', '),
+      severity: 'note',
+      what: `the MTU of the network is ${least}`,
+      why: `Docker assumes ${ETHERNET_MTU}, and larger packets would be lost`,
+      fix: 'nothing: a new swarm gets this MTU, unless `cluster.mtu` sets another',
+    },
+  ];
+}
