@@ -1,7 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Host } from '../hosts';
 import { replacedWith, type Machine } from '../machines';
-import type { ComponentOptions } from '../options';
+import { resourceName, type ComponentOptions } from '../options';
 import {
   Cluster,
   Node,
@@ -55,11 +55,9 @@ export class Swarm extends pulumi.ComponentResource {
   readonly nodes: readonly NodeSummary[];
   /** Ids of the active nodes, by name. */
   readonly takingTasks: Readonly<Record<string, pulumi.Output<string>>>;
-  private readonly namePrefix: string;
 
   constructor(name: string, { members, managers, cluster, after = [], limits }: SwarmArgs, options?: ComponentOptions) {
     super('swarm:swarm:Swarm', name, {}, options);
-    this.namePrefix = options?.namePrefix ?? '';
     const engines = members.filter(({ role }) => role === 'manager').map(({ host }) => host.engine);
     const { clusterId, unlockKey } = new Cluster(
       name,
@@ -73,7 +71,7 @@ export class Swarm extends pulumi.ComponentResource {
     const opened = members.flatMap(({ role, host }) => (role === 'manager' ? (host.portsOpened ?? []) : []));
     this.nodes = members.map((member) => {
       const own = member.host.portsOpened ? [member.host.portsOpened] : [];
-      return this.join({ ...member, after: [...(member.after ?? []), ...opened, ...own] }, managers, limits);
+      return this.join(resourceName(member.host.machine.name, options), { ...member, after: [...(member.after ?? []), ...opened, ...own] }, managers, limits);
     });
     const active = new Set(
       members.filter(({ availability = 'active' }) => availability === 'active').map(({ host }) => host.machine.name),
@@ -84,11 +82,11 @@ export class Swarm extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  private join(member: Member, managers: readonly ManagerEndpoint[], limits: Limits | undefined): NodeSummary {
+  private join(resource: string, member: Member, managers: readonly ManagerEndpoint[], limits: Limits | undefined): NodeSummary {
     const { host, role, labels = {}, otherLabels, availability = 'active' } = member;
     const { name, address, connection } = host.machine;
     const { nodeId } = new Node(
-      this.namePrefix + name,
+      resource,
       {
         clusterId: this.clusterId,
         name,

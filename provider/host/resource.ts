@@ -134,6 +134,11 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     return hostname !== undefined;
   }
 
+  /** A machine that is off, and can't be told that a node leaves, mustn't keep that node from leaving. */
+  blocksDeletions(inputs: PreviewInputs<HostInputs>): boolean {
+    return this.isRequiredByOthers(inputs);
+  }
+
   private digestOfOthers(inputs: PreviewInputs<HostInputs>): string | Unknown | undefined {
     return otherHostsDigest(inputs, inputs.members ?? this.access.run.members);
   }

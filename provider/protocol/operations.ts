@@ -44,7 +44,7 @@ export class Operations {
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
     // If a failure names a property, the engine prints its whole value. The path is enough, and reveals no secret.
     const lines = failures.map(({ property, reason }) => (property === '' ? reason : `${property}: ${reason}`));
-    this.definition.progress?.checked(context.urn, resource.isRequiredByOthers?.(news.value) ?? true);
+    this.definition.progress?.checked(context.urn, resource.blocksDeletions?.(news.value) ?? true);
     const inputs = writeInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
     const reasons = lines.map((line) => new rpc.CheckFailure().setReason(mask(line)));
     return new rpc.CheckResponse().setInputs(inputs).setFailuresList(reasons);
@@ -168,7 +168,7 @@ export class Operations {
     inputs: Decoded,
     work: (context: OperationContext) => Promise<Response>,
   ): Promise<Response> {
-    const isRequired = resource.isRequiredByOthers?.(inputs.value) ?? true;
+    const isRequired = resource.blocksDeletions?.(inputs.value) ?? true;
     return this.operate(
       request,
       resource,

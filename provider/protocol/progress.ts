@@ -42,7 +42,10 @@ export class Progress {
       this.unfinished.delete(urn);
       return result;
     } catch (error) {
-      if (isRequired) this.unfinished.add((this.failed ??= urn));
+      if (isRequired) {
+        this.failed ??= urn;
+        this.unfinished.add(urn);
+      }
       throw error;
     }
   }

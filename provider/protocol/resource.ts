@@ -119,6 +119,8 @@ export interface Resource<Inputs, Outputs> {
   outputsWhenUnreachable?(old: Existing<Inputs, Outputs>): Outputs;
   /** Returns true if other resources of the machine can't succeed after this one has failed. Default: true. */
   isRequiredByOthers?(inputs: PreviewInputs<Inputs>): boolean;
+  /** Returns true if nothing may be deleted while this resource has failed or was skipped. Default: true. */
+  blocksDeletions?(inputs: PreviewInputs<Inputs>): boolean;
   update(old: Existing<Inputs, Outputs>, inputs: Inputs, context: OperationContext): Promise<Outputs>;
   delete(old: Existing<Inputs, Outputs>, context: OperationContext): Promise<void>;
   /** Returns the paths of the outputs to encrypt, given those of the secret inputs. Default: the same paths. */

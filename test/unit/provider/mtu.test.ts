@@ -8,7 +8,12 @@ import { ClusterResource } from '../../../provider/cluster/resource';
 import { Importer } from '../../../provider/import/importer';
 import { joinSwarm } from '../../../provider/node/join';
 import { measureMtus, type PathEnd } from '../../../provider/preflight/path-mtu';
+import type * as simulatedTime from '../../support/simulated-time';
 import { Scene } from '../../support/simulation/scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),
+);
 
 describe('measuring the MTU', () => {
   /** @param passes whether a packet gets an answer, in a round that is counted from 0 */
