@@ -82,7 +82,12 @@ export class Swarm extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  private join(resource: string, member: Member, managers: readonly ManagerEndpoint[], limits: Limits | undefined): NodeSummary {
+  private join(
+    resource: string,
+    member: Member,
+    managers: readonly ManagerEndpoint[],
+    limits: Limits | undefined,
+  ): NodeSummary {
     const { host, role, labels = {}, otherLabels, availability = 'active' } = member;
     const { name, address, connection } = host.machine;
     const { nodeId } = new Node(

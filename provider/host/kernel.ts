@@ -11,6 +11,12 @@ export const swarmModules: HostScript = { script: swarmModulesScript };
 /** Sets the kernel parameters of swarm networks. */
 export const swarmParameters: HostScript = { script: swarmParametersScript };
 
+/**
+ * Makes TCP begin with small packets and try larger ones (RFC 4821). On a network that drops large packets without an
+ * ICMP message, the connections between the engines would hang otherwise, and tasks would never start.
+ */
+export const MTU_PROBING = { 'net.ipv4.tcp_mtu_probing': 2 };
+
 /** Loads additional kernel modules. Modules that are no longer listed are not loaded at the next boot. */
 export function kernelModules(names: readonly string[]): HostScript {
   return { script: modulesScript, variables: { EXTRA_MODULES: names.join('\n') } };

@@ -13,12 +13,13 @@ import {
 } from '../protocol/resource';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../protocol/values';
 import { type Access } from '../shared/access';
-import { assertNotImported, SHORT_TIMEOUTS } from '../shared/inputs';
+import { assertNotImported, getResolved, SHORT_TIMEOUTS } from '../shared/inputs';
 import { withDefaultLimits } from '../shared/limits';
 import { isUnreachable } from '../shared/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
 import { hostChanges, OTHER_HOSTS, UNCHECKED } from './diff';
+import { MTU_PROBING } from './kernel';
 import { differingPaths, readSettings } from './read-settings';
 import { otherHostsDigest } from './member';
 import { partsOf, type Part } from './parts';
@@ -40,7 +41,9 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   constructor(private readonly access: Access) {}
 
   check(inputs: PreviewInputs<HostInputs>): CheckResult {
-    return { failures: hostFailures(inputs) };
+    const [name = '', sysctl] = [getResolved(inputs.name), getResolved(inputs.sysctl)];
+    const probesMtu = sysctl && this.access.run.sendingTooLarge.has(name);
+    return { failures: hostFailures(inputs), ...(probesMtu && { derived: { sysctl: { ...MTU_PROBING, ...sysctl } } }) };
   }
 
   diff(old: Existing<HostInputs, HostOutputs>, news: PreviewInputs<HostInputs>): Diff {

@@ -5,7 +5,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type AddressChoice } from '../../core/swarm/preflight/advertise-address';
 import { swarmPorts, type Finding, type MachineState } from '../../core/swarm/preflight/machine';
-import { interfaceMtu } from '../../core/swarm/preflight/path-mtu';
+import { interfaceMtu, type MeasuredMtu } from '../../core/swarm/preflight/path-mtu';
 import {
   firewallFindings,
   probesOf,
@@ -39,7 +39,7 @@ export interface Candidate {
 export interface Connections {
   findings: Finding[];
   /** MTU of the machines for which it is known, by name. */
-  mtus: Map<string, number>;
+  mtus: Map<string, MeasuredMtu>;
 }
 
 /**
@@ -50,17 +50,22 @@ export async function checkConnections(
   settings: ReachabilitySettings,
   context: Pick<OperationContext, 'signal' | 'status'>,
 ): Promise<Connections> {
-  const ofInterfaces = candidates
-    .map(({ machine, state, reachableAt }): [string, number] => [machine.name, interfaceMtu(state, reachableAt)])
-    .filter(([, mtu]) => mtu < ETHERNET_MTU);
-  if (candidates.length < 2) return { findings: [], mtus: new Map(ofInterfaces) };
+  const mtusWith = (ofPaths = new Map<string, number>()): Connections['mtus'] => {
+    const known = candidates.flatMap(({ machine: { name }, state, reachableAt }): [string, MeasuredMtu][] => {
+      const ofInterface = interfaceMtu(state, reachableAt);
+      const mtu = ofPaths.get(name) ?? ofInterface;
+      return ofPaths.has(name) || mtu < ETHERNET_MTU ? [[name, { mtu, ofInterface }]] : [];
+    });
+    return new Map(known);
+  };
+  if (candidates.length < 2) return { findings: [], mtus: mtusWith() };
   context.status('checking the connections between the machines');
   const round = new ConnectionCheck(settings, context.signal);
   try {
     await round.open(candidates);
     const findings = await round.ask();
     const isRefused = findings.some(({ severity }) => severity === 'error');
-    return { findings, mtus: new Map([...ofInterfaces, ...(isRefused ? [] : await round.measure())]) };
+    return { findings, mtus: mtusWith(isRefused ? undefined : await round.measure()) };
   } finally {
     round.close();
   }

@@ -7,7 +7,7 @@ import { within } from '../../core/ssh/time-limit';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-address';
 import { machineFindings } from '../../core/swarm/preflight/findings';
 import { type Finding, type MachineState, type Plans } from '../../core/swarm/preflight/machine';
-import { mtuFindings } from '../../core/swarm/preflight/path-mtu';
+import { mtuFindings, type MeasuredMtu } from '../../core/swarm/preflight/path-mtu';
 import { sampleOf, type ReachabilitySettings } from '../../core/swarm/preflight/reachability';
 import { clockFindings, mixedArchitectures, secondSwarm, sharedAddresses } from '../../core/swarm/preflight/together';
 import { type OperationContext } from '../protocol/resource';
@@ -36,7 +36,7 @@ export interface Examination {
   /** Advertise addresses, by name of the machine. */
   addresses: Map<string, string>;
   /** MTU of the machines for which it is known, by name. */
-  mtus: Map<string, number>;
+  mtus: Map<string, MeasuredMtu>;
 }
 
 /**

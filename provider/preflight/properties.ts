@@ -3,6 +3,7 @@ import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { type PreflightInputs } from '../../core/settings/values';
 import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type PreflightSettings } from '../../core/swarm/preflight/machine';
+import { type MeasuredMtu } from '../../core/swarm/preflight/path-mtu';
 import { type PreviewInputs } from '../protocol/resource';
 import { getResolved } from '../shared/inputs';
 
@@ -22,6 +23,8 @@ export interface LookedAt {
   distribution: string;
   /** Largest IP packet between it and other machines, if that is less than 1500 bytes. */
   mtu?: number;
+  /** Set if its interface has a larger MTU than that. */
+  sendsTooLarge?: true;
 }
 
 export interface PreflightOutputs {
@@ -33,9 +36,15 @@ export interface PreflightOutputs {
   areOff?: true;
 }
 
-/** Records an MTU, but not the usual one. Without a measurement, the last known one stays. */
-export function withMeasuredMtu({ mtu: before, ...found }: LookedAt, mtu = before): LookedAt {
-  return mtu !== undefined && mtu < ETHERNET_MTU ? { ...found, mtu } : found;
+/** Records a measured MTU, but not the usual one. Without a measurement, the last known one stays. */
+export function withMeasuredMtu(machine: LookedAt, measured: MeasuredMtu | undefined): LookedAt {
+  if (!measured) return machine;
+  const { mtu, ofInterface } = measured;
+  return {
+    ...machine,
+    mtu: mtu < ETHERNET_MTU ? mtu : undefined,
+    sendsTooLarge: mtu < ofInterface ? true : undefined,
+  };
 }
 
 export function settingsOf(inputs: Omit<PreflightInputs, 'machines' | 'setupOpensPorts'>): PreflightSettings {

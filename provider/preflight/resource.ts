@@ -72,6 +72,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (isSame) return old.outputs;
     const found = expectedToFind(news.machines, old?.outputs);
     this.access.run.members = membersAmong(news.machines, found);
+    this.access.run.declareMtus(old?.outputs.found ?? {});
     return { found, settings: knownSettings(news) ?? UNKNOWN };
   }
 
@@ -151,10 +152,12 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       for (const { name, role, connection } of machines) {
         const [state, address] = [states.get(name), addresses.get(name)];
         if (!newOnes.has(name) || !state || !address) continue;
-        found.set(
-          name,
-          withMeasuredMtu({ address, role, hostKey: connection.hostKey, ...describeState(state) }, mtus.get(name)),
-        );
+        found.set(name, { address, role, hostKey: connection.hostKey, ...describeState(state) });
+      }
+      // Older machines were measured with a part of the others only, so their MTU can't rise here.
+      for (const [name, measured] of mtus) {
+        const machine = found.get(name);
+        if (machine && measured.mtu <= (machine.mtu ?? Infinity)) found.set(name, withMeasuredMtu(machine, measured));
       }
     }
     const there = new Set(machines.map(({ name }) => name));
@@ -166,6 +169,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   /** Tells the other resources of this run about the machines. */
   private declare(machines: PreviewInputs<PreflightInputs>['machines'], found: PreflightOutputs['found']): void {
     this.access.run.declareMachines(found);
+    this.access.run.declareMtus(found);
     this.access.run.members = membersAmong(machines, found);
   }
 

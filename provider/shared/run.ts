@@ -41,6 +41,8 @@ export class Run {
   private readonly neededStacks = new Map<string, readonly string[]>();
   /** Names of the machines that passed preflight in an earlier run. */
   readonly foundBefore = new Set<string>();
+  /** Names of the machines whose interface has a larger MTU than their network. */
+  sendingTooLarge: ReadonlySet<string> = new Set();
   /** The declared nodes that were checked so far, by advertise address in its canonical spelling. */
   readonly nodesByAddress = new Map<string, MachineEndpoint>();
   /** The policies that the environment declares; undefined until Preflight has been checked. */
@@ -84,6 +86,11 @@ export class Run {
   /** Sets the machines that the environment declares. @param machines by name */
   declareMachines(machines: Readonly<Record<string, { address: string }>>): void {
     for (const [name, { address }] of Object.entries(machines)) this.machines.set(address, name);
+  }
+
+  /** Sets which machines send packets that are too large. @param machines by name */
+  declareMtus(machines: Readonly<Record<string, { sendsTooLarge?: true }>>): void {
+    this.sendingTooLarge = new Set(Object.keys(machines).filter((name) => machines[name]?.sendsTooLarge));
   }
 
   /** Returns the name of the machine that the environment declares at an address; undefined if none is known. */

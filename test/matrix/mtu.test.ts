@@ -41,10 +41,9 @@ describe('a swarm on a link of 1400 bytes', () => {
       cluster,
       stacks: { transfer: { compose } },
     });
-  /** The lab's bridge forwards 4 bytes more than the MTU of a port, for a VLAN tag. */
   const setLink = (mtu: number): void => {
     for (const tap of ['tap11', 'tap12']) {
-      execFileSync('ip', ['-n', `lab-${LAB}`, 'link', 'set', tap, 'mtu', String(mtu - 4)]);
+      execFileSync('ip', ['-n', `lab-${LAB}`, 'link', 'set', tap, 'mtu', String(mtu)]);
     }
   };
   /** Returns the bytes that arrive on node1 from the task on node2. */

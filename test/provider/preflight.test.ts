@@ -90,6 +90,13 @@ describe('before a swarm of five is set up', () => {
     expect(lan.accepted - looks).toBeLessThan(4);
   });
 
+  it('warns after a refresh that finds a smaller MTU, and lets TCP on those hosts probe for it', async () => {
+    for (const machine of simulation.machines) machine.pathMtu = 1400;
+    const { text } = succeed(await environment.up({ refresh: true }));
+    expect(text).toContain('the swarm has an MTU of 1500, but the network between its machines only 1400');
+    expect(simulation.machine('n2').settings).toMatchObject({ 'sysctl.net.ipv4.tcp_mtu_probing': '2' });
+  });
+
   it('leaves a refresh of a machine that does not answer as it was', async () => {
     simulation.machine('n5').setPower('off');
     const outcome = succeed(await environment.preview({ refresh: true }));

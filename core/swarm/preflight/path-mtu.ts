@@ -8,6 +8,12 @@ export interface MtuRange {
   tooLarge: number;
 }
 
+/** The smallest MTU of a machine's paths, and the MTU of its interface. */
+export interface MeasuredMtu {
+  mtu: number;
+  ofInterface: number;
+}
+
 /** With ten sizes in a round, three rounds find any size below 1500. */
 const SIZES_PER_ROUND = 10;
 
@@ -47,17 +53,19 @@ export function interfaceMtu({ addresses, mtus }: MachineState, address: string 
 }
 
 /** Returns a note on the smallest MTU, if it is less than that of Ethernet. @param mtus by name of the machine */
-export function mtuFindings(mtus: ReadonlyMap<string, number>): Finding[] {
-  const least = Math.min(...mtus.values());
-  const names = [...mtus].filter(([, mtu]) => mtu === least).map(([name]) => name);
+export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): Finding[] {
+  const least = Math.min(...[...mtus.values()].map(({ mtu }) => mtu));
   if (least >= ETHERNET_MTU) return [];
+  const narrowest = [...mtus].filter(([, { mtu }]) => mtu === least);
+  const sendsTooLarge = narrowest.some(([, { ofInterface }]) => ofInterface > least);
   return [
     {
-      machine: names.length > PARTNERS ? `${names.length} machines` : names.join(', '),
+      machine:
+        narrowest.length > PARTNERS ? `${narrowest.length} machines` : narrowest.map(([name]) => name).join(', '),
       severity: 'note',
-      what: `the MTU of the network is ${least}`,
-      why: `Docker assumes ${ETHERNET_MTU}, and larger packets would be lost`,
-      fix: 'nothing: a new swarm gets this MTU, unless `cluster.mtu` sets another',
+      what: `the MTU of the network is ${least}${sendsTooLarge ? ', less than that of the interface' : ''}`,
+      why: 'larger packets are lost; a new swarm gets this MTU, unless `cluster.mtu` sets another',
+      fix: sendsTooLarge ? `best set the MTU of the interface to ${least}, for the sake of other programs` : 'nothing',
     },
   ];
 }
