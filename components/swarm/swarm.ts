@@ -71,7 +71,12 @@ export class Swarm extends pulumi.ComponentResource {
     const opened = members.flatMap(({ role, host }) => (role === 'manager' ? (host.portsOpened ?? []) : []));
     this.nodes = members.map((member) => {
       const own = member.host.portsOpened ? [member.host.portsOpened] : [];
-      return this.join(resourceName(member.host.machine.name, options), { ...member, after: [...(member.after ?? []), ...opened, ...own] }, managers, limits);
+      return this.join(
+        resourceName(member.host.machine.name, options),
+        { ...member, after: [...(member.after ?? []), ...opened, ...own] },
+        managers,
+        limits,
+      );
     });
     const active = new Set(
       members.filter(({ availability = 'active' }) => availability === 'active').map(({ host }) => host.machine.name),

@@ -86,6 +86,8 @@ class ConnectionCheck {
   async open(candidates: readonly Candidate[]): Promise<void> {
     const token = randomBytes(8).toString('hex');
     const seconds = Math.ceil(LISTEN_SECONDS.least + LISTEN_SECONDS.perMachine * candidates.length);
+    // In a refresh, Docker may be starting on a machine, and must find its ports free.
+    const checksPorts = candidates.some(({ isNew }) => isNew);
     const dataPath = `udp/${this.settings.dataPathPort}`;
     await Promise.all(
       candidates.map(({ machine: { name, role }, isNew, ssh, choice, reachableAt: address, state }) =>
@@ -96,8 +98,7 @@ class ConnectionCheck {
           if (command === undefined) throw new Error('there is neither Perl nor Python');
           const process = await ReachProcess.start(ssh, command, this.signal);
           this.processes.set(name, process);
-          // Docker may be starting on a machine that has passed before, and must find its ports free.
-          const taken = await process.listen(token, seconds, isNew ? swarmPorts(role, this.settings) : []);
+          const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);
           const device = state.addresses?.find((one) => one.address === address)?.interface;
           this.members.push({ name, address, role, isNew, taken, firewalls: state.firewalls, device });
           const answersAt = taken.has(dataPath) ? dataPath : 'icmp/0';
