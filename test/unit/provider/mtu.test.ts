@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { mtuOf } from '../../../core/swarm/mtu';
 import { pathsAmong } from '../../../core/swarm/preflight/path-mtu';
@@ -127,6 +128,7 @@ describe('the MTU of a swarm', () => {
   it('is set by the next run if the first has ended without an ingress network', async () => {
     const { scene, create, gateways } = begin();
     await create({});
+    await sleep(1000);
     scene.simulation.swarm.objects.ingress = undefined;
     expect([(await create({ pathMtu: 1400 })).outputs.mtu, gateways('n1')]).toEqual([1400, [1400]]);
   });
