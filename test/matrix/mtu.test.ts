@@ -50,6 +50,9 @@ describe('a swarm on a link of 1400 bytes', () => {
   const transfers = async (seconds: number): Promise<object> => {
     const inTask = (name: string): string =>
       `docker exec $(docker ps -qf name=transfer_client) wget -q -T ${seconds} -O - http://${name}/large | wc -c`;
+    // The server writes its file first, and its names reach the other node by gossip.
+    const started = `docker exec $(docker ps -qf name=transfer_client) sh -c 'for name in plain encrypted; do until wget -q -T 5 --spider http://$name/large; do sleep 1; done; done'`;
+    await machines.run(1, started);
     const mesh = `curl -s --speed-time ${seconds} --speed-limit 1 http://${machines.get(1).address}:8080/large | wc -c`;
     const [plain, encrypted, throughMesh] = await machines.run(
       1,
@@ -65,6 +68,8 @@ describe('a swarm on a link of 1400 bytes', () => {
     writeFileSync(compose, COMPOSE);
     await machines.start();
     await machines.boot(1, 2);
+    // The lab's bridge would pass on any packet that a machine leaves to its network card to split.
+    await Promise.all([1, 2].map((number) => machines.run(number, 'ip link set vec0 gso_max_segs 1')));
     setLink(1400);
     environment = await Environment.create('e2e-mtu', config());
   });
@@ -77,7 +82,7 @@ describe('a swarm on a link of 1400 bytes', () => {
 
   it('gets that MTU by itself, and carries 10 MB between tasks, encrypted too, and through the mesh', async () => {
     const { text } = succeed(await environment.up());
-    expect(text).toContain('note: the MTU of the network is 1400');
+    expect(text).toContain('to get the MTU 1400');
     expect(text).not.toContain('the swarm has an MTU');
     expect(await gateways()).toEqual([['1400'], ['1400']]);
     expect(await transfers(30)).toEqual(ALL);
@@ -91,7 +96,7 @@ describe('a swarm on a link of 1400 bytes', () => {
 
   it('loses transfers once the link takes only 1300, and a refresh warns of it', async () => {
     setLink(1300);
-    for (const bytes of Object.values(await transfers(3))) expect(Number(bytes)).toBeLessThan(Number(SIZE));
+    expect(Object.values(await transfers(3))).not.toContain(SIZE);
     const outcome = succeed(await environment.up({ refresh: true }));
     expect(changesOf(outcome)).toEqual([]);
     expect(outcome.text).toContain('the swarm has an MTU of 1400, but the network between its machines only 1300');
