@@ -1,18 +1,27 @@
-/** Releases of Docker: major and minor version. */
+/** Releases of Docker. */
 
-export type Release = readonly [major: number, minor: number];
+/** Without `patch`: the first release of that minor version. */
+export type Release = readonly [major: number, minor: number, patch?: number];
 
 /**
- * Parses the major and minor version.
+ * Parses the numbers of a version.
  * @param version of an engine or its package, such as `5:28.2.2-1~debian.12~bookworm`, complete or only its beginning
- * @returns undefined if there is no number; without `minor` if only the major version is given
+ * @returns undefined if there is no number; without `minor` or `patch` if the version ends before them
  */
-export function releaseOf(version: string): { major: number; minor?: number } | undefined {
-  const [, major, minor] = /^(?:\d+:)?(\d+)(?:\.(\d+))?/.exec(version) ?? [];
+export function releaseOf(version: string): { major: number; minor?: number; patch?: number } | undefined {
+  const [, major, minor, patch] = /^(?:\d+:)?(\d+)(?:\.(\d+)(?:\.(\d+))?)?/.exec(version) ?? [];
   if (major === undefined) return undefined;
-  return { major: Number(major), ...(minor !== undefined && { minor: Number(minor) }) };
+  return {
+    major: Number(major),
+    ...(minor !== undefined && { minor: Number(minor) }),
+    ...(patch !== undefined && { patch: Number(patch) }),
+  };
 }
 
-export function isBefore([major, minor]: Release, [otherMajor, otherMinor]: Release): boolean {
-  return major < otherMajor || (major === otherMajor && minor < otherMinor);
+export function isBefore(
+  [major, minor, patch = 0]: Release,
+  [otherMajor, otherMinor, otherPatch = 0]: Release,
+): boolean {
+  if (major !== otherMajor) return major < otherMajor;
+  return minor === otherMinor ? patch < otherPatch : minor < otherMinor;
 }

@@ -9,6 +9,7 @@ import { waitForEngine } from './wait-for-engine';
 import { applyDaemonFile, validateDaemonFile } from './daemon';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type DaemonConfiguration, type MachineFacts } from './facts';
+import { carryImages, mayChangeStore } from './image-store';
 import { changePackages } from './install';
 import { changedDaemonKeys, daemonFileFor, planEngine, type EnginePlan } from './plan';
 import { outputsOf, type EngineInputs, type EngineOutputs } from './properties';
@@ -25,6 +26,8 @@ interface EngineWork {
   facts: MachineFacts;
   software?: Software;
   plan: EnginePlan;
+  /** The running engine may have another image store afterwards. */
+  changesStore: boolean;
   context: OperationContext;
 }
 
@@ -52,7 +55,10 @@ export async function convergeEngine(
   const daemon = daemonFileFor(inputs.daemon, facts);
   await assertDataStays(ssh, daemon, facts, context);
   const plan = planEngine({ software, hasSource: source !== undefined, version, formerlyPinned, daemon }, facts);
-  const work: EngineWork = { ssh, inputs, daemon, limits, facts, software, plan, context };
+  const found = { version: before?.installedVersion, daemon: facts.daemonFile };
+  const next = { version: plan.install ? version : found.version, daemon: daemon ?? found.daemon };
+  const changesStore = plan.disruptive && mayChangeStore(found, next);
+  const work: EngineWork = { ssh, inputs, daemon, limits, facts, software, plan, changesStore, context };
   const { isRunning, hasDocker } = facts;
   const engineChange = { machine: { name, connection }, managers, limits, isRunning };
   if (plan.disruptive || (hasDocker && !isRunning)) {
@@ -80,7 +86,8 @@ function noSoftware(machine: string, refusal: Refusal): StepError {
 }
 
 /** Does everything that is possible, and checks everything that can be checked, while the engine keeps running. */
-async function prepare({ ssh, inputs, daemon, limits, facts, software, plan, context }: EngineWork): Promise<void> {
+async function prepare(work: EngineWork): Promise<void> {
+  const { ssh, inputs, daemon, limits, facts, software, plan, changesStore, context } = work;
   const { name, version } = inputs;
   if (plan.install) assertInstallable(name, facts);
   if (plan.repository === 'write' && software?.repository) {
@@ -95,9 +102,16 @@ async function prepare({ ssh, inputs, daemon, limits, facts, software, plan, con
   const isNew = plan.install || changedDaemonKeys(daemon, facts.daemonFile).length > 0;
   const file = daemon ?? facts.daemonFile;
   if (facts.hasDocker && isNew && typeof file === 'object') await validateDaemonFile(ssh, file, context);
+  if (changesStore) await carryImages(ssh, 'save', limits.installSeconds, context);
 }
 
 async function change(work: EngineWork): Promise<void> {
+  const { ssh, limits, facts, changesStore, context } = work;
+  await changeEngine(work);
+  if (facts.hasSavedImages || changesStore) await carryImages(ssh, 'load', limits.installSeconds, context);
+}
+
+async function changeEngine(work: EngineWork): Promise<void> {
   const { ssh, inputs, daemon, limits, software, plan, context } = work;
   const { version } = inputs;
   // Containers may take long to stop, and the engine may take long to answer again.

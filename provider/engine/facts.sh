@@ -53,3 +53,4 @@ for pair in $REPOSITORIES; do
   if [ -e "${pair%%:*}" ] && [ -e "${pair#*:}" ]; then encoded repository "${pair%%:*}"; fi
 done
 [ ! -e /etc/docker/daemon.json ] || encoded daemonFile /etc/docker/daemon.json
+[ ! -e /var/lib/pulumi-swarm/built-images.tar ] || echo savedImages=yes

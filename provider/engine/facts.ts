@@ -19,6 +19,8 @@ export interface MachineFacts extends SoftwareFacts {
   isRestartDue: boolean;
   /** Undefined if it is unknown. */
   diskFreeMegabytes?: number;
+  /** A change of the image store was interrupted before the built images were loaded. */
+  hasSavedImages: boolean;
   /** Packages that are excluded from updates. */
   heldPackages: string[];
   /** Packages that an interrupted installation has left incomplete. */
@@ -72,6 +74,7 @@ export function parseFacts(output: string): MachineFacts {
     isRunning: get('running') === 'yes',
     isRestartDue: get('restartDue') !== '',
     diskFreeMegabytes: megabytesOf(get('diskFreeKilobytes')),
+    hasSavedImages: get('savedImages') !== '',
     packages: Object.fromEntries(installed.map(({ name, version }) => [name, version])),
     heldPackages: [
       ...installed.filter(({ selection }) => selection === 'hold').map(({ name }) => name),

@@ -32,6 +32,7 @@ import { convergeEngine } from './converge';
 import { describeEngine } from './describe';
 import { engineChanges, expectedRank, isSameSource } from './diff';
 import { collectFacts } from './facts';
+import { mayChangeStore } from './image-store';
 import { matchesPin } from './plan';
 import { outputsOf, lastKnownOutputsOf, type EngineAnswer, type EngineInputs, type EngineOutputs } from './properties';
 import { EngineUpdater } from './engine-updater';
@@ -76,9 +77,10 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   }
 
   diff(old: Existing<EngineInputs, EngineOutputs>, news: PreviewInputs<EngineInputs>, context: DiffContext): Diff {
-    // For a pinned version, `check` has already shown the warning.
-    if (news.version === undefined)
-      for (const fault of this.newFaultsOf(old.outputs.installedVersion)) context.warn(fault);
+    // `check` only knows the pin, and 29.2 is also the pin of an installed 29.2.0.
+    const { installedVersion } = old.outputs;
+    if (isResolved(news.version) && matchesPin(installedVersion, news.version))
+      for (const fault of this.newFaultsOf(installedVersion)) context.warn(fault);
     const changes = engineChanges(old, news);
     if (Object.keys(changes).length > 0) this.access.run.busyMachines.add(old.outputs.name);
     const rank = expectedRank(old.outputs, news, changes);
@@ -97,6 +99,14 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     // Only the machine knows which packages another source provides.
     const known = old && found && isSameSource(old.inputs, news) ? found : undefined;
     const reinstalled = known === undefined || !isResolved(version) || !matchesPin(known.installedVersion, version);
+    const keepsStore =
+      found !== undefined &&
+      isResolved(version) &&
+      isResolved(daemon) &&
+      !mayChangeStore(
+        { version: found.installedVersion, daemon: found.daemonFile },
+        { version: reinstalled ? version : found.installedVersion, daemon: daemon ?? found.daemonFile },
+      );
     return {
       name,
       source,
@@ -106,7 +116,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
       held: version === undefined ? undefined : true,
       installedVersion: reinstalled ? UNKNOWN : known.installedVersion,
       apiVersion: reinstalled ? UNKNOWN : known.apiVersion,
-      storageDriver: found?.storageDriver ?? UNKNOWN,
+      storageDriver: keepsStore ? found.storageDriver : UNKNOWN,
       architecture: found?.architecture ?? UNKNOWN,
       operatingSystem: found?.operatingSystem ?? UNKNOWN,
       kernelVersion: found?.kernelVersion ?? UNKNOWN,
@@ -187,7 +197,9 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     before?: EngineOutputs,
   ): Promise<EngineOutputs> {
     try {
-      return await convergeEngine(this.access, this.updater, withLogins(inputs), context, before);
+      const outputs = await convergeEngine(this.access, this.updater, withLogins(inputs), context, before);
+      for (const fault of this.newFaultsOf(outputs.installedVersion)) context.warn(fault);
+      return outputs;
     } finally {
       this.rollingUpdate.withdraw(inputs.name);
     }

@@ -9,7 +9,7 @@ import { quote } from '../../core/ssh/shell';
 import { type Build } from './archive';
 
 /** Lets `docker image prune --all` spare these images, which can't be pulled again. */
-const LABEL = 'pulumi-swarm.built';
+export const BUILT_LABEL = 'pulumi-swarm.built';
 /** Versions of an image that stay on a machine, for rollbacks. */
 const KEPT_VERSIONS = 5;
 /** Lines of a failed build's output to show. */
@@ -27,7 +27,7 @@ export async function buildImage(
   const words = [
     `--tag=${image}`,
     `--file=${dockerfile}`,
-    `--label=${LABEL}=true`,
+    `--label=${BUILT_LABEL}=true`,
     ...Object.entries(args).map(([name, value]) => `--build-arg=${name}=${value}`),
   ];
   const command = `docker build --force-rm ${words.map(quote).join(' ')} - 2>&1`;

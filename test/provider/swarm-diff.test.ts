@@ -110,6 +110,17 @@ describe('the provider swarm, of a change,', () => {
         expect(warnings()).toHaveLength(1);
       });
 
+      it('and warns of an installed version that its pin only begins, but not of one that is replaced', async () => {
+        await plugin.check('swarm:index:Preflight', {
+          machines: [1, 2].map((number) => ({ ...manager(number), role: 'worker' })),
+        });
+        await changes({ installedVersion: '29.1.3' }, { ...engine, version: '29.5' });
+        await changes({ installedVersion: '29.2.0' }, { ...engine, version: '29.2' });
+        const warnings = () => plugin.lines.filter(({ message }) => message.startsWith('with Docker 29.'));
+        await until(() => warnings().length > 0);
+        expect(warnings().map(({ message }) => message.split(',')[0])).toEqual(['with Docker 29.2']);
+      });
+
       it('nothing, when only a limit has', async () => {
         expect(await changes({}, { ...engine, limits: { drainSeconds: 600 } })).toEqual({});
       });
