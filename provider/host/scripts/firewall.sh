@@ -4,17 +4,17 @@
 # rules for each tool. FIREWALL_MEMBERS: lines of addresses of all members.
 begin 'set up the firewall'
 
-# Sets `load` to the commands that load the rules. iptables-restore also replaces them in one step; the jump to them is
-# inserted at the beginning if it is missing.
+# Sets `load` to the commands that load the rules, and `unused` to the other tool. iptables-restore also replaces them in
+# one step; the jump to them is inserted at the beginning if it is missing.
 use_nftables() {
   with_ssh <<<"$NFTABLES_RULES" | install_file "$firewall_folder/rules.nft"
-  remove_iptables
+  unused=iptables
   load=("$(command -v nft) -f $firewall_folder/rules.nft")
 }
 
 use_iptables() {
   local tool path
-  remove_nftables
+  unused=nftables
   load=()
   for tool in iptables:rules.v4:IPTABLES_RULES ip6tables:rules.v6:IP6TABLES_RULES; do
     IFS=: read -r tool file rules <<<"$tool"
@@ -29,14 +29,14 @@ use_iptables() {
   done
 }
 
-# The unit is part of other firewalls, so that it loads the rules again when they restart and delete them.
+# The unit follows other firewalls, so that it loads the rules again when they restart or reload, and delete them.
 firewall_unit_text() {
   local others='nftables.service iptables.service ip6tables.service netfilter-persistent.service firewalld.service'
   printf '%s\n' '[Unit]' 'Description=Swarm ports for members of the swarm only' 'DefaultDependencies=no' \
     "After=local-fs.target systemd-modules-load.service ufw.service $others" \
     'Before=network-pre.target docker.service shutdown.target' 'Wants=network-pre.target' \
-    'Conflicts=shutdown.target' "PartOf=$others" \
-    '' '[Service]' 'Type=oneshot' 'RemainAfterExit=yes' "${load[@]/#/ExecStart=}" \
+    'Conflicts=shutdown.target' "PartOf=$others" "ReloadPropagatedFrom=$others" \
+    '' '[Service]' 'Type=oneshot' 'RemainAfterExit=yes' "${load[@]/#/ExecStart=}" "${load[@]/#/ExecReload=}" \
     '' '[Install]' "WantedBy=multi-user.target $others"
 }
 
@@ -74,6 +74,8 @@ systemctl restart "$firewall_unit" || {
   stop "the rules can't be loaded: $(journalctl -b -u "$firewall_unit" -n 5 -o cat | paste -sd ' ')" \
     'find out which kernel module is missing, or remove hosts.firewall from the environment file'
 }
+# Only now, so that the ports are never open in between.
+"remove_$unused"
 mapfile -t former < <(grep -vxFf <(printf '%s\n' "$FIREWALL_MEMBERS") "$firewall_folder/members" 2>/dev/null || true)
 [ ${#former[@]} -eq 0 ] || let_in_former_members "${former[@]}"
 install_file "$firewall_folder/members" <<<"$FIREWALL_MEMBERS"

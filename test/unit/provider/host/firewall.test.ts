@@ -152,6 +152,13 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
     expect(root.read(UNIT)).toMatch(/^After=.*nftables\.service/m);
     expect(root.log('systemctl')).toContain('enable --quiet pulumi-swarm-firewall.service');
   });
+
+  it('the rules are loaded again when a service that flushes is reloaded', () => {
+    expect(run(firewall(rules())).status).toBe(0);
+    const commands = (key: string): string[] | null => root.read(UNIT).match(new RegExp(`(?<=^${key}=).*`, 'gm'));
+    expect(commands('ReloadPropagatedFrom')).toEqual([expect.stringContaining('nftables.service')]);
+    expect(commands('ExecReload')).toEqual(commands('ExecStart'));
+  });
 });
 
 it('a machine whose kernel learns nftables has its rules there only', () => {
@@ -161,6 +168,14 @@ it('a machine whose kernel learns nftables has its rules there only', () => {
   const { stdout, status } = run(firewall(rules()), learn, firewall(rules()), list);
   expect([status, stdout]).toEqual([0, expect.not.stringContaining('PULUMI-SWARM')]);
   expect(stdout).toContain('table inet pulumi_swarm');
+});
+
+it('the rules of the former tool stay in force until those of the new one are loaded', () => {
+  root.install('nft', 'exit 1');
+  const learn = { script: `rm ${root.folder}/bin/nft; hash -r\n` };
+  const watch = { script: 'systemctl() { [ "$1" != restart ] || iptables -S INPUT; command systemctl "$@"; }\n' };
+  const { stdout, status } = run(firewall(rules()), learn, watch, firewall(rules()));
+  expect([status, stdout]).toEqual([0, expect.stringContaining('-A INPUT -j PULUMI-SWARM')]);
 });
 
 it('a removal that was cut off is finished', () => {
