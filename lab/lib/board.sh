@@ -3,6 +3,8 @@
 
 BOARD_PROCESSORS=2
 BOARD_BOOT_TIMEOUT=600 # seconds to wait for SSH after a start
+# Each connection that is given up too early leaves an SSH server starting, and these together keep a board from booting.
+BOARD_SSH_TIMEOUT=30
 
 is_board() { [ -d "$1/emulator" ]; }
 
@@ -16,7 +18,7 @@ board_program() { "$1/emulator/lib64/ld-linux-x86-64.so.2" --library-path "$1/em
 # saves the positions of blocks in the copy-on-write file. Without that, a power cut would lose files.
 board_start() {
   local emulator=$1/emulator disk=$MACHINE_DIR/disk.qcow2 data=()
-  BOOT_TIMEOUT=$BOARD_BOOT_TIMEOUT
+  BOOT_TIMEOUT=$BOARD_BOOT_TIMEOUT SSH_TIMEOUT=$BOARD_SSH_TIMEOUT
   [ -f "$disk" ] || board_program "$1" /usr/bin/qemu-img create -q -f qcow2 -F raw -b "$2" "$disk"
   [ ! -f "$MACHINE_DIR/data.img" ] ||
     data=(-drive 'if=none,id=data,format=raw,cache=unsafe,file=data.img' -device 'virtio-blk-pci,drive=data')

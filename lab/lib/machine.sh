@@ -2,6 +2,7 @@
 # Machines: each is a User-Mode Linux kernel with its disk, its tap on the lab's bridge and its port forwards.
 
 BOOT_TIMEOUT=180 # seconds to wait for SSH; five machines at once usually take 12
+SSH_TIMEOUT=2 # seconds to wait for the greeting on one connection
 
 # machine_up: creates and starts the machine. Every step checks the current state first, so it can be repeated after an
 # interruption, and on running and stopped machines. Prints one line of JSON at the end.
@@ -91,12 +92,12 @@ kernel_start() {
 # machine_id: prints a unique and stable id.
 machine_id() { printf '%s' "$MACHINE_DIR" | sha256sum | cut -c1-32; }
 
-# answers_ssh: returns true if the machine's SSH server answers within two seconds. A single process does the polling:
+# answers_ssh: returns true if the machine's SSH server answers within SSH_TIMEOUT. A single process does the polling:
 # is_running scans all processes, which would take a tenth of the computer's time while several machines boot.
 answers_ssh() {
   # shellcheck disable=SC2016 # the inner shell expands it
-  local greeting='until exec 3<>"/dev/tcp/$0/22" && read -r -t 2 line <&3 && [[ $line == SSH-* ]]; do sleep 0.2; done'
-  in_network timeout 2 bash -c "$greeting" "$MACHINE_ADDRESS" 2>/dev/null
+  local greeting='until exec 3<>"/dev/tcp/$0/22" && read -r line <&3 && [[ $line == SSH-* ]]; do sleep 0.2; done'
+  in_network timeout "$SSH_TIMEOUT" bash -c "$greeting" "$MACHINE_ADDRESS" 2>/dev/null
 }
 
 # wait_for_ssh: waits until the machine answers, and boots it once if it is off or shutting down.
@@ -124,7 +125,7 @@ wait_for_ssh() {
 verify_login() {
   local answer tries=0
   until answer=$(ssh -F none -i "$CLIENT_KEY" -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes \
-    -o UserKnownHostsFile="$MACHINE_DIR/known_hosts" -o ConnectTimeout=10 -o LogLevel=ERROR \
+    -o UserKnownHostsFile="$MACHINE_DIR/known_hosts" -o ConnectTimeout=$((5 * SSH_TIMEOUT)) -o LogLevel=ERROR \
     "root@$MACHINE_FORWARD" true 2>&1); do
     tries=$((tries + 1))
     [ "$tries" -lt 5 ] || fail 'log in over SSH' "$(tail -n 1 <<<"$answer")" \
