@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { makeDockerRepository, REPOSITORY_VERSION } from '../support/docker-repository';
+import { makeDockerRepository, REPOSITORY_VERSION, sourceOf } from '../support/docker-repository';
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';
@@ -31,12 +31,7 @@ describe('a swarm with a private registry and a repository of its own', () => {
       registries: { [REGISTRY]: { certificateAuthority, ...registry } },
       stacks: { private: { compose: 'test/matrix/private.compose.yaml' } },
     });
-  const source = (more: object = {}): object => ({
-    source: {
-      ...{ kind: 'apt', url: mirror, suite: './', keyFingerprint: key.fingerprint, keyUrl: `${mirror}/gpg` },
-      ...more,
-    },
-  });
+  const source = (more: object = {}): object => ({ source: { ...sourceOf(mirror, key), ...more } });
   const on = async (command: string): Promise<string> => (await machines.run(1, command)).join('\n');
   const configure = async (engine: object = {}): Promise<void> => {
     environment.configure(settings({ username: login.username }, engine));

@@ -1,12 +1,11 @@
-/**
- * Creates a package repository like Docker's own. It contains the newer Docker packages of the lab, with the names of
- * Docker's packages, and is signed with a new key.
- */
-import { execFileSync } from 'node:child_process';
+/** Creates package repositories like Docker's own: with the names of Docker's packages, and signed with a new key. */
+import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { promisify } from 'node:util';
 import { labCache } from './lab';
+import { projectRoot } from './plugin';
 import { RepositoryKey } from './signing';
 
 /**
@@ -26,15 +25,39 @@ const PACKAGES = [
   },
 ];
 
+type Package = (typeof PACKAGES)[number];
+
 /** A version in the format of Docker's packages. */
 export const REPOSITORY_VERSION = '5:28.5.2-1~debian.13~trixie';
 
-/** Creates the repository in a folder. @returns the key that signed it */
+/** The version that tools/docker-29 builds. */
+export const DOCKER_29 = '29.5.2';
+
+/** Creates a repository with the newer Docker of the lab in a folder. @returns the key that signed it */
 export function makeDockerRepository(folder: string): RepositoryKey {
   const work = path.join(folder, 'work');
   mkdirSync(work, { recursive: true });
   for (const suite of ['trixie', 'forky']) takeFromLab(`/srv/packages/${suite}`, work);
-  const entries = PACKAGES.map((one) => makePackage(one, work, folder));
+  for (const one of PACKAGES) unpackDebians(one, work);
+  return publish(work, REPOSITORY_VERSION, folder);
+}
+
+/** Creates a repository with Docker 29 in a folder; the first call builds Docker. @returns the key that signed it */
+export async function makeDocker29Repository(folder: string): Promise<RepositoryKey> {
+  const { stdout } = await promisify(execFile)(path.join(projectRoot, 'tools/docker-29'), { maxBuffer: 2 ** 24 });
+  const work = path.join(folder, 'work');
+  cpSync(stdout.trim(), work, { recursive: true });
+  return publish(work, `5:${DOCKER_29}-1~debian.13~trixie`, folder);
+}
+
+/** Returns `engine.source` for a repository that is served at a URL. */
+export function sourceOf(url: string, key: RepositoryKey): object {
+  return { kind: 'apt', url, suite: './', keyFingerprint: key.fingerprint, keyUrl: `${url}/gpg` };
+}
+
+/** @param work has a folder with the files of each package; is removed @returns the key that signed the repository */
+function publish(work: string, version: string, folder: string): RepositoryKey {
+  const entries = PACKAGES.map((one) => makePackage(one, path.join(work, one.name), version, folder));
   rmSync(work, { recursive: true });
   const index = Buffer.from(entries.join('\n'));
   writeFileSync(path.join(folder, 'Packages'), index);
@@ -63,8 +86,8 @@ function takeFromLab(from: string, to: string): void {
 
 const QUIET: ['ignore', 'pipe', 'ignore'] = ['ignore', 'pipe', 'ignore'];
 
-/** Builds a package. @returns its paragraph in the repository's index */
-function makePackage({ name, from, fields }: (typeof PACKAGES)[number], work: string, folder: string): string {
+/** Unpacks Debian's packages into the folder of the package that takes their place. */
+function unpackDebians({ name, from }: Package, work: string): void {
   const tree = path.join(work, name);
   const archives = readdirSync(work).filter(
     (file) => file.endsWith('.deb') && from.some((start) => file.startsWith(start)),
@@ -75,9 +98,14 @@ function makePackage({ name, from, fields }: (typeof PACKAGES)[number], work: st
   }
   execFileSync('dpkg-deb', ['--extract', path.join(work, main ?? ''), tree]);
   execFileSync('dpkg-deb', ['--control', path.join(work, main ?? ''), path.join(tree, 'DEBIAN')]);
+}
+
+/** Builds a package. @returns its paragraph in the repository's index */
+function makePackage({ name, fields }: Package, tree: string, version: string, folder: string): string {
+  mkdirSync(path.join(tree, 'DEBIAN'), { recursive: true, mode: 0o755 });
   const control = [
     `Package: ${name}`,
-    `Version: ${REPOSITORY_VERSION}`,
+    `Version: ${version}`,
     ...['Architecture: amd64', 'Maintainer: a test <test@example.org>', ...fields, 'Description: of a test'],
     '',
   ].join('\n');
