@@ -1,0 +1,105 @@
+/**
+ * The firewall on a kernel with nf_tables, which in the lab only the board has, beside Docker's rules and Debian's service
+ * nftables. Each test goes on from where the one before has left the board.
+ */
+import { execFile } from 'node:child_process';
+import { changesOf, Environment, succeed } from '../support/environment';
+import { existingEnvironment, LabMachines } from '../support/existing';
+import { fetchText, lab } from '../support/lab';
+import { lasting } from '../support/reliability';
+
+const [LAB, SUBNET] = ['nft', '10.131.0'];
+const firewall = {
+  policy: 'drop',
+  allow: [
+    { port: 9100, from: [`${SUBNET}.0/24`] },
+    { port: 9200, from: ['members'] },
+  ],
+};
+/** What a computer in the board's network finds that is no member. 8080 is published, and no rule names 9300. */
+const PORTS = {
+  22: 'open',
+  2377: 'dropped',
+  7946: 'dropped',
+  8080: 'open',
+  9100: 'refused',
+  9200: 'dropped',
+  9300: 'dropped',
+};
+/** By the status of {@link probe}'s command. */
+const RESULTS: Partial<Record<string, string>> = { 0: 'open', 1: 'refused', 124: 'dropped' };
+
+/** Only unpacks the packages: apt would take minutes. */
+const ADD_NFTABLES = `set -e
+  cd /srv/packages/*
+  for package in libjansson4 libnftables1 nftables; do dpkg-deb --fsys-tarfile "$package"_*.deb | tar -xhC /; done
+  systemctl enable --quiet --no-reload nftables`;
+
+/** An emulated processor takes ten times as long as a real one. */
+jest.setTimeout(30 * 60_000);
+
+function probe(port: string): Promise<[string, string | undefined]> {
+  const connect = ['timeout', '8', 'bash', '-c', `exec 3<>/dev/tcp/${SUBNET}.11/${port}`];
+  return new Promise((resolve) => {
+    execFile('ip', ['netns', 'exec', `lab-${LAB}`, ...connect], (error) => {
+      resolve([port, RESULTS[error?.code ?? 0]]);
+    });
+  });
+}
+
+describe('the firewall on a kernel with nf_tables', () => {
+  const machines = new LabMachines(LAB, SUBNET, '22 8080', 1024);
+  let environment: Environment;
+
+  const onBoard = (command: string): Promise<string> => machines.shell.run(machines.get(1), command, 600);
+  const ports = async (): Promise<object> => Object.fromEntries(await Promise.all(Object.keys(PORTS).map(probe)));
+  const serviceFailures = (): Promise<string[]> =>
+    fetchText(`http://${machines.get(1).forward}:8080/`).then(
+      () => [],
+      (error: unknown) => [String(error)],
+    );
+
+  beforeAll(async () => {
+    await lab(['prepare', 'board'], {});
+    await machines.start();
+    await machines.bootBoard(1);
+    await onBoard(ADD_NFTABLES);
+    const web = { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '1' }, convergeTimeoutSeconds: 900 };
+    // The board's daemon.json stays, so that Docker isn't restarted.
+    const settings = { engine: {}, hosts: { firewall }, stacks: { web } };
+    environment = await Environment.create(
+      'e2e-nftables',
+      existingEnvironment([machines.node(1, 'manager')], settings),
+    );
+  });
+
+  afterAll(async () => {
+    await machines.end();
+    environment.forget();
+  });
+
+  it('lets a stranger reach only SSH, what is allowed and what a service publishes, by a table of its own', async () => {
+    succeed(await environment.up());
+    expect(await onBoard('nft list tables')).toContain('table inet pulumi_swarm');
+    expect(await lasting(serviceFailures)).toEqual([]);
+    expect(await ports()).toEqual(PORTS);
+  });
+
+  it('is in force after a power cut, and a refresh finds no drift', async () => {
+    await onBoard('sync');
+    await machines.off(1);
+    await machines.bootBoard(1);
+    expect(await lasting(serviceFailures, 900)).toEqual([]);
+    expect(await ports()).toEqual(PORTS);
+    expect(changesOf(succeed(await environment.preview({ refresh: true })))).toEqual([]);
+  });
+
+  it.each(['reload', 'restart'])(
+    'is back after a %s of the service nftables, which deletes all rules',
+    async (verb) => {
+      await onBoard(`systemctl ${verb} nftables && while systemctl list-jobs | grep -q pulumi-swarm; do sleep 1; done`);
+      // Docker's rules for the published port only return with its next start.
+      expect(await ports()).toEqual({ ...PORTS, 8080: 'dropped' });
+    },
+  );
+});
