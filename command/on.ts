@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { declaredMacAddresses } from '../config/file/mac-addresses';
 import { commandLine } from '../core/command-line';
+import { instancesAmong, startInstances, withAddresses, type Ec2Instance } from '../operations/power/ec2';
 import { readRecord, writeRecord } from '../operations/power/record';
 import { wake } from '../operations/power/wake';
 import { withDefaultLimits } from '../provider/shared/limits';
@@ -18,7 +19,6 @@ import { up } from './up';
 
 /** Time for machines to boot, and for the user to press their power buttons, in seconds. */
 const BOOT_SECONDS = 900;
-const BETWEEN_LOOKS_MS = 3000;
 
 export function addOn(program: Command): void {
   const description = 'switch on the machines that can be woken, and bring the swarm and its services back';
@@ -38,10 +38,12 @@ export function addOn(program: Command): void {
       }
       project.noteUnfinished(environment);
       writeRecord(project.folder, environment, { ...record, switchedOff: [], unfinished: 'on' });
-      const place = { home, project: project.folder };
-      const { mayHaveMoved } = await wake(resources, place, cards);
-      // Machines of a cloud may have another public address after a stop. The refresh finds it.
-      if (!mayHaveMoved) await waitForMachines(machines, record.lastManager, signal);
+      const instances = instancesAmong(resources);
+      if (instances.length > 0) await waitForMachines(machines, onAws(instances), record.lastManager, signal);
+      else {
+        await wake(resources, { home, project: project.folder }, cards);
+        await waitForMachines(machines, AT_KNOWN_ADDRESSES, record.lastManager, signal);
+      }
       if (signal.aborted) throw new Error(`interrupted\n  fix: to continue, run: ${commandLine('on', environment)}`);
       endInterruption();
       const status = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
@@ -70,23 +72,48 @@ async function releaseOtherServices(target: Target, signal: AbortSignal): Promis
   );
 }
 
+/** How to wait for machines of one kind. */
+interface Waiting {
+  /** Returns the machines that can still come up, at their current addresses. */
+  locate: (machines: readonly Node[]) => Promise<readonly Node[]>;
+  /** What the user can do meanwhile. */
+  advice: string;
+}
+
+const AT_KNOWN_ADDRESSES: Waiting = {
+  locate: (machines) => Promise.resolve(machines),
+  advice: 'switch on machines that do not start by themselves',
+};
+
+/** Starts instances at each look: right after `off`, they still count as running, then as stopping, and refuse a start. */
+export function onAws(instances: readonly Ec2Instance[]): Waiting {
+  return {
+    locate: async (machines) => withAddresses(machines, await startInstances(instances)),
+    advice: 'instances take a few minutes to stop and start, and answer only to machines.sshFrom',
+  };
+}
+
 /** Waits until all machines answer, but not longer than BOOT_SECONDS. */
-async function waitForMachines(
+export async function waitForMachines(
   machines: readonly Node[],
+  { locate, advice }: Waiting,
   lastManager: string | undefined,
   signal: AbortSignal,
+  betweenLooksMs = 3000,
 ): Promise<void> {
   const deadline = Date.now() + BOOT_SECONDS * 1000;
   let missing = [...machines];
   let shown = '';
   while (Date.now() < deadline && !signal.aborted) {
-    const results = await runOn(missing, 'true', () => undefined);
-    missing = missing.filter((_, index) => results[index]?.status !== 0);
+    const located = await locate(missing);
+    const results = await runOn(located, 'true', () => undefined);
+    const unanswered = new Set(results.filter(({ status }) => status !== 0).map(({ name }) => name));
+    missing = missing.filter(({ name }) => unanswered.has(name));
     if (missing.length === 0) return;
     const names = missing.map(({ name }) => (name === lastManager ? `${name} (the last manager)` : name)).join(', ');
-    if (names !== shown) console.log(`waiting for ${names}: switch on machines that do not start by themselves`);
+    if (names !== shown) console.log(`waiting for ${names}: ${advice}`);
     shown = names;
-    await sleep(BETWEEN_LOOKS_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(betweenLooksMs, undefined, { signal }).catch(() => undefined);
   }
   if (!signal.aborted) console.log(`continuing without ${shown}`);
 }

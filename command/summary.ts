@@ -180,7 +180,7 @@ const MANAGER_TIMEOUT_MS = 2000;
 
 /** Checks for each manager whether it accepts connections. */
 export async function askManagers(dockerHosts: readonly string[], timeout = MANAGER_TIMEOUT_MS): Promise<boolean[]> {
-  return Promise.all(dockerHosts.map((dockerHost) => takesConnections(new URL(dockerHost), timeout)));
+  return Promise.all(dockerHosts.map(async (host) => host !== '' && takesConnections(new URL(host), timeout)));
 }
 
 /** Returns the first manager that accepts connections, or the first of all if none does. */

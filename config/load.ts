@@ -1,8 +1,10 @@
 import * as pulumi from '@pulumi/pulumi';
+import type { Problem } from '../core/problem';
 import { readText } from '../core/read-text';
 import type { Environment } from './environment';
 import { CONFIG_KEY } from './file/environment-file';
 import { labProblems } from './lab';
+import { exampleProblems } from './machines/aws';
 import { packageProblems } from './package';
 import { agentWarnings, pluginProblems } from './plugins';
 import { EnvironmentError, problemLine } from './problems';
@@ -53,8 +55,12 @@ export function environmentOf(name: string, value: unknown): Environment {
 /** Checks that this computer can run the environment, and logs its warnings. */
 function checkedHere(environment: Environment, source: string): Environment {
   const problems = [...packageProblems(environment), ...pluginProblems(environment), ...labProblems(environment)];
+  // A preview creates nothing, and may show what an example would make.
+  const doubts: Problem[] = [];
+  (pulumi.runtime.isDryRun() ? doubts : problems).push(...exampleProblems(environment));
   if (problems.length > 0) throw new EnvironmentError(problems.map((problem) => problemLine(source, problem)));
-  for (const warning of [...environment.warnings, ...agentWarnings()]) void pulumi.log.warn(warning);
+  const warnings = [...doubts.map((doubt) => problemLine(source, doubt)), ...environment.warnings, ...agentWarnings()];
+  for (const warning of warnings) void pulumi.log.warn(warning);
   return environment;
 }
 

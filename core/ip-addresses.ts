@@ -83,6 +83,14 @@ export function isPrivate(network: Network): boolean {
   return ranges[0] === ranges[1] && PRIVATE_RANGES.includes(ranges[0] ?? '');
 }
 
+/** Networks for examples, which no computer on the internet has (RFC 5737). */
+const EXAMPLE_NETWORKS = ['192.0.2.0', '198.51.100.0', '203.0.113.0'].map((address) => ({ address, prefix: 24 }));
+
+/** Returns true if the whole network is in a range for examples. */
+export function isExample({ address, prefix }: Network): boolean {
+  return EXAMPLE_NETWORKS.some((example) => prefix >= example.prefix && isInNetwork(address, example));
+}
+
 /** Divides a network into 2 to the power of `bits` subnets of equal size, and returns the one at `index`. */
 export function subnetAt(network: Network, bits: number, index: number): Network {
   const prefix = network.prefix + bits;

@@ -21,7 +21,7 @@ export interface EnvironmentOutputs {
   managers: readonly pulumi.Input<string>[];
   /** URLs of published ports, by stack and service. */
   endpoints: pulumi.Output<Record<string, Record<string, string[]>>>;
-  /** The first manager, as a value for DOCKER_HOST. */
+  /** The first manager that isn't stopped, as a value for DOCKER_HOST. */
   dockerHost?: pulumi.Output<string>;
   /** All managers, as values for DOCKER_HOST, in case the first one is unreachable. */
   dockerHosts: readonly pulumi.Output<string>[];
@@ -108,7 +108,7 @@ export class Environment extends pulumi.ComponentResource {
       nodes,
       managers: managers.map(({ address }) => address),
       endpoints: applications.endpoints,
-      dockerHost: dockerHosts[0],
+      dockerHost: pulumi.all(dockerHosts).apply((all) => all.find(Boolean) ?? ''),
       dockerHosts,
       access: { ...factory.access, ...(unlockKey && { unlockKey }) },
     };

@@ -114,7 +114,7 @@ function withSharedFailures(resource: AnyResource, { run }: Access, power: Power
     create: (inputs, context) => note(inputs, resource.create(inputs, context)),
     update: (old, inputs, context) => note(inputs, resource.update(old, inputs, context)),
     read: async (old, context) => {
-      const { managers = [] } = withLogins(old.inputs as { managers?: ManagerEndpoint[] });
+      const managers = managersOf(old);
       const isGivenUp = areMachinesDeleted(context.urn) || allowsLostManagers(context.urn);
       const isKnown = managers.length > 0 && Object.keys(old.outputs).length > 0 && !isGivenUp;
       if (isKnown && (await power.areAllOff(managers, context))) {
@@ -130,17 +130,28 @@ function withSharedFailures(resource: AnyResource, { run }: Access, power: Power
         return seen;
       });
     },
-    delete: (old, context) =>
-      resource.delete(old, context).catch((error: unknown) => {
+    delete: async (old, context) => {
+      // Each layer of resources would wait for a quorum until its time is up.
+      if (areMachinesDeleted(context.urn) && (await power.areMostOff(managersOf(old), context))) {
+        if (run.isFirstTime(MANAGERS_OFF)) context.info(MANAGERS_OFF);
+        return;
+      }
+      await resource.delete(old, context).catch((error: unknown) => {
         if (!areMachinesDeleted(context.urn) || context.signal.aborted) {
           run.failures.isRunEnding = true;
           throw error;
         }
         context.warn(run.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${SKIPPED}` : SKIPPED);
-      }),
+      });
+    },
   } satisfies Pick<AnyResource, 'create' | 'update' | 'read' | 'delete'>);
 }
 
+function managersOf({ inputs }: { inputs: PropertyMap }): ManagerEndpoint[] {
+  return withLogins(inputs as { managers?: ManagerEndpoint[] }).managers ?? [];
+}
+
+const MANAGERS_OFF = 'the managers are off, so stacks and nodes end with their machines';
 const SKIPPED = 'skipped: its machines are being deleted too';
 const LAST_KNOWN_STATE = 'showing the last known state';
 
@@ -155,6 +166,6 @@ function lastKnownState(
 ): Found<PropertyMap, PropertyMap> {
   const isUnreachable = isSwarmUnreachable(error);
   if ((!isUnreachable && !isSwarmLocked(error)) || Object.keys(old.outputs).length === 0) throw error;
-  const outputs = isUnreachable ? resource.outputsWhenUnreachable?.(old) : undefined;
+  const outputs = isUnreachable ? resource.outputsWhenUnreachable?.(old) : resource.outputsWhenLocked?.(old);
   return { ...old, outputs: outputs ?? old.outputs };
 }

@@ -15,7 +15,7 @@ export function commandOf(
   script: pulumi.Input<string>,
   limits: Limits = {},
 ): remote.CommandArgs {
-  const { sudo, sudoPassword, ...connection } = withSecrets(machine);
+  const { sudo, sudoPassword, ...connection } = withSecrets(forOtherPlugins(machine));
   const shell = shellWithin(limits.installSeconds ?? 1800);
   const command = pulumi.all([sudo, connection.user, sudoPassword]).apply(([sudo, user, password]): RemoteCommand => {
     return needsSudo({ sudo, user }) ? asRoot(shell, password) : { commandLine: shell, preamble: '' };
@@ -26,4 +26,13 @@ export function commandOf(
     stdin: pulumi.all([command.preamble, script]).apply(([preamble, text]) => preamble + text),
     addPreviousOutputInEnv: false,
   };
+}
+
+/**
+ * Returns a connection for the plugins `command` and `docker`. They would take the empty host of a stopped machine for
+ * this computer, so it gets a name that never resolves (RFC 6761).
+ */
+export function forOtherPlugins({ instanceId, ...connection }: ConnectionArgs): Omit<ConnectionArgs, 'instanceId'> {
+  if (instanceId === undefined) return connection;
+  return { ...connection, host: pulumi.output(connection.host).apply((host) => host || 'stopped-instance.invalid') };
 }

@@ -81,14 +81,20 @@ export class Host extends pulumi.ComponentResource {
     const script = isPlain(concerns)
       ? joinScripts(machine, concerns)
       : pulumi.output(concerns).apply((known) => joinScripts(machine, known));
-    return new remote.Command(name, commandOf(connection, script, limits), {
-      parent: this,
-      deletedWith: madeBy,
-      ...replacedWith(this.machine),
-      dependsOn: after,
-      // Without the key, a preview would show a change of the connection.
-      ...(lacksKey(connection) && { ignoreChanges: ['connection'] }),
-    });
+    // A new instance may have the address and the host key of the old one.
+    const triggers = connection.instanceId === undefined ? {} : { triggers: [connection.instanceId] };
+    return new remote.Command(
+      name,
+      { ...commandOf(connection, script, limits), ...triggers },
+      {
+        parent: this,
+        deletedWith: madeBy,
+        ...replacedWith(this.machine),
+        dependsOn: after,
+        // Without the key, a preview would show a change of the connection.
+        ...(lacksKey(connection) && { ignoreChanges: ['connection'] }),
+      },
+    );
   }
 }
 

@@ -1,7 +1,7 @@
 import { remote } from '@pulumi/command';
 import { Provider } from '@pulumi/docker/provider';
 import * as pulumi from '@pulumi/pulumi';
-import { commandOf, joinScripts, type Host } from '../hosts';
+import { commandOf, forOtherPlugins, joinScripts, type Host } from '../hosts';
 import { replacedWith } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
 import type { ConnectionArgs } from '../resources';
@@ -37,7 +37,7 @@ export class ImageBuilder extends pulumi.ComponentResource {
     const name = resourceName(builderName, options);
     super('swarm:images:ImageBuilder', name, {}, options);
     this.host = host;
-    const { connection } = host.machine;
+    const connection = forOtherPlugins(host.machine.connection);
     this.provider = new Provider(
       name,
       {
@@ -64,7 +64,8 @@ export class ImageBuilder extends pulumi.ComponentResource {
       new remote.Command(`${name}-login`, commandOf(itself, script), {
         parent: this,
         dependsOn: engine,
-        ...replacedWith(machine),
+        // Every change would run it again, and fail while the machine is stopped.
+        ...(machine.mayMove ? { ignoreChanges: ['connection', 'create', 'stdin'] } : replacedWith(machine)),
       }),
     ];
   }

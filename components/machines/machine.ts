@@ -24,6 +24,10 @@ export interface Machine {
    * Undefined for existing machines.
    */
   readonly madeBy?: pulumi.Resource;
+  /** True if its SSH address goes away when it stops, and is another one after its start. Default: false. */
+  readonly mayMove?: boolean;
+  /** Creates resources that need the machine to be in the swarm, and are deleted before it leaves. Default: none. */
+  readonly afterJoin?: (node: pulumi.Resource) => void;
 }
 
 /** A machine whose address is detected or configured only after the preflight. */

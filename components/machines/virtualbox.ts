@@ -144,6 +144,8 @@ export class VirtualBoxMachine extends pulumi.ComponentResource implements Machi
       ...(login.key?.privateKeyPassword ? { privateKeyPassword: login.key.privateKeyPassword } : {}),
       // Depending on machine.id makes connections wait for the machine, not only for its key.
       hostKey: pulumi.all([hostKey, machine.id]).apply(([publicKey]) => publicKey),
+      // An update creates the machine again if it was deleted by hand. Earlier releases printed no id.
+      instanceId: machine.stdout.apply((uuid?: string) => (uuid ? uuid.trim() : undefined)) as pulumi.Output<string>,
     };
     this.madeBy = machine;
     this.registerOutputs({ address });

@@ -161,6 +161,8 @@ export interface ConnectionArgs {
   agentSocketPath?: pulumi.Input<string>;
   /** Public host key of the machine as in known_hosts, `ssh-ed25519 AAAA…`. Resources refuse a connection without it, and a machine that shows another key. */
   hostKey?: pulumi.Input<string>;
+  /** Id of the machine at its cloud or hypervisor. With another id, it is a new machine and is set up again. With an id, `host` may be empty, which means that the machine is stopped. */
+  instanceId?: pulumi.Input<string>;
   /** Jump host through which the machine is reached. It has no jump host of its own. */
   proxy?: ConnectionArgs;
   /** Whether commands run through sudo, for a user other than root. Default: false. */
@@ -336,6 +338,10 @@ export interface PreflightArgs {
   publishedPorts?: pulumi.Input<pulumi.Input<string>[]>;
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: pulumi.Input<string>;
+  /** Longest wait for a new machine to answer. Default: as its connection says. */
+  bootSeconds?: pulumi.Input<number>;
+  /** What else to check if machines do not answer, for error messages. */
+  unreachableHint?: pulumi.Input<string>;
   /** Policies of volumes, as for stacks. A machine may leave with `disposable` ones. */
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
 }

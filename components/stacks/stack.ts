@@ -199,7 +199,7 @@ export function urlsOf(
 }
 
 function addressesOpenTo(port: number, endpoints: readonly pulumi.Unwrap<EndpointArgs>[]): string[] {
-  const open = endpoints.filter(({ openPorts }) => openPorts?.includes(port) ?? true);
+  const open = endpoints.filter(({ address, openPorts }) => address !== '' && (openPorts?.includes(port) ?? true));
   return [...new Set(open.map(({ address }) => address))];
 }
 

@@ -95,7 +95,7 @@ export class Swarm extends pulumi.ComponentResource {
   ): NodeSummary {
     const { host, role, labels = {}, otherLabels, availability = 'active' } = member;
     const { name, address, connection } = host.machine;
-    const { nodeId } = new Node(
+    const node = new Node(
       resource,
       {
         clusterId: this.clusterId,
@@ -112,7 +112,8 @@ export class Swarm extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [host.engine, ...(member.after ?? [])], ...replacedWith(host.machine) },
     );
-    return { name, role, address, nodeId, labels };
+    host.machine.afterJoin?.(node);
+    return { name, role, address, nodeId: node.nodeId, labels };
   }
 }
 
@@ -123,11 +124,13 @@ export function managerEndpoints(machines: readonly { machine: Machine; role: No
     .map(({ machine: { name, address, connection } }) => ({ name, address, connection }));
 }
 
-/** Returns the machine as a value for DOCKER_HOST, `ssh://user@host[:port]`. */
+/** Returns the machine as a value for DOCKER_HOST, `ssh://user@host[:port]`; empty while it is stopped. */
 export function dockerHost({ connection }: Pick<ManagerEndpoint, 'connection'>): pulumi.Output<string> {
   return pulumi
     .all([connection.user, connection.host, connection.port])
-    .apply(([user = 'root', host, port = 22]) => `ssh://${user}@${bracketed(host)}${port === 22 ? '' : `:${port}`}`);
+    .apply(([user = 'root', host, port = 22]) =>
+      host === '' ? '' : `ssh://${user}@${bracketed(host)}${port === 22 ? '' : `:${port}`}`,
+    );
 }
 
 /** Returns a host as it is written in URLs, with brackets around IPv6 addresses (RFC 3986). */

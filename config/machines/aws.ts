@@ -1,10 +1,13 @@
 /** Declares AWS machines, and checks their settings. */
 import type { MachineDeclaration } from '../../components/machines';
 import { IMAGES } from '../../components/machines/aws/images';
+import type { PreflightArgs } from '../../components/resources';
+import { commandLine } from '../../core/command-line';
 import type { Problem } from '../../core/problem';
 import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { movesForQuorum, zoneByName } from '../../core/swarm/membership/zones';
-import { isPrivate, parseNetwork } from '../../core/ip-addresses';
+import { isExample, isPrivate, parseNetwork } from '../../core/ip-addresses';
+import type { Environment } from '../environment';
 import { isMostOfTheWorld } from '../networks';
 import { type AwsMachines } from '../schema';
 import type { EnvironmentFile, NodeEntry } from '../schema';
@@ -62,6 +65,28 @@ export function awsProblems(file: EnvironmentFile, machines: AwsMachines): Probl
     ...nodes.flatMap((node, index) => nodeProblems(node, `nodes[${index}]`, machines)),
     ...quorumProblems(nodes, machines),
   ];
+}
+
+/** An instance answers a minute or two after its start. A security group that blocks SSH looks the same until then. */
+const BOOT_SECONDS = 300;
+
+/** Returns what the preflight has to know of AWS. */
+export function awsPreflight(environment: string): Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint'> {
+  const unreachableHint =
+    'check that machines.sshFrom has the address from which this computer reaches AWS; the instances cost money ' +
+    `until they are deleted: ${commandLine('down', environment)}`;
+  return { bootSeconds: BOOT_SECONDS, unreachableHint };
+}
+
+/** Reports an `sshFrom` that still has nothing but an example: machines would be created, and never be reached. */
+export function exampleProblems({ nodes: [first] }: Pick<Environment, 'nodes'>): Problem[] {
+  if (first?.machine.kind !== 'aws' || !first.machine.network.publicAddresses) return [];
+  const usable = first.machine.network.sshFrom.filter((network) => reachesMachines(network, true));
+  if (!usable.flatMap((network) => parseNetwork(network) ?? []).every(isExample)) return [];
+  const message =
+    `${usable.join(', ')} is an example, from which no computer can log in; replace it by the public address of this ` +
+    'computer followed by /32, here and wherever else the file has it';
+  return [{ path: 'machines.sshFrom', message }];
 }
 
 function zonesOf({ zones, vpc }: AwsMachines): string[] {

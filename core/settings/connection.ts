@@ -27,6 +27,11 @@ export const connection = object(
       'Public host key of the machine as in known_hosts, `ssh-ed25519 AAAA…`. Resources refuse a connection ' +
         'without it, and a machine that shows another key.',
     ),
+    instanceId: setting(
+      text,
+      'Id of the machine at its cloud or hypervisor. With another id, it is a new machine and is set up again. With an ' +
+        'id, `host` may be empty, which means that the machine is stopped.',
+    ),
     proxy,
     sudo: setting(boolean, 'Whether commands run through sudo, for a user other than root.', { default: false }),
     sudoPassword: setting(text, 'Password that sudo asks for, one line. Default: sudo asks for none.', {

@@ -130,6 +130,8 @@ export const preflight = {
     names: setting(list(text), 'Host names that machines must be able to resolve, such as those of registries.'),
     publishedPorts: setting(list(text), 'Ports that services publish on every node, such as `tcp/80`.'),
     dataRoot: setting(text, 'Folder where Docker stores its data.', { default: DATA_ROOT }),
+    bootSeconds: setting(integer, 'Longest wait for a new machine to answer. Default: as its connection says.'),
+    unreachableHint: setting(text, 'What else to check if machines do not answer, for error messages.'),
     volumes: {
       ...volumes,
       description: 'Policies of volumes, as for stacks. A machine may leave with `disposable` ones.',

@@ -160,6 +160,8 @@ export interface Connection {
   agentSocketPath?: string;
   /** Public host key of the machine as in known_hosts, `ssh-ed25519 AAAA…`. Resources refuse a connection without it, and a machine that shows another key. */
   hostKey?: string;
+  /** Id of the machine at its cloud or hypervisor. With another id, it is a new machine and is set up again. With an id, `host` may be empty, which means that the machine is stopped. */
+  instanceId?: string;
   /** Jump host through which the machine is reached. It has no jump host of its own. */
   proxy?: Connection;
   /** Whether commands run through sudo, for a user other than root. Default: false. */
@@ -363,6 +365,10 @@ export interface PreflightInputs {
   publishedPorts?: string[];
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: string;
+  /** Longest wait for a new machine to answer. Default: as its connection says. */
+  bootSeconds?: number;
+  /** What else to check if machines do not answer, for error messages. */
+  unreachableHint?: string;
   /** Policies of volumes, as for stacks. A machine may leave with `disposable` ones. */
   volumes?: Record<string, VolumePolicy>;
 }

@@ -63,6 +63,17 @@ export function connectionFailure(machine: string, connection: Connection, error
   return new StepError({ machine, step: 'connecting over SSH', ...explain(connection, error, tries) });
 }
 
+/** Returns the error for a machine that has no address because it is stopped. */
+export function stoppedError(machine: string, { instanceId = '' }: Connection): StepError {
+  return new StepError({
+    machine,
+    step: 'connecting over SSH',
+    kind: 'unreachable',
+    cause: `its instance ${instanceId} was stopped at the last refresh, and has no address`,
+    fix: 'start it with `pulumi-swarm on`; if it runs again, `pulumi-swarm up --refresh` finds its address',
+  });
+}
+
 type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'kind'>;
 
 function explain(connection: Connection, error: unknown, tries: number): Explanation {

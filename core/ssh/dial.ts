@@ -11,7 +11,7 @@ import {
   DEFAULT_PORT,
   addressOf,
 } from './connection';
-import { connectionFailure, HostKeyError, isTransient, LoginError, PinnedKeyError } from './dial-errors';
+import { connectionFailure, HostKeyError, isTransient, LoginError, PinnedKeyError, stoppedError } from './dial-errors';
 import { withBatchedWrites } from './gather';
 import { type HostKey, hostKeyAlgorithms, parseHostKey } from './host-key';
 import { pause, untilAborted, whenAborted, within } from './time-limit';
@@ -52,6 +52,8 @@ export async function overTransport<T>(
   options: Omit<DialOptions, 'keepaliveSeconds'>,
   use: (transport: Duplex, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
+  // An empty host would be this computer.
+  if (connection.host === '') throw stoppedError(machine, connection);
   const limit = connection.dialErrorLimit ?? DEFAULT_DIAL_ERROR_LIMIT;
   let seconds = BACKOFF.firstSeconds;
   for (let tries = 1; ; tries++) {

@@ -26,18 +26,19 @@ import {
   connectionFailures,
   deepDiff,
   getResolved,
-  hostKeyDiff,
+  identityDiff,
   SHORT_TIMEOUTS,
   toCheckFailure,
   valueDiff,
 } from '../shared/inputs';
 import { limitFailures, withDefaultLimits } from '../shared/limits';
 import { Mutex } from '../shared/mutex';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../shared/unchecked';
 import { isUnreachable } from '../shared/unreachable';
 import { restoreMachine } from './restore';
 import { backupPackages, backupPart, noBackup, trySettings } from './settings';
 
-export interface BackupOutputs {
+export interface BackupOutputs extends Checked {
   name: string;
   /** True if a refresh has found that files of the schedule were changed by hand. */
   hasChanged?: boolean;
@@ -91,17 +92,18 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   diff(
     { inputs, outputs }: Existing<BackupInputs, BackupOutputs>,
     news: PreviewInputs<BackupInputs>,
-    { urn }: DiffContext,
+    { urn }: Pick<DiffContext, 'urn'>,
   ): Diff {
     const request = restoreRequest(environmentOf(urn));
     const old: Record<string, unknown> = { ...inputs };
     const wanted: Record<string, unknown> = { ...news };
     const changes = [
       valueDiff('name', outputs.name, news.name, { replace: true }),
-      hostKeyDiff(inputs.connection, news.connection),
+      identityDiff(inputs.connection, news.connection),
       ...VALUES.map((key) => valueDiff(key, old[key], wanted[key])),
       ...GROUPS.map((key) => deepDiff(key, old[key], wanted[key])),
       valueDiff('hasChanged', outputs.hasChanged, undefined, { input: false }),
+      uncheckedDiff(outputs),
       request && valueDiff('restored', outputs.restored, request.id, { input: false }),
     ];
     return { changes: Object.assign({}, ...changes) as Diff['changes'] };
@@ -116,14 +118,15 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   }
 
   async update(
-    { outputs }: Existing<BackupInputs, BackupOutputs>,
+    old: Existing<BackupInputs, BackupOutputs>,
     inputs: BackupInputs,
     context: OperationContext,
   ): Promise<BackupOutputs> {
-    return this.converge(inputs, context, outputs.restored);
+    const canWait = isOnlyUnchecked(this.diff(old, inputs, context));
+    if (canWait && !(await this.reach(inputs, 'its backups were not checked', context))) return old.outputs;
+    return this.converge(inputs, context, old.outputs.restored);
   }
 
-  /** Ignores an unreachable machine, as its engine and node report it. */
   async read(
     old: Found<BackupInputs, Partial<BackupOutputs>>,
     context: OperationContext,
@@ -131,8 +134,8 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     assertNotImported(this.token, old.inputs);
     const inputs = old.inputs as BackupInputs;
     const { name } = inputs;
-    const ssh = await this.reach(inputs, 'its backups were not checked', context);
-    if (!ssh) return { ...old, outputs: old.outputs as BackupOutputs };
+    const ssh = await connectForRefresh(this.access, inputs, context);
+    if (!ssh) return { ...old, outputs: { ...(old.outputs as BackupOutputs), isUnchecked: true } };
     const { found, wanted } = await readSettings(ssh, [backupPart(inputs)], context.signal);
     const { restored } = old.outputs;
     const hasChanged = found.backup !== wanted.backup;

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Existing, type PreviewInputs } from '../protocol/resource';
 import { changedBy } from '../shared/drift';
-import { hostKeyDiff, isResolved } from '../shared/inputs';
+import { describeIdentity, isResolved } from '../shared/inputs';
 import { engineChanges, expectedRank } from './diff';
 import { changedDaemonKeys, matchesPin } from './plan';
 import { type EngineInputs, type EngineOutputs } from './properties';
@@ -19,10 +19,9 @@ export function describeEngine(
   const rank = expectedRank(outputs, news, engineChanges(old, news));
   const hasManagers = !isResolved(news.managers) || (news.managers ?? []).length > 0;
   const effect = hasManagers ? 'one drained node at a time' : 'its containers stop during the update';
-  const hasOtherKey = Object.keys(hostKeyDiff(inputs.connection, news.connection)).length > 0;
   return [
     ...lines.map((line, index) => (rank !== undefined && index === lines.length - 1 ? `${line}, ${effect}` : line)),
-    ...(hasOtherKey ? ['the machine has a new host key: it is set up again if it was reinstalled'] : []),
+    ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
     // States of older versions don't have this output.
     ...((outputs.answers as boolean | undefined) === false
       ? ['Docker did not answer in the last run: it is started if it is stopped']

@@ -1,7 +1,7 @@
 /** Compares an engine in the state with the wanted one, without connecting to the machine. */
 import { type UpdateRank } from '../../core/swarm/membership/rolling-update';
 import { type Diff, type Existing, type PreviewInputs } from '../protocol/resource';
-import { deepDiff, hostKeyDiff, getResolved, isResolved, valueDiff } from '../shared/inputs';
+import { deepDiff, identityDiff, getResolved, isResolved, valueDiff } from '../shared/inputs';
 import { changedDaemonKeys, matchesPin, needsRestart } from './plan';
 import { type EngineInputs, type EngineOutputs } from './properties';
 
@@ -16,7 +16,7 @@ export function engineChanges(
   const drifted = isResolved(version) && !matchesPin(outputs.installedVersion, version);
   return {
     ...valueDiff('name', outputs.name, news.name, { replace: true }),
-    ...hostKeyDiff(inputs.connection, news.connection),
+    ...identityDiff(inputs.connection, news.connection),
     ...deepDiff('source', inputs.source, news.source),
     ...deepDiff('packages', inputs.packages, news.packages),
     ...valueDiff('version', outputs.version, version),

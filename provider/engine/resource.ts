@@ -20,7 +20,7 @@ import {
   assertNotImported,
   connectionFailures,
   toCheckFailure,
-  hostKeyDiff,
+  identityDiff,
   getResolved,
   isResolved,
   SHORT_TIMEOUTS,
@@ -94,7 +94,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
 
   preview(news: PreviewInputs<EngineInputs>, old?: Existing<EngineInputs, EngineOutputs>): WithUnknowns<EngineOutputs> {
     const { name, source, version, daemon } = news;
-    const isOther = old !== undefined && Object.keys(hostKeyDiff(old.inputs.connection, news.connection)).length > 0;
+    const isOther = old !== undefined && Object.keys(identityDiff(old.inputs.connection, news.connection)).length > 0;
     const found = isOther ? undefined : old?.outputs;
     // Only the machine knows which packages another source provides.
     const known = old && found && isSameSource(old.inputs, news) ? found : undefined;

@@ -3,8 +3,9 @@ import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { type Existing, type PreviewInputs } from '../protocol/resource';
 import { UNKNOWN, type Unknown } from '../protocol/values';
 import { changeLine } from '../shared/drift';
-import { hostKeyDiff, getResolved } from '../shared/inputs';
-import { driftedPaths, OTHER_HOSTS, UNCHECKED } from './diff';
+import { describeIdentity, getResolved } from '../shared/inputs';
+import { UNCHECKED } from '../shared/unchecked';
+import { driftedPaths, OTHER_HOSTS } from './diff';
 import { digestOf } from './member';
 import { PART_NAMES, partOf, type HostInputs, type HostOutputs, type HostParts, type Places } from './properties';
 
@@ -35,9 +36,7 @@ export function describeHost(
       ? ['updating the names, addresses and keys of the other hosts']
       : []),
     ...(changes.includes(UNCHECKED) ? ['the machine could not be reached before: checking its host'] : []),
-    ...(Object.keys(hostKeyDiff(inputs.connection, news.connection)).length > 0
-      ? ['the machine has a new host key: it is set up again if it was reinstalled']
-      : []),
+    ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
   ];
 }
 

@@ -2,16 +2,14 @@
 import { isRecord, mapValues } from '../../core/records';
 import { type Diff, type Existing, type PreviewInputs } from '../protocol/resource';
 import { childPath, type Unknown } from '../protocol/values';
-import { deepDiff, hostKeyDiff, isResolved, valueDiff } from '../shared/inputs';
+import { deepDiff, identityDiff, isResolved, valueDiff } from '../shared/inputs';
+import { uncheckedDiff } from '../shared/unchecked';
 import { PART_NAMES, partOf, type HostInputs, type HostOutputs, type PartName } from './properties';
 
 type Changes = Diff['changes'];
 
 /** Path of the change if only the other hosts have changed. */
 export const OTHER_HOSTS = 'told';
-
-/** Path of the change if no run could check the host so far, because the machine could not be reached. */
-export const UNCHECKED = 'isUnchecked';
 
 /**
  * Returns the changes of a host, drift included.
@@ -28,10 +26,10 @@ export function hostChanges(
   const drift = driftedPaths(outputs, news).map((path): Changes => ({ [inputAt(path, news)]: { kind: 'update' } }));
   return {
     ...valueDiff('name', inputs.name, news.name),
-    ...hostKeyDiff(inputs.connection, news.connection),
+    ...identityDiff(inputs.connection, news.connection),
     ...(Object.assign({}, ...drift, ...parts) as Changes),
     ...(told === undefined ? {} : valueDiff(OTHER_HOSTS, outputs.told, told, { input: false })),
-    ...valueDiff(UNCHECKED, outputs.isUnchecked, undefined, { input: false }),
+    ...uncheckedDiff(outputs),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Inputs and outputs of the resource Host. */
 import { type HostInputs } from '../../core/settings/values';
+import { type Checked } from '../shared/unchecked';
 
 export type { HostInputs } from '../../core/settings/values';
 
@@ -26,7 +27,7 @@ export type HostParts = Pick<HostInputs, PartName>;
 /** Values by path, such as `sysctl.vm.max_map_count`, which begins with the part. Long values are replaced by a digest. */
 export type Places = Record<string, string>;
 
-export interface HostOutputs {
+export interface HostOutputs extends Checked {
   name: string;
   /** Actual state of the parts. */
   found: Places;
@@ -34,8 +35,6 @@ export interface HostOutputs {
   expected?: Places;
   /** Digest of what the host was told of the other hosts. */
   told?: string;
-  /** True if no run could check the host so far, because the machine could not be reached. The next run tries again. */
-  isUnchecked?: true;
 }
 
 /** Returns the part that a path belongs to. */

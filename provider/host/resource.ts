@@ -13,12 +13,13 @@ import {
 } from '../protocol/resource';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../protocol/values';
 import { type Access } from '../shared/access';
-import { assertNotImported, getResolved, SHORT_TIMEOUTS } from '../shared/inputs';
+import { assertNotImported, getResolved } from '../shared/inputs';
 import { withDefaultLimits } from '../shared/limits';
+import { connectForRefresh, UNCHECKED } from '../shared/unchecked';
 import { isUnreachable } from '../shared/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
-import { hostChanges, OTHER_HOSTS, UNCHECKED } from './diff';
+import { hostChanges, OTHER_HOSTS } from './diff';
 import { MTU_PROBING } from './kernel';
 import { differingPaths, readSettings } from './read-settings';
 import { otherHostsDigest } from './member';
@@ -97,7 +98,6 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     return this.converge(inputs, context);
   }
 
-  /** Ignores unreachable machines, as their engines and nodes report them. */
   async read(
     old: Found<HostInputs, Partial<HostOutputs>>,
     context: OperationContext,
@@ -105,19 +105,19 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     assertNotImported(this.token, old.inputs);
     const inputs = old.inputs as HostInputs;
     const outputs = old.outputs as HostOutputs;
-    if (outputs.isUnchecked) return { ...old, outputs };
+    // There is nothing to compare with before the first check.
+    if (outputs.isUnchecked && Object.keys(outputs.found).length === 0) return { ...old, outputs };
+    const unchecked = { ...old, outputs: { ...outputs, isUnchecked: true as const } };
+    const ssh = await connectForRefresh(this.access, inputs, context);
+    if (!ssh) return unchecked;
     try {
-      const connection = { ...inputs.connection, ...SHORT_TIMEOUTS };
-      const ssh = await this.access.ssh({ name: inputs.name, connection }, context);
       // The other hosts are not known during a refresh, so this only detects changes since the setup.
       const { found } = await readSettings(ssh, partsOf(inputs, []), context.signal);
       return { ...old, outputs: outputsAfterRefresh(outputs, found) };
     } catch (error) {
       if (context.signal.aborted || !(error instanceof StepError)) throw error;
-      const { message } = error;
-      // The engine's refresh reports a machine that can't be reached.
-      if (error.kind !== 'unreachable') context.warn(`${message}\n  showing the last known state`);
-      return { ...old, outputs };
+      context.warn(`${error.message}\n  showing the last known state`);
+      return unchecked;
     }
   }
 
@@ -172,7 +172,10 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
 /**
  * Returns the outputs of a refresh: the current settings and, if they have changed since the setup, the previous ones.
  */
-function outputsAfterRefresh({ expected: before = {}, ...outputs }: HostOutputs, found: Places): HostOutputs {
+function outputsAfterRefresh(
+  { expected: before = {}, isUnchecked: _isUnchecked, ...outputs }: HostOutputs,
+  found: Places,
+): HostOutputs {
   const all = Object.entries({ ...outputs.found, ...before });
   const set = Object.fromEntries(all.filter(([, text]) => text !== ''));
   const changed = differingPaths(set, found).map((path): [string, string] => [path, set[path] ?? '']);

@@ -14,20 +14,14 @@ import {
   type WithUnknowns,
 } from '../protocol/resource';
 import { type Access } from '../shared/access';
-import {
-  assertNotImported,
-  connectionFailures,
-  hostKeyDiff,
-  isPresent,
-  SHORT_TIMEOUTS,
-  valueDiff,
-} from '../shared/inputs';
+import { assertNotImported, connectionFailures, identityDiff, isPresent, valueDiff } from '../shared/inputs';
 import { limitFailures, withDefaultLimits } from '../shared/limits';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../shared/unchecked';
 import { isUnreachable } from '../shared/unreachable';
 import { packContext } from './archive';
 import { buildImage, removeOldVersions, versionsOf } from './docker';
 
-export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'> {
+export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'>, Checked {
   /** True if a refresh hasn't found the image on the machine. */
   isMissing?: boolean;
 }
@@ -55,8 +49,9 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       changes: {
         ...valueDiff('name', outputs.name, news.name),
         ...valueDiff('image', outputs.image, news.image),
-        ...hostKeyDiff(inputs.connection, news.connection),
+        ...identityDiff(inputs.connection, news.connection),
         ...valueDiff('isMissing', outputs.isMissing, undefined, { input: false }),
+        ...uncheckedDiff(outputs),
       },
     };
   }
@@ -74,6 +69,9 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   async update(old: Built, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
+    const canWait = isOnlyUnchecked(this.diff(old, inputs));
+    if (canWait && (await isUnreachable(this.access, inputs, 'its images were not checked', context)))
+      return old.outputs;
     const outputs = await this.build(inputs, context);
     await removeOldVersions(await this.access.ssh(inputs, context), inputs.image, old.outputs.image, context.signal);
     return outputs;
@@ -85,11 +83,8 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   ): Promise<Found<NodeImageInputs, NodeImageOutputs>> {
     assertNotImported(this.token, old.inputs);
     const { name, image, connection } = old.inputs;
-    const machine = { name, connection: { ...connection, ...SHORT_TIMEOUTS } };
-    if (await isUnreachable(this.access, machine, 'its images were not checked', context)) {
-      return { ...old, outputs: old.outputs as NodeImageOutputs };
-    }
-    const ssh = await this.access.ssh(machine, context);
+    const ssh = await connectForRefresh(this.access, { name, connection }, context);
+    if (!ssh) return { ...old, outputs: { ...(old.outputs as NodeImageOutputs), isUnchecked: true } };
     // The refresh has to succeed while Docker is stopped: the update that follows starts it, and then looks again.
     const versions = await versionsOf(ssh, image, context.signal).catch((error: unknown): string[] => {
       context.signal.throwIfAborted();

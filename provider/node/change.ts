@@ -7,6 +7,7 @@ import { waitForEngine } from '../engine/wait-for-engine';
 import { applyDaemonFile } from '../engine/daemon';
 import { type Existing, type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type ConnectedMachine } from '../shared/access';
+import { identityDiff } from '../shared/inputs';
 import { withDefaultLimits } from '../shared/limits';
 import { readSwarm } from '../shared/services';
 import { isUnreachable } from '../shared/unreachable';
@@ -57,7 +58,7 @@ export async function changeMember(
 
 /**
  * Returns true if the machine is still the same node. It is only asked if there is a reason for doubt: it was not Ready
- * in the last run, has a new host key, or is missing in the node list. A machine that can't be reached counts as the
+ * in the last run, has a new host key or id, or is missing in the node list. A machine that can't be reached counts as the
  * same node; as it is still Down, the next run asks it again. If the node is the same, waits until it is Ready. If it
  * stays Down although its engine answers, restarts the engine once.
  */
@@ -69,8 +70,8 @@ async function isStillMember(
   context: OperationContext,
 ): Promise<boolean> {
   const { nodeId } = old.outputs;
-  const sameKey = old.inputs.connection.hostKey === inputs.connection.hostKey;
-  if (entry && sameKey) {
+  const isSameMachine = Object.keys(identityDiff(old.inputs.connection, inputs.connection)).length === 0;
+  if (entry && isSameMachine) {
     if (!isLost(old.outputs) || isReady(entry)) return true;
     if (
       await isUnreachable(

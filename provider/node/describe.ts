@@ -2,7 +2,7 @@
 import { type Existing, type PreviewInputs } from '../protocol/resource';
 import { UNKNOWN, type Unknown } from '../protocol/values';
 import { changeLine } from '../shared/drift';
-import { hostKeyDiff, isResolved } from '../shared/inputs';
+import { describeIdentity, isResolved } from '../shared/inputs';
 import { isLost, withDefaults } from './decide';
 import { type NodeInputs, type NodeOutputs } from './properties';
 
@@ -22,13 +22,12 @@ export function describeNode(
     const keys = [...new Set([...Object.keys(outputs.labels), ...Object.keys(next)])].sort();
     return keys.flatMap((key) => line(`labels.${key}`, outputs.labels[key], next[key], before.labels[key]));
   };
-  const hasOtherKey = Object.keys(hostKeyDiff(inputs.connection, news.connection)).length > 0;
   return [
     ...line('name', outputs.name, news.name),
     ...line('role', outputs.role, wanted.role, before.role),
     ...labelLines(),
     ...line('availability', outputs.availability, wanted.availability, before.availability),
-    ...(hasOtherKey ? ['the machine has a new host key: it joins again if it was reinstalled'] : []),
+    ...describeIdentity(inputs.connection, news.connection, 'it joins again'),
     ...(isLost(outputs) ? [`it was ${outputs.state} in the last run: checking whether it is back`] : []),
   ];
 }

@@ -21,7 +21,7 @@ import {
   connectionFailures,
   deepDiff,
   toCheckFailure,
-  hostKeyDiff,
+  identityDiff,
   isComplete,
   isResolved,
   isPresent,
@@ -103,7 +103,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
       ...valueDiff('role', outputs.role, wanted.role),
       ...valueDiff('availability', outputs.availability, wanted.availability),
       ...deepDiff('labels', outputs.labels, wanted.labels),
-      ...hostKeyDiff(inputs.connection, news.connection),
+      ...identityDiff(inputs.connection, news.connection),
       ...(isLost(outputs) ? { state: { kind: 'update', input: false } as const } : {}),
     };
     return { changes, deleteBeforeReplace: true };

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Existing, type PreviewInputs, type PropertyChange, type WithUnknowns } from '../protocol/resource';
 import { UNKNOWN } from '../protocol/values';
-import { deepDiff } from '../shared/inputs';
+import { deepDiff, identityDiff } from '../shared/inputs';
 import {
   knownSettings,
   settingsOf,
@@ -15,11 +15,15 @@ import {
 type Changes = Record<string, PropertyChange>;
 
 /** Returns the names of the machines that have not passed preflight with the current settings. */
-export function machinesToCheck(inputs: PreflightInputs, before: PreflightOutputs | undefined): Set<string> {
+export function machinesToCheck(
+  inputs: PreflightInputs,
+  old?: Existing<PreflightInputs, PreflightOutputs>,
+): Set<string> {
+  const [before, ids] = [old?.outputs, instanceIdsOf(old?.inputs)];
   const isOther = !before || !isDeepStrictEqual(before.settings, settingsOf(inputs));
   const wanted = inputs.machines.filter((machine) => {
     const known = before?.found[machine.name];
-    return isOther || !known || Object.keys(machineChanges(machine, '', known)).length > 0;
+    return isOther || !known || Object.keys(machineChanges(machine, '', known, ids)).length > 0;
   });
   return new Set(wanted.map(({ name }) => name));
 }
@@ -39,9 +43,10 @@ export function preflightChanges(
     ...(outputs.areOff && { areOff: { kind: 'delete', input: false } }),
   };
   if (machines === UNKNOWN) return changes;
+  const ids = instanceIdsOf(inputs);
   machines.forEach((machine, index) => {
     if (machine !== UNKNOWN)
-      Object.assign(changes, machineChanges(machine, `machines[${index}]`, foundAs(machine.name, outputs)));
+      Object.assign(changes, machineChanges(machine, `machines[${index}]`, foundAs(machine.name, outputs), ids));
   });
   const names = new Set(machines.map((machine) => (machine === UNKNOWN ? UNKNOWN : machine.name)));
   if (names.has(UNKNOWN)) return changes;
@@ -74,20 +79,29 @@ function foundAs(name: WithUnknowns<string>, { found }: PreflightOutputs): Looke
   return name === UNKNOWN ? undefined : found[name];
 }
 
+type InstanceIds = ReadonlyMap<unknown, string | undefined>;
+
+/** Returns the ids by name of the machine. Unlike outputs, the inputs in the state get them without an update. */
+function instanceIdsOf(inputs: PreflightInputs | undefined): InstanceIds {
+  return new Map(inputs?.machines.map(({ name, connection }) => [name, connection.instanceId]));
+}
+
 /** Returns the changes that require a new check of a machine. */
 function machineChanges(
-  { address, role, connection }: PreviewInputs<PreflightMachine>,
+  { name, address, role, connection }: PreviewInputs<PreflightMachine>,
   path: string,
   before: LookedAt | undefined,
+  ids: InstanceIds,
 ): Changes {
   if (!before) return { [path]: { kind: 'add' } };
-  const hostKey = connection === UNKNOWN ? UNKNOWN : connection.hostKey;
+  const identity = identityDiff({ hostKey: before.hostKey, instanceId: ids.get(name) }, connection);
   const changed = {
     address: address !== undefined && address !== UNKNOWN && address !== before.address,
     // A manager needs one more port. A former manager has already passed the check for a worker.
     role: role === 'manager' && before.role !== 'manager',
-    'connection.hostKey': hostKey !== UNKNOWN && hostKey !== before.hostKey,
   };
-  const paths = Object.entries(changed).filter(([, isChanged]) => isChanged);
-  return Object.fromEntries(paths.map(([field]) => [`${path}.${field}`, { kind: 'update' } as const]));
+  const fields = Object.entries(changed).flatMap(([field, isChanged]) => (isChanged ? field : []));
+  return Object.fromEntries(
+    [...fields, ...Object.keys(identity)].map((field) => [`${path}.${field}`, { kind: 'update' } as const]),
+  );
 }

@@ -1,9 +1,9 @@
 /** Checks all machines at the same time, including the connections between them. */
-import { StepError, messageOf } from '../../core/errors';
+import { StepError, messageOf, type FailureParts } from '../../core/errors';
 import { isInNetwork } from '../../core/ip-addresses';
 import { NO_HOST_KEY } from '../../core/ssh/host-key';
 import { Slots } from '../../core/ssh/slots';
-import { within } from '../../core/ssh/time-limit';
+import { TimeLimitError, within } from '../../core/ssh/time-limit';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-address';
 import { machineFindings } from '../../core/swarm/preflight/findings';
 import { type Finding, type MachineState, type Plans } from '../../core/swarm/preflight/machine';
@@ -14,7 +14,7 @@ import { type OperationContext } from '../protocol/resource';
 import { type Access } from '../shared/access';
 import { SINGLE_ATTEMPT, findMachine } from '../static-address/find';
 import { readState } from './machine-state';
-import { type PreflightMachine } from './properties';
+import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } from './properties';
 import { checkConnections, type Candidate } from './connection-check';
 
 /** Maximum number of connections that are opened at the same time: with more, a slow computer runs into timeouts. */
@@ -28,6 +28,18 @@ export interface MachineToCheck extends PreflightMachine {
   /** The advertise address that it had in the last check. */
   formerAddress?: string;
 }
+
+/**
+ * Adds the previous address: a machine that gets a new address still answers at the old one, unless another one is
+ * declared.
+ */
+export function withPreviousAddress(machine: PreflightMachine, before: PreflightOutputs | undefined): MachineToCheck {
+  const { name, comesTo } = machine;
+  const formerAddress = before?.found[name]?.address;
+  return { ...machine, formerAddress, ...(comesTo && { comesTo: { foundAt: formerAddress, ...comesTo } }) };
+}
+
+type Settings = ReachabilitySettings & Plans & Pick<PreflightInputs, 'bootSeconds' | 'unreachableHint'>;
 
 export interface Examination {
   findings: Finding[];
@@ -47,7 +59,7 @@ export async function examine(
   access: Access,
   machines: readonly MachineToCheck[],
   newOnes: ReadonlySet<string>,
-  settings: ReachabilitySettings & Plans,
+  settings: Settings,
   context: OperationContext,
 ): Promise<Examination> {
   const oldWorkers = machines.filter(({ name, role }) => role !== 'manager' && !newOnes.has(name));
@@ -62,7 +74,7 @@ export async function examine(
       return await checkMachine(access, machine, newOnes.has(machine.name), settings, context);
     } catch (error) {
       context.signal.throwIfAborted();
-      return newOnes.has(machine.name) ? unreachableFinding(machine.name, error) : undefined;
+      return newOnes.has(machine.name) ? unreachableFinding(machine, error, settings) : undefined;
     } finally {
       release();
       context.status(`checked ${++done} of ${contacted.length} machines`);
@@ -98,13 +110,15 @@ async function checkMachine(
   access: Access,
   machine: MachineToCheck,
   isNew: boolean,
-  settings: ReachabilitySettings & Plans,
+  settings: Settings,
   context: OperationContext,
 ): Promise<Candidate> {
   const seconds = isNew ? Infinity : PATIENCE_WITH_OLD_SECONDS;
   return within({ signal: context.signal, seconds }, async (signal) => {
     await assertHostKeyKnown(access, machine, { ...context, signal });
-    const { ssh, host } = await findMachine(access, machine, machine.comesTo?.foundAt, { ...context, signal });
+    const { ssh, host } = await within({ signal, seconds: settings.bootSeconds ?? Infinity }, (booting) =>
+      findMachine(access, machine, machine.comesTo?.foundAt, { ...context, signal: booting }),
+    );
     const state = await readState(ssh, settings, signal);
     const { address, connection, formerAddress } = machine;
     const choice = address ? { address } : chooseAdvertiseAddress(state.addresses, connection.host, formerAddress);
@@ -153,14 +167,20 @@ export function addressForCheck(
   return isInNetwork(host, { address, prefix: comesTo.prefixLength }) ? host : undefined;
 }
 
-function unreachableFinding(machine: string, error: unknown): Finding {
-  const { step, cause, fix } =
-    error instanceof StepError ? error.parts : { step: 'checking the machine', cause: messageOf(error) };
+function unreachableFinding({ name, connection }: MachineToCheck, error: unknown, settings: Settings): Finding {
+  const { step, cause, kind, fix = 'start the machine, then run it again' } = partsOf(error);
+  const hint = kind === 'unreachable' && connection.host !== '' ? settings.unreachableHint : undefined;
   return {
-    machine,
+    machine: name,
     severity: 'error',
     what: `${step} failed: ${cause}`,
     why: 'the machine can’t be set up',
-    fix: fix ?? 'start the machine, then run it again',
+    fix: hint === undefined ? fix : `${fix}; ${hint}`,
   };
+}
+
+function partsOf(error: unknown): Omit<FailureParts, 'machine'> {
+  if (error instanceof StepError) return error.parts;
+  if (!(error instanceof TimeLimitError)) return { step: 'checking the machine', cause: messageOf(error) };
+  return { step: 'connecting over SSH', cause: `no answer within ${error.seconds} s`, kind: 'unreachable' };
 }

@@ -26,7 +26,7 @@ import { assertNotImported, SHORT_TIMEOUTS, machineFailures, getResolved, toChec
 import { checkConnections, type Candidate } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
-import { examine, type MachineToCheck } from './examine';
+import { examine, withPreviousAddress } from './examine';
 import { readState } from './machine-state';
 import { machineEncoding } from './state-encoding';
 import {
@@ -85,8 +85,9 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     inputs: PreflightInputs,
     context: OperationContext,
   ): Promise<PreflightOutputs> {
-    if (old.outputs.areOff) await this.power.assertSomeOn(managersAmong(inputs.machines), context);
-    const outputs = await this.checkMachines(inputs, old.outputs, context);
+    if (old.outputs.areOff)
+      await this.power.assertSomeOn(managersAmong(inputs.machines), context, inputs.unreachableHint);
+    const outputs = await this.checkMachines(inputs, old, context);
     await checkDepartures(this.access, old, { inputs, outputs }, context);
     return outputs;
   }
@@ -133,19 +134,20 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   /** @throws PreflightRefusal if a machine that has not passed before does not pass */
   private async checkMachines(
     inputs: PreflightInputs,
-    before: PreflightOutputs | undefined,
+    old: Existing<PreflightInputs, PreflightOutputs> | undefined,
     context: OperationContext,
   ): Promise<PreflightOutputs> {
-    const { machines, setupOpensPorts = false, setupOpensFirewalls, names, publishedPorts, dataRoot } = inputs;
+    const { machines, setupOpensPorts = false } = inputs;
+    const before = old?.outputs;
     const settings = settingsOf(inputs);
-    const newOnes = machinesToCheck(inputs, before);
+    const newOnes = machinesToCheck(inputs, old);
     const found = new Map(Object.entries(before?.found ?? {}));
     if (newOnes.size > 0) {
       const { findings, states, addresses, mtus } = await examine(
         this.access,
         machines.map((machine) => withPreviousAddress(machine, before)),
         newOnes,
-        { ...settings, setupOpensPorts, setupOpensFirewalls, names, publishedPorts, dataRoot },
+        { ...inputs, ...settings, setupOpensPorts },
         context,
       );
       this.judge(machines, findings, context);
@@ -193,16 +195,6 @@ export class PreflightRefusal extends Error {
     super(`preflight found ${countOf(findings, 'error')}; no machine was changed\n\n${findingsTable(findings)}`);
     this.name = 'PreflightRefusal';
   }
-}
-
-/**
- * Adds the previous address: a machine that gets a new address still answers at the old one, unless another one is
- * declared.
- */
-function withPreviousAddress(machine: PreflightMachine, before: PreflightOutputs | undefined): MachineToCheck {
-  const { name, comesTo } = machine;
-  const formerAddress = before?.found[name]?.address;
-  return { ...machine, formerAddress, ...(comesTo && { comesTo: { foundAt: formerAddress, ...comesTo } }) };
 }
 
 /**

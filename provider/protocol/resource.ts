@@ -117,6 +117,8 @@ export interface Resource<Inputs, Outputs> {
   ): Promise<Found<Inputs, Outputs> | undefined>;
   /** Returns the outputs to store while no manager of the swarm can be reached. Default: the last known state. */
   outputsWhenUnreachable?(old: Existing<Inputs, Outputs>): Outputs;
+  /** Returns the outputs to store while all managers wait for the unlock key. Default: the last known state. */
+  outputsWhenLocked?(old: Existing<Inputs, Outputs>): Outputs;
   /** Returns true if other resources of the machine can't succeed after this one has failed. Default: true. */
   isRequiredByOthers?(inputs: PreviewInputs<Inputs>): boolean;
   /** Returns true if nothing may be deleted while this resource has failed or was skipped. Default: true. */

@@ -64,7 +64,9 @@ export function deepDiff(path: string, old: unknown, wanted: unknown, more: Part
 export function connectionFailures(connection: WithUnknowns<Connection>, path: string): CheckFailure[] {
   if (connection === UNKNOWN) return [];
   const failures: CheckFailure[] = [];
-  if (connection.host === '') failures.push({ property: `${path}.host`, reason: 'a host name or address is required' });
+  if (connection.host === '' && connection.instanceId === undefined) {
+    failures.push({ property: `${path}.host`, reason: 'a host name or address is required' });
+  }
   if (!connection.hostKey) {
     const reason = 'the machine’s public host key is required, as printed by `ssh-keyscan -t ed25519 HOST`';
     failures.push({ property: `${path}.hostKey`, reason });
@@ -89,13 +91,29 @@ export function machineFailures(machines: WithUnknowns<{ connection: Connection 
 }
 
 /**
- * Returns the change of a machine's pinned host key. A new key means a reinstalled machine, on which everything has to
- * be set up again. An unknown key is not a change: in a preview, the output of a machine can be unknown and still stay
- * the same.
+ * Returns the changes that make a machine a new one, on which everything has to be set up again: another host key, or
+ * another instance. An unknown value is not a change: in a preview, the output of a machine can be unknown and still
+ * stay the same.
  */
-export function hostKeyDiff(old: Connection | undefined, wanted: WithUnknowns<Connection>): Changes {
-  if (old === undefined || wanted === UNKNOWN || wanted.hostKey === UNKNOWN) return {};
-  return valueDiff('connection.hostKey', old.hostKey, wanted.hostKey);
+export function identityDiff(
+  old: Pick<Connection, 'hostKey' | 'instanceId'> | undefined,
+  wanted: WithUnknowns<Connection>,
+): Changes {
+  if (old === undefined || wanted === UNKNOWN) return {};
+  const { hostKey, instanceId } = wanted;
+  // States of earlier releases have no instance ids.
+  const hasIds = old.instanceId !== undefined && typeof instanceId === 'string';
+  return {
+    ...(hostKey !== UNKNOWN && valueDiff('connection.hostKey', old.hostKey, hostKey)),
+    ...(hasIds && valueDiff('connection.instanceId', old.instanceId, instanceId)),
+  };
+}
+
+/** Returns the line of a preview about a new machine, if it is one. @param effect such as `it joins again` */
+export function describeIdentity(old: Connection, wanted: WithUnknowns<Connection>, effect: string): string[] {
+  const changes = identityDiff(old, wanted);
+  if ('connection.instanceId' in changes) return [`the machine is a new instance: ${effect}`];
+  return 'connection.hostKey' in changes ? [`the machine has a new host key: ${effect} if it was reinstalled`] : [];
 }
 
 /** Returns the inputs with a login for each manager: a manager without its own login uses that of the machine. */

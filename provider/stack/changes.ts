@@ -84,6 +84,7 @@ export function describeStack(
   const hasFailed = Object.keys(outputs.deployed).length === 0;
   const lines = [
     ...(hasFailed ? ['retrying the last deployment, which failed or was interrupted'] : []),
+    ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
     ...changeLines(changes, telling),
     ...(hasFailed
       ? []

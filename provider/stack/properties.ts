@@ -4,6 +4,7 @@ import { type StackModel } from '../../core/swarm/compose/model';
 import { type Fingerprint } from '../../core/swarm/services/fingerprint';
 import { type Triggers } from '../../core/swarm/services/rebalance';
 import { type PropertyMap } from '../protocol/values';
+import { type Checked } from '../shared/unchecked';
 import { type ServiceSummary } from './summary';
 
 export interface StackInputs extends StackSettings {
@@ -12,7 +13,7 @@ export interface StackInputs extends StackSettings {
   model?: StackModel;
 }
 
-export interface StackOutputs {
+export interface StackOutputs extends Checked {
   clusterId: string;
   name: string;
   file: string;

@@ -24,6 +24,7 @@ import { UNKNOWN, type PropertyMap, type PropertyPath } from '../protocol/values
 import { type Access } from '../shared/access';
 import { isComplete, isResolved, machineFailures, valueDiff } from '../shared/inputs';
 import { DEFAULT_CONVERGE_SECONDS, limitFailures } from '../shared/limits';
+import { uncheckedDiff } from '../shared/unchecked';
 import { describeStack, stackChanges } from './changes';
 import { deploy } from './deploy';
 import { asFound, importStack } from './import';
@@ -92,6 +93,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       ...rebalanceChanges(old, news),
       ...pullChanges(old, news),
       ...volumeChanges(old.inputs, news),
+      ...uncheckedDiff(old.outputs),
       // A failed deployment is repeated even without any change.
       ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
     };
@@ -143,7 +145,20 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       ? { ...asFound(found.inputs, observed), nameKey: newNameKey() }
       : (outputs as StackOutputs);
     const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
-    return { id, ...found, outputs: { ...before, observed: isAsDeployed ? undefined : observed } };
+    return {
+      id,
+      ...found,
+      outputs: { ...before, observed: isAsDeployed ? undefined : observed, isUnchecked: undefined },
+    };
+  }
+
+  /** The update that brings the swarm back has to look at the services too: `off` has scaled them to 0. */
+  outputsWhenUnreachable({ outputs }: Existing<StackInputs, StackOutputs>): StackOutputs {
+    return { ...outputs, isUnchecked: true };
+  }
+
+  outputsWhenLocked(old: Existing<StackInputs, StackOutputs>): StackOutputs {
+    return this.outputsWhenUnreachable(old);
   }
 
   async delete({ id, inputs }: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {

@@ -26,7 +26,7 @@ import {
   connectionFailures,
   deepDiff,
   toCheckFailure,
-  hostKeyDiff,
+  identityDiff,
   getResolved,
   valueDiff,
 } from '../shared/inputs';
@@ -91,7 +91,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
         ...valueDiff('name', outputs.name, news.name, { replace: true }),
         ...(Object.assign({}, ...settings) as Diff['changes']),
         ...deepDiff('nameservers', inputs.nameservers, news.nameservers),
-        ...hostKeyDiff(inputs.connection, news.connection),
+        ...identityDiff(inputs.connection, news.connection),
       },
     };
   }

@@ -89,9 +89,11 @@ describe('the nodes of a swarm', () => {
       swarm.replicas = 3;
       const roles = { 1: 'manager', 2: 'manager', 3: 'manager', 4: 'worker', 5: 'worker' } as const;
       const outcome = await swarm.up(roles, { refresh: true });
-      const looks = ['update Engine node1', 'update Node node1'];
+      const looks = ['update Engine node1', 'update Host node1', 'update Node node1'];
       expect(changesOf(outcome).sort()).toEqual([...looks, 'update Node node4', 'update Stack web']);
-      expect(outcome.text).toMatch(/warning: node1: connecting over SSH failed: .*\n.*\n\s+its engine is not changed/);
+      expect(outcome.text).toMatch(
+        /warning: node1: connecting over SSH failed: .*\n.*\n\s+the next run checks its host/,
+      );
       expect(await swarm.labelsOf(2, 4)).toEqual({ zone: 'd' });
     });
 

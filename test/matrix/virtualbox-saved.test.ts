@@ -22,7 +22,8 @@ describeWithVirtualBox('a machine on VirtualBox whose state is saved', (computer
   });
 
   it('goes on from there', async () => {
-    expect(await computer.up(machine)).toEqual({ status: 0, stdout: '', stderr: 'vm-worker1: starting\n' });
+    const { UUID } = await computer.facts(name);
+    expect(await computer.up(machine)).toEqual({ status: 0, stdout: `${UUID}\n`, stderr: 'vm-worker1: starting\n' });
     expect(await computer.facts(name)).toMatchObject({ VMState: 'running' });
   });
 

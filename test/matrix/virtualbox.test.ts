@@ -90,13 +90,15 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
       const script = `(${booted}; echo "$MACHINE_ADDRESS $MACHINE_HOST_KEY" >/mnt/host-key) & exec "$VM" machine up`;
       const settings = { ...manager.settings, MACHINE_MEMORY: '2048', MACHINE_CPUS: '2', MACHINE_DISK: '12288' };
       const changed = await computer.run(script, settings, manager.seed);
-      expect(changed).toEqual({ status: 0, stdout: '', stderr: 'vm-manager: starting\n' });
+      const { UUID } = await computer.facts('swarm-vm-manager');
+      expect(changed).toEqual({ status: 0, stdout: `${UUID}\n`, stderr: 'vm-manager: starting\n' });
       expect(await computer.facts('swarm-vm-manager')).toMatchObject({ memory: '2048', cpus: '2', VMState: 'running' });
     });
 
     it('is left as it is when nothing changes', async () => {
       const same = { MACHINE_MEMORY: '2048', MACHINE_CPUS: '2', MACHINE_DISK: '12288' };
-      expect(await computer.up(manager, same)).toEqual({ status: 0, stdout: '', stderr: '' });
+      const { UUID } = await computer.facts('swarm-vm-manager');
+      expect(await computer.up(manager, same)).toEqual({ status: 0, stdout: `${UUID}\n`, stderr: '' });
     });
 
     it('is never stopped for a change', async () => {

@@ -111,7 +111,9 @@ describe('a swarm of five managers and six workers', () => {
 
   it('goes on without a dead manager and a dead worker that a refresh has found, until they are back', async () => {
     const dead = [simulation.swarm.leader?.machine, simulation.machine('n8')];
-    const looks = dead.flatMap((machine) => [`update Engine ${machine?.name}`, `update Node ${machine?.name}`]).sort();
+    const looks = dead
+      .flatMap((machine) => ['Host', 'Engine', 'Node'].map((type) => `update ${type} ${machine?.name}`))
+      .sort();
     for (const machine of dead) machine?.setPower('off');
     await sleep(2 * simulation.pace.down);
     nodes.set('n7', { role: 'worker', labels: { zone: 'c' } });
@@ -120,7 +122,7 @@ describe('a swarm of five managers and six workers', () => {
       const outcome = succeed(await environment.up({ refresh: true }));
       expect(changesOf(outcome).sort()).toEqual([...looks, 'update Node n7'].sort());
       expect(outcome.text).toMatch(
-        /warning: n8: connecting over SSH failed: .*\n\s+fix: .*\n\s+its engine is not changed/,
+        /warning: n8: connecting over SSH failed: .*\n\s+fix: .*\n\s+the next run checks its host/,
       );
     });
     expect(steps).toEqual(['label n7']);

@@ -10,6 +10,7 @@ import { Installation, type Result, type Tarball } from '../support/installation
 import { expectPlainPulumiToWork } from '../support/plain-pulumi';
 import { planOf } from '../support/plan/plan';
 import { projectRoot } from '../support/plugin';
+import { withOwnAddress } from '../support/program';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { TEMPLATE_OPTIONS } from '../support/typescript-template';
@@ -150,7 +151,9 @@ describe('the npm package', () => {
 
   it('asks for the package of AWS, and with it plans the same as a clone', async () => {
     expect(await installation.command(['init', 'cloud', '--kind', 'aws'])).toMatchObject({ status: 0 });
-    const { config } = parse(installation.read('Pulumi.cloud.yaml')) as { config: { 'swarm:environment': object } };
+    const { config } = parse(withOwnAddress(installation.read('Pulumi.cloud.yaml'))) as {
+      config: { 'swarm:environment': object };
+    };
     const run = {
       environment: 'cloud',
       value: { ...config['swarm:environment'], stacks: {} },

@@ -17,10 +17,15 @@ export interface Outputs {
 
 type Value = Record<string, unknown> & { nodes: { name: string }[] };
 
+/** Replaces the example in `sshFrom`, as users have to. */
+export function withOwnAddress(text: string): string {
+  return text.replaceAll('203.0.113.7', '11.0.0.7');
+}
+
 /** Returns `swarm:environment` of one of the project's environment files. */
 export function environmentFile(environment: string): Value {
   const text = fs.readFileSync(path.join(__dirname, `../../Pulumi.${environment}.yaml`), 'utf8');
-  return (parse(text) as { config: { 'swarm:environment': Value } }).config['swarm:environment'];
+  return (parse(withOwnAddress(text)) as { config: { 'swarm:environment': Value } }).config['swarm:environment'];
 }
 
 /**

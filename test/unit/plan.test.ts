@@ -7,6 +7,7 @@ import * as path from 'node:path';
 import { parse } from 'yaml';
 import { makeHome, PRIVATE_KEY, removeHome } from '../support/environment-file';
 import { planOf, type Plan } from '../support/plan/plan';
+import { environmentFile } from '../support/program';
 
 const ROOT = path.join(__dirname, '../..');
 const GOLDEN = path.join(ROOT, 'test/golden');
@@ -50,7 +51,7 @@ interface Settings {
 }
 
 describe('the plan of an environment on AWS', () => {
-  const aws = readValue('Pulumi.aws.yaml') as Settings;
+  const aws = environmentFile('aws') as unknown as Settings;
   let small: Plan;
   beforeAll(async () => {
     small = await plan('aws', aws);
@@ -58,6 +59,13 @@ describe('the plan of an environment on AWS', () => {
 
   it('is as it was', () => {
     expectGolden('aws-small', small);
+  });
+
+  it('warns of the example in sshFrom, with which the file ships', async () => {
+    await expect(plan('aws', readValue('Pulumi.aws.yaml'))).rejects.toMatchObject({
+      complaints: [expect.stringContaining('machines.sshFrom: 203.0.113.7/32 is an example')],
+      resources: expect.arrayContaining(['ec2.Instance manager1']) as string[],
+    });
   });
 
   it('shows no private key', () => {

@@ -66,13 +66,16 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
     name: string,
     port: number,
     { arn }: lb.LoadBalancer,
-    { vpcId, title }: AwsLoadBalancerArgs,
+    { vpcId, title, isPublic }: AwsLoadBalancerArgs,
     child: AwsChildOptions,
   ): lb.TargetGroup {
     const settings = { port, protocol: 'TCP', tags: { Name: `${title}-${port}` } };
+    // If targets see the client's address, a node's connection through an internal load balancer to itself times out.
+    // Source: Network Load Balancers guide, "Target group attributes", on NAT loopback.
+    const source = isPublic ? {} : { preserveClientIp: 'false' };
     const group = new lb.TargetGroup(
       name,
-      { ...settings, ...awsName(name), vpcId, targetType: 'instance' },
+      { ...settings, ...awsName(name), ...source, vpcId, targetType: 'instance' },
       { ...child, ...keepingName(name) },
     );
     new lb.Listener(
@@ -84,7 +87,7 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
   }
 
   /** Adds a machine to the targets of every port. */
-  attach(name: string, instanceId: pulumi.Input<string>, child: AwsChildOptions): void {
+  attach(name: string, instanceId: pulumi.Input<string>, child: pulumi.CustomResourceOptions): void {
     for (const [port, group] of this.targetGroups) {
       const settings = { targetGroupArn: group.arn, targetId: instanceId };
       new lb.TargetGroupAttachment(`${name}-${port}`, settings, child);

@@ -45,8 +45,8 @@ const IGNORED_CHANGES: (keyof ec2.InstanceArgs)[] = [
 const MANAGED_ELSEWHERE: (keyof ec2.InstanceArgs)[] = ['vpcSecurityGroupIds'];
 
 /**
- * An EC2 instance. Its advertise address is the private one, which never changes. The public address changes after a
- * stop and start; a refresh picks it up.
+ * An EC2 instance. Its advertise address is the private one, which never changes. A stopped instance has no public
+ * address, and gets another one at its start; a refresh picks it up.
  */
 export class AwsMachine extends pulumi.ComponentResource implements Machine {
   readonly address: pulumi.Output<string>;
@@ -55,7 +55,9 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
   readonly connection: ConnectionArgs;
   readonly madeBy: pulumi.Resource;
   readonly firstContactTries = BOOTING_TRIES;
-  /** The machine's line in a known_hosts file. */
+  readonly mayMove: boolean;
+  readonly afterJoin: Machine['afterJoin'];
+  /** The machine's line in a known_hosts file, with its line break; empty while it has no address. */
   readonly knownHost: pulumi.Output<string>;
   private readonly resourceName: string;
 
@@ -69,12 +71,19 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
     const { network } = args;
     const hostKey = new KeyPair(this.resourceName, { comment: name }, { parent: this });
     const instance = this.launch(args, hostKey);
-    network.loadBalancer?.attach(this.resourceName, instance.id, { parent: this, provider: network.provider });
+    // Outside the swarm, the machine has no routing mesh, and would refuse the load balancer's connections.
+    this.afterJoin = (node) => {
+      network.loadBalancer?.attach(this.resourceName, instance.id, {
+        parent: this,
+        provider: network.provider,
+        dependsOn: node,
+      });
+    };
 
     const joined = args.role === 'manager' ? this.joinManagers(network, instance) : instance.id;
     const address = network.args.publicAddresses ? instance.publicIp : instance.privateIp;
     // Makes connections to a manager wait until other nodes can join at it.
-    const host = pulumi.all([address, joined]).apply(([known]) => known);
+    const host = pulumi.all([address, joined]).apply(([known]) => (known as string | undefined) ?? '');
     this.address = instance.privateIp;
     this.endpoint = network.loadBalancer?.dnsName ?? host;
     this.openPorts = network.args.publish.filter(({ protocol }) => protocol === 'tcp').map(({ port }) => port);
@@ -85,9 +94,12 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
       sudo: true,
       privateKey: network.privateKey,
       hostKey: hostKey.publicKey,
+      // The key pair outlives an instance that was terminated.
+      instanceId: instance.id,
     };
-    this.knownHost = pulumi.interpolate`${host} ${hostKey.publicKey}`;
+    this.knownHost = pulumi.all([host, hostKey.publicKey]).apply(([at, key]) => (at === '' ? '' : `${at} ${key}\n`));
     this.madeBy = instance;
+    this.mayMove = network.args.publicAddresses;
     this.registerOutputs({ address: this.address });
   }
 

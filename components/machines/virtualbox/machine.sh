@@ -24,6 +24,8 @@ machine_up() {
   machine_start "$VM"
   wait_for_ssh
   [ -n "$(mark_of "$VM" "$UP_MARK")" ] || manage 'record its state' setextradata "$VM" "$UP_MARK" yes
+  # Tells the program whether this is still the machine that it has set up.
+  value "$VM" UUID
 }
 
 # value NAME KEY: prints a property of a machine.

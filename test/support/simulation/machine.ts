@@ -54,6 +54,8 @@ export class SimulatedMachine {
   readonly networks = new Map<string, ApiNetwork>();
   /** Volumes on its disk, by name. */
   readonly volumes = new Map<string, ApiVolume>();
+  /** Images that it has built, with their tags. */
+  readonly images = new Set<string>();
   /** Open connections. */
   readonly connections = new Set<Closable>();
   /** Open connections to the engine. */
@@ -113,6 +115,7 @@ export class SimulatedMachine {
     this.hostname = 'localhost';
     this.settings = {};
     this.volumes.clear();
+    this.images.clear();
   }
 
   info(): ApiInfo {

@@ -114,6 +114,24 @@ const SCRIPTS: Script[] = [
     run: setUpHost,
   },
   {
+    name: 'build',
+    matches: (command) => command.startsWith('docker build '),
+    run: ({ images }, _stdin, command) => {
+      images.add(/--tag=([^\s']+)/.exec(command)?.[1] ?? '');
+      return '';
+    },
+  },
+  {
+    name: 'images',
+    matches: (command) => command.startsWith('docker image ls '),
+    run: ({ images }, _stdin, command) => {
+      const prefix = `${command.split(' ').at(-1)?.replaceAll("'", '') ?? ''}:`;
+      return [...images]
+        .flatMap((image) => (image.startsWith(prefix) ? `${image.slice(prefix.length)}\n` : []))
+        .join('');
+    },
+  },
+  {
     name: 'daemon',
     matches: (command) => /^ACTION=\w+ sh -c /.test(command),
     run: (machine, stdin, command) => {

@@ -44,7 +44,8 @@ export class MachineSshServer {
     await once(this.listener, 'close');
   }
 
-  private accept(socket: Socket): void {
+  /** Takes a connection, also one that another listener has accepted. */
+  accept(socket: Socket): void {
     this.accepted++;
     const { connections, power } = this.machine;
     connections.add(socket.setNoDelay());

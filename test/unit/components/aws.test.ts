@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import { AwsMachineFactory, IMAGES, type AwsNetworkArgs } from '../../../components/machines/aws';
 import { userData } from '../../../components/machines/aws/user-data';
 import { findFit, prepareHosts } from '../../../components/hosts';
+import { KeyPair } from '../../../components/resources';
 import { preflightOf } from '../../support/machines';
 import { record, secret, Secret, UNKNOWN, valueOf, type RecordOptions } from '../../support/record';
 
@@ -47,6 +48,7 @@ function makeMachine(role: Role = 'manager', network: Partial<AwsNetworkArgs> = 
     disk: { size: 30, type: 'gp3' },
     network: { ...NETWORK, ...network },
   });
+  machine.afterJoin?.(new KeyPair('stands-for-node', { comment: '' }));
   return { machine, access: factory.access };
 }
 
@@ -58,7 +60,8 @@ const MANAGERS = 'ec2/networkInterfaceSecurityGroupAttachment:NetworkInterfaceSe
 describe('a machine on AWS', () => {
   it('is reached at its public address, as a user of its own, with the host key that was made for it', async () => {
     const { connection, address, endpoint } = (await recorded()).result.machine;
-    const { host, hostKey, privateKey, ...plain } = connection;
+    const { host, hostKey, privateKey, instanceId, ...plain } = connection;
+    expect(await valueOf(instanceId)).toBe('node1-id');
     expect(plain).toEqual({ port: 22, user: 'swarm', sudo: true });
     expect([await valueOf(host), await valueOf(hostKey)]).toEqual(['203.0.113.5', 'ssh-ed25519 node1']);
     expect(await valueOf(privateKey)).toEqual(secret('key of aws'));
@@ -166,6 +169,14 @@ describe('machines on AWS together', () => {
     expect(recording.get('lb/targetGroupAttachment:TargetGroupAttachment node1-80').inputs).toMatchObject({
       targetId: 'node1-id',
     });
+  });
+
+  it('hide the client from the nodes behind an internal load balancer, so that a node can reach itself', async () => {
+    const setting = async (publicAddresses: boolean): Promise<unknown> => {
+      const recording = await recorded('worker', { loadBalancer: true, publicAddresses });
+      return recording.get('lb/targetGroup:TargetGroup aws-80').inputs.preserveClientIp;
+    };
+    expect([await setting(false), await setting(true)]).toEqual(['false', undefined]);
   });
 
   it('have a load balancer once the internet reaches its subnets, and never two for the same ports', async () => {

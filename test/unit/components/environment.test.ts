@@ -69,7 +69,7 @@ it.each<[string, object]>([
       machines: {
         kind: 'aws',
         region: 'eu-west-1',
-        sshFrom: ['203.0.113.7/32'],
+        sshFrom: ['11.0.0.7/32'],
         publish: [{ port: 80 }],
         loadBalancer: true,
         sharedFiles: true,
@@ -99,7 +99,7 @@ it('a balancer whose name AWS would refuse lets AWS choose one, and keeps the on
   const machines = {
     kind: 'aws',
     region: 'eu-west-1',
-    sshFrom: ['203.0.113.7/32'],
+    sshFrom: ['11.0.0.7/32'],
     publish: [{ port: 80 }],
     loadBalancer: true,
   };

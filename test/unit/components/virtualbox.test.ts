@@ -61,10 +61,16 @@ describe('a machine on VirtualBox', () => {
 
   it('is reached at its address, with the host key that it was given, once it is up', async () => {
     const { result } = await deploy(manager());
-    const { privateKey, hostKey, ...plain } = result[0]?.connection ?? {};
+    const { privateKey, hostKey, instanceId: _, ...plain } = result[0]?.connection ?? {};
     expect(plain).toEqual({ host: '192.168.56.11', port: 22, user: 'root' });
     expect(await valueOf(hostKey ?? '')).toBe('ssh-ed25519 AAAAvm-manager');
     expect(await valueOf(privateKey ?? '')).toEqual(secret('private key of virtualbox-swarm'));
+  });
+
+  it('is known by its UUID, as an update may have created it again', async () => {
+    const outputs: typeof keyPairOutputs = (resource) => ({ ...keyPairOutputs(resource), stdout: 'a-uuid\n' });
+    const { result } = await record(() => create(manager()), { outputs });
+    expect(await valueOf(result[0]?.connection.instanceId)).toBe('a-uuid');
   });
 
   it('is waited for by whatever uses its connection', async () => {

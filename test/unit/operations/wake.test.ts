@@ -19,20 +19,9 @@ function recording(name: string): () => string {
   return () => fs.readFileSync(`${file}.calls`, 'utf8');
 }
 
-it('starts the instances of AWS in their region, and waits until they run', async () => {
-  const calls = recording('aws');
-  jest.replaceProperty(process, 'env', { PATH: folder });
-  const instances = ['i-1', 'i-2'].map((id) => {
-    return { type: 'aws:ec2/instance:Instance', id, outputs: { arn: `arn:aws:ec2:eu-west-1:1:instance/${id}` } };
-  });
-  expect(await wake(instances, place, [])).toEqual({ mayHaveMoved: true });
-  const options = '--region eu-west-1 --instance-ids i-1 i-2';
-  expect(calls()).toBe(`ec2 start-instances ${options}\nec2 wait instance-running ${options}\n`);
-});
-
 it('starts only the group of the environment on VirtualBox', async () => {
   const calls = recording('components/machines/virtualbox/vm');
-  await wake([{ type: 'command:local:Command', inputs: { environment: { VM_GROUP: 'home' } } }], place, []);
+  await wake([{ inputs: { environment: { VM_GROUP: 'home' } } }], place, []);
   expect(calls()).toBe('start home\n');
 });
 

@@ -2,6 +2,8 @@
 import { importSource } from '../../../environment/import-source';
 import { type PropertyMap } from '../../../provider/protocol/values';
 import { provider } from '../../../provider/provider';
+import { MemoryAccess } from '../../support/simulation/in-process';
+import { Simulation } from '../../support/simulation/simulation';
 import { contextOf, FakeSwarm } from '../../support/swarm';
 
 describe('a refresh of a swarm of which no manager answers', () => {
@@ -19,9 +21,9 @@ describe('a refresh of a swarm of which no manager answers', () => {
     context.said.length = 0;
   });
 
-  it('shows the stacks as they were seen last, and says why', async () => {
+  it('shows the stacks as they were seen last and as unchecked, and says why', async () => {
     const outputs = { name: 'web', nameKey: 'key', services: {} };
-    expect(await read('Stack', outputs)).toEqual(outputs);
+    expect(await read('Stack', outputs)).toEqual({ ...outputs, isUnchecked: true });
     expect(context.said.join('\n')).toMatch(/node3: nothing answers\n {2}fix: .*\n {2}showing the last known state/);
   });
 
@@ -78,6 +80,15 @@ describe('a refresh of a swarm whose machines are off', () => {
       'node1, node2: connecting over SSH failed: none of the managers answers\n  fix: switch the machines on',
     );
   });
+
+  it('has the stacks checked by the update that finds the machines at new addresses', async () => {
+    swarm.isOff = true;
+    const stored = { clusterId: 'ours', name: 'node1', deployed: { web: {} } };
+    const inputs = { ...inputsOf('Stack'), model: { services: {} } };
+    const changes = (outputs: PropertyMap = {}): string[] =>
+      Object.keys(find('Stack')?.diff({ id: 'web', inputs, outputs }, inputs, context).changes ?? {});
+    expect([changes(stored), changes(await read('Stack', stored))]).toEqual([[], ['isUnchecked']]);
+  });
 });
 
 describe('a removal from a swarm of which no manager answers', () => {
@@ -99,5 +110,28 @@ describe('a removal from a swarm of which no manager answers', () => {
     process.env.SWARM_MACHINES_GO = 'dev';
     await remove();
     expect(context.said.join('\n')).toContain('skipped: its machines are being deleted too');
+  });
+
+  it.each([
+    [3, true],
+    [2, true],
+    [1, false],
+  ])('with %i of three managers off, is skipped without waiting for a quorum: %s', async (off, isSkipped) => {
+    const simulation = new Simulation();
+    const machines = simulation.addMachines(3);
+    for (const machine of machines.slice(0, off)) machine.setPower('off');
+    const access = new MemoryAccess(simulation);
+    const waiting = jest.spyOn(access, 'onManager').mockRejectedValue(new Error('no quorum'));
+    const all = machines.map(({ name, address }) => ({
+      name,
+      address,
+      connection: { host: address, privateKey: 'k' },
+    }));
+    const resource = provider('0.0.0', () => Promise.resolve(importSource), access).resources.find(
+      ({ token }) => token === stack?.token,
+    );
+    process.env.SWARM_MACHINES_GO = 'dev';
+    await resource?.delete({ id: 'web', inputs: { ...inputs, managers: all }, outputs: {} }, context);
+    expect(waiting.mock.calls.length === 0).toBe(isSkipped);
   });
 });
