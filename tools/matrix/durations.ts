@@ -6,6 +6,9 @@ import { type Durations } from './plan';
  */
 export const DURATIONS: Durations = {
   alarms: 200,
+  'aws-cloud-init': 480,
+  'aws-life': 900,
+  'aws-released': 330,
   backup: 600,
   'backup-restic': 320,
   'backup-volumes': 480,
