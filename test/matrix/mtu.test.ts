@@ -7,7 +7,7 @@ import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 
 const LAB = 'mtu';
-const SIZE = '10000000';
+const SIZE = 10_000_000;
 
 /** Names on two networks, so that a transfer can choose one. */
 const COMPOSE = `
@@ -46,19 +46,20 @@ describe('a swarm on a link of 1400 bytes', () => {
       execFileSync('ip', ['-n', `lab-${LAB}`, 'link', 'set', tap, 'mtu', String(mtu)]);
     }
   };
-  /** Returns the bytes that arrive on node1 from the task on node2. */
-  const transfers = async (seconds: number): Promise<object> => {
-    const inTask = (name: string): string =>
-      `docker exec $(docker ps -qf name=transfer_client) wget -q -T ${seconds} -O - http://${name}/large | wc -c`;
+  /** Returns the bytes that arrive on node1 from the task on node2 in some seconds. */
+  const transfers = async (seconds: number): Promise<Record<string, number>> => {
+    const inTask = 'docker exec $(docker ps -qf name=transfer_client) wget -q';
     // The server writes its file first, and its names reach the other node by gossip.
-    const started = `docker exec $(docker ps -qf name=transfer_client) sh -c 'for name in plain encrypted; do until wget -q -T 5 --spider http://$name/large; do sleep 1; done; done'`;
-    await machines.run(1, started);
-    const mesh = `curl -s --speed-time ${seconds} --speed-limit 1 http://${machines.get(1).address}:8080/large | wc -c`;
-    const [plain, encrypted, throughMesh] = await machines.run(
-      1,
-      [inTask('plain'), inTask('encrypted'), mesh].join('; '),
-    );
-    return { plain, encrypted, throughMesh };
+    for (const name of ['plain', 'encrypted']) {
+      await machines.run(1, `until ${inTask} --spider http://${name}/large; do sleep 1; done`);
+    }
+    const bytes = async (command: string): Promise<number> =>
+      Number(await machines.run(1, `timeout ${seconds} ${command} | wc -c`));
+    return {
+      plain: await bytes(`${inTask} -O - http://plain/large`),
+      encrypted: await bytes(`${inTask} -O - http://encrypted/large`),
+      throughMesh: await bytes(`curl -sN http://${machines.get(1).address}:8080/large`),
+    };
   };
   const ALL = { plain: SIZE, encrypted: SIZE, throughMesh: SIZE };
   const gateways = (): Promise<string[][]> =>
@@ -85,7 +86,7 @@ describe('a swarm on a link of 1400 bytes', () => {
     expect(text).toContain('to get the MTU 1400');
     expect(text).not.toContain('the swarm has an MTU');
     expect(await gateways()).toEqual([['1400'], ['1400']]);
-    expect(await transfers(30)).toEqual(ALL);
+    expect(await transfers(100)).toEqual(ALL);
   });
 
   it('shows no change and no warning in a refresh', async () => {
@@ -96,7 +97,7 @@ describe('a swarm on a link of 1400 bytes', () => {
 
   it('loses transfers once the link takes only 1300, and a refresh warns of it', async () => {
     setLink(1300);
-    expect(Object.values(await transfers(3))).not.toContain(SIZE);
+    expect(Math.max(...Object.values(await transfers(10)))).toBeLessThan(10_000);
     const outcome = succeed(await environment.up({ refresh: true }));
     expect(changesOf(outcome)).toEqual([]);
     expect(outcome.text).toContain('the swarm has an MTU of 1400, but the network between its machines only 1300');
@@ -106,6 +107,6 @@ describe('a swarm on a link of 1400 bytes', () => {
     environment.configure(config({ mtu: 1300, protect: false }));
     succeed(await environment.up());
     expect(await gateways()).toEqual([['1300'], ['1300']]);
-    expect(await transfers(30)).toEqual(ALL);
+    expect(await transfers(100)).toEqual(ALL);
   });
 });
