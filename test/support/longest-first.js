@@ -1,17 +1,29 @@
 /**
- * Starts the longest test first, even if there are no measurements from earlier runs, so that the others run in parallel.
+ * Starts the longest tests first, even if there are no measurements from earlier runs, so that no processor is idle at the
+ * end.
  */
 'use strict';
 const { default: Sequencer } = require('@jest/test-sequencer');
 
-/** End of its path. No other test takes half as long. */
-const FIRST = 'e2e/dev.test.ts';
+/** Ends of their paths. The second test on lab machines comes late, so that it doesn't slow down the first. */
+const FIRST = [
+  'e2e/dev',
+  'provider/package',
+  'provider/released',
+  'provider/successors',
+  'provider/library',
+  'e2e/database',
+  'provider/review',
+  'unit/command/review/every-key',
+].map((name) => `${name}.test.ts`);
+
+function rank({ path }) {
+  const index = FIRST.findIndex((end) => path.endsWith(end));
+  return index < 0 ? FIRST.length : index;
+}
 
 module.exports = class LongestFirst extends Sequencer {
   sort(tests) {
-    const [first, others] = [true, false].map((wanted) => {
-      return super.sort(tests).filter(({ path }) => path.endsWith(FIRST) === wanted);
-    });
-    return [...first, ...others];
+    return super.sort(tests).toSorted((one, other) => rank(one) - rank(other));
   }
 };
