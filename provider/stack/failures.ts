@@ -45,7 +45,7 @@ export async function explainFailures(
   const images = new Set(failing.flatMap(({ errors }) => errors.flatMap(missingImages)));
   const pulls = await Promise.all([...images].map((image) => explainPull(image, logins, manager, context)));
   const explained = pulls.filter((failure) => failure !== undefined);
-  const fixes = explained.map(({ fix }) => fix);
+  const fixes = [...explained, ...failing].flatMap(({ fix }) => fix ?? []);
   return new StepError({
     machine: `stack ${stack}`,
     step: 'waiting for its services',

@@ -100,15 +100,16 @@ function nodeProblem(node: ApiNode): string | undefined {
 }
 
 function serviceHealth(judged: ServiceConvergence, update: ApiService['UpdateStatus']): ServiceHealth {
-  const { name, running, desired, nodes, line, errors, lastFailed } = judged;
+  const { name, running, desired, nodes, line, errors, lastFailed, ended, fix } = judged;
   const paused = update?.State.endsWith('paused') ? [`its update is paused: ${update.Message ?? ''}`.trim()] : [];
   const isShort = running < desired;
+  const advice = ended && fix !== undefined ? [fix] : [];
   return {
     name,
     running,
     desired,
     nodes,
-    problems: [...(isShort ? [line.replace(`${name} `, ''), ...errors] : []), ...paused],
+    problems: [...(isShort ? [line.replace(`${name} `, ''), ...errors, ...advice] : []), ...paused],
     ...(isShort && lastFailed !== undefined && { failedTask: lastFailed }),
   };
 }

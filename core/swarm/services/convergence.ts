@@ -1,7 +1,14 @@
 import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { isReady, takesTasks } from '../membership/nodes';
 import { matchesConstraints } from './constraints';
-import { startedBeforeNetwork, crashLoops, endedForGood, placesOf, unsatisfiable } from './failure-signs';
+import {
+  startedBeforeNetwork,
+  crashLoops,
+  endedForGood,
+  meantToRunOnce,
+  placesOf,
+  unsatisfiable,
+} from './failure-signs';
 import { isGlobal, isJob } from './mode';
 import {
   isScheduledRestart,
@@ -43,6 +50,8 @@ export interface ServiceConvergence {
   errors: string[];
   /** Id of the last task that started and failed. Its log may contain the cause. */
   lastFailed?: string;
+  /** What to do if it doesn't converge, where its tasks show that. */
+  fix?: string;
   converged: boolean;
   /**
    * True if it will not converge by itself: a crash loop, a task that isn't restarted, or an update that was paused or
@@ -120,7 +129,8 @@ function judge(
   const recent = tasks.filter((task) => onReady(task) && !before.has(task.ID));
   const troubled = recent.filter((task) => current.includes(task));
   // After a rollback, the failed tasks aren't current any more, but their errors are the cause.
-  const failures = (update.isRolledBack ? recent : troubled).filter(isFailed);
+  const tried = update.isRolledBack ? recent : troubled;
+  const failures = tried.filter(isFailed);
   const places = placesOf(service, troubled, byId);
   // A replica on a node that is down still counts, because swarm replaces it.
   const lives = tasks.filter((task) => isWanted(task) && (onReady(task) || !isGlobal(service.Spec.Mode)));
@@ -143,6 +153,7 @@ function judge(
     line: lineOf(service, { desired, done, waiting, old, byId, updating: update.inProgress }),
     errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
     lastFailed: lastOf(failures.filter(({ Status }) => Status.ContainerStatus?.ContainerID))?.ID,
+    fix: meantToRunOnce(service, tried),
     converged:
       done.length === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
     failed: problems.length > 0,

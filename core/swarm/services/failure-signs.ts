@@ -37,8 +37,18 @@ export function endedForGood({ Spec }: ApiService, places: Places, missing: numb
     if (!last) return [];
     const ended = isFailed(last) || (last.Status.State === 'complete' && !isJob(Spec.Mode));
     if (!ended || last.DesiredState !== 'shutdown' || tasks.some(isWanted)) return [];
-    return [`${place} has ended, and its restart policy does not restart it`];
+    return [`${place} has ended${isFailed(last) ? '' : ' with status 0'}, and its restart policy does not restart it`];
   });
+}
+
+/**
+ * Returns advice for a service whose tasks end without an error. They can't count as done: swarm takes their end for a
+ * failure of each update, and a server ends in the same way when its node shuts down.
+ */
+export function meantToRunOnce({ Spec }: ApiService, tasks: readonly ApiTask[]): string | undefined {
+  const hasCompleted = tasks.some(({ Status }) => Status.State === 'complete');
+  if (isJob(Spec.Mode) || !hasCompleted || tasks.some(isFailed)) return undefined;
+  return `if ${Spec.Name} is meant to run once, set its deploy.mode to ${isGlobal(Spec.Mode) ? 'global' : 'replicated'}-job`;
 }
 
 /** Returns an error if no node matches the constraints. Nodes that are down count, because they may come back. */

@@ -29,10 +29,11 @@ interface Logged {
   logins?: Record<string, typeof login>;
   lastFailed?: string;
   at?: Cursor;
+  fix?: string;
 }
 
 /** @param says what the registry has against a pull; nothing when undefined */
-function explain(error: string, says?: string, { logins = {}, lastFailed, at = root }: Logged = {}) {
+function explain(error: string, says?: string, { logins = {}, lastFailed, at = root, fix }: Logged = {}) {
   const asked: (string | undefined)[][] = [];
   const api: Partial<EngineApi> = {
     taskLogs: (id) => Promise.resolve(`${id}: no such setting\nit can not go on\n`),
@@ -50,6 +51,7 @@ function explain(error: string, says?: string, { logins = {}, lastFailed, at = r
     errors: [`node2: ${error}`],
     failed: true,
     lastFailed,
+    fix,
   };
   const convergence = { services: [service], converged: false, failed: true } as unknown as Convergence;
   const done = explainFailures(
@@ -106,4 +108,9 @@ describe('a service that an environment overrides', () => {
     const { message } = await explain(error, undefined, { at: overridden(web) });
     expect(message).toContain(`failed: ${place}: home_web 0/1 running; node2: ${error}`);
   });
+});
+
+it('gives the fix that the tasks of a service suggest, instead of the general one', async () => {
+  const { message } = await explain('replica 1 has ended with status 0', undefined, { fix: 'make it a job' });
+  expect(message).toMatch(/: make it a job$/);
 });

@@ -47,7 +47,17 @@ describe('a service that will not come up', () => {
       errors: expect.arrayContaining(['replica 1 has ended, and its restart policy does not restart it']) as string[],
     });
     const completed = [aTask(web, { slot: 1, node: 'node1', state: 'complete', wanted: 'shutdown' })];
-    expect(judge(web, completed).failed).toBe(true);
+    expect(judge(web, completed)).toMatchObject({
+      failed: true,
+      errors: ['replica 1 has ended with status 0, and its restart policy does not restart it'],
+    });
+  });
+
+  it('gets the advice to be a job if its tasks end without an error, and only then', () => {
+    const completed = aTask(web, { slot: 1, node: 'node1', state: 'complete', wanted: 'shutdown' });
+    const advice = `if ${web.Spec.Name} is meant to run once, set its deploy.mode to replicated-job`;
+    expect([judge(web, [completed]).fix, judge(web, [completed, next]).fix]).toEqual([advice, advice]);
+    expect([judge(web, [completed, ...failures(1)]).fix, judge(web, [next]).fix]).toEqual([undefined, undefined]);
   });
 
   it('is not taken for one because of a replica that was scaled away after a failure', () => {

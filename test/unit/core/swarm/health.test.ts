@@ -67,6 +67,16 @@ describe('a swarm', () => {
     );
   });
 
+  it('isn’t while a service has ended without an error, and advises a job', () => {
+    const completed = aTask(web, { slot: 3, node: 'node4', state: 'complete', wanted: 'shutdown' });
+    const tasks = [...running(web, 'node1', 'node2'), completed];
+    expect(healthOf({ nodes: [...managers, worker], services: [web], tasks }).services[0]?.problems).toEqual([
+      '2/3 running',
+      'replica 3 has ended with status 0, and its restart policy does not restart it',
+      'if home_web is meant to run once, set its deploy.mode to replicated-job',
+    ]);
+  });
+
   it('isn’t while an update is paused, though all tasks run', () => {
     const paused = aService({ update: { State: 'paused', Message: 'update paused due to failure' } });
     const health = healthOf({ nodes: managers, services: [paused], tasks: running(paused, 'node1', 'node2', 'node2') });
