@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
 import { page } from '../core/command-line';
 import { messageOf } from '../core/errors';
+import { requireBytes } from '../core/read-text';
 import { ConnectionPool } from '../core/ssh/pool';
 import { backupList } from '../operations/backup/list';
 import { type BackupResult, parseResult, unmentionedVolumes } from '../operations/backup/result';
@@ -128,7 +129,7 @@ function archiveOf(project: Project, environment: string): Buffer {
     const state = project.pulumi(['stack', 'export', '--stack', environment]);
     writeFileSync(path.join(copy, `${environment}.json`), state, options);
     const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
-    const passphrase = given ?? (file ? readFileSync(path.resolve(project.folder, file)) : undefined);
+    const passphrase = given ?? (file ? requireBytes(path.resolve(project.folder, file)) : undefined);
     if (passphrase !== undefined) writeFileSync(path.join(copy, 'passphrase'), passphrase, options);
     const args = ['-C', project.folder, ...LEFT_OUT.map((part) => `--exclude=${part}`), '-czf', '-', '.'];
     const { status, stdout, stderr, error } = spawnSync('tar', args, { maxBuffer: MAX_PROJECT_BYTES });

@@ -5,7 +5,7 @@ import { wantsConfirmation } from '../config/file/confirm';
 import { CONFIG_KEY, environmentIn, EnvironmentFileError, parseEnvironmentFile } from '../config/file/environment-file';
 import { umlMachines } from '../config/schema/machines';
 import { messageOf } from '../core/errors';
-import { readText } from '../core/read-text';
+import { readSource } from '../core/read-text';
 import { isRecord } from '../core/records';
 import type { Project } from './project';
 
@@ -85,7 +85,7 @@ export function readEnvironment<T>(project: Project, environment: string, parse:
     );
   }
   try {
-    const read = readText(file);
+    const read = readSource(file);
     if ('failure' in read) throw new EnvironmentFileError(read.failure);
     return parse(read.text);
   } catch (error) {

@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Option, type Command } from 'commander';
 import { PACKAGE } from '../core/command-line';
+import { requireBytes } from '../core/read-text';
 import { UsageError } from './project';
 import { IGNORED, KINDS, projectFiles, type ProjectFolder, type ProjectSettings } from './project-files';
 
@@ -82,7 +83,7 @@ function checkManagers({ kind, managers }: ProjectSettings): void {
 /** Collects what the files of the project depend on. @throws UsageError if the package isn't installed */
 function inspectFolder(folder: string): ProjectFolder {
   const own = path.join(folder, 'package.json');
-  const isModule = existsSync(own) && (JSON.parse(readFileSync(own, 'utf8')) as { type?: string }).type === 'module';
+  const isModule = existsSync(own) && (JSON.parse(requireBytes(own).toString()) as { type?: string }).type === 'module';
   return {
     // Project names of Pulumi may contain letters, digits, dots and hyphens.
     project: path.basename(folder).replace(/[^\w.-]+/g, '-') || 'swarm',
@@ -143,7 +144,7 @@ function checkKept(
       kind === 'aws' ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
   };
   for (const file of kept) {
-    const text = readFileSync(path.join(folder, file), 'utf8');
+    const text = requireBytes(path.join(folder, file)).toString();
     const missing = (needed[file] ?? []).filter((word) => !text.includes(word));
     if (missing.length === 0) continue;
     throw new Error(

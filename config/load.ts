@@ -1,6 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Problem } from '../core/problem';
-import { readText } from '../core/read-text';
+import { readSource } from '../core/read-text';
 import type { Environment } from './environment';
 import { CONFIG_KEY } from './file/environment-file';
 import { labProblems } from './lab';
@@ -25,7 +25,7 @@ export function loadEnvironment(): Environment {
   if (stray.length > 0) {
     throw new EnvironmentError(stray.map((other) => `${file}: ${other}: unknown key (the only one is ${CONFIG_KEY})`));
   }
-  const onDisk = readText(file);
+  const onDisk = readSource(file);
   // A missing file is no error: `pulumi --config-file` may name another one.
   if ('failure' in onDisk && onDisk.kind !== 'missing') throw new EnvironmentError([`${file}: ${onDisk.failure}`]);
   const misplaced = 'text' in onDisk ? misplacedKeys(onDisk.text) : [];

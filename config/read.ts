@@ -192,6 +192,7 @@ function stackSettings(
     compose: entry.compose,
     files: 'files' in compose ? compose.files : undefined,
     variables: Object.fromEntries(variables) as StackDeclaration['variables'],
+    variablesFrom: entry.variablesFrom,
     secrets: Object.fromEntries(secrets) as StackDeclaration['secrets'],
     images: entry.images,
     serviceImages,

@@ -1,4 +1,5 @@
 import * as fs from 'node:fs';
+import { MOST_BYTES, MOST_TEXT_BYTES, tooLarge } from './input-limits';
 import { decodeText } from './text-encoding';
 
 /** Why a file can't be read; `failure` continues a sentence that starts with the file's name. */
@@ -13,25 +14,63 @@ export type Read = { text: string } | Unread;
 /** A file's content, or why it can't be read. */
 export type ReadBytes = { bytes: Buffer } | Unread;
 
-/** Reads a text file. */
-export function readText(file: string): Read {
-  const read = readBytes(file);
-  return 'bytes' in read ? textIn(read.bytes) : read;
-}
-
-/** Decodes the content of a text file. */
-export function textIn(bytes: Buffer): Read {
-  const decoded = decodeText(bytes);
+/** Reads a text file. @param most maximum size in bytes */
+export function readText(file: string, most = MOST_BYTES): Read {
+  const read = readBytes(file, most);
+  if ('failure' in read) return read;
+  const decoded = decodeText(read.bytes);
   return decoded ? { text: decoded.text } : { failure: 'not UTF-8 text; save it with that encoding' };
 }
 
-/** Reads a file. */
-export function readBytes(file: string): ReadBytes {
+/** Reads a text file that is going to be parsed, for which the limit of size is lower. */
+export function readSource(file: string): Read {
+  return readText(file, MOST_TEXT_BYTES);
+}
+
+/** Reads a file. @param most maximum size in bytes */
+export function readBytes(file: string, most = MOST_BYTES): ReadBytes {
   try {
-    return { bytes: fs.readFileSync(file) };
+    const chunks: Buffer[] = [];
+    let size = 0;
+    // Counted while it is read, as a device or a pipe has no size.
+    for (const chunk of chunksOf(file)) {
+      size += chunk.length;
+      if (size > most) return { failure: tooLarge(most) };
+      chunks.push(chunk);
+    }
+    return { bytes: Buffer.concat(chunks) };
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     return FAILURES[code] ?? { failure: message };
+  }
+}
+
+/** Reads a file that the caller can't do without. @throws Error that names the file */
+export function requireBytes(file: string): Buffer {
+  const read = readBytes(file);
+  if ('failure' in read) throw new Error(`${file}: ${read.failure}`);
+  return read.bytes;
+}
+
+/** Returns true for a file that is neither a folder, nor a device or a pipe. */
+export function isRegularFile(file: string): boolean {
+  return fs.existsSync(file) && fs.statSync(file).isFile();
+}
+
+const CHUNK_BYTES = 64 * 1024;
+
+/** Reads a file of any size piece by piece. @throws Error of the file system */
+export function* chunksOf(file: string): Generator<Buffer> {
+  const descriptor = fs.openSync(file, 'r');
+  try {
+    for (;;) {
+      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+      const length = fs.readSync(descriptor, chunk);
+      if (length === 0) return;
+      yield chunk.subarray(0, length);
+    }
+  } finally {
+    fs.closeSync(descriptor);
   }
 }
 

@@ -7,7 +7,7 @@ import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
 import { composeLoader, composeOf } from '../config/stacks/files';
-import { textsOf } from '../core/swarm/compose/env-files';
+import { textsOf } from '../core/swarm/compose/load/reading';
 import { refused } from '../provider/import/importer';
 import { type ImportSource } from '../provider/import/source';
 
@@ -62,9 +62,9 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
         builds: environment.build !== undefined,
       });
       if ('failure' in read) throw refused(what, read.failure, 'correct the environment file');
-      const { text, file, layers, overrides, overridesPlace } = read.compose;
+      const { text, file, layers, overrides, overridesPlace, variablesFrom, profiles } = read.compose;
       const over = layers.map((layer) => ({ compose: layer.text, file: layer.file }));
-      const envFiles = textsOf(read.compose.envFiles);
+      const [files, envFiles] = [textsOf(read.compose.files), textsOf(read.compose.envFiles)];
       return [
         name,
         {
@@ -73,6 +73,9 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
           variables: knownTexts(entry.variables),
           ...(over.length > 0 && { layers: over }),
           ...(Object.keys(overrides).length > 0 && { overrides, overridesPlace }),
+          ...(variablesFrom && { variablesFrom: [...variablesFrom] }),
+          ...(profiles && { profiles: [...profiles] }),
+          ...(Object.keys(files).length > 0 && { files }),
           ...(Object.keys(envFiles).length > 0 && { envFiles }),
         },
       ];

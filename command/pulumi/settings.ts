@@ -1,16 +1,19 @@
 /** The environment variables with which Pulumi runs. The user's own backend, passphrase and Pulumi folder are kept. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parseEnvironmentFile } from '../../config/file/environment-file';
 import { cacheFolder, expandHome } from '../../config/file/paths';
 import { messageOf } from '../../core/errors';
+import { readSource } from '../../core/read-text';
 import type { Toolchain } from '../scripts';
 
 /** Reads Pulumi.yaml. @throws Error if it isn't valid YAML */
 export function readProjectFile(folder: string): { name?: string; backend?: { url?: string } } {
   try {
-    return parseEnvironmentFile(readFileSync(path.join(folder, 'Pulumi.yaml'), 'utf8'));
+    const read = readSource(path.join(folder, 'Pulumi.yaml'));
+    if ('failure' in read) throw new Error(read.failure);
+    return parseEnvironmentFile(read.text);
   } catch (error) {
     throw new Error(`Pulumi.yaml: ${messageOf(error)}\n  fix: correct the file, then run this again`, { cause: error });
   }

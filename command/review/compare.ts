@@ -19,6 +19,7 @@ import {
   type Value,
 } from '../../provider/protocol/values';
 import { provider } from '../../provider/provider';
+import { DECLARING } from '../../provider/stack/properties';
 import { ofType, type Plan, type PlannedResource, type ResourceChange, type Resources } from './plan';
 
 /** Stands for what only a deployment finds out, such as ids and host keys. It is the same in both revisions. */
@@ -102,9 +103,7 @@ function askProvider(
   const { changes } = kind.diff(old, news, { urn, secretPaths, warn: () => undefined });
   // A setting of a service is unknown as a whole if it contains the digest of an image.
   if (Object.keys(changes).length === 0 && containsUnknown(later.model)) {
-    undecided.push(
-      ...['compose', 'layers', 'variables', 'envFiles'].filter((key) => !isDeepStrictEqual(earlier[key], later[key])),
-    );
+    undecided.push(...DECLARING.filter((key) => !isDeepStrictEqual(earlier[key], later[key])));
   }
   const isReplaced = Object.values(changes).some(({ replace }) => replace);
   return {

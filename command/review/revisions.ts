@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { parseDocument, visit, isMap, isPair, isScalar } from 'yaml';
+import { type Document, visit, isMap, isPair, isScalar } from 'yaml';
+import { EnvironmentFileError, parseEnvironmentDocument } from '../../config/file/environment-file';
 import { ownValue } from '../../core/records';
 import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
@@ -126,8 +127,8 @@ const PREFIXES: Readonly<Record<string, string>> = {
  * Invalid YAML stays unchanged; the preview reports it.
  */
 export function withoutEncryption(text: string): string {
-  const document = parseDocument(text);
-  if (document.errors.length > 0 || !isMap(document.contents)) return text;
+  const document = documentIn(text);
+  if (!isMap(document?.contents)) return text;
   for (const key of ENCRYPTION_KEYS) document.delete(key);
   visit(document, {
     Map(_, { items }, parents) {
@@ -142,4 +143,13 @@ export function withoutEncryption(text: string): string {
     },
   });
   return document.toString({ lineWidth: 0 });
+}
+
+function documentIn(text: string): Document | undefined {
+  try {
+    return parseEnvironmentDocument(text).document;
+  } catch (error) {
+    if (error instanceof EnvironmentFileError) return undefined;
+    throw error;
+  }
 }

@@ -1,7 +1,7 @@
 /** The subcommands for CI (docs/pull-requests.md). Their code is loaded on demand, as it includes the whole provider. */
-import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { messageOf } from '../../core/errors';
+import { requireBytes } from '../../core/read-text';
 import { environmentCommand, targetOf } from '../environment';
 import { Project } from '../project';
 
@@ -19,7 +19,7 @@ export function addReview(program: Command): void {
     .description('post the output of `review` to the pull request on GitHub or GitLab, in place of the previous one')
     .action(async (file: string) => {
       const [{ publishComment }, { forgeOf }] = await Promise.all([import('./publish'), import('./forge')]);
-      await publishComment(forgeOf(process.env), readFileSync(file, 'utf8'));
+      await publishComment(forgeOf(process.env), requireBytes(file).toString());
     });
   environmentCommand(program, 'drift', 'report manual changes (drift) without changing anything').action(
     async (name: string | undefined) => {

@@ -2,9 +2,10 @@
  * Adds and removes the encryption salt that Pulumi needs in an environment file. Pulumi itself would rewrite the whole
  * file without its comments; this changes nothing else.
  */
-import { readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { parseEnvironmentFile } from '../../config/file/environment-file';
+import { requireBytes } from '../../core/read-text';
 import { decodeText } from '../../core/text-encoding';
 
 const KEY = 'encryptionsalt';
@@ -56,7 +57,7 @@ function holds(text: string, wanted: Record<string, unknown>): boolean {
 
 /** Edits a file atomically, in its encoding, and only if its text changes. */
 export function editFile(file: string, edit: (text: string) => string): void {
-  const decoded = decodeText(readFileSync(file));
+  const decoded = decodeText(requireBytes(file));
   if (!decoded) throw new Error(`${file}: not text in UTF-8; save it in that encoding`);
   const text = edit(decoded.text);
   if (text === decoded.text) return;

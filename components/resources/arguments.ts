@@ -538,7 +538,11 @@ export interface StackArgs {
   overridesPlace?: pulumi.Input<string>;
   /** Values of the variables in the compose file, such as `${NAME}`. */
   variables?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
-  /** Texts of the files under `env_file`, by their paths in the compose file. */
+  /** Paths in `envFiles` of `.env` files with further variables. `variables` take precedence, then later files. */
+  variablesFrom?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Texts of the compose files under `include` and `extends`, by their shortest paths from the folder of `file`. */
+  files?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** Texts of the files under `env_file` and of `.env` files, by their paths from the folder of `file`. Paths in the compose file itself are taken as they are written. */
   envFiles?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Contents of the configs in the compose file, by name. */
   configs?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
@@ -552,6 +556,8 @@ export interface StackArgs {
   claims?: pulumi.Input<pulumi.Input<string>[]>;
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: pulumi.Input<string>;
+  /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
+  profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long. Default: 300. */
   convergeTimeoutSeconds?: pulumi.Input<number>;
   /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */

@@ -1,16 +1,16 @@
 import * as pulumi from '@pulumi/pulumi';
-import { readBytes, readText } from '../../core/read-text';
-import { textsOf } from '../../core/swarm/compose/env-files';
+import { readBytes, readSource } from '../../core/read-text';
 import {
   areEnvFilesOpen,
   besideCompose,
   type ComposeFiles,
   loadComposeFiles,
-  loadEnvFiles,
+  parseWithFiles,
 } from '../../core/swarm/compose/files';
+import { type Referenced, textsOf } from '../../core/swarm/compose/load/reading';
 import type { FileObjectModel } from '../../core/swarm/compose/model';
 import { contentText } from '../../core/swarm/compose/objects/content';
-import { parseCompose, type ComposeFile, withEnvTexts } from '../../core/swarm/compose/parse';
+import type { ComposeFile, ParsedCompose } from '../../core/swarm/compose/parse';
 
 /** Contents by name; see {@link contentText}. */
 export type Contents = Record<string, string>;
@@ -19,38 +19,49 @@ type Texts = Record<string, pulumi.Input<string>>;
 
 /** Reads the compose files of a stack. @throws RunError if one can't be read */
 export function readComposeFiles(places: string | readonly string[], stack: string): ComposeFiles {
-  const loaded = loadComposeFiles(places, readText);
+  const loaded = loadComposeFiles(places, readSource);
   if ('failure' in loaded) throw new pulumi.RunError(`stack ${stack}: ${loaded.failure}`);
   return loaded.files;
 }
 
-/** A compose file with the values that are known now, and an output with all values. */
+/** A compose file, and the result of parsing it. */
+type Parsed = ParsedCompose & { compose: ComposeFile };
+
+/** A stack as far as its values are known now, and a function that gives it with all values. */
 export interface ComposeSources {
-  now: ComposeFile;
-  whole: pulumi.Output<ComposeFile>;
+  now: Parsed;
+  later: <Result>(use: (whole: Parsed) => Result) => pulumi.Output<Result>;
 }
 
 type Kind = 'configs' | 'secrets';
 
-/** A compose file whose `env_file`s have been read. */
-export interface ReadSources extends ComposeSources {
-  /** Texts by path, as written in the compose file. */
-  envFiles: Contents | pulumi.Output<Contents>;
+/** Parses a stack with the values that are known now, and at most once more with all. */
+export function parseSources(now: ComposeFile, whole: pulumi.Output<ComposeFile>): ComposeSources {
+  const parse = (compose: ComposeFile): Parsed => ({ ...parseWithFiles(compose, readSource), compose });
+  let parsed: Parsed | undefined;
+  return { now: parse(now), later: (use) => whole.apply((compose) => use((parsed ??= parse(compose)))) };
 }
 
-/** Reads the `env_file`s. Unreadable files are left out here; the stack resource reports them. */
-export function readEnvFiles({ now, whole }: ComposeSources): ReadSources {
-  const known = envTextsOf(now);
-  const envFiles = areEnvFilesOpen(now) ? whole.apply(envTextsOf) : known;
-  return {
-    now: withEnvTexts(now, known),
-    whole: pulumi.all([whole, envFiles]).apply(([compose, texts]) => withEnvTexts<ComposeFile>(compose, texts)),
-    envFiles,
+/**
+ * Returns the texts of the files that the compose files refer to; undefined if there are none. Missing files are left out;
+ * the stack resource reports them.
+ * @throws RunError if a file exists but can't be read
+ */
+export function referencedTexts(
+  { now, later }: ComposeSources,
+  kind: keyof Referenced,
+): pulumi.Input<Contents | undefined> {
+  const textsIn = ({ referenced, compose }: Parsed): Contents | undefined => {
+    for (const [file, read] of Object.entries(referenced[kind]))
+      if ('failure' in read && read.kind === undefined) throw fileError(compose, file, read.failure);
+    return ifAny(textsOf(referenced[kind]));
   };
+  return now.isOpen || (kind === 'envFiles' && areEnvFilesOpen(now)) ? later(textsIn) : textsIn(now);
 }
 
-function envTextsOf(compose: ComposeFile): Contents {
-  return textsOf(loadEnvFiles(compose, readBytes));
+/** Returns undefined for an empty object, so that the stack resource doesn't store it. */
+export function ifAny<Given extends object>(given: Given): Given | undefined {
+  return Object.keys(given).length > 0 ? given : undefined;
 }
 
 /**
@@ -58,23 +69,23 @@ function envTextsOf(compose: ComposeFile): Contents {
  * are known. For an invalid compose file, the result is empty; the stack resource reports its problems.
  * @throws RunError if a file can't be read
  */
-export function readReferencedFiles({ now, whole }: ComposeSources, kind: Kind): pulumi.Input<Texts> {
-  const { model, dependents } = parseCompose(now);
-  const open = dependents(now.unknown ?? []).filter(([section = kind]) => section === kind);
-  if (open.some((place) => place.length < 2)) return whole.apply((compose) => contentsOf(compose, kind));
-  const objects = Object.entries(model?.[kind] ?? {});
-  const isOpen = (key: string): boolean => open.some(([, name, part = 'file']) => name === key && part === 'file');
-  const later = objects
-    .filter(([key]) => isOpen(key))
-    .map(([key]): [string, pulumi.Output<string>] => {
-      return [key, whole.apply((compose) => contentsOf(compose, kind)[key] ?? '')];
-    });
-  const known = Object.fromEntries(objects.filter(([key]) => !isOpen(key)));
-  return { ...contentsIn(now, known), ...Object.fromEntries(later) };
-}
-
-function contentsOf(compose: ComposeFile, kind: Kind): Contents {
-  return contentsIn(compose, parseCompose(compose).model?.[kind] ?? {});
+export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi.Input<Texts> {
+  const open = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
+  const objectsOf = ({ model }: Parsed): Record<string, FileObjectModel> => model?.[kind] ?? {};
+  if (open.some((place) => place.length < 2)) return later((whole) => contentsIn(whole.compose, objectsOf(whole)));
+  const openKeys = new Set(open.filter(([, , part = 'file']) => part === 'file').map(([, key]) => key));
+  const objects = Object.entries(objectsOf(now));
+  const unknown = objects
+    .filter(([key]) => openKeys.has(key))
+    .map(([key]): [string, pulumi.Output<string>] => [
+      key,
+      later((whole) => {
+        const file = objectsOf(whole)[key]?.file;
+        return file === undefined ? '' : contentOf(whole.compose, key, file);
+      }),
+    ]);
+  const known = Object.fromEntries(objects.filter(([key]) => !openKeys.has(key)));
+  return { ...contentsIn(now.compose, known), ...Object.fromEntries(unknown) };
 }
 
 function contentsIn(compose: ComposeFile, objects: Readonly<Record<string, FileObjectModel>>): Contents {
@@ -87,19 +98,22 @@ function contentsIn(compose: ComposeFile, objects: Readonly<Record<string, FileO
 function contentOf(compose: ComposeFile, name: string, file: string): string {
   const read = readBytes(besideCompose(compose, file));
   if ('bytes' in read) return contentText(read.bytes);
-  throw new pulumi.RunError([...(compose.file === '' ? [] : [compose.file]), name, file, read.failure].join(': '));
+  throw fileError(compose, name, file, read.failure);
+}
+
+function fileError({ file }: ComposeFile, ...parts: string[]): pulumi.RunError {
+  return new pulumi.RunError([...(file === '' ? [] : [file]), ...parts].join(': '));
 }
 
 /** Lists the images of a compose file, which may depend on variables. For an invalid file, the result is empty. */
-export function imagesOf({ now, whole }: ComposeSources): pulumi.Input<string[]> {
-  const open = parseCompose(now).dependents(now.unknown ?? []);
+export function imagesOf({ now, later }: ComposeSources): pulumi.Input<string[]> {
+  const open = now.dependents(now.compose.unknown ?? []);
   const isOpen = open.some(
     ([section, service, key]) => (section ?? 'services') === 'services' && (!service || !key || key === 'image'),
   );
-  return isOpen ? whole.apply(imagesIn) : imagesIn(now);
+  return isOpen ? later(imagesIn) : imagesIn(now);
 }
 
-function imagesIn(compose: ComposeFile): string[] {
-  const { model } = parseCompose(compose);
+function imagesIn({ model }: Parsed): string[] {
   return Object.values(model?.services ?? {}).map(({ image }) => image);
 }

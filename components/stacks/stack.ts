@@ -1,9 +1,11 @@
 import * as pulumi from '@pulumi/pulumi';
+import { readSource } from '../../core/read-text';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
-import type { ComposeFiles } from '../../core/swarm/compose/files';
+import { type ComposeFiles, fromCompose } from '../../core/swarm/compose/files';
 import { overrideName, type ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import type { ComposeFile } from '../../core/swarm/compose/parse';
+import { unreadVariables } from '../../core/swarm/compose/unread-variables';
 import { knownTexts } from '../later';
 import { resourceName, type ComponentOptions } from '../options';
 import {
@@ -18,7 +20,15 @@ import {
   type StackService,
 } from '../resources';
 import { bracketed } from '../swarm';
-import { type ComposeSources, imagesOf, readComposeFiles, readEnvFiles, readReferencedFiles } from './compose-file';
+import {
+  type ComposeSources,
+  ifAny,
+  imagesOf,
+  parseSources,
+  readComposeFiles,
+  readContents,
+  referencedTexts,
+} from './compose-file';
 import { type ComposeSpecificationArgs, literal, ownText, specificationText } from './specification';
 
 type Texts = Record<string, pulumi.Input<string>>;
@@ -44,6 +54,10 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
   files?: ComposeFiles;
   /** Values of `${NAME}` in the compose file. */
   variables?: Texts;
+  /** Path of a `.env` file with further variables, or a list of them. `variables` take precedence, then later files. */
+  variablesFrom?: string | readonly string[];
+  /** Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES`, else none. */
+  profiles?: string[];
   /** Settings by service that replace those of the compose file. Default: none. */
   overrides?: Record<string, ServiceOverrideArgs>;
   /** Name of the overrides in messages. Default: `overrides`. */
@@ -83,7 +97,11 @@ export class ComposeStack extends pulumi.ComponentResource {
     super('swarm:stacks:ComposeStack', resourceName(name, options), {}, { provider: args.provider, ...rest });
     const { clusterId, variables = {}, overrides = {}, secrets = {}, registries = {}, managers } = args;
     const texts = textsOf(args, name);
-    const { envFiles, ...sources } = readEnvFiles(sourcesOf(name, texts, { variables, overrides }));
+    const variablesFrom = fromCompose(texts.file, args.variablesFrom);
+    const sources = sourcesOf(name, texts, { variables, overrides }, { variablesFrom, profiles: args.profiles });
+    // Whoever has read the files already has warned too.
+    const unread = args.files ? undefined : unreadVariables(sources.now.compose, sources.now, readSource);
+    if (unread !== undefined) void pulumi.log.warn(unread, this);
     const claims = (args.claims ?? []).map((claimed) => {
       const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] } };
       return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn }).name;
@@ -98,10 +116,12 @@ export class ComposeStack extends pulumi.ComponentResource {
         variables,
         ...(texts.layers.length > 0 && { layers: texts.layers.map(({ text, file }) => ({ compose: text, file })) }),
         ...(ifAny(overrides) && { overrides, overridesPlace: args.overridesPlace }),
-        envFiles: pulumi.Output.isInstance(envFiles) ? envFiles.apply(ifAny) : ifAny(envFiles),
-        configs: readReferencedFiles(sources, 'configs'),
+        variablesFrom,
+        files: referencedTexts(sources, 'files'),
+        envFiles: referencedTexts(sources, 'envFiles'),
+        configs: readContents(sources, 'configs'),
         secrets: pulumi
-          .all([readReferencedFiles(sources, 'secrets'), secrets])
+          .all([readContents(sources, 'secrets'), secrets])
           .apply(([read, given]) => ({ ...read, ...given })),
         registries: loginsFor(registries, sources),
         managers,
@@ -145,6 +165,7 @@ function sourcesOf(
   stack: string,
   { now, text, file, layers }: StackTexts,
   { variables, overrides }: Required<Pick<ComposeStackArgs, 'variables' | 'overrides'>>,
+  settings: Pick<ComposeFile, 'variablesFrom' | 'profiles'>,
 ): ComposeSources {
   const later = Object.keys(variables).filter((name) => typeof variables[name] !== 'string');
   const built = Object.entries(overrides).filter(([, { image }]) => image !== undefined && typeof image !== 'string');
@@ -152,23 +173,11 @@ function sourcesOf(
     return [service, image === undefined ? {} : { image: typeof image === 'string' ? image : 'later' }];
   });
   const unknown = [...(now.unknown ?? []), ...later, ...built.map(([service]) => overrideName(service, 'image'))];
-  return {
-    now: {
-      ...now,
-      file,
-      layers,
-      stack,
-      unknown,
-      variables: knownTexts(variables),
-      overrides: Object.fromEntries(over),
-    },
-    whole: pulumi.output({ text, file, layers, variables, overrides, stack }),
-  };
-}
-
-/** Returns undefined for an empty object, so that the stack resource doesn't store it. */
-function ifAny<Given extends object>(given: Given): Given | undefined {
-  return Object.keys(given).length > 0 ? given : undefined;
+  const shared = { file, layers, stack, ...settings };
+  return parseSources(
+    { ...now, ...shared, unknown, variables: knownTexts(variables), overrides: Object.fromEntries(over) },
+    pulumi.output({ text, variables, overrides }).apply((values): ComposeFile => ({ ...values, ...shared })),
+  );
 }
 
 /** Returns the logins of the registries that the stack's images come from; undefined if there are none. */

@@ -13,12 +13,17 @@ export function withHomeFolder(environment: EnvironmentFile): EnvironmentFile {
   const { stacks, images } = environment;
   return {
     ...environment,
-    stacks: mapValues(stacks, ({ compose, ...stack }) => ({
+    stacks: mapValues(stacks, ({ compose, variablesFrom, ...stack }) => ({
       ...stack,
-      compose: Array.isArray(compose) ? compose.map(expandHome) : expandHome(compose),
+      compose: expandEach(compose),
+      ...(variablesFrom !== undefined && { variablesFrom: expandEach(variablesFrom) }),
     })),
     images: mapValues(images, (image) => ({ ...image, context: expandHome(image.context) })),
   };
+}
+
+function expandEach(files: string | string[]): string | string[] {
+  return Array.isArray(files) ? files.map(expandHome) : expandHome(files);
 }
 
 function homeFolder(): string {

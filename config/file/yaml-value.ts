@@ -3,50 +3,31 @@
  * takes minutes for thousands of nodes that share their labels.
  */
 import { isAlias, isMap, isScalar, isSeq, type YAMLMap } from 'yaml';
-import { isRecord } from '../../core/records';
+import { isRecord, isRecordOrList } from '../../core/records';
+import { type ParsedYaml, YamlError } from '../../core/yaml-documents';
 
-export class RepeatedKeyError extends Error {
-  /** @param at position of the second occurrence */
-  constructor(readonly at: number) {
-    super('DUPLICATE_KEY');
-  }
-}
-
-/**
- * @param anchors values of the anchors that precede the node
- * @throws RepeatedKeyError
- */
-export function valueOf(node: unknown, anchors = new Map<string, unknown>()): unknown {
+/** Returns the value of a node. @throws YamlError if an alias has no anchor */
+export function valueOf(node: unknown, yaml: ParsedYaml): unknown {
   if (isAlias(node)) {
-    if (!anchors.has(node.source)) throw new Error(`alias *${node.source} has no anchor &${node.source} before it`);
-    return anchors.get(node.source);
+    const target = yaml.targets.get(node);
+    if (target) return valueOf(target, yaml);
+    const message = 'an alias has no anchor before it; put text that begins with * in quotes';
+    throw new YamlError(message, yaml.lineOf(node.range?.[0] ?? 0));
   }
-  const value = plain(node, anchors);
-  if ((isScalar(node) || isMap(node) || isSeq(node)) && node.anchor !== undefined) anchors.set(node.anchor, value);
-  return value;
-}
-
-function plain(node: unknown, anchors: Map<string, unknown>): unknown {
-  if (isMap(node)) return mapping(node, anchors);
-  if (isSeq(node)) return node.items.map((item) => valueOf(item, anchors));
+  if (isMap(node)) return mapping(node, yaml);
+  if (isSeq(node)) return node.items.map((item) => valueOf(item, yaml));
   return isScalar(node) ? node.value : node;
 }
 
-function mapping({ items }: YAMLMap, anchors: Map<string, unknown>): Record<string, unknown> {
+function mapping({ items }: YAMLMap, yaml: ParsedYaml): Record<string, unknown> {
   const values = new Map<string, unknown>();
-  const own = new Set<string>();
   for (const { key, value } of items) {
-    const name = valueOf(key, anchors);
+    const name = valueOf(key, yaml);
     // The parser represents a merge key (`<<`) as a symbol.
     if (typeof name === 'symbol') {
-      const merged = [valueOf(value, anchors)].flat().filter(isRecord);
+      const merged = [valueOf(value, yaml)].flat().filter(isRecord);
       for (const [other, taken] of merged.flatMap(Object.entries)) if (!values.has(other)) values.set(other, taken);
-      continue;
-    }
-    const text = typeof name === 'string' ? name : JSON.stringify(name);
-    if (own.has(text)) throw new RepeatedKeyError(isScalar(key) ? (key.range?.[0] ?? 0) : 0);
-    own.add(text);
-    values.set(text, valueOf(value, anchors));
+    } else values.set(isRecordOrList(name) ? '' : String(name), valueOf(value, yaml));
   }
   return Object.fromEntries(values);
 }

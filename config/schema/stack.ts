@@ -3,7 +3,7 @@ import { serviceOverride, stack as definition } from '../../core/settings/stack'
 import { about, file, inputs, text } from './values';
 
 const { replicas, constraints } = serviceOverride.properties;
-const { variables, pull, convergeTimeoutSeconds } = definition.inputs;
+const { variables, profiles, pull, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
   image: text.optional().meta({
@@ -24,6 +24,15 @@ export const stack = z.strictObject({
         'file is merged over the files before it, as with `docker stack deploy -c one -c other`.',
     }),
   variables: inputs.default({}).meta(about(variables)),
+  variablesFrom: z
+    .union([file, z.array(file)], { error: 'must be the path of a .env file, or a list of them' })
+    .optional()
+    .meta({
+      description:
+        'Path of a `.env` file with further variables, relative to the project’s folder, or a list of them. `variables` take ' +
+        'precedence, then later files. Default: none.',
+    }),
+  profiles: z.array(text).optional().meta(about(profiles)),
   secrets: inputs.default({}).meta({ description: 'Contents of the secrets in the compose file, by name.' }),
   images: z
     .record(z.string(), z.string())

@@ -1,10 +1,11 @@
 /** Plans the images of services with `build` in their compose file. */
 import * as path from 'node:path';
 import { readBytes } from '../../core/read-text';
+import { isEnvFileName } from '../../core/swarm/compose/load/reading';
 import { parseCompose } from '../../core/swarm/compose/parse';
 import { planBuilds, type PlannedImage, type StackBuild } from '../../core/swarm/compose/plan-builds';
 import { buildsOf, type ServiceBuild } from '../../core/swarm/compose/read/build';
-import { type ComposeProblem, formatProblem } from '../../core/swarm/compose/yaml/source';
+import { type ComposeProblem, formatProblem, type Use } from '../../core/swarm/compose/yaml/source';
 import type { EnvironmentFile } from '../schema';
 import { composeOf, composeLoader, type LoadCompose } from './files';
 import { repositoryOf } from './stack-images';
@@ -46,7 +47,7 @@ export function declareBuilds(
     const secrets = variables.map(([, , , variable]) => String(variable));
     return stackBuilds(stack, entry, { file, load, secrets });
   });
-  const wanted = found.filter(({ isSecret }) => !isSecret);
+  const wanted = found.filter(({ refusal }) => refusal === undefined);
   const { images, runs, problems } = planBuilds(
     wanted.filter(({ declared }) => build && declared === undefined),
     build?.registry ?? '',
@@ -60,7 +61,7 @@ export function declareBuilds(
     return [stack, { ...entry, services: { ...entry.services, ...Object.fromEntries(services) } }] as const;
   });
   const planned = images.map((image) => [image.name, declaredImage(image, build, stacks)] as const);
-  const shown = found.filter(({ isSecret }) => isSecret).map(({ at }) => at.problem(SHOWN));
+  const shown = found.flatMap(({ at, refusal }) => (refusal === undefined ? [] : [at.problem(refusal)]));
   const missing = wanted.flatMap((one) => contextProblems(one, images, runs));
   return {
     environment: {
@@ -76,11 +77,14 @@ export function declareBuilds(
 const SHOWN =
   'contains an encrypted variable or an output, which could be read from the image; pass it to the container as a secret instead';
 
+const FROM_FILE =
+  'args contains a variable of a .env file, which could be read from the image; if it is no secret, set it under variables of the stack';
+
 interface FoundBuild extends StackBuild {
   /** The entry of `images` that a variable of the compose file refers to. */
   declared?: string;
-  /** True if the build depends on an encrypted variable. */
-  isSecret: boolean;
+  /** Why it isn't built, if it depends on something secret. */
+  refusal?: string;
   warnings: ComposeProblem[];
 }
 
@@ -94,25 +98,36 @@ function stackBuilds(
   if (!file.build && Object.keys(entry.images).length === 0) return [];
   const read = composeOf(stack, entry, { load, images: file.images, builds: true });
   if ('failure' in read) return [];
-  const { model, root, warnings } = parseCompose(read.compose);
-  if (!model) return [];
+  const { model, root, warnings } = read.parsed;
+  const builds = model ? buildsOf(root) : [];
+  if (builds.length === 0) return [];
   const { variables: known, unknown } = read.compose;
   const others = Object.fromEntries([...secrets, ...unknown].map((name) => [name, `${known[name] ?? ''}x`]));
-  const withOthers = buildsOf(
-    parseCompose({ ...read.compose, variables: { ...known, ...others }, unknown: [] }).root,
-  ).map(textOf);
-  const found = buildsOf(root).map((build): FoundBuild => {
+  const changed = { ...read.compose, variables: { ...known, ...others }, unknown: [] };
+  const withOthers = new Set(
+    (Object.keys(others).length > 0 ? buildsOf(parseCompose(changed).root) : builds).map(textOf),
+  );
+  const fromFiles = new Set(root.source.uses.filter(isArgumentFromFile).map(({ path: [, service] }) => service));
+  const refusalOf = (build: ServiceBuild): string | undefined => {
+    if (fromFiles.has(build.service)) return FROM_FILE;
+    return withOthers.has(textOf(build)) ? undefined : SHOWN;
+  };
+  const found = builds.map((build): FoundBuild => {
     const declared = Object.values(entry.images).find((name) => repositoryOf(name, file.images) === build.image);
     return {
       ...build,
       stack,
       file: read.compose.file,
       declared,
-      isSecret: declared === undefined && !withOthers.includes(textOf(build)),
+      refusal: declared === undefined ? refusalOf(build) : undefined,
       warnings: warnings.filter(({ path: at }) => at.startsWith(`services.${build.service}.build.`)),
     };
   });
   return found.filter(({ declared }) => file.build !== undefined || declared !== undefined);
+}
+
+function isArgumentFromFile({ path: [section, , key, part], names }: Use): boolean {
+  return section === 'services' && key === 'build' && part === 'args' && names.some(isEnvFileName);
 }
 
 function textOf({ service, build, image }: ServiceBuild): string {

@@ -1,7 +1,7 @@
 /** Reads the compose files of a stack, with the settings that the environment file has for it. */
-import { type Read, readBytes, readText } from '../../core/read-text';
-import { loadComposeFiles, loadEnvFiles } from '../../core/swarm/compose/files';
-import type { ComposeFile } from '../../core/swarm/compose/parse';
+import { type Read, readSource } from '../../core/read-text';
+import { fromCompose, loadComposeFiles, parseWithFiles } from '../../core/swarm/compose/files';
+import type { ComposeFile, ParsedCompose } from '../../core/swarm/compose/parse';
 import type { EnvironmentFile } from '../schema';
 import { knownBeforeBuild } from './stack-images';
 
@@ -12,24 +12,40 @@ export type LoadCompose = (places: string | readonly string[]) => ReturnType<typ
 export function composeLoader(): LoadCompose {
   const known = new Map<string, Read>();
   const readOnce = (file: string): Read => {
-    const read = known.get(file) ?? readText(file);
+    const read = known.get(file) ?? readSource(file);
     known.set(file, read);
     return read;
   };
   return (places) => loadComposeFiles(places, readOnce);
 }
 
-/** Combines the compose files of a stack with its settings. Images that are still to be built have a repository but no tag. */
+/** The compose files of a stack, with its settings and the files that they refer to. */
+export interface StackCompose {
+  compose: ComposeFile & Required<Omit<ComposeFile, 'given' | 'profiles' | 'variablesFrom'>>;
+  parsed: ParsedCompose;
+  /** Other compose files in the same folders, which are ignored. */
+  passedOver: string[];
+}
+
+/** Parses the compose files of a stack with its settings. Images that are still to be built have a repository but no tag. */
 export function composeOf(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
   { load, images, builds }: { load: LoadCompose; images: EnvironmentFile['images']; builds: boolean },
-): { compose: Required<Omit<ComposeFile, 'given'>>; passedOver: string[] } | { failure: string } {
+): StackCompose | { failure: string } {
   const loaded = load(entry.compose);
   if ('failure' in loaded) return loaded;
-  const overridesPlace = overridesPlaceOf(stack);
-  const known = { ...loaded.files, ...knownBeforeBuild(entry, images), overridesPlace, stack, builds };
-  return { compose: { ...known, envFiles: loadEnvFiles(known, readBytes) }, passedOver: loaded.passedOver ?? [] };
+  const compose = {
+    ...loaded.files,
+    ...knownBeforeBuild(entry, images),
+    variablesFrom: fromCompose(loaded.files.file, entry.variablesFrom),
+    profiles: entry.profiles,
+    overridesPlace: overridesPlaceOf(stack),
+    stack,
+    builds,
+  };
+  const parsed = parseWithFiles(compose, readSource);
+  return { compose: { ...compose, ...parsed.referenced }, parsed, passedOver: loaded.passedOver ?? [] };
 }
 
 /** Returns the place of a stack's overrides in the environment file. */

@@ -1,7 +1,10 @@
 import { knownText, knownTexts } from '../../components/later';
 import type { Problem } from '../../core/problem';
+import { readSource } from '../../core/read-text';
+import { withHidden } from '../../core/swarm/compose/hidden-values';
+import { VARIABLES_FROM } from '../../core/swarm/compose/load';
 import type { NetworkModel } from '../../core/swarm/compose/model';
-import { parseCompose } from '../../core/swarm/compose/parse';
+import { unreadVariables } from '../../core/swarm/compose/unread-variables';
 import { type ComposeProblem, formatProblem } from '../../core/swarm/compose/yaml/source';
 import type { EnvironmentFile } from '../schema';
 import { availabilityOf } from './availability';
@@ -19,7 +22,7 @@ import { contentProblems } from './contents';
 import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
-import { unusedByStack } from './unused';
+import { unusedByStack, unusedProfiles } from './unused';
 import { unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
 
 /** Findings in the compose files that affect the rest of the environment. */
@@ -57,8 +60,9 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
   const problems: Problem[] = [];
   const composeProblems: string[] = [];
   const unused: Problem[] = [];
+  const hidden: string[][] = [];
   const report = (found: readonly ComposeProblem[]): void => {
-    for (const problem of found) {
+    for (const problem of found.length === 0 ? [] : withHidden(found, hidden.flat())) {
       if (problem.file === '') problems.push({ path: problem.path, message: problem.message });
       else composeProblems.push(formatProblem(problem));
     }
@@ -73,19 +77,27 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
       problems.push({ path: `stacks.${name}.compose`, message: files.failure });
       return [];
     }
-    const { compose, passedOver } = files;
+    const { compose, parsed, passedOver } = files;
     const beside = passedOver.map(
       (file) => `${file} is ignored, because ${compose.file} exists too; remove one of them`,
     );
     unused.push(...beside.map((message) => ({ path: `stacks.${name}.compose`, message })));
-    const { model, problems: found, root } = parseCompose(compose);
-    report(found);
-    if (!model) return [];
+    const { model, root } = parsed;
+    hidden.push(parsed.hiddenValues);
+    const inEntry = (problem: ComposeProblem): ComposeProblem =>
+      problem.file === '' && problem.path === VARIABLES_FROM
+        ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
+        : problem;
+    report(parsed.problems.map(inEntry));
+    const unread = unreadVariables(compose, parsed, readSource);
+    // Warnings aren't shown beside problems, of which this may be the cause.
+    if (unread !== undefined) (model ? unused : problems).push({ path: `stacks.${name}`, message: unread });
+    if (!model || parsed.isOpen) return [];
     const stack = { name, model, root };
     const contents = contentProblems(stack, compose, knownTexts(entry.secrets));
     problems.push(...contents.problems);
     report(contents.composeProblems);
-    unused.push(...unusedByStack(stack, entry, compose));
+    unused.push(...unusedByStack(stack, entry, compose), ...unusedProfiles(name, entry, parsed.profiles));
     return [stack];
   });
   problems.push(...portProblems(read));
@@ -108,6 +120,10 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     port !== undefined && mode === 'ingress' ? [`${protocol}/${port}`] : [],
   );
   const policies = volumePolicies(environment);
+  const warnings = read.flatMap((stack) => [
+    ...placementWarnings(stack, declared),
+    ...unpinnedWarnings(stack, declared, policies),
+  ]);
   return {
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
@@ -119,9 +135,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     problems,
     composeProblems,
     unused: [...unused, ...unknownVolumes(environment, read)],
-    warnings: read
-      .flatMap((stack) => [...placementWarnings(stack, declared), ...unpinnedWarnings(stack, declared, policies)])
-      .map(formatProblem),
+    warnings: withHidden(warnings, hidden.flat()).map(formatProblem),
   };
 }
 

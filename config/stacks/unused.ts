@@ -1,8 +1,10 @@
 /** Finds settings of an environment file that nothing uses, most likely because of a typo. */
 import type { Problem } from '../../core/problem';
 import { registryOf } from '../../core/registries';
+import { ALL_PROFILES } from '../../core/swarm/compose/load/profiles';
+import { textsOf } from '../../core/swarm/compose/load/reading';
 import type { ComposeFile } from '../../core/swarm/compose/parse';
-import { suggest } from '../../core/swarm/compose/yaml/suggest';
+import { hintAt, suggest } from '../../core/swarm/compose/yaml/suggest';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 import type { ParsedStack } from './checks';
@@ -20,12 +22,23 @@ export function unusedByStack({ name: stack, model }: ParsedStack, entry: StackE
   return [...mistypedVariables(stack, entry, compose), ...secrets];
 }
 
+/** Lists the profiles of a stack that no service has. */
+export function unusedProfiles(stack: string, { profiles = [] }: StackEntry, declared: ReadonlySet<string>): Problem[] {
+  return profiles
+    .filter((profile) => profile !== ALL_PROFILES && !declared.has(profile))
+    .map((profile) => ({
+      path: `stacks.${stack}.profiles`,
+      message: `${profile} has no effect: no service has this profile (${hintAt(profile, [...declared])})`,
+    }));
+}
+
 /**
  * Reports variables that the compose file doesn't use, if it has one with a similar name and no value. Other unused
  * variables are fine: a YAML anchor may share them between stacks.
  */
 function mistypedVariables(stack: string, { variables, images }: StackEntry, compose: ComposeFile): Problem[] {
-  const text = [compose.text, ...(compose.layers ?? []).map((layer) => layer.text)].join('\n');
+  const { layers = [], files = {} } = compose;
+  const text = [compose.text, ...layers.map((layer) => layer.text), ...Object.values(textsOf(files))].join('\n');
   const isIn = (name: string): boolean => new RegExp(`(?<!\\w)${name}(?!\\w)`).test(text);
   const wanted = new Set([...text.matchAll(/\$\{?([a-z_]\w*)/gi)].map(([, name = '']) => name));
   const open = [...wanted].filter((name) => !Object.hasOwn(variables, name) && !Object.hasOwn(images, name));

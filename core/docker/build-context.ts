@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import dockerignore, { type Ignore } from '@balena/dockerignore';
+import { chunksOf, requireBytes } from '../read-text';
 
 /** A file or symbolic link of a build context. */
 export interface ContextFile {
@@ -48,7 +49,7 @@ export function contentTag({ files, dockerfile, args, platforms, settings = {} }
 export function readContext(folder: string, dockerfile: string): Pick<ImageContent, 'files' | 'dockerfile'> {
   return {
     files: includedPaths(folder, dockerfile).flatMap((place) => readFile(folder, place)),
-    dockerfile: fs.readFileSync(path.join(folder, dockerfile), 'utf8'),
+    dockerfile: requireBytes(path.join(folder, dockerfile)).toString(),
   };
 }
 
@@ -71,8 +72,8 @@ function readRules(folder: string, dockerfile: string): string {
   if (file === undefined) return '';
   // Spaces around a pattern are ignored, but a # after spaces starts a pattern, not a comment (moby/patternmatcher,
   // ignorefile).
-  const lines = fs
-    .readFileSync(file, 'utf8')
+  const lines = requireBytes(file)
+    .toString()
     .replace(/^\ufeff/, '')
     .split('\n');
   return lines.map((line) => (line.startsWith('#') ? '' : line.trim().replace(/^#/, '\\#'))).join('\n');
@@ -94,10 +95,17 @@ function readFile(folder: string, place: string): ContextFile[] {
   const status = fs.lstatSync(file);
   const shared = { path: place, mode: status.mode & 0o777 };
   if (status.isSymbolicLink()) return [{ ...shared, kind: 'link', digest: sha256(fs.readlinkSync(file)) }];
-  return status.isFile() ? [{ ...shared, kind: 'file', digest: sha256(fs.readFileSync(file)) }] : [];
+  return status.isFile() ? [{ ...shared, kind: 'file', digest: digestOf(file) }] : [];
 }
 
-function sha256(content: string | Buffer): string {
+/** Files of a context may have any size, so they aren't read at once. */
+function digestOf(file: string): string {
+  const hash = createHash('sha256');
+  for (const chunk of chunksOf(file)) hash.update(chunk);
+  return hash.digest('hex');
+}
+
+function sha256(content: string): string {
   return createHash('sha256').update(content).digest('hex');
 }
 

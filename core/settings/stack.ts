@@ -64,6 +64,12 @@ const unchanged = {
       'newer images. Default: services keep their images.',
     { example: '2026-11-21' },
   ),
+  profiles: setting(
+    list(text),
+    'Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. ' +
+      'Default: those in the variable `COMPOSE_PROFILES` of the stack, else none.',
+    { example: ['monitoring'] },
+  ),
   convergeTimeoutSeconds: setting(
     integer,
     'Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long.',
@@ -96,9 +102,20 @@ export const stack = {
     variables: setting(map(text), 'Values of the variables in the compose file, such as `${NAME}`.', {
       example: { HTTPD_IMAGE: 'registry.example.org/httpd:1' },
     }),
-    envFiles: setting(map(text), 'Texts of the files under `env_file`, by their paths in the compose file.', {
-      secret: true,
-    }),
+    variablesFrom: setting(
+      list(text),
+      'Paths in `envFiles` of `.env` files with further variables. `variables` take precedence, then later files.',
+    ),
+    files: setting(
+      map(text),
+      'Texts of the compose files under `include` and `extends`, by their shortest paths from the folder of `file`.',
+    ),
+    envFiles: setting(
+      map(text),
+      'Texts of the files under `env_file` and of `.env` files, by their paths from the folder of `file`. Paths in the ' +
+        'compose file itself are taken as they are written.',
+      { secret: true },
+    ),
     configs: setting(map(text), 'Contents of the configs in the compose file, by name.'),
     secrets: setting(map(text), 'Contents of the secrets in the compose file, by name.', { secret: true }),
     registries: setting(

@@ -565,7 +565,11 @@ export interface StackInputs {
   overridesPlace?: string;
   /** Values of the variables in the compose file, such as `${NAME}`. */
   variables?: Record<string, string>;
-  /** Texts of the files under `env_file`, by their paths in the compose file. */
+  /** Paths in `envFiles` of `.env` files with further variables. `variables` take precedence, then later files. */
+  variablesFrom?: string[];
+  /** Texts of the compose files under `include` and `extends`, by their shortest paths from the folder of `file`. */
+  files?: Record<string, string>;
+  /** Texts of the files under `env_file` and of `.env` files, by their paths from the folder of `file`. Paths in the compose file itself are taken as they are written. */
   envFiles?: Record<string, string>;
   /** Contents of the configs in the compose file, by name. */
   configs?: Record<string, string>;
@@ -579,6 +583,8 @@ export interface StackInputs {
   claims?: string[];
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: string;
+  /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
+  profiles?: string[];
   /** Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long. Default: 300. */
   convergeTimeoutSeconds?: number;
   /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */

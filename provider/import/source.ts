@@ -1,16 +1,13 @@
 import { type Connection } from '../../core/ssh/connection';
 import { type ManagerEndpoint } from '../shared/endpoints';
-import { type StackInputs } from '../stack/properties';
+import { type Declared } from '../stack/parse';
 
 /** The parts of an environment that an import needs. */
 export interface ImportSource {
   managers: ManagerEndpoint[];
   nodes: { name: string; address: string; connection: Connection }[];
   /** By name. */
-  stacks: Record<
-    string,
-    Pick<StackInputs, 'file' | 'compose' | 'layers' | 'overrides' | 'overridesPlace' | 'variables' | 'envFiles'>
-  >;
+  stacks: Record<string, Omit<Declared, 'name'>>;
 }
 
 /**

@@ -1,19 +1,21 @@
 /** Parses the compose file of a stack, of which parts may be unknown or secret. */
 import { isRecordOrList } from '../../core/records';
-import { envFileName } from '../../core/swarm/compose/env-files';
-import { envFilesOf } from '../../core/swarm/compose/files';
+import { outermost } from '../../core/swarm/compose/flow';
+import { isPublic } from '../../core/swarm/compose/hidden-values';
+import { ANY_FILE, envFileName, isEnvFileName } from '../../core/swarm/compose/load/reading';
 import { overrideName, type ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import { type StackModel } from '../../core/swarm/compose/model';
-import { type ComposeFile, parseCompose, type ParsedCompose, withEnvTexts } from '../../core/swarm/compose/parse';
+import { asRead, type ComposeFile, parseCompose, type ParsedCompose } from '../../core/swarm/compose/parse';
 import { type ComposeProblem } from '../../core/swarm/compose/yaml/source';
 import { type PreviewInputs, type WithUnknowns } from '../protocol/resource';
 import { childPath, pathSegments, UNKNOWN, type PropertyPath, type Value } from '../protocol/values';
 import { getResolved, isResolved } from '../shared/inputs';
-import { type StackInputs } from './properties';
+import { type DECLARING, type StackInputs } from './properties';
 
 /** The inputs that determine the model. */
-export type Declared = Pick<StackInputs, 'compose' | 'file' | 'layers' | 'variables' | 'envFiles'> &
-  Pick<StackInputs, 'overrides' | 'overridesPlace'> & { name?: string };
+export type Declared = Pick<StackInputs, (typeof DECLARING)[number] | 'file' | 'overrides' | 'overridesPlace'> & {
+  name?: string;
+};
 
 export interface ParsedStack {
   /** Undefined if there are problems. */
@@ -24,6 +26,8 @@ export interface ParsedStack {
   warnings: ComposeProblem[];
   /** Paths of the secrets in the model. */
   secretPaths: PropertyPath[];
+  /** The secret values of `.env` files that the stack uses. Default none. */
+  hiddenValues?: string[];
 }
 
 /** Valid placeholders for unknown values. */
@@ -34,10 +38,13 @@ const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
 
 /** Parses inputs that may contain unknown values. @param secretPaths paths of the secrets in the inputs */
 export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: ReadonlySet<PropertyPath>): ParsedStack {
-  const { compose, layers, overrides, variables, envFiles = {} } = declared;
-  const isSecret = [...secretPaths].some((path) => ['compose', 'layers'].includes(path) || path.startsWith('layers['));
+  const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
+  const isSecret = [...secretPaths].some(
+    (path) => path === 'compose' || ['layers', 'files'].includes(String(pathSegments(path)[0])),
+  );
   const whole = isSecret ? ['model'] : [];
-  if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !isResolved(layers))
+  const areSettingsKnown = isResolved(layers) && isResolved(variablesFrom) && isResolved(profiles);
+  if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !areSettingsKnown)
     return { model: UNKNOWN, problems: [], warnings: [], secretPaths: whole };
   const given = new Set<PropertyPath>([...secretPaths].filter((path) => pathSegments(path)[0] === 'compose'));
   const text = typeof compose === 'string' ? compose : JSON.stringify(withPlaceholders(compose, 'compose', given));
@@ -47,6 +54,10 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
     ...vars.flatMap(([name, value]) => (value === UNKNOWN ? [name] : [])),
     ...over.unknown,
     ...[...given].filter((path) => isUnknownAt(compose as Value, path)),
+    ...(isResolved(files) ? [] : [ANY_FILE.files]),
+    ...(envFiles === UNKNOWN
+      ? [ANY_FILE.envFiles]
+      : Object.keys(envFiles).flatMap((path) => (envFiles[path] === UNKNOWN ? [envFileName(path)] : []))),
   ];
   const known = composeOf({
     compose: text,
@@ -56,26 +67,28 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
     overrides: over.known,
     overridesPlace: getResolved(declared.overridesPlace),
     variables: knownTexts(variables ?? {}),
+    variablesFrom,
+    profiles,
+    files: getResolved(files),
     envFiles: envFiles === UNKNOWN ? {} : knownTexts(envFiles),
   });
-  const files =
-    envFiles === UNKNOWN ? envFilesOf({ ...known, unknown }).map(({ path }) => path) : Object.keys(envFiles);
-  const openFiles = files.filter((path) => envFiles === UNKNOWN || envFiles[path] === UNKNOWN);
-  unknown.push(...openFiles.map(envFileName));
   const parsed = parseCompose({
     ...known,
     unknown,
     given: [...given].map((name) => ({ name, path: pathSegments(name).slice(1) })),
   });
-  const { model, problems, warnings, dependents } = parsed;
+  const { model, problems, warnings, dependents, hiddenValues } = parsed;
   if (!model) return { problems, warnings, secretPaths: whole };
   const open = dependents(unknown);
-  const secret = dependents(namesAt(secretPaths, declared)).map((place) => place.reduce(childPath, 'model'));
+  const secret = secretPlacesOf(namesAt(secretPaths, declared), parsed).map((place) =>
+    place.reduce(childPath, 'model'),
+  );
   return {
     problems,
     warnings,
     model: withUnknowns(model, open),
     secretPaths: isSecret ? whole : secret,
+    hiddenValues,
     complete: {
       model,
       isOpen: (section, key) =>
@@ -89,11 +102,29 @@ export function parseResolved(declared: Declared): ParsedCompose {
   return parseCompose(composeOf(declared));
 }
 
-function composeOf({ name, compose, layers = [], ...rest }: Declared): ComposeFile {
-  const { file, overrides, overridesPlace, variables, envFiles = {} } = rest;
-  const text = typeof compose === 'string' ? compose : JSON.stringify(compose);
-  const over = layers.map((layer) => ({ text: layer.compose, file: layer.file }));
-  return withEnvTexts({ text, file, layers: over, overrides, overridesPlace, variables, stack: name }, envFiles);
+function composeOf({ name, compose, layers = [], files, envFiles, ...rest }: Declared): ComposeFile {
+  const { file, overrides, overridesPlace, variables, variablesFrom, profiles } = rest;
+  return {
+    text: typeof compose === 'string' ? compose : JSON.stringify(compose),
+    file,
+    layers: layers.map((layer) => ({ text: layer.compose, file: layer.file })),
+    overrides,
+    overridesPlace,
+    variables,
+    variablesFrom,
+    profiles,
+    files: asRead(files),
+    envFiles: asRead(envFiles),
+    stack: name,
+  };
+}
+
+/** Returns the places of the model that depend on secrets. */
+function secretPlacesOf(names: readonly string[], { dependents }: ParsedCompose): string[][] {
+  return outermost([
+    ...dependents(names.filter((name) => !isEnvFileName(name))),
+    ...dependents(names.filter(isEnvFileName)).filter((place) => !isPublic(place)),
+  ]);
 }
 
 function knownTexts(texts: Record<string, WithUnknowns<string>>): Record<string, string> {

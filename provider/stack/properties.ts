@@ -11,7 +11,12 @@ export interface StackInputs extends StackSettings {
   compose: string | PropertyMap;
   /** Computed by `check` from the compose file, so that a diff can name services and keys. */
   model?: StackModel;
+  /** Computed by `check`: secret values of `.env` files, each by itself, so that they are masked in messages and logs. */
+  hiddenValues?: string[];
 }
+
+/** The inputs with the compose files and what they are read with. */
+export const DECLARING = ['compose', 'layers', 'files', 'profiles', 'variables', 'variablesFrom', 'envFiles'] as const;
 
 export interface StackOutputs extends Checked {
   clusterId: string;

@@ -20,7 +20,7 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../protocol/resource';
-import { UNKNOWN, type PropertyMap, type PropertyPath } from '../protocol/values';
+import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../protocol/values';
 import { type Access } from '../shared/access';
 import { isComplete, isResolved, machineFailures, valueDiff } from '../shared/inputs';
 import { DEFAULT_CONVERGE_SECONDS, limitFailures } from '../shared/limits';
@@ -43,7 +43,7 @@ import { volumeChanges } from './volume-changes';
 /** A stack. The id of the resource is the name of the stack. */
 export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly token = 'swarm:index:Stack';
-  readonly derived = ['model'];
+  readonly derived = ['model', 'hiddenValues'];
   readonly stateEncoding = stackEncoding;
 
   constructor(
@@ -62,9 +62,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       });
     }
     const read = parseDeclared(inputs, secretPaths);
-    failures.push(...read.problems.map((problem) => ({ property: '', reason: formatProblem(problem) })));
+    const { model, complete, hiddenValues = [] } = read;
+    for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
     const warnings = read.warnings.map(formatProblem);
-    const { model, complete } = read;
     if (model === undefined) return { failures, warnings };
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
       const missing = missingContents(complete.model, { configs, secrets } as Contents);
@@ -75,8 +75,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
         ...unfit.map(({ kind, key, problem }) => contentFailure(inputs.file as string, kind, key, problem)),
       );
     }
-    const derived = { model: model as unknown as PropertyMap };
-    return { failures, warnings, derived, derivedSecretPaths: read.secretPaths };
+    const derived = { model: model as unknown as PropertyMap, ...(hiddenValues.length > 0 && { hiddenValues }) };
+    const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));
+    return { failures, warnings, derived, derivedSecretPaths: [...read.secretPaths, ...hiddenPaths] };
   }
 
   diff(

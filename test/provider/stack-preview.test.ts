@@ -1,5 +1,5 @@
 /** What `pulumi preview` says of a stack, with the real Pulumi engine on a simulated machine. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { type Environment, succeed } from '../support/environment';
@@ -37,7 +37,8 @@ describe('a preview of a stack', () => {
     write('compose.yaml', compose(3));
     write('page.html', 'blue');
     const swarm = simulatedEnvironment(lan.machines, key.path, new Map([['n1', { role: 'manager' }]]));
-    const stacks = { home: { compose: folder } };
+    write('.env', '');
+    const stacks = { home: { compose: folder, variablesFrom: path.join(folder, '.env'), profiles: ['on'] } };
     environment = await createEnvironment('e2e-stack-preview', { ...swarm, stacks });
     await environment.encrypt('stacks.home.variables.PASSWORD', PASSWORD);
   });
@@ -89,8 +90,13 @@ describe('a preview of a stack', () => {
     await environment.encrypt('stacks.home.variables.PASSWORD', PASSWORD);
   });
 
-  it('says nothing where nothing changes but the order', async () => {
-    write('compose.yaml', compose(3).replace('configs: [page]', 'configs: [{ source: page }]'));
+  it('says nothing where nothing changes but the order, and the files that the services are in', async () => {
+    mkdirSync(path.join(folder, 'parts'));
+    const moved = compose(1)
+      .replace('configs: [page]', 'configs: [{ source: page }]')
+      .replace('page.html', '../page.html');
+    write('parts/all.yaml', moved);
+    write('compose.yaml', 'include: [parts/all.yaml]\nservices: { web: { deploy: !override { replicas: 3 } } }');
     expect(succeed(await environment.preview()).operations).toEqual([]);
   });
 
@@ -102,12 +108,31 @@ describe('a preview of a stack', () => {
     expect(await previewed({ refresh: true })).toEqual(['services.web.deploy.replicas: 1 => 3 (was changed by hand)']);
   });
 
+  it('shows tags from a .env file, and keeps its other values out of the output and the state', async () => {
+    write('.env', 'TAG=2.0.1\nTOKEN="open sesame"\n');
+    const services = [
+      'db: { image: "db:${TAG}", user: "${TOKEN}" }',
+      'tool: { extends: db, profiles: [on] }',
+      'debug: { extends: db, profiles: [debug] }',
+    ];
+    write('compose.yaml', `include: [parts/all.yaml]\nservices: { ${services.join(', ')} }`);
+    const { text } = succeed(await environment.up());
+    expect(text).toContain('services.db.image: db:1 => db:2.0.1');
+    for (const secret of ['open sesame', PASSWORD]) expect(text + environment.stateFiles()).not.toContain(secret);
+    const running = [...simulation.swarm.workload.services.values()].map(({ Spec }) => Spec);
+    expect(running.map(({ Name }) => Name).sort()).toEqual(['home_db', 'home_tool', 'home_web']);
+    expect(running.at(-1)?.TaskTemplate.ContainerSpec).toMatchObject({
+      User: 'open sesame',
+      Env: [`PASSWORD=${PASSWORD}`],
+    });
+  });
+
   it('shows no secret in what has failed, nor in the state after it', async () => {
-    const constraints = '    deploy: { placement: { constraints: ["node.id == ${PASSWORD}"] } }\n';
+    const constraints = '    deploy: { placement: { constraints: ["node.id == ${PASSWORD}${TOKEN}"] } }\n';
     write('compose.yaml', compose(3).replace('    environment', `${constraints}    environment`));
     const { succeeded, text } = await environment.up();
     expect(succeeded).toBe(false);
-    expect(text).toContain('no node that is Ready and active matches node.id == [secret]; label or add one');
-    expect(text + environment.stateFiles()).not.toContain(PASSWORD);
+    expect(text).toContain('no node that is Ready and active matches node.id == [secret][secret]; label or add one');
+    for (const secret of ['open sesame', PASSWORD]) expect(text + environment.stateFiles()).not.toContain(secret);
   });
 });

@@ -128,6 +128,15 @@ describe('the provider swarm, of a stack in a preview,', () => {
       }
     });
 
+    it('knows nothing of the model while an included file or a profile is not known', async () => {
+      const compose = `include: [db.yaml]\n${COMPOSE}    depends_on: [db]\n`;
+      const open: PropertyMap[] = [{ files: UNKNOWN }, { files: { 'db.yaml': UNKNOWN } }, { profiles: [UNKNOWN] }];
+      for (const more of open) {
+        const { inputs, failures } = await checked({ compose, ...more });
+        expect([failures, inputs.value.model]).toEqual([[], UNKNOWN]);
+      }
+    });
+
     it('knows the other parts of an object', async () => {
       const compose: PropertyMap = {
         services: { web: { image: UNKNOWN, environment: { A: UNKNOWN, B: 'b' }, networks: { front: null } } },

@@ -1,9 +1,9 @@
 /** Compose files similar to those of public projects. */
 import { readdirSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { readBytes } from '../../core/read-text';
-import type { EnvFiles } from '../../core/swarm/compose/env-files';
-import { loadEnvFiles } from '../../core/swarm/compose/files';
+import { readSource } from '../../core/read-text';
+import { parseWithFiles } from '../../core/swarm/compose/files';
+import type { Referenced } from '../../core/swarm/compose/load/reading';
 
 export const CORPUS = path.resolve(__dirname, '../corpus');
 
@@ -28,6 +28,7 @@ export const CORPUS_VARIABLES = {
 };
 
 /** Returns the `env_file`s that a compose file refers to. */
-export function corpusEnvFiles(text: string): EnvFiles {
-  return loadEnvFiles({ text, file: path.join(CORPUS, 'compose.yaml'), variables: CORPUS_VARIABLES }, readBytes);
+export function corpusEnvFiles(text: string): Referenced['envFiles'] {
+  const compose = { text, file: path.join(CORPUS, 'compose.yaml'), variables: CORPUS_VARIABLES };
+  return parseWithFiles(compose, readSource).referenced.envFiles;
 }

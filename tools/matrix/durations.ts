@@ -15,6 +15,7 @@ export const DURATIONS: Durations = {
   bucket: 40,
   cluster: 270,
   commands: 180,
+  compose: 60,
   database: 200,
   dev: 640,
   docker: 150,

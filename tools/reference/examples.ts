@@ -67,6 +67,7 @@ export const examples: Readonly<Record<string, unknown>> = {
   'images.<name>.args': { VERSION: '1.2' },
   dependsOn: ['registry'],
   compose: ['stacks/home', 'stacks/home/production.yaml'],
+  variablesFrom: 'stacks/home/.env',
   secrets: { password: { secure: '…' } },
   'stacks.<name>.images': { HTTPD_IMAGE: 'httpd' },
   'services.<name>.image': 'registry.example.org/httpd:2',

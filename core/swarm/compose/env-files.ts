@@ -1,27 +1,14 @@
 /** Reads the `env_file` of services, with the rules of `docker stack deploy`. */
-import type { Read } from '../../read-text';
 import { isRecord, ownValue } from '../../records';
+import { ANY_FILE, envFileName, type Reading } from './load/reading';
 import { type Layer, layBeneath } from './merge';
-import { leaf, type Tree } from './merge/tree';
+import { leaf, type Tree, treeOf } from './merge/tree';
 import { ENV_FILE_KEYS } from './support/parts';
 import { Cursor, present } from './yaml/cursor';
-
-/** The env files of a stack, by the paths in the compose file. */
-export type EnvFiles = Readonly<Record<string, Read>>;
-
-/** Returns the texts of the files that could be read. */
-export function textsOf(files: EnvFiles): Record<string, string> {
-  const texts = Object.entries(files).flatMap(([path, read]) => ('text' in read ? [[path, read.text] as const] : []));
-  return Object.fromEntries(texts);
-}
-
-/** Returns the name that the content of an env file has among the variables. */
-export function envFileName(path: string): string {
-  return `envFiles.${path}`;
-}
+import type { Scope } from './yaml/source';
 
 /** An env file that a service refers to. */
-export interface EnvFileReference {
+interface EnvFileReference {
   at: Cursor;
   path: string;
   /** True if a missing file is a problem. */
@@ -31,7 +18,7 @@ export interface EnvFileReference {
 }
 
 /** Lists the env files of a service. Later ones take precedence. */
-export function envFileReferences(service: Cursor): EnvFileReference[] {
+function envFileReferences(service: Cursor): EnvFileReference[] {
   const files = service.at('env_file');
   if (!files.present) return [];
   if (isRecord(files.value)) files.report('must be a path, or a list');
@@ -42,11 +29,11 @@ export function envFileReferences(service: Cursor): EnvFileReference[] {
 
 function readReference(at: Cursor): EnvFileReference | undefined {
   if (!isRecord(at.value)) {
-    const path = at.text();
+    const path = at.file();
     return path === undefined ? undefined : { at, path, required: true, raw: false };
   }
   at.support(ENV_FILE_KEYS);
-  const path = at.checked(at.at('path').text(), 'path is missing');
+  const path = at.checked(at.at('path').file(), 'path is missing');
   const required = at.at('required').flag() ?? true;
   const raw = at.at('format').oneOf(['raw']) !== undefined;
   return path === undefined ? undefined : { at, path, required, raw };
@@ -56,16 +43,15 @@ function readReference(at: Cursor): EnvFileReference | undefined {
  * Adds the variables of env files to the services' `environment`, which takes precedence. Docker does so in each
  * compose file separately, before it merges them (docker/cli, cli/compose/loader, resolveEnvironment).
  */
-export function withEnvFiles(layer: Layer, files: EnvFiles): Layer {
+export function withEnvFiles(layer: Layer, reading: Reading): Layer {
   const { source, value } = layer;
   const services = new Cursor(source, [], value).at('services');
-  const known = isRecord(services.value) ? services.entries().filter(([, { value: entry }]) => isRecord(entry)) : [];
-  const trees = known.flatMap(([name, service]): [string, Tree][] => {
-    const variables = envFileReferences(service).flatMap((reference) => readVariables(reference, files));
+  const trees = services.records().flatMap(([name, service]): [string, Tree][] => {
+    const variables = envFileReferences(service).flatMap((reference) => readVariables(reference, reading));
     if (variables.length === 0) return [];
     const own = ownNames(service.at('environment'));
-    for (const { name: key, names } of variables.filter((variable) => !own.has(variable.name)))
-      source.use([...service.path, 'environment', key], names);
+    for (const { name: key, names, scope } of variables.filter((variable) => !own.has(variable.name)))
+      source.use([...service.path, 'environment', key], names, undefined, scope);
     const entries = variables.map((variable): [string, Tree] => [variable.name, variable.tree]);
     return [[name, treeOf(service, { environment: treeOf(service, entries) })]];
   });
@@ -86,25 +72,27 @@ interface EnvVariable {
   tree: Tree;
   /** Names of the variables and files that its value depends on. */
   names: string[];
+  scope: Scope;
 }
 
-function treeOf({ source, path }: Cursor, entries: [string, Tree][] | Record<string, Tree>): Tree {
-  return { from: { source, path }, entries: new Map(Array.isArray(entries) ? entries : Object.entries(entries)) };
-}
-
-function readVariables({ at, path, required, raw }: EnvFileReference, files: EnvFiles): EnvVariable[] {
-  const file = envFileName(path);
-  if (at.source.unknown.has(file)) {
-    at.source.use(at.path, [file]);
+function readVariables({ at, path, required, raw }: EnvFileReference, reading: Reading): EnvVariable[] {
+  const [file, read, { scope }] = [envFileName(path), reading.envFile(path), at];
+  if (!read) {
+    at.source.use(at.path, [file, ANY_FILE.envFiles]);
     return [];
   }
-  const read = ownValue(files, path);
-  if (!read || 'failure' in read) {
-    if (read?.kind === 'missing' && !required) return [];
-    if (read || required) at.report(`${path}: ${read?.failure ?? 'no such file, or not readable'}`);
+  if ('failure' in read) {
+    if (required || read.kind !== 'missing') at.report(`${path}: ${read.failure}`);
     return [];
   }
-  return parseEnvFile(read.text).flatMap(({ line, ...entry }): EnvVariable[] => {
+  const lines = reading.variablesIn(at, read.text, parseEnvFile);
+  const joined = read.text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
+  if (joined !== -1)
+    at.warn(
+      `${path}:${joined + 1}: a carriage return alone ends no line, so what follows it is no variable; ` +
+        'save the file with LF or CRLF line endings',
+    );
+  return lines.flatMap(({ line, ...entry }): EnvVariable[] => {
     if ('problem' in entry) at.report(`${path}:${line}: ${entry.problem}`);
     if (!('name' in entry)) return [];
     if (!raw && MEANT_FOR_COMPOSE.test(entry.value ?? ''))
@@ -112,13 +100,13 @@ function readVariables({ at, path, required, raw }: EnvFileReference, files: Env
         `${path}:${line}: quotes, leading and trailing spaces, comments and variables are part of the value; ` +
           'set format: raw if that is intended',
       );
-    const value = entry.value ?? ownValue(at.source.variables, entry.name);
+    const value = entry.value ?? ownValue(scope.variables, entry.name);
     if (value === undefined)
       // Without the name, which may be a line of a multi-line secret.
       at.report(`${path}:${line}: no value; add one after =, or set a variable of that name`);
     if (value === undefined) return [];
     const names = entry.value === undefined ? [file, entry.name] : [file];
-    return [{ name: entry.name, tree: leaf(at.source, at.path, value), names }];
+    return [{ name: entry.name, tree: leaf(at.source, at.path, value), names, scope }];
   });
 }
 

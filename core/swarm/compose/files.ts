@@ -1,8 +1,7 @@
 import * as path from 'node:path';
-import { textIn, type Read, type ReadBytes } from '../../read-text';
+import type { Read } from '../../read-text';
 import { isRecord } from '../../records';
-import { type EnvFileReference, type EnvFiles, envFileReferences } from './env-files';
-import { type ComposeFile, parseCompose } from './parse';
+import { type ComposeFile, parseCompose, type ParsedCompose } from './parse';
 
 /** The texts of a stack's compose files: the first one, and those that are merged into it. */
 export type ComposeFiles = Required<Pick<ComposeFile, 'text' | 'file' | 'layers'>>;
@@ -59,28 +58,22 @@ function loadOne(place: string, readText: (file: string) => Read): Loaded | { fa
   return { failure: `${place}: the folder contains none of ${NAMES.join(', ')}` };
 }
 
-/** Reads the env files of all services. */
-export function loadEnvFiles(compose: ComposeFile, readBytes: (file: string) => ReadBytes): EnvFiles {
-  const paths = new Set(envFilesOf(compose).map((reference) => reference.path));
-  const read = [...paths].map((named): [string, Read] => {
-    const content = readBytes(besideCompose(compose, named));
-    return [named, 'bytes' in content ? textIn(content.bytes) : content];
-  });
-  return Object.fromEntries(read);
-}
-
-/** Lists the env files of all services, once for each reference. */
-export function envFilesOf(compose: ComposeFile): EnvFileReference[] {
-  const services = parseCompose(compose).root.at('services');
-  return isRecord(services.value) ? services.entries().flatMap(([, service]) => envFileReferences(service)) : [];
+/** Parses the compose files of a stack, and reads the files that they refer to. */
+export function parseWithFiles(compose: ComposeFile, readText: (file: string) => Read): ParsedCompose {
+  return parseCompose(compose, (named) => readText(besideCompose(compose, named)));
 }
 
 /** Returns true if the list of env files may change, because it depends on values that are still unknown. */
-export function areEnvFilesOpen(compose: ComposeFile): boolean {
-  const services = parseCompose(compose).root.at('services');
+export function areEnvFilesOpen({ root }: ParsedCompose): boolean {
+  const services = root.at('services');
   const entries = isRecord(services.value) ? services.entries() : [];
   const places = [services, ...entries.map(([, service]) => service.at('env_file'))];
   return places.some(({ source, path: place }) => source.dependsOnUnknown(place));
+}
+
+/** Converts paths from the program's folder to paths from the folder of the first compose file. */
+export function fromCompose(file: string, places: string | readonly string[] | undefined): string[] | undefined {
+  return places === undefined ? undefined : [places].flat().map((place) => path.relative(path.dirname(file), place));
 }
 
 /** Resolves a path in a compose file: relative to the folder of the first compose file, as docker does. */

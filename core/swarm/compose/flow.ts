@@ -1,5 +1,5 @@
 /** Finds the parts of a stack's model that depend on a variable. */
-import { startsWith } from './yaml/paths';
+import { PathSet, startsWith } from './yaml/paths';
 import type { Path, Use } from './yaml/source';
 
 /** A path in a model; empty for all of it. Lists count as one value, because they are sorted. */
@@ -10,12 +10,19 @@ export type ModelPlace = string[];
  * a service's mode, results in a shorter path that includes them.
  */
 export function dependentPaths(uses: readonly Use[], names: ReadonlySet<string>): ModelPlace[] {
-  const places = uses.filter((use) => use.names.some((name) => names.has(name))).flatMap(placesOf);
-  const distinct = [...new Map(places.map((place) => [JSON.stringify(place), place])).values()];
-  return distinct.filter((place) => !distinct.some((other) => other !== place && startsWith(place, other)));
+  return outermost(uses.filter((use) => use.names.some((name) => names.has(name))).flatMap(placesOf));
 }
 
-function placesOf({ path, written }: Use): ModelPlace[] {
+/** Removes duplicates, and places that are inside others. */
+export function outermost(places: readonly ModelPlace[]): ModelPlace[] {
+  const distinct = [...new Map(places.map((place) => [JSON.stringify(place), place])).values()];
+  const all = new PathSet();
+  for (const place of distinct) all.add(place);
+  return distinct.filter((place) => place.length === 0 || !all.hasStartOf(place.slice(0, -1)));
+}
+
+/** Returns the paths in a model that one value of a compose file ends up in. */
+export function placesOf({ path, written }: Use): ModelPlace[] {
   const [section, name, key, ...inside] = path;
   if (section === undefined || (section === 'services' && name === undefined)) return [[]];
   if (section !== 'services') return [ofObject(path)];
@@ -24,8 +31,8 @@ function placesOf({ path, written }: Use): ModelPlace[] {
   if (key === undefined) return [service, ['networks']];
   if (key === 'networks' && (inside.length === 0 || typeof inside[0] === 'number'))
     return [[...service, 'networks'], ['networks']];
-  // `build` isn't part of the model.
-  if (key === 'build') return [];
+  // These aren't part of the model.
+  if (key === 'build' || key === 'profiles') return [];
   return [[...service, ...ofService([key, ...inside], written)]];
 }
 

@@ -1,4 +1,5 @@
 /** Sorts the services of a stack by their `depends_on`. */
+import { grouped } from '../../records';
 import type { ServiceModel } from './model';
 
 type Services = Readonly<Record<string, Pick<ServiceModel, 'depends_on'>>>;
@@ -8,32 +9,37 @@ type Services = Readonly<Record<string, Pick<ServiceModel, 'depends_on'>>>;
  * cycle are left out; see {@link findCycle}.
  */
 export function wavesOf(services: Services): string[][] {
+  const needs = Object.keys(services).map((name) => ({ name, open: new Set(needsOf(services, name)) }));
+  const waitingFor = grouped(
+    needs.flatMap((service) => [...service.open].map((need) => ({ need, service }))),
+    ({ need }) => need,
+  );
   const waves: string[][] = [];
-  const placed = new Set<string>();
-  let rest = Object.keys(services).sort();
-  for (;;) {
-    const ready = rest.filter((name) => needsOf(services, name).every((need) => placed.has(need)));
-    if (ready.length === 0) return waves;
-    waves.push(ready);
-    for (const name of ready) placed.add(name);
-    rest = rest.filter((name) => !placed.has(name));
+  for (let ready = needs.filter(({ open }) => open.size === 0); ready.length > 0;) {
+    const wave = ready.map(({ name }) => name).sort();
+    waves.push(wave);
+    ready = [];
+    for (const { need, service } of wave.flatMap((name) => waitingFor.get(name) ?? [])) {
+      service.open.delete(need);
+      if (service.open.size === 0) ready.push(service);
+    }
   }
+  return waves;
 }
 
 /** Returns a dependency cycle, with the first service repeated at the end; undefined if there is none. */
 export function findCycle(services: Services): string[] | undefined {
   const placed = new Set(wavesOf(services).flat());
   const stuck = Object.keys(services).filter((name) => !placed.has(name));
-  const way: string[] = [];
+  const way = new Set<string>();
   // Each service in `stuck` depends on another one in it, so the path must return to a service that it has visited.
   for (
     let name = stuck.sort()[0];
     name !== undefined;
     name = needsOf(services, name).find((need) => !placed.has(need))
   ) {
-    const seen = way.indexOf(name);
-    way.push(name);
-    if (seen !== -1) return way.slice(seen);
+    if (way.has(name)) return [...way, name].slice([...way].indexOf(name));
+    way.add(name);
   }
   return undefined;
 }

@@ -1,26 +1,19 @@
+import { expansionProblem } from '../../input-limits';
 import { mapValues } from '../../records';
 import { checkUnbuilt } from './check/builds';
 import { checkReferences } from './check/references';
-import { type EnvFiles, withEnvFiles } from './env-files';
 import { dependentPaths } from './flow';
-import { type Layer, mergeLayers } from './merge';
-import { applyOverrides, type Overrides } from './merge/overrides';
-import type { FileObjectModel, NetworkModel, StackModel, VolumeModel } from './model';
-import { readService } from './read/service';
+import { hiddenValuesOf, withHidden } from './hidden-values';
+import { loadStack } from './load';
+import type { Profiles } from './load/profiles';
+import { type ReadFile, Reading, type Referenced } from './load/reading';
+import type { Overrides } from './merge/overrides';
+import type { StackModel } from './model';
+import { readModel } from './read/stack';
 import { TOP_KEYS } from './support';
-import {
-  CONFIG_KEYS,
-  EXTERNAL_KEYS,
-  IPAM_KEYS,
-  IPAM_POOL_KEYS,
-  NETWORK_KEYS,
-  SECRET_KEYS,
-  VOLUME_KEYS,
-} from './support/objects';
-import { Cache } from './yaml/cache';
-import { Cursor, compact, sorted } from './yaml/cursor';
-import { readDocument } from './yaml/document';
-import { Source, type ComposeProblem, type Path } from './yaml/source';
+import { LimitError } from './yaml/budget';
+import { Cursor } from './yaml/cursor';
+import { type ComposeProblem, formatProblem, type Path, Source } from './yaml/source';
 
 /** The text of a compose file. */
 export interface ComposeText {
@@ -29,13 +22,13 @@ export interface ComposeText {
   file: string;
 }
 
-/** Adds the texts of env files to a compose file. */
-export function withEnvTexts<File extends ComposeFile>(file: File, texts: Readonly<Record<string, string>>): File {
-  return { ...file, envFiles: mapValues(texts, (text) => ({ text })) };
+/** Converts the texts of files to the form that {@link ComposeFile} has. */
+export function asRead(texts: Readonly<Record<string, string>> = {}): Referenced['files'] {
+  return mapValues(texts, (text) => ({ text }));
 }
 
 /** A compose file, and everything that is needed to read it. */
-export interface ComposeFile extends ComposeText {
+export interface ComposeFile extends ComposeText, Partial<Referenced> {
   /** Files to merge into it; later ones take precedence. Default none. */
   layers?: readonly ComposeText[];
   /** Values that replace those of the files, by service. Default none. */
@@ -46,22 +39,33 @@ export interface ComposeFile extends ComposeText {
   stack?: string;
   /** Values for `${...}`. Default none. */
   variables?: Readonly<Record<string, string>>;
-  /** The services' env files. Default none. */
-  envFiles?: EnvFiles;
+  /** Paths of `.env` files with further variables, from the folder of the first compose file. Default none. */
+  variablesFrom?: readonly string[];
+  /** The profiles that are on. Default: those in the variable COMPOSE_PROFILES. */
+  profiles?: readonly string[];
   /** True if services with `build` are built. Default false: then they run their `image`, and need one. */
   builds?: boolean;
   /** Paths of values that the caller inserted into the text, with a name for each. Default none. */
   given?: readonly { name: string; path: Path }[];
   /**
-   * Names of variables, of `given` values and of overrides (`overrideName`) that are still unknown in this preview.
-   * Placeholders for them are ignored. Default none.
+   * Names of variables, of `given` values, of overrides (`overrideName`) and of files (`envFileName`, `ANY_FILE`) that are
+   * still unknown in this preview. Placeholders for them are ignored. Default none.
    */
   unknown?: readonly string[];
 }
 
 interface Parsed {
   warnings: ComposeProblem[];
+  /** The content of the files, for callers that report problems at a place in it. */
   root: Cursor;
+  /** The files that the compose files refer to. */
+  referenced: Referenced;
+  /** The secret values of `.env` files that the stack uses. They are masked in its problems and warnings. */
+  hiddenValues: string[];
+  /** All profiles that services name. */
+  profiles: Profiles['declared'];
+  /** True if unknown values decide which files are read, or which services there are. The model is then empty. */
+  isOpen: boolean;
   /** Returns the paths in the model that depend on the given names, which are of the same kinds as in `unknown`. */
   dependents: (names: Iterable<string>) => string[][];
 }
@@ -73,144 +77,68 @@ interface Parsed {
 export type ParsedCompose = Parsed &
   ({ model: StackModel; problems: [] } | { model?: undefined; problems: ComposeProblem[] });
 
-const cache = new Cache<ParsedCompose>();
-
 /**
- * Parses a compose file for swarm. Results are cached and must not be modified. `root` is the file's content, for
- * callers that report problems at a place in it.
+ * Parses the compose files of a stack for swarm.
+ * @param readFile reads the files that they refer to. Default: they are taken from `files` and `envFiles`
  */
-export function parseCompose(compose: ComposeFile): ParsedCompose {
-  const { text, file, layers = [], overrides = {}, overridesPlace, stack, variables = {}, envFiles = {} } = compose;
-  const { builds = false, given = [], unknown = [] } = compose;
-  const place = Object.keys(overrides).length > 0 ? overridesPlace : undefined;
-  const own = [text, file, layers, overrides, place, stack, variables, envFiles];
-  return cache.getOrCompute(JSON.stringify([...own, builds, given, unknown]), () => parse(compose));
-}
-
-/** Value of variables that are still unknown. */
-const STAND_IN = '?';
-
-function parse(compose: ComposeFile): ParsedCompose {
-  const { source, value } = readFiles(compose);
-  const root = new Cursor(source, [], value);
+export function parseCompose(compose: ComposeFile, readFile?: ReadFile): ParsedCompose {
+  const reading = new Reading(compose.file, new Set(compose.unknown), readFile ?? compose);
+  const { root, profiles, excess } = load(compose, reading);
   root.support(TOP_KEYS);
-  if (source.problems.length === 0 && !root.at('services').present)
-    root.report('services is missing: a stack needs at least one');
   const model = readModel(root);
-  checkReferences(root, model);
-  if (compose.builds !== true) checkUnbuilt(root.at('services'));
-  if (compose.stack !== undefined) checkNameLengths(root.at('services'), compose.stack);
-  const { problems, warnings } = source;
-  const dependents = (names: Iterable<string>): string[][] => dependentPaths(source.uses, new Set(names));
-  const parsed = { warnings, root, dependents };
-  return problems.length > 0 ? { problems, ...parsed } : { model, problems: [], ...parsed };
-}
-
-function readFiles({ text, file, layers = [], ...compose }: ComposeFile): Layer {
-  const { overrides = {}, overridesPlace, variables = {}, envFiles = {}, given = [], unknown = [] } = compose;
-  const standIns = Object.fromEntries(unknown.map((name) => [name, STAND_IN]));
-  const read = [{ text, file }, ...layers].map((layer, index): Layer => {
-    const source = new Source(layer.file, { ...variables, ...standIns }, new Set(unknown));
-    if (index === 0) for (const { path, name } of given) source.use(path, [name]);
-    return withEnvFiles({ source, value: readDocument(layer.text, source) }, envFiles);
-  });
-  const merged = layers.length === 0 && read[0] ? read[0] : mergeLayers(read);
-  // If a file can't be parsed, its content is missing, and further problems would be misleading.
-  const isWhole = read.every(({ source, value }) => value !== null || source.problems.length === 0);
-  if (!isWhole) return { ...merged, value: null };
-  return Object.keys(overrides).length === 0 ? merged : applyOverrides(merged, overrides, overridesPlace);
-}
-
-function readModel(root: Cursor): StackModel {
-  const services = section(root, 'services', readService);
-  const usesDefault = Object.values(services).some((service) => Object.hasOwn(service.networks, 'default'));
-  const declared = section(root, 'networks', readNetwork);
-  const networks = usesDefault
-    ? { default: readNetwork(new Cursor(root.source, ['networks', 'default'], null)), ...declared }
-    : declared;
-  return {
-    services,
-    networks: sorted(networks),
-    volumes: section(root, 'volumes', readVolume),
-    configs: section(root, 'configs', (config) => readFileObject(config.support(CONFIG_KEYS))),
-    secrets: section(root, 'secrets', (secret) => readFileObject(secret.support(SECRET_KEYS))),
+  if (profiles) checkStack(root, model, profiles, compose, reading);
+  const { isOpen, referenced, sources } = reading;
+  const hiddenValues = hiddenValuesOf(root);
+  const parsed: Parsed = {
+    warnings: withHidden(distinct(sources.flatMap(({ warnings }) => warnings)), hiddenValues),
+    hiddenValues,
+    root,
+    referenced,
+    profiles: profiles?.declared ?? new Set(),
+    isOpen,
+    dependents: (names) => dependentPaths(root.source.uses, new Set(names)),
   };
+  // With parts of an open stack missing, its problems may be none.
+  const problems = excess ? [excess] : distinct(isOpen ? [] : sources.flatMap((source) => source.problems));
+  return problems.length > 0
+    ? { problems: withHidden(problems, hiddenValues), ...parsed }
+    : { model, problems: [], ...parsed };
 }
 
-/** Valid names of services (swarmkit controlapi), and of everything else in a compose file (docker). */
-const ENTRY_NAME = /^[a-z0-9](?:[-_]*[a-z0-9]+)*$/i;
-const OTHER_NAME = /^[a-z0-9._-]+$/i;
-
-function section<T>(root: Cursor, name: string, read: (entry: Cursor) => T | undefined): Record<string, T> {
-  const pattern = name === 'services' ? ENTRY_NAME : OTHER_NAME;
-  const entries = root
-    .at(name)
-    .entries()
-    .map(([key, entry]): [string, T | undefined] => {
-      if (!pattern.test(key))
-        entry.report('not a valid name; use letters, digits, - and _, with a letter or digit at both ends');
-      return [key, read(entry)];
-    });
-  return sorted(Object.fromEntries(entries.filter((entry): entry is [string, T] => entry[1] !== undefined)));
-}
-
-function readNetwork(network: Cursor): NetworkModel {
-  network.support(NETWORK_KEYS);
-  const ipam = network.at('ipam').support(IPAM_KEYS);
-  const pools = ipam
-    .at('config')
-    .items()
-    .map((pool) => pool.support(IPAM_POOL_KEYS).at('subnet').text());
-  const config = pools.filter((subnet): subnet is string => subnet !== undefined).map((subnet) => ({ subnet }));
-  return compact<NetworkModel>({
-    ...readNaming(network, ['driver', 'driver_opts', 'attachable', 'internal', 'labels', 'ipam']),
-    driver: network.at('driver').text(),
-    driver_opts: network.at('driver_opts').textMap(),
-    attachable: network.at('attachable').flag() ?? false,
-    internal: network.at('internal').flag() ?? false,
-    labels: network.at('labels').textMap(),
-    ipam: ipam.present ? compact({ driver: ipam.at('driver').text(), config }) : undefined,
-  });
-}
-
-function readVolume(volume: Cursor): VolumeModel {
-  volume.support(VOLUME_KEYS);
-  return compact<VolumeModel>({
-    ...readNaming(volume, ['driver', 'driver_opts', 'labels']),
-    driver: volume.at('driver').text(),
-    driver_opts: volume.at('driver_opts').textMap(),
-    labels: volume.at('labels').textMap(),
-  });
-}
-
-function readFileObject(object: Cursor): FileObjectModel {
-  const [file, content] = [object.at('file'), object.at('content')];
-  if (file.present && content.present) content.report('file sets the content too; remove one of the two');
-  return compact<FileObjectModel>({
-    ...readNaming(object, ['file', 'content', 'template_driver', 'labels']),
-    file: file.text(),
-    content: content.text(),
-    template_driver: object.at('template_driver').oneOf(['golang'] as const),
-    labels: object.at('labels').textMap(),
-  });
-}
-
-/**
- * Reads `external: true`, or the older `external: {name: ...}`. An external object exists outside the stack, so its
- * other keys can't be set. docker stack deploy ignores them for networks, and refuses them otherwise.
- */
-function readNaming(entry: Cursor, own: readonly string[]): { name?: string; external: boolean } {
-  const external = entry.at('external');
-  const older = typeof external.value === 'object' && external.present;
-  const isExternal = older || (external.flag() ?? false);
-  for (const key of isExternal ? own : []) {
-    const other = entry.at(key);
-    if (!other.present) continue;
-    if (entry.path[0] === 'networks') other.warn('has no effect, because the network is external');
-    else other.report('not allowed together with external');
+/** Returns the content of the stack. It is empty and has no `profiles` if the stack can't be read as a whole. */
+function load(compose: ComposeFile, reading: Reading): { root: Cursor; profiles?: Profiles; excess?: ComposeProblem } {
+  const empty = new Source(compose.file, { variables: {}, origins: new Map(), folder: '' }, reading.unknown);
+  try {
+    const stack = loadStack(compose, reading);
+    if (stack) return { root: new Cursor(stack.source, [], stack.value), profiles: stack.profiles };
+    if (reading.isOpen) empty.use([], [...reading.unknown]);
+    return { root: new Cursor(empty, [], null) };
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    return { root: new Cursor(empty, [], null), excess: error.problem };
   }
-  const name = older ? external.support(EXTERNAL_KEYS).at('name').text() : undefined;
-  return { name: name ?? entry.at('name').text(), external: isExternal };
+}
+
+function checkStack(root: Cursor, model: StackModel, profiles: Profiles, compose: ComposeFile, reading: Reading): void {
+  const services = root.at('services');
+  if (!services.present && reading.sources.every(({ problems }) => problems.length === 0))
+    root.report('services is missing: a stack needs at least one');
+  checkReferences(root, model, profiles);
+  checkEnvironments(services, model);
+  if (compose.builds !== true) checkUnbuilt(services);
+  if (compose.stack !== undefined) checkNameLengths(services, compose.stack);
+}
+
+/** A key of `environment` without a value gets that of a variable, which hasn't been counted while the files were read. */
+function checkEnvironments(services: Cursor, model: StackModel): void {
+  const values = Object.values(model.services).flatMap(({ environment }) => Object.values(environment));
+  const problem = expansionProblem({ values: 0, characters: values.reduce((sum, { length }) => sum + length, 0) });
+  if (problem) services.report(`their environments expand to ${problem}`);
+}
+
+/** Removes duplicates, which come from files that are read more than once. */
+function distinct(problems: readonly ComposeProblem[]): ComposeProblem[] {
+  return [...new Map(problems.map((problem) => [formatProblem(problem), problem])).values()];
 }
 
 /** The longest name of a service (swarmkit controlapi), including the stack's name that docker adds. */

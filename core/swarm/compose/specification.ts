@@ -17,6 +17,8 @@ type Free = Partial<Record<`x-${string}`, unknown>>;
 
 export interface ComposeSpecification extends Free {
   version?: string;
+  /** Paths relative to the program's folder. */
+  include?: (string | IncludeSpecification)[];
   services: Record<string, ServiceSpecification>;
   networks?: Record<string, NetworkSpecification | null>;
   volumes?: Record<string, VolumeSpecification | null>;
@@ -24,7 +26,15 @@ export interface ComposeSpecification extends Free {
   secrets?: Record<string, SecretSpecification | null>;
 }
 
+export interface IncludeSpecification {
+  path: Texts;
+  project_directory?: string;
+  env_file?: Texts;
+}
+
 export interface ServiceSpecification extends Free {
+  extends?: string | { service: string; file?: string };
+  profiles?: string[];
   image?: string;
   command?: Texts;
   entrypoint?: Texts;

@@ -64,6 +64,17 @@ it('refuses a lab that another environment has its machines in', () => {
   expect(clone.takeCalls()).toEqual([]);
 });
 
+it('refuses an environment whose aliases expand without bounds, and runs another one beside it', () => {
+  const levels = Array.from({ length: 10 }, (_, n) => `x${n}: &a${n} [${(n === 0 ? 'a,' : `*a${n - 1},`).repeat(9)}]`);
+  clone.environment('broken', levels.join(', '));
+  clone.environment('home', 'machines: { kind: uml }');
+  clone.script('lab/lab', '');
+  expect(clone.command('up broken').stderr).toContain(
+    'Pulumi.broken.yaml: line 2: aliases expand to more than the limit',
+  );
+  expect(clone.command('up home').status).toBe(0);
+});
+
 it('hides the SSH agent from Pulumi', () => {
   clone.pulumi('[ "$1" != up ] || echo "agent ${SSH_AUTH_SOCK-none}"');
   expect(clone.command('up home', { SSH_AUTH_SOCK: '/run/agent' }).stdout).toMatch(/^agent none\n/);

@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import * as pulumi from '@pulumi/pulumi';
+import { Lexer } from 'yaml';
 import { ComposeStack, type ComposeSpecificationArgs, type ComposeStackArgs } from '../../../components/stacks';
 import { parseCompose } from '../../../core/swarm/compose/parse';
 import { managerAt } from '../../support/machines';
@@ -26,6 +27,13 @@ beforeAll(() => {
   fs.mkdirSync(path.join(folder, 'far'));
   write('far/more.yaml', 'services: { web: { secrets: [key] } }\nsecrets: { key: { file: key } }\n');
   write('key', 'hunter2');
+  write('whole.yaml', 'include: ["far/${PART:-part}.yaml"]');
+  write(
+    'far/part.yaml',
+    'services: { web: { image: "web:$TAG", configs: [site] } }\nconfigs: { site: { file: site } }\n',
+  );
+  write('far/site', 'far\n');
+  write('far/.env', 'TAG=1\n');
 });
 afterAll(() => {
   fs.rmSync(folder, { recursive: true });
@@ -59,6 +67,33 @@ describe('a compose stack of a folder', () => {
     expect(Object.keys(ofFile).sort()).toEqual([
       ...['clusterId', 'compose', 'configs', 'file', 'managers', 'name', 'secrets', 'variables'],
     ]);
+  });
+});
+
+describe('a compose stack with include', () => {
+  const compose = (): string => path.join(folder, 'whole.yaml');
+  const files = { 'far/part.yaml': expect.stringMatching(/^services:/) as string };
+
+  it('is sent the included files, with what they take from their own folder', async () => {
+    const variablesFrom = path.join(folder, 'web.env');
+    expect(await inputsOf(() => ({ compose: compose(), variablesFrom, profiles: ['a'] }))).toMatchObject({
+      files,
+      envFiles: secret({ 'far/.env': 'TAG=1\n', 'web.env': 'PASSWORD=hunter2\n' }),
+      variablesFrom: ['web.env'],
+      profiles: ['a'],
+      configs: { site: 'far\n' },
+    });
+  });
+
+  it('reads a file whose name is an output when that is known', async () => {
+    const inputs = await inputsOf(() => ({ compose: compose(), variables: { PART: pulumi.output('part') } }));
+    expect(inputs).toMatchObject({ files, configs: { site: 'far\n' } });
+  });
+
+  it('parses each file once', async () => {
+    const lex = jest.spyOn(Lexer.prototype, 'lex');
+    await inputsOf(() => ({ compose: compose(), registries: { 'a.lan': { username: 'a', password: 'b' } } }));
+    expect(lex).toHaveBeenCalledTimes(2);
   });
 });
 

@@ -1,11 +1,14 @@
 import { encryptedPaths } from '../../../config/file/encrypted';
 import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { lines } from '../../support/compose/extremes';
+import { timed } from '../../support/timed';
 
 const value = (text: string): unknown => environmentIn(parseEnvironmentFile(text));
 
 test('an environment is read however its YAML is written', () => {
   expect(value('config:\n  swarm:environment:\n    nodes: []\n')).toEqual({ nodes: [] });
   expect(value('{"config": {"swarm:environment": {"nodes": []}}}')).toEqual({ nodes: [] });
+  expect(value('# why\rconfig:\r  swarm:environment:\r    nodes: []\r')).toEqual({ nodes: [] });
   expect(value('')).toBeUndefined();
   expect(value('config:\n  swarm:environment: { nodes: [] }\n---\n')).toEqual({ nodes: [] });
 });
@@ -16,8 +19,28 @@ test.each([
     'line 2: a second YAML document begins here; an environment file must have only one',
   ],
   ['config:\n  password: hunter2\n  password: hunter3\n', 'line 3: not valid YAML (DUPLICATE_KEY)'],
+  [
+    'config:\n  password: *hunter2\n',
+    /^line 2: an alias has no anchor before it; put text that begins with \* in quotes$/,
+  ],
+  ['a: &a {<<: *a}\n', 'line 1: an alias refers to a value that contains it'],
+  ['config:\n\ta: 1\n', 'line 2: not valid YAML: indent with spaces instead of tabs'],
+  ['config:\u00a0{}\nb: 1\n', 'line 1: not valid YAML: a no-break space follows the colon'],
+  ['```yaml\nconfig: {}\n```\n', 'line 1: not valid YAML: remove the lines with ```'],
   ['config:\n  password: "hunter2\n', /^line \d: not valid YAML \([A-Z_]+\)$/],
 ])('%j is refused by its line, and nothing of it is quoted', (text, message) => {
+  expect(() => parseEnvironmentFile(text)).toThrow(message);
+});
+
+test.each([
+  [
+    'aliases',
+    lines(10, (n) => `x${n}: &a${n} [${(n === 0 ? 'a,' : `*a${n - 1},`).repeat(9)}]`),
+    'line 6: aliases expand to more than',
+  ],
+  ['levels', '['.repeat(10_000), 'line 1: nested deeper than the limit of 100 levels'],
+  ['bytes', '#'.repeat(3_000_000), 'line 1: larger than the limit of 2 MB'],
+])('a file with too many %s is refused', (_, text, message) => {
   expect(() => parseEnvironmentFile(text)).toThrow(message);
 });
 
@@ -30,23 +53,16 @@ test('values that are encrypted and taken over by a merge key stand where they a
 });
 
 describe('a long file', () => {
-  /** Processor time of this process, in milliseconds: the computer may be busy with others. */
-  const timeFor = (text: string): number => {
-    const before = process.cpuUsage().user;
-    parseEnvironmentFile(text);
-    return (process.cpuUsage().user - before) / 1000;
-  };
-  const lines = (count: number, line: (index: number) => string): string =>
-    Array.from({ length: count }, (_, index) => line(index)).join('');
+  const timeFor = (text: string): number => timed(() => parseEnvironmentFile(text)).milliseconds;
 
   it.each<[string, (count: number) => string]>([
-    ['keys', (count) => lines(count, (index) => `key${index}: value\n`)],
+    ['keys', (count) => lines(count, (index) => `key${index}: value`)],
     [
       'nodes with shared labels',
-      (count) => `x: &x { a: 1 }\nnodes:\n${lines(count, () => '  - { labels: *x, <<: *x }\n')}`,
+      (count) => `x: &x { a: 1 }\nnodes:\n${lines(count, () => '  - { labels: *x, <<: *x }')}`,
     ],
   ])('takes four times as long for four times as many %s, not sixteen', (_, text) => {
     timeFor(text(1000));
-    expect(timeFor(text(16_000))).toBeLessThan(10 * timeFor(text(4000)));
+    expect(timeFor(text(12_000))).toBeLessThan(10 * timeFor(text(3000)));
   });
 });

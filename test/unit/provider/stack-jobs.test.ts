@@ -37,6 +37,14 @@ describe('jobs', () => {
     expect(before).toEqual([{}, { 'migrate:1': times }]);
   });
 
+  it('are what a service is by default if another waits until it has completed', async () => {
+    const web = '{image: "web:1", depends_on: {job: {condition: service_completed_successfully}}}';
+    const text = `services: {job: {image: "migrate:1", restart: "no"}, web: ${web}}`;
+    await scene.deploy(text);
+    await scene.deploy(text.replace('web:1', 'web:2'));
+    expect(completed()).toEqual({ 'migrate:1': 1 });
+  });
+
   it('that ran on every node stay done when nodes come and go', async () => {
     const { swarm } = scene.simulation;
     const set = (name: string, Availability: 'active' | 'drain'): void => {

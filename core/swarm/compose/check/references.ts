@@ -1,10 +1,11 @@
+import type { Profiles } from '../load/profiles';
 import type { ServiceModel, StackModel } from '../model';
 import { checkDependencies } from '../read/depends-on';
 import type { Cursor } from '../yaml/cursor';
 
 /** Reports networks, volumes, configs, secrets and dependencies that services use but the stack doesn't declare. */
-export function checkReferences(root: Cursor, model: StackModel): void {
-  checkDependencies(root.at('services'), model);
+export function checkReferences(root: Cursor, model: StackModel, { off }: Profiles): void {
+  checkDependencies(root.at('services'), model, off);
   for (const [name, service] of Object.entries(model.services)) {
     const at = root.at('services').at(name);
     checkDeclared(at.at('networks'), Object.keys(service.networks), model.networks, 'networks');

@@ -1,4 +1,5 @@
 /** Returns the keys that identify list entries when compose files are merged, for the short and the long syntax. */
+import { trimTarget } from '../read/mounts';
 import { readRange, SHORT_PORT } from '../read/ports';
 import { entriesOf, isList, type Tree, textOf } from './tree';
 
@@ -27,22 +28,34 @@ export function expandPortRange(port: Tree): Tree[] {
   });
 }
 
-/** Returns the key of a port, or undefined if it is invalid. */
-export function portKey(port: Tree): string | undefined {
+function partsOfPort(port: Tree): { published?: string; target?: string; protocol: string } {
   const long = textOf(port) === undefined ? entriesOf(port) : undefined;
   const [, , shortPublished, shortTarget, shortProtocol] = SHORT_PORT.exec(textOf(port) ?? '') ?? [];
-  const [published, target] = [textOf(long?.get('published')) ?? shortPublished, textOf(long?.get('target'))];
-  const protocol = (textOf(long?.get('protocol')) ?? shortProtocol ?? 'tcp').toLowerCase();
-  if (published !== undefined && published !== '' && published !== '0') return `${published}/${protocol}`;
-  const inside = target ?? shortTarget;
-  return inside === undefined ? undefined : `any:${inside}/${protocol}`;
+  const published = textOf(long?.get('published')) ?? shortPublished;
+  return {
+    published: published === '' || published === '0' ? undefined : published,
+    target: textOf(long?.get('target')) ?? shortTarget,
+    protocol: (textOf(long?.get('protocol')) ?? shortProtocol ?? 'tcp').toLowerCase(),
+  };
+}
+
+/** Returns the key of a port by its published number, or undefined if it is invalid. */
+export function portKey(port: Tree): string | undefined {
+  const { published, protocol } = partsOfPort(port);
+  return published === undefined ? mappedPortKey(port) : `${published}/${protocol}`;
+}
+
+/** Returns the key of a port by both its numbers, or undefined if it is invalid. */
+export function mappedPortKey(port: Tree): string | undefined {
+  const { published = 'any', target, protocol } = partsOfPort(port);
+  return target === undefined ? undefined : `${published}:${target}/${protocol}`;
 }
 
 /** Returns the key of a mount: its path in the container. */
 export function targetKey(mount: Tree): string | undefined {
   const short = textOf(mount)?.split(':');
   const target = short ? (short[1] ?? short[0]) : textOf(entriesOf(mount)?.get('target'));
-  return target?.replace(/(?<=.)\/+$/, '');
+  return target && trimTarget(target);
 }
 
 /** Returns the key of a reference to a config or secret: its name. */

@@ -8,9 +8,23 @@
  */
 import type { Value } from '../yaml/document';
 import type { Source } from '../yaml/source';
-import { entryOfPair, hostList, portKey, sourceKey, targetKey, expandPortRange } from './entry-keys';
-import { append, keyed, listed, mapping, plain, replacing, type Rule, whole } from './rules';
-import { entriesOf, isEmpty, leaf, toDocument, textOf, type Tree } from './tree';
+import { hostList, portKey, sourceKey, targetKey, expandPortRange } from './entry-keys';
+import { without } from './remove';
+import {
+  append,
+  building,
+  keyed,
+  later,
+  logging,
+  mapping,
+  named,
+  pairs,
+  plain,
+  replacing,
+  type Rule,
+  whole,
+} from './rules';
+import { entriesOf, leaf, toDocument, type Tree } from './tree';
 
 /** A parsed compose file. */
 export interface Layer {
@@ -30,50 +44,27 @@ export function mergeLayers(layers: readonly Layer[]): Layer {
 /** Replaces single values of services. If a service gets an image, its `build` is removed. */
 export function replaceIn(base: Layer, over: Tree): Layer {
   const replace: Rule = (below, above) =>
-    replacingOtherForm(replacing)(entriesOf(above)?.has('image') ? without(below, ['build']) : below, above);
+    replacingOtherForm(replacing)(entriesOf(above)?.has('image') ? without(below, [['build']]) : below, above);
   const tree = mapping({ services: mapping({}, replace) })(leaf(base.source, [], base.value), over);
   return toDocument(tree, [base.source, over.from.source]);
 }
 
 /** Merges default environment variables into the services of a compose file. Its own values take precedence. */
 export function layBeneath(base: Tree, file: Layer): Layer {
-  const environment = mapping({}, (_, own) => own, listed(entryOfPair));
+  const environment = pairs(later);
   const rule = mapping({ services: mapping({}, mapping({ environment }, whole)) }, whole);
   return toDocument(rule(base, leaf(file.source, [], file.value)), [file.source]);
 }
 
-/** Accepts a list with `A=1` as a mapping with `A: 1`. */
-const pairs = mapping({}, whole, listed(entryOfPair));
-
-/** Accepts a list with `front` as a mapping with `front: value`. */
-function named(rule: Rule, value: Value): Rule {
-  const entryOf = (item: Tree): [string, Tree] | undefined => {
-    const name = textOf(item);
-    return name === undefined ? undefined : [name, { from: item.from, value }];
-  };
-  return mapping({}, rule, listed(entryOf));
-}
-
-/** Merges logging options only if both files use the same driver. */
-const logging: Rule = (base, over) => {
-  const [below, above] = [base, over].map((tree) => textOf(entriesOf(tree)?.get('driver')));
-  const isAnother = below !== undefined && above !== undefined && below !== above;
-  return isAnother ? over : mapping({ options: pairs })(base, over);
-};
-
-/** Accepts `build: folder` as `build: { context: folder }`. */
-const build = mapping({ args: pairs }, plain, (tree) => {
-  const isShort = textOf(tree) !== undefined;
-  return isShort ? new Map([['context', tree]]) : entriesOf(tree);
-});
+const wholePairs = pairs(whole);
 
 const service = replacingOtherForm(
   mapping({
     command: whole,
     entrypoint: whole,
-    environment: pairs,
-    labels: pairs,
-    sysctls: pairs,
+    environment: wholePairs,
+    labels: wholePairs,
+    sysctls: wholePairs,
     ports: keyed(portKey, expandPortRange),
     volumes: keyed(targetKey),
     configs: keyed(sourceKey),
@@ -87,9 +78,9 @@ const service = replacingOtherForm(
     dns_search: append,
     tmpfs: append,
     env_file: append,
-    build,
+    build: building({ args: wholePairs }),
     logging,
-    deploy: mapping({ labels: pairs }),
+    deploy: mapping({ labels: wholePairs }),
   }),
 );
 
@@ -117,15 +108,6 @@ function replacingOtherForm(rule: Rule): Rule {
       ...(above?.has(short) ? [['deploy', inDeploy]] : []),
       ...(deployAbove?.has(inDeploy) ? [[short]] : []),
     ]);
-    return rule(obsolete.reduce(without, base), over);
+    return rule(without(base, obsolete), over);
   };
-}
-
-function without(tree: Tree, [key = '', ...rest]: readonly string[]): Tree {
-  const entries = new Map(isEmpty(tree) ? [] : entriesOf(tree));
-  const entry = entries.get(key);
-  if (!entry) return tree;
-  if (rest.length === 0) entries.delete(key);
-  else entries.set(key, without(entry, rest));
-  return { from: tree.from, entries };
 }

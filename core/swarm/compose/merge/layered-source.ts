@@ -1,9 +1,23 @@
-import { type ComposeProblem, keyOf, type Path, Source, type Typed, type Use } from '../yaml/source';
+import { type ComposeProblem, keyOf, type Path, type Scope, Source, type Typed, type Use } from '../yaml/source';
 
 /** The place in a compose file where a value of the merged document was written. */
 export interface Origin {
   source: Source;
   path: Path;
+}
+
+/** The origin of a value, and whether the value is whole from there, or a mapping or list that the merge has made. */
+export type Part = Origin & { kind: 'whole' | 'mapping' | 'list' };
+
+/** A use of variables in a file, with the path that its value has in the merged document. */
+export interface UseIn {
+  source: Source;
+  use: Use;
+}
+
+/** Lists the uses of files whose values keep their paths. */
+export function usesIn(layers: readonly Source[]): UseIn[] {
+  return layers.flatMap((source) => source.uses.map((use) => ({ source, use })));
 }
 
 /**
@@ -13,24 +27,26 @@ const MIXED = ['dns', 'dns_search', 'extra_hosts', 'tmpfs', 'env_file', 'logging
 
 /** Several files that are read as one document. Reports problems in the file where the value was written. */
 export class LayeredSource extends Source {
-  /** @param origins by the key of a path; everything below a path comes from the same file */
+  /** @param parts by the key of a path */
   constructor(
     private readonly layers: readonly Source[],
-    private readonly origins: ReadonlyMap<string, Origin>,
+    private readonly parts: ReadonlyMap<string, Part>,
     private readonly root: Source,
+    uses: readonly UseIn[],
   ) {
-    super(root.file, root.variables, root.unknown);
+    super(root.file, root.scopeAt([]), root.unknown);
+    for (const one of uses) if (this.remains(one)) this.record(one.use);
   }
 
-  override get uses(): readonly Use[] {
-    const ofLayers = this.layers.flatMap((layer) => layer.uses.filter(({ path }) => !this.isReplaced(layer, path)));
-    return [...super.uses, ...ofLayers];
-  }
-
-  /** Returns true if a later file replaces the value at this path. */
-  private isReplaced(layer: Source, path: Path): boolean {
-    const isMixed = path.some((part) => typeof part === 'number' || MIXED.includes(part));
-    return !isMixed && this.originOf(path).source !== layer;
+  /** Returns false if another file replaces or removes the value. In doubt it remains, as it may be secret. */
+  private remains({ source, use: { path } }: UseIn): boolean {
+    // The merge changes the positions in lists.
+    const position = path.findIndex((key) => typeof key === 'number');
+    const keys = position === -1 ? path : path.slice(0, position);
+    const { part, below } = this.partAt(keys);
+    if (part.kind === 'mapping') return below.length === 0;
+    const isMixed = part.kind === 'list' || position !== -1 || keys.some((key) => MIXED.includes(String(key)));
+    return isMixed || part.source === source;
   }
 
   /** The problems found so far, file by file. */
@@ -41,6 +57,11 @@ export class LayeredSource extends Source {
   /** The warnings so far, file by file. */
   override get warnings(): ComposeProblem[] {
     return this.layers.flatMap(({ warnings }) => warnings);
+  }
+
+  override scopeAt(path: Path): Scope {
+    const { source, path: at } = this.originOf(path);
+    return source.scopeAt(at);
   }
 
   override writtenAt(path: Path): string | undefined {
@@ -68,16 +89,26 @@ export class LayeredSource extends Source {
     source.retract(at);
   }
 
+  override retractWhere(isUnused: (path: Path) => boolean): void {
+    for (const layer of this.layers) layer.retractWhere(isUnused);
+  }
+
   override problemAt(path: Path, message: string): ComposeProblem {
     const { source, path: at } = this.originOf(path);
     return source.problemAt(at, message);
   }
 
   private originOf(path: Path): Origin {
-    for (let length = path.length; length > 0; length -= 1) {
-      const origin = this.origins.get(keyOf(path.slice(0, length)));
-      if (origin) return { source: origin.source, path: [...origin.path, ...path.slice(length)] };
+    const { part, below } = this.partAt(path);
+    return { source: part.source, path: [...part.path, ...below] };
+  }
+
+  /** Returns the innermost part that contains a path, and the rest of the path. */
+  private partAt(path: Path): { part: Part; below: Path } {
+    for (let length = path.length; length >= 0; length -= 1) {
+      const part = this.parts.get(keyOf(path.slice(0, length)));
+      if (part) return { part, below: path.slice(length) };
     }
-    return { source: this.root, path };
+    return { part: { source: this.root, path: [], kind: 'whole' }, below: path };
   }
 }

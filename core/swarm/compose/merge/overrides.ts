@@ -1,10 +1,10 @@
 import { isRecord } from '../../../records';
 import { type ServiceOverride } from '../../../settings/values';
 import { Cursor } from '../yaml/cursor';
-import { Source } from '../yaml/source';
-import { suggest } from '../yaml/suggest';
+import type { Source } from '../yaml/source';
+import { hintAt } from '../yaml/suggest';
 import { type Layer, replaceIn } from '.';
-import { leaf, type Tree } from './tree';
+import { leaf, type Tree, treeOf } from './tree';
 
 export type { ServiceOverride } from '../../../settings/values';
 
@@ -26,14 +26,17 @@ export function overrideName(service: string, key: keyof ServiceOverride): strin
   return `overrides.${service}.${key}`;
 }
 
-/** Applies overrides to the services of a compose file. @param place path of the overrides in messages */
-export function applyOverrides(file: Layer, overrides: Overrides, place = PLACE): Layer {
-  const source = new Source('', file.source.variables, file.source.unknown);
+/**
+ * Applies overrides to the services of a compose file.
+ * @param source gets the problems of the overrides
+ * @param place path of the overrides in messages
+ */
+export function applyOverrides(file: Layer, overrides: Overrides, source: Source, place = PLACE): Layer {
   const services = new Cursor(file.source, [], file.value).at('services');
   const known = isRecord(services.value) ? Object.keys(services.value) : [];
   const over = Object.entries(overrides).flatMap(([name, override]): [string, Tree][] => {
-    if (!known.includes(name)) {
-      source.report([place, name], unknownService(name, known));
+    if (services.at(name).value === undefined) {
+      source.report([place, name], `there is no service ${name} (${hintAt(name, known)})`);
       return [];
     }
     retractReplaced(services.at(name), override);
@@ -42,13 +45,8 @@ export function applyOverrides(file: Layer, overrides: Overrides, place = PLACE)
     }
     return [[name, serviceTree(source, [place, name], override)]];
   });
-  return replaceIn(file, treeOf(source, [], { services: treeOf(source, [], Object.fromEntries(over)) }));
-}
-
-function unknownService(name: string, known: readonly string[]): string {
-  const nearest = suggest(name, known);
-  const hint = nearest === undefined ? `there are: ${known.join(', ') || 'none'}` : `did you mean "${nearest}"?`;
-  return `there is no service ${name} (${hint})`;
+  const root = { source, path: [] };
+  return replaceIn(file, treeOf(root, { services: treeOf(root, over) }));
 }
 
 /** Removes problems about missing variables in values that are replaced anyway. */
@@ -59,17 +57,14 @@ function retractReplaced(service: Cursor, { image, constraints }: ServiceOverrid
 
 function serviceTree(source: Source, at: readonly string[], override: ServiceOverride): Tree {
   const { image, replicas, constraints } = override;
+  const from = { source, path: at };
   const placement = constraints && { constraints: leaf(source, [...at, 'constraints'], [...constraints]) };
   const deploy = {
     ...(replicas !== undefined && { replicas: leaf(source, [...at, 'replicas'], replicas) }),
-    ...(placement && { placement: treeOf(source, at, placement) }),
+    ...(placement && { placement: treeOf(from, placement) }),
   };
-  return treeOf(source, at, {
+  return treeOf(from, {
     ...(image !== undefined && { image: leaf(source, [...at, 'image'], image) }),
-    ...(Object.keys(deploy).length > 0 && { deploy: treeOf(source, at, deploy) }),
+    ...(Object.keys(deploy).length > 0 && { deploy: treeOf(from, deploy) }),
   });
-}
-
-function treeOf(source: Source, path: readonly string[], entries: Record<string, Tree>): Tree {
-  return { from: { source, path }, entries: new Map(Object.entries(entries)) };
 }

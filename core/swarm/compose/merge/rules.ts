@@ -3,12 +3,17 @@
  * reported when the merged file is read.
  */
 import { ownValue } from '../../../records';
-import { entriesOf, isEmpty, isList, itemsOf, type Tree } from './tree';
+import type { Value } from '../yaml/document';
+import { entryOfPair } from './entry-keys';
+import { entriesOf, isEmpty, isList, itemsOf, textOf, type Tree } from './tree';
 
 /** Merges the value of an earlier file with that of a later one. */
 export type Rule = (base: Tree, over: Tree) => Tree;
 
-/** Takes the later value. */
+/** Takes the later value, even if it is empty. */
+export const later: Rule = (_, over) => over;
+
+/** Takes the later value, unless it is empty. */
 export const whole: Rule = (base, over) => (isEmpty(over) ? base : over);
 
 /** Joins both lists. A single value counts as a list with one entry. */
@@ -45,13 +50,39 @@ export function mapping(rules: Readonly<Record<string, Rule>>, other: Rule = pla
 }
 
 /** Reads a list as a mapping, if `entryOf` returns a key for each entry. */
-export function listed(entryOf: (item: Tree) => [string, Tree] | undefined): typeof entriesOf {
+function listed(entryOf: (item: Tree) => [string, Tree] | undefined): typeof entriesOf {
   return (tree) => {
     if (!isList(tree)) return entriesOf(tree);
     const entries = itemsOf(tree).map(entryOf);
     const known = entries.filter((entry) => entry !== undefined);
     return known.length === entries.length ? new Map(known) : undefined;
   };
+}
+
+/** Accepts a list with `A=1` as a mapping with `A: 1`. */
+export function pairs(rule: Rule): Rule {
+  return mapping({}, rule, listed(entryOfPair));
+}
+
+/** Accepts a list with `front` as a mapping with `front: value`. */
+export function named(rule: Rule, value: Value): Rule {
+  const entryOf = (item: Tree): [string, Tree] | undefined => {
+    const name = textOf(item);
+    return name === undefined ? undefined : [name, { from: item.from, value }];
+  };
+  return mapping({}, rule, listed(entryOf));
+}
+
+/** Merges logging options only if both files use the same driver. */
+export const logging: Rule = (base, over) => {
+  const [below, above] = [base, over].map((tree) => textOf(entriesOf(tree)?.get('driver')));
+  const isAnother = below !== undefined && above !== undefined && below !== above;
+  return isAnother ? over : mapping({ options: pairs(whole) })(base, over);
+};
+
+/** Accepts `build: folder` as `build: { context: folder }`. */
+export function building(rules: Readonly<Record<string, Rule>>): Rule {
+  return mapping(rules, plain, (tree) => (textOf(tree) === undefined ? entriesOf(tree) : new Map([['context', tree]])));
 }
 
 /** Merges lists by key: an entry of the later file replaces the earlier entries with the same key. */

@@ -1,6 +1,6 @@
 import type { Value } from '../yaml/document';
 import { keyOf, type Path, type Source } from '../yaml/source';
-import { LayeredSource, type Origin } from './layered-source';
+import { LayeredSource, type Origin, type Part, type UseIn, usesIn } from './layered-source';
 
 /** A value during the merge: taken from one file, or a mapping or list of such values. */
 export type Tree = { from: Origin } & ({ value: Value } | { entries: ReadonlyMap<string, Tree> } | { items: Tree[] });
@@ -8,6 +8,16 @@ export type Tree = { from: Origin } & ({ value: Value } | { entries: ReadonlyMap
 /** Returns the value at a path in a file. */
 export function leaf(source: Source, path: Path, value: Value): Tree {
   return { from: { source, path }, value };
+}
+
+/** Returns a mapping that counts as written at the given place. */
+export function treeOf({ source, path }: Origin, entries: [string, Tree][] | Record<string, Tree>): Tree {
+  return { from: { source, path }, entries: new Map(Array.isArray(entries) ? entries : Object.entries(entries)) };
+}
+
+/** Returns a mapping with some entries added or replaced. */
+export function withEntries(tree: Tree, entries: readonly [string, Tree][]): Tree {
+  return treeOf(tree.from, [...(entriesOf(tree) ?? []), ...entries]);
 }
 
 function inside({ from: { source, path } }: Tree, key: string | number, value: Value): Tree {
@@ -45,14 +55,33 @@ export function textOf(tree: Tree | undefined): string | undefined {
   return String(tree.value);
 }
 
-/** Converts a tree to a plain value, and a source that knows where each part of it was written. */
-export function toDocument(tree: Tree, layers: readonly Source[]): { value: Value; source: Source } {
-  const origins = new Map<string, Origin>();
+/** Counts the values of a tree, and the characters of their keys and texts. */
+export function sizeOf(tree: Tree, size = { values: 0, characters: 0 }): typeof size {
+  size.values += 1;
+  size.characters += textOf(tree)?.length ?? 0;
+  for (const [key, part] of (isList(tree) ? itemsOf(tree).entries() : entriesOf(tree)) ?? []) {
+    size.characters += String(key).length;
+    sizeOf(part, size);
+  }
+  return size;
+}
+
+/**
+ * Converts a tree to a plain value, and a source that knows where each part of it was written.
+ * @param uses of variables; those of values that aren't in the tree are left out
+ */
+export function toDocument(
+  tree: Tree,
+  layers: readonly Source[],
+  uses: readonly UseIn[] = usesIn(layers),
+): { value: Value; source: Source } {
+  const parts = new Map<string, Part>();
   const valueOf = (part: Tree, path: Path): Value => {
-    origins.set(keyOf(path), part.from);
+    const made = 'items' in part ? 'list' : 'mapping';
+    parts.set(keyOf(path), { ...part.from, kind: 'value' in part ? 'whole' : made });
     if ('value' in part) return part.value;
     if ('items' in part) return part.items.map((item, index) => valueOf(item, [...path, index]));
     return Object.fromEntries([...part.entries].map(([key, entry]) => [key, valueOf(entry, [...path, key])]));
   };
-  return { value: valueOf(tree, []), source: new LayeredSource(layers, origins, tree.from.source) };
+  return { value: valueOf(tree, []), source: new LayeredSource(layers, parts, tree.from.source, uses) };
 }

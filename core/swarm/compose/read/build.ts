@@ -38,8 +38,9 @@ export function readBuild(build: Cursor): BuildModel | undefined {
   if (!build.present) return undefined;
   const long = isRecord(build.value) ? build.support(BUILD_KEYS) : undefined;
   const folder = long ? long.at('context') : build;
-  const context = folder.text() ?? '.';
-  if (NO_FOLDER.test(context)) folder.report(`${folder.quoted} is not a folder; copy its files into one and use that`);
+  const context = folder.file() ?? '.';
+  if (NO_FOLDER.test(folder.text() ?? ''))
+    folder.report(`${folder.quoted} is not a folder; copy its files into one and use that`);
   if (!long) return { context, args: {}, extra_hosts: [] };
   const dockerfile = path.normalize(long.at('dockerfile').text() ?? DOCKERFILE);
   if (path.isAbsolute(dockerfile) || dockerfile.startsWith('..'))

@@ -1,3 +1,5 @@
+import { ownValue } from '../../../records';
+import type { Profiles } from '../load/profiles';
 import type { DependencyCondition, ServiceModel, StackModel } from '../model';
 import { findCycle } from '../order';
 import { DEPENDS_ON_KEYS } from '../support/parts';
@@ -26,14 +28,21 @@ export function readDependsOn(dependsOn: Cursor): ServiceModel['depends_on'] {
   return entries.length === 0 ? undefined : sorted(Object.fromEntries(entries));
 }
 
+/** Returns the names of the services that others wait for until they have completed. */
+export function awaitedServices(services: Cursor): Set<string> {
+  const dependencies = services.records().flatMap(([, service]) => service.at('depends_on').records());
+  const awaited = dependencies.filter(([, at]) => at.at('condition').value === 'service_completed_successfully');
+  return new Set(awaited.map(([name]) => name));
+}
+
 /** Reports dependencies on services that don't exist or never complete, and cycles. */
-export function checkDependencies(services: Cursor, model: StackModel): void {
+export function checkDependencies(services: Cursor, model: StackModel, off: Profiles['off']): void {
   for (const [name, { depends_on = {} }] of Object.entries(model.services)) {
     const at = services.at(name).at('depends_on');
     for (const [need, { condition, required = true }] of Object.entries(depends_on)) {
       const place = Array.isArray(at.value) ? at : at.at(need);
-      const needed = model.services[need];
-      if (!needed && required) place.report(`there is no service ${need} in this file`);
+      const needed = ownValue(model.services, need);
+      if (!needed && required) place.report(absence(need, off.get(need)));
       if (!needed || condition !== 'service_completed_successfully') continue;
       if (services.source.dependsOnUnknown(services.at(need).at('deploy').at('mode').path)) continue;
       if (!needed.deploy.mode.endsWith('-job'))
@@ -48,4 +57,9 @@ export function checkDependencies(services: Cursor, model: StackModel): void {
   const at = services.at(first).at('depends_on');
   const place = Array.isArray(at.value) ? at : at.at(second);
   place.report(`the services depend on each other in a cycle: ${cycle.join(' → ')}; remove one of these dependencies`);
+}
+
+function absence(service: string, profiles: readonly string[] | undefined): string {
+  if (!profiles) return `there is no service ${service} in this file`;
+  return `${service} is off; add ${profiles.join(' or ')} to profiles of the stack, or set required: false`;
 }

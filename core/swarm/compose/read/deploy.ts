@@ -17,10 +17,15 @@ import { byText, compact, type Cursor, present } from '../yaml/cursor';
 
 const MODES = ['replicated', 'global', 'replicated-job', 'global-job'] as const;
 
-/** Reads the `deploy` section of a service, and the older keys `restart` and `scale`. */
-export function readDeploy(service: Cursor): DeployModel {
+/**
+ * Reads the `deploy` section of a service, and the older keys `restart` and `scale`.
+ * @param isAwaited true if another service waits until this one has completed. It is then a job by default
+ */
+export function readDeploy(service: Cursor, isAwaited: boolean): DeployModel {
   const deploy = service.at('deploy').support(DEPLOY_KEYS);
-  const mode = deploy.at('mode').oneOf(MODES) ?? 'replicated';
+  const restart = readRestart(service);
+  const runsOnce = isAwaited && restart?.condition !== 'any';
+  const mode = deploy.at('mode').oneOf(MODES) ?? (runsOnce ? 'replicated-job' : 'replicated');
   return compact<DeployModel>({
     mode,
     replicas: readReplicas(service, mode),
@@ -30,7 +35,7 @@ export function readDeploy(service: Cursor): DeployModel {
     resources: readResources(deploy.at('resources')),
     update_config: readUpdate(deploy.at('update_config')),
     rollback_config: readUpdate(deploy.at('rollback_config')),
-    restart_policy: readRestart(service),
+    restart_policy: restart,
   });
 }
 
@@ -72,7 +77,8 @@ function readPlacement(placement: Cursor): DeployModel['placement'] {
 
 /** Normalises the spaces around the operator of a constraint. */
 function normalConstraint(text: string): string {
-  return text.replace(/^\s*(.*?)\s*(==|!=)\s*(.*?)\s*$/, '$1 $2 $3');
+  const at = text.search(/==|!=/);
+  return at === -1 ? text : [text.slice(0, at).trim(), text.slice(at, at + 2), text.slice(at + 2).trim()].join(' ');
 }
 
 function readResources(resources: Cursor): DeployModel['resources'] {

@@ -8,8 +8,9 @@ import type { Cursor } from '../yaml/cursor';
 export function readEnvironment(environment: Cursor): Record<string, string> {
   const { source, path } = environment;
   const values = Object.entries(environment.textMap(valueOfVariable)).map(([key, value]) => {
-    if (value === '') source.use([...path, key], [key]);
-    return [key, value === '' ? (ownValue(source.variables, key) ?? '') : value];
+    if (value !== '') return [key, value];
+    source.use([...path, key], [key]);
+    return [key, ownValue(source.scopeAt([...path, key]).variables, key) ?? ''];
   });
   return Object.fromEntries(values) as Record<string, string>;
 }
@@ -18,7 +19,7 @@ export function readEnvironment(environment: Cursor): Record<string, string> {
 export function valueOfVariable(key: string, at: Cursor): string | undefined {
   at.source.use(at.path, [key], key);
   return at.checked(
-    ownValue(at.source.variables, key),
+    ownValue(at.scope.variables, key),
     `${at.source.writtenAt(at.path) ?? key} has no value; add one, or set a variable of that name`,
   );
 }

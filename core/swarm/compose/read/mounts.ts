@@ -115,6 +115,9 @@ function readTmpfs(tmpfs: Cursor): MountModel[] {
   });
 }
 
-function trimTarget(target: string): string {
-  return target.length > 1 ? target.replace(/\/+$/, '') || '/' : target;
+/** Removes slashes at the end of a path in the container. */
+export function trimTarget(target: string): string {
+  let end = target.length;
+  while (end > 1 && target[end - 1] === '/') end -= 1;
+  return target.slice(0, end);
 }

@@ -21,8 +21,11 @@ import { readPorts } from './ports';
 /** Docker's defaults for the file of a config or secret. */
 const FILE_DEFAULTS = { mode: 0o444, uid: '0', gid: '0' };
 
-/** Reads a service. Returns undefined if it is empty, which is reported. */
-export function readService(service: Cursor): ServiceModel | undefined {
+/**
+ * Reads a service. Returns undefined if it is empty, which is reported.
+ * @param isAwaited true if another service waits until this one has completed
+ */
+export function readService(service: Cursor, isAwaited: boolean): ServiceModel | undefined {
   if (!service.present) {
     service.report('must be a mapping with an image');
     return undefined;
@@ -34,7 +37,7 @@ export function readService(service: Cursor): ServiceModel | undefined {
     entrypoint: readCommand(service.at('entrypoint')),
     environment: readEnvironment(service.at('environment')),
     labels: service.at('labels').textMap(),
-    deploy: readDeploy(service),
+    deploy: readDeploy(service, isAwaited),
     ports: readPorts(service.at('ports')),
     networks: readNetworks(service.at('networks')),
     volumes: readMounts(service),

@@ -5,7 +5,9 @@ const plugin = refused('the plugin that builds images does not support it; remov
 
 /** The keys of `build` of a service. */
 export const BUILD_KEYS: SupportTable = {
-  context: honoured('a folder on the deploying computer, relative to the folder of the first compose file'),
+  context: honoured(
+    'a folder on the deploying computer, relative to the folder of the first compose file, or of the included or extended one',
+  ),
   dockerfile: honoured('must be inside the context'),
   args: honoured('an argument without a value gets that of the variable with the same name'),
   target: 'honoured',

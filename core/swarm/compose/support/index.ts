@@ -26,6 +26,13 @@ export const TOP_KEYS: SupportTable = {
   secrets: 'honoured',
   version: honoured('has no meaning any more'),
   name: warned('the key in the environment file is the name of the stack'),
-  include: refused('swarm does not support include; put the services into this file'),
+  include: honoured('files on this computer'),
   models: refused('swarm does not support models; run the model as a service'),
+};
+
+/** The keys of an entry of `include`. */
+export const INCLUDE_KEYS: SupportTable = {
+  path: honoured('a file, or a list of files, each merged over those before it'),
+  project_directory: honoured('where relative paths start; default: the folder of the first file of `path`'),
+  env_file: honoured('default: `.env` in that folder, if it exists; variables of the including file take precedence'),
 };

@@ -1,4 +1,4 @@
-import { TOP_KEYS, type SupportTable } from '.';
+import { INCLUDE_KEYS, TOP_KEYS, type SupportTable } from '.';
 import { BUILD_KEYS } from './build';
 import {
   DEPLOY_KEYS,
@@ -25,6 +25,7 @@ import {
   BIND_KEYS,
   DEPENDS_ON_KEYS,
   ENV_FILE_KEYS,
+  EXTENDS_KEYS,
   FILE_REFERENCE_KEYS,
   HEALTHCHECK_KEYS,
   LOGGING_KEYS,
@@ -40,6 +41,7 @@ import { SERVICE_KEYS } from './service';
 /** All keys of the Compose specification, by place in the file, in the order of the reference. */
 export const SUPPORT: Readonly<Record<string, SupportTable>> = {
   '': TOP_KEYS,
+  'include[]': INCLUDE_KEYS,
   'services.<name>': SERVICE_KEYS,
   'services.<name>.build': BUILD_KEYS,
   'services.<name>.depends_on.<name>': DEPENDS_ON_KEYS,
@@ -55,6 +57,7 @@ export const SUPPORT: Readonly<Record<string, SupportTable>> = {
   'services.<name>.deploy.rollback_config': UPDATE_KEYS,
   'services.<name>.deploy.update_config': UPDATE_KEYS,
   'services.<name>.env_file[]': ENV_FILE_KEYS,
+  'services.<name>.extends': EXTENDS_KEYS,
   'services.<name>.healthcheck': HEALTHCHECK_KEYS,
   'services.<name>.logging': LOGGING_KEYS,
   'services.<name>.networks.<name>': SERVICE_NETWORK_KEYS,

@@ -65,8 +65,13 @@ export const SERVICE_NETWORK_KEYS: SupportTable = {
   interface_name: refused('swarm ignores it; remove the key'),
 };
 
+export const EXTENDS_KEYS: SupportTable = {
+  service: 'honoured',
+  file: honoured('default: this file; relative paths in it start at its own folder'),
+};
+
 export const ENV_FILE_KEYS: SupportTable = {
-  path: honoured('relative to the folder of the first compose file'),
+  path: honoured('relative to the folder of the first compose file, or of the included or extended one'),
   required: 'honoured',
   format: honoured('only raw, which is also the default'),
 };
@@ -82,7 +87,9 @@ export const FILE_REFERENCE_KEYS: SupportTable = {
 
 /** The keys of a service's `depends_on.<name>`. */
 export const DEPENDS_ON_KEYS: SupportTable = {
-  condition: translated('all conditions mean the same: the other service has converged (healthy, or a completed job)'),
+  condition: translated(
+    'the other service has converged: it is healthy, or has completed. With service_completed_successfully, it is a replicated-job by default',
+  ),
   required: honoured('if false, a missing service is ignored'),
   restart: refused('swarm restarts tasks independently of each other; remove the key'),
 };

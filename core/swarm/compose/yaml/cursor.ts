@@ -2,7 +2,7 @@ import { isRecord, ownValue } from '../../../records';
 import type { SupportTable } from '../support';
 import { formatDuration, parseBytes, parseDuration } from '../units';
 import type { Value } from './document';
-import type { ComposeProblem, Path, Source } from './source';
+import { type ComposeProblem, fileIn, type Path, type Scope, type Source } from './source';
 import { suggest } from './suggest';
 
 /**
@@ -18,6 +18,10 @@ export class Cursor {
 
   get present(): boolean {
     return this.value !== undefined && this.value !== null;
+  }
+
+  get scope(): Scope {
+    return this.source.scopeAt(this.path);
   }
 
   /** The text in the file, in quotes, for messages. */
@@ -85,6 +89,11 @@ export class Cursor {
     return [];
   }
 
+  /** Returns the entries of a mapping that are mappings too. Reports nothing. */
+  records(): [string, Cursor][] {
+    return isRecord(this.value) ? this.entries().filter(([, { value }]) => isRecord(value)) : [];
+  }
+
   items(): Cursor[] {
     if (!this.present) return [];
     if (Array.isArray(this.value))
@@ -109,6 +118,12 @@ export class Cursor {
   plain(): string | undefined {
     if (this.value === undefined || this.value === null) return undefined;
     return this.checked(typeof this.value === 'object' ? undefined : String(this.value), 'must be text');
+  }
+
+  /** Returns the path of a file or folder, from the folder of the first compose file. */
+  file(): string | undefined {
+    const text = this.text();
+    return text === undefined ? undefined : fileIn(this.scope, text);
   }
 
   oneOf<T extends string>(allowed: readonly T[]): T | undefined {

@@ -1,81 +1,61 @@
-import {
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  type LineCounter,
-  type Document,
-  type Node,
-  type Pair,
-  type Scalar,
-  type YAMLMap,
-} from 'yaml';
+import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar, type YAMLMap } from 'yaml';
+import type { ParsedYaml } from '../../../yaml-documents';
+import type { Budget } from './budget';
 import { interpolate } from './interpolate';
 import { readNumber } from './numbers';
 import type { Path, Source } from './source';
-import { parseYaml } from './text';
+import { OVERRIDE, RESET } from './text';
 
 /** A YAML value after the replacement of variables. JSON can represent it. */
 export type Value = string | number | boolean | null | Value[] | { [key: string]: Value };
 
 /**
- * Maximum number of values in a file after its aliases are resolved. A few lines of nested aliases can result in
- * billions of values; the largest real compose files have a few thousand.
+ * Converts YAML to plain values. Resolves aliases and merge keys, replaces variables, and stores the line of each value in
+ * `source`.
+ * @returns the content without the values that have `!reset`, and the paths of those and of values with `!override`
+ * @throws LimitError
  */
-const MOST_VALUES = 100_000;
-
-/**
- * Parses YAML into plain values. Resolves aliases and merge keys, replaces variables, and stores the line of each value
- * in `source`.
- */
-export function readDocument(text: string, source: Source): Value {
-  const { document, lineCounter, problems } = parseYaml(text);
-  for (const { message, line } of problems) source.report([], message, line);
-  if (problems.length > 0 || document.contents === null) return null;
-  return new YamlReader(document, lineCounter, source).value(document.contents, []);
+export function readDocument(yaml: ParsedYaml, source: Source, budget: Budget): { value: Value; removed: Path[] } {
+  const reader = new YamlReader(yaml, source, budget);
+  return { value: reader.value(yaml.documents[0]?.contents ?? null, []), removed: reader.removed };
 }
 
 class YamlReader {
-  private count = 0;
-  private readonly open = new Set<Node>();
+  readonly removed: Path[] = [];
 
   constructor(
-    private readonly document: Document,
-    private readonly lineCounter: LineCounter,
+    private readonly yaml: ParsedYaml,
     private readonly source: Source,
+    private readonly budget: Budget,
   ) {}
 
   value(node: unknown, path: Path): Value {
     const target = this.resolve(node, path);
-    if (target === undefined || this.isTooLarge()) return null;
-    if (isScalar(target)) return this.scalar(target, path);
-    if (this.open.has(target)) {
-      this.source.report(path, 'an alias refers to a value that contains it');
-      return null;
-    }
-    this.open.add(target);
-    const value = isMap(target) ? this.mapping(target, path) : this.list(target, path);
-    this.open.delete(target);
+    const at = { source: this.source, path };
+    this.budget.spend(at, 1, String(path.at(-1)).length);
+    if (target === undefined) return null;
+    if (isMap(target)) return this.mapping(target, path);
+    if (!isScalar(target)) return this.list(target, path);
+    const value = this.scalar(target, path);
+    if (typeof value === 'string') this.budget.spend(at, path[2] === 'ports' ? furtherPorts(value) : 0, value.length);
     return value;
-  }
-
-  private isTooLarge(): boolean {
-    this.count += 1;
-    if (this.count > MOST_VALUES) this.source.report([], `aliases expand to more than ${MOST_VALUES} values`);
-    return this.count > MOST_VALUES;
   }
 
   private resolve(node: unknown, path: Path): Node | undefined {
     if (!isAlias(node)) return node === null ? undefined : (node as Node);
-    const target = node.resolve(this.document);
+    const target = this.yaml.targets.get(node);
     if (target === undefined)
       this.source.report(path, `there is no anchor for the alias *${node.source}; put it in quotes if it is text`);
     return target;
   }
 
+  private tagOf(node: unknown): string | undefined {
+    return (isAlias(node) ? this.yaml.targets.get(node) : (node as Node | null))?.tag;
+  }
+
   private list(node: Node, path: Path): Value[] {
-    if (!isSeq(node)) return [];
-    return node.items.map((item, index) => {
+    const items = isSeq(node) ? node.items.filter((item) => this.tagOf(item) !== RESET) : [];
+    return items.map((item, index) => {
       const at = [...path, index];
       this.setLine(at, item);
       return this.value(item, at);
@@ -90,10 +70,12 @@ class YamlReader {
   private mapping(node: YAMLMap, path: Path): Record<string, Value> {
     const isExtensible = path.length === 0 || path.length === 2;
     const wanted = [...this.pairs(node, path)].filter(([key]) => !isExtensible || !key.startsWith('x-'));
-    const entries = wanted.map(([key, pair]): [string, Value] => {
+    const entries = wanted.flatMap(([key, pair]): [string, Value][] => {
       const at = [...path, key];
+      const tag = this.tagOf(pair.value);
+      if (tag === RESET || tag === OVERRIDE) this.removed.push(at);
       this.setLine(at, pair.key);
-      return [key, this.value(pair.value, at)];
+      return tag === RESET ? [] : [[key, this.value(pair.value, at)]];
     });
     return Object.fromEntries(entries);
   }
@@ -112,7 +94,6 @@ class YamlReader {
 
   private mergedPairs(node: unknown, path: Path): Map<string, Pair> {
     const target = this.resolve(node, path);
-    if (this.isTooLarge()) return new Map();
     if (isMap(target)) return this.pairs(target, path);
     if (isSeq(target)) {
       const result = new Map<string, Pair>();
@@ -125,13 +106,15 @@ class YamlReader {
     return new Map();
   }
 
-  private scalar({ value, source = '', type }: Scalar, path: Path): Value {
+  private scalar({ value, source = '', type, tag }: Scalar, path: Path): Value {
+    // With a tag of its own, the parser takes every scalar for text.
+    if (tag === OVERRIDE && type === 'PLAIN' && /^(?:|~|null)$/i.test(source)) return null;
     const number = type === 'PLAIN' ? readNumber(source) : undefined;
     const plain = number ?? (typeof value === 'boolean' || typeof value === 'number' ? value : undefined);
     if (plain !== undefined && String(plain) !== source) this.source.setTyped(path, { value: plain, text: source });
     if (number !== undefined) return number;
     if (typeof value === 'string') {
-      const { text, errors, warnings, names } = interpolate(value, this.source.variables);
+      const { text, errors, warnings, names } = interpolate(value, this.source.scopeAt(path).variables);
       if (errors.length > 0) this.source.reportUnusable(path, errors);
       for (const warning of warnings) this.source.warn(path, warning);
       if (names.length > 0) this.source.use(path, names, value);
@@ -143,8 +126,14 @@ class YamlReader {
 
   private setLine(path: Path, node: unknown): void {
     const offset = (node as Node | null)?.range?.[0];
-    if (offset !== undefined) this.source.setLine(path, this.lineCounter.linePos(offset).line);
+    if (offset !== undefined) this.source.setLine(path, this.yaml.lineOf(offset));
   }
+}
+
+/** Returns how many more ports than one a text such as `8000-8009:80` stands for. */
+function furtherPorts(text: string): number {
+  const [, first = 0, last = 0] = /\b(\d{1,5})-(\d{1,5})\b/.exec(text) ?? [];
+  return Math.max(0, Number(last) - Number(first));
 }
 
 /** Returns a key as written in the file: `1.10` stays `1.10`. */

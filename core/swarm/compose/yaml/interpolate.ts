@@ -1,3 +1,4 @@
+import { expansionProblem, MOST_LEVELS, TOO_DEEP } from '../../../input-limits';
 import { ownValue } from '../../../records';
 import { suggest } from './suggest';
 
@@ -34,7 +35,7 @@ function replace(template: string, variables: Readonly<Record<string, string>>, 
   const warnings: string[] = [];
   const names: string[] = [];
   const pieces: string[] = [];
-  let position = 0;
+  let [position, characters] = [0, 0];
   while (position < template.length) {
     const dollar = template.indexOf('$', position);
     if (dollar === -1) break;
@@ -53,6 +54,9 @@ function replace(template: string, variables: Readonly<Record<string, string>>, 
     pieces.push(
       'literal' in found ? found.literal : substitute(found.reference, variables, { errors, warnings, names }),
     );
+    characters += pieces.at(-1)?.length ?? 0;
+    const excess = expansionProblem({ values: 0, characters });
+    if (excess) return { text: template, errors: [`variables expand to ${excess}`], warnings, names };
     position = found.end;
   }
   pieces.push(template.slice(position));
@@ -92,6 +96,7 @@ function readReference(template: string, dollar: number): Found {
   const afterName = dollar + (braced ? 2 : 1) + name.length;
   if (!braced) return { reference: { name, operator: '', operand: '' }, braced, end: afterName };
   const close = closingBrace(template, afterName);
+  if (close === undefined) return { error: `variables are ${TOO_DEEP}` };
   if (close === -1) return { error: `${excerpt(template, dollar)} has no closing brace` };
   const body = /^(|:-|-|:\?|\?|:\+|\+)$/;
   const rest = template.slice(afterName, close);
@@ -105,13 +110,17 @@ function readReference(template: string, dollar: number): Found {
   return { reference, braced, end: close + 1 };
 }
 
-/** Returns the position of the brace that closes a reference, after any nested references. */
-function closingBrace(template: string, from: number): number {
+/**
+ * Returns the position of the brace that closes a reference, after any nested references; -1 if there is none, and
+ * undefined if they are nested too deeply.
+ */
+function closingBrace(template: string, from: number): number | undefined {
   let depth = 1;
   for (let position = from; position < template.length; position += 1) {
     if (template.startsWith('$$', position)) position += 1;
     else if (template.startsWith('${', position)) {
       depth += 1;
+      if (depth > MOST_LEVELS) return undefined;
       position += 1;
     } else if (template[position] === '}') {
       depth -= 1;
@@ -132,9 +141,10 @@ function substitute(
   const value = operator.startsWith(':') && given === '' ? undefined : given;
   const inner = (): string => {
     const nested = replace(operand, variables, operator.endsWith('-'));
-    errors.push(...nested.errors);
-    warnings.push(...nested.warnings);
-    names.push(...nested.names);
+    // One by one: a text may have more variables than a call can have arguments.
+    for (const error of nested.errors) errors.push(error);
+    for (const warning of nested.warnings) warnings.push(warning);
+    for (const other of nested.names) names.push(other);
     return nested.text;
   };
   switch (operator) {

@@ -1,4 +1,5 @@
-import { startsWith } from './paths';
+import { posix } from 'node:path';
+import { PathSet } from './paths';
 
 /** A path in a compose file: keys and list indices. */
 export type Path = readonly (string | number)[];
@@ -19,6 +20,8 @@ export interface Use {
   names: readonly string[];
   /** The text before the replacement; undefined if the whole value was inserted. */
   written?: string;
+  /** The values of those variables that come from `.env` files. */
+  fromFiles: readonly string[];
 }
 
 /**
@@ -35,22 +38,70 @@ export interface Typed {
   text: string;
 }
 
+/** What the values of a compose file are read with. An included file has its own. */
+export interface Scope {
+  variables: Readonly<Record<string, string>>;
+  /** For variables from files: the names of the files and of the other variables that their values come from. */
+  origins: ReadonlyMap<string, readonly string[]>;
+  /** Where relative paths start, from the folder of the first compose file; empty for that folder. */
+  folder: string;
+}
+
+/** Returns a path from the folder of the first compose file. */
+export function fileIn({ folder }: Scope, file: string): string {
+  return folder === '' || posix.isAbsolute(file) ? file : posix.join(folder, file);
+}
+
+/** Problems or warnings, without duplicates. */
+class Findings {
+  private readonly byText = new Map<string, ComposeProblem>();
+  private readonly byPath = new Map<string, { path: Path; texts: string[] }>();
+
+  /** In the order of the file. */
+  get all(): ComposeProblem[] {
+    return [...this.byText.values()].sort((one, other) => one.line - other.line);
+  }
+
+  add(path: Path, problem: ComposeProblem): void {
+    const text = formatProblem(problem);
+    const place = this.byPath.get(keyOf(path)) ?? { path, texts: [] };
+    place.texts.push(text);
+    this.byPath.set(keyOf(path), place);
+    this.byText.set(text, problem);
+  }
+
+  remove(path: Path): void {
+    for (const text of this.byPath.get(keyOf(path))?.texts ?? []) this.byText.delete(text);
+    this.byPath.delete(keyOf(path));
+  }
+
+  removeWhere(matches: (path: Path) => boolean): void {
+    for (const { path } of this.byPath.values()) if (matches(path)) this.remove(path);
+  }
+}
+
 /** A compose file that is being read. Knows the line of each value, and collects problems and warnings. */
 export class Source {
   private readonly lines = new Map<string, number>();
   private readonly written = new Map<string, string>();
   private readonly typed = new Map<string, Typed>();
   private readonly unusable = new Set<string>();
-  private readonly found = new Map<string, ComposeProblem>();
-  private readonly ignored = new Map<string, ComposeProblem>();
+  private readonly found = new Findings();
+  private readonly ignored = new Findings();
   private readonly used: Use[] = [];
+  private readonly unknownValues = new PathSet();
 
   /** @param unknown names of variables, and of other inserted values, that are still unknown in this preview */
   constructor(
     readonly file: string,
-    readonly variables: Readonly<Record<string, string>>,
+    private readonly scope: Scope,
     readonly unknown: ReadonlySet<string> = new Set(),
   ) {}
+
+  /** Returns the scope of the file in which a value was written. */
+  scopeAt(_path: Path): Scope {
+    return this.scope;
+  }
 
   /** All values that contain variables. */
   get uses(): readonly Use[] {
@@ -58,27 +109,37 @@ export class Source {
   }
 
   /** Records that a value contains variables. */
-  use(path: Path, names: readonly string[], written?: string): void {
-    this.used.push({ path, names, written });
+  use(path: Path, names: readonly string[], written?: string, { variables, origins } = this.scopeAt(path)): void {
+    const own = [...new Set(names)];
+    this.record({
+      path,
+      names: own.flatMap((name) => [name, ...(origins.get(name) ?? [])]),
+      written,
+      fromFiles: own.flatMap((name) => (origins.has(name) ? (variables[name] ?? []) : [])),
+    });
   }
 
-  /** Returns true if the value at a path depends on a variable that is still unknown. */
-  dependsOnUnknown(path: Path): boolean {
-    if (this.unknown.size === 0) return false;
-    const open = this.uses.filter(({ names }) => names.some((name) => this.unknown.has(name)));
-    // A whole service is checked by its keys, so an unknown value in one of them doesn't matter.
-    const isPart = path.length > 2;
-    return open.some((use) => startsWith(path, use.path) || (isPart && startsWith(use.path, path)));
+  protected record(use: Use): void {
+    this.used.push(use);
+    if (use.names.some((name) => this.unknown.has(name))) this.unknownValues.add(use.path);
+  }
+
+  /**
+   * Returns true if the value at a path depends on a variable that is still unknown. By default, unknown values inside a
+   * whole service don't count, as it is checked by its keys.
+   */
+  dependsOnUnknown(path: Path, { orInside = path.length > 2 } = {}): boolean {
+    return this.unknownValues.hasStartOf(path) || (orInside && this.unknownValues.hasBelow(path));
   }
 
   /** The problems so far, in the order of the file. */
   get problems(): ComposeProblem[] {
-    return inOrder(this.found);
+    return this.found.all;
   }
 
   /** The warnings so far, in the order of the file. */
   get warnings(): ComposeProblem[] {
-    return inOrder(this.ignored);
+    return this.ignored.all;
   }
 
   setLine(path: Path, line: number): void {
@@ -114,22 +175,21 @@ export class Source {
 
   report(path: Path, message: string, line?: number): void {
     if (this.unusable.has(keyOf(path))) return;
-    this.add(this.found, this.problemAt(path, message, line));
+    this.found.add(path, this.problemAt(path, message, line));
   }
 
   warn(path: Path, message: string): void {
-    this.add(this.ignored, this.problemAt(path, message));
-  }
-
-  /** Adds a problem, unless the same one was added already. */
-  private add(to: Map<string, ComposeProblem>, problem: ComposeProblem): void {
-    to.set(formatProblem(problem), problem);
+    this.ignored.add(path, this.problemAt(path, message));
   }
 
   /** Removes the problems and warnings at a path, because the value isn't used. */
   retract(path: Path): void {
-    for (const problems of [this.found, this.ignored])
-      for (const [key, problem] of problems) if (problem.path === dotted(path)) problems.delete(key);
+    for (const findings of [this.found, this.ignored]) findings.remove(path);
+  }
+
+  /** Removes the problems and warnings of unused values, by their paths in the files where they were written. */
+  retractWhere(isUnused: (path: Path) => boolean): void {
+    for (const findings of [this.found, this.ignored]) findings.removeWhere(isUnused);
   }
 
   /** Returns a problem at a path, for checks that run after parsing. */
@@ -145,10 +205,6 @@ export class Source {
     }
     return 1;
   }
-}
-
-function inOrder(problems: ReadonlyMap<string, ComposeProblem>): ComposeProblem[] {
-  return [...problems.values()].sort((one, other) => one.line - other.line);
 }
 
 /** Returns a text that is unique for the path. */

@@ -4,10 +4,17 @@ export function suggest(word: string, known: readonly string[]): string | undefi
   return nearest(word, known, Math.min(Math.max(1, Math.floor(word.length / 3)), word.length - 1));
 }
 
+/** Returns a hint for a name that doesn't exist: the most similar one, or else all. */
+export function hintAt(name: string, known: readonly string[]): string {
+  const similar = suggest(name, known);
+  return similar === undefined ? `there are: ${known.join(', ') || 'none'}` : `did you mean "${similar}"?`;
+}
+
 /** Returns the most similar candidate. @param most letters that may differ. Default: all */
 export function nearest(word: string, known: readonly string[], most = Infinity): string | undefined {
   const normal = (text: string): string => text.toLowerCase().replaceAll('-', '_');
   const ranked = known
+    .filter(({ length }) => Math.abs(length - word.length) <= most)
     .map((candidate) => ({ candidate, distance: distance(normal(word), normal(candidate)) }))
     .filter((entry) => entry.distance <= most)
     .sort((one, other) => one.distance - other.distance);

@@ -36,6 +36,11 @@ it('encrypted values become hashes of themselves, and need no salt', () => {
   expect(withoutEncryption('a: [')).toBe('a: [');
 });
 
+it.each(['a: *none', 'a: &a [*a]', '['.repeat(10_000)])('a broken file is left to its own preview (%#)', (text) => {
+  expect(withoutEncryption(text)).toBe(text);
+  expect(changedSecrets(text, text)).toEqual([]);
+});
+
 it('an encrypted private key becomes a value that passes the checks of the file', () => {
   const file = boards({ ssh: '{ privateKey: { secure: a } }' });
   expect(() => readYaml(withoutEncryption(file), tmpdir())).not.toThrow();

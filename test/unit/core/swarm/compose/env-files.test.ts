@@ -3,20 +3,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import fc from 'fast-check';
-import { readBytes } from '../../../../../core/read-text';
-import { type EnvFiles, parseEnvFile } from '../../../../../core/swarm/compose/env-files';
-import { loadEnvFiles } from '../../../../../core/swarm/compose/files';
-import { type ParsedCompose, parseCompose } from '../../../../../core/swarm/compose/parse';
+import { readSource } from '../../../../../core/read-text';
+import { parseEnvFile } from '../../../../../core/swarm/compose/env-files';
+import { parseWithFiles } from '../../../../../core/swarm/compose/files';
+import type { Referenced } from '../../../../../core/swarm/compose/load/reading';
+import { asRead, type ParsedCompose, parseCompose } from '../../../../../core/swarm/compose/parse';
 import { formatProblem } from '../../../../../core/swarm/compose/yaml/source';
 import { describeDocker, dockerMerges, dockerReads } from '../../../../support/docker-cli';
 import { serviceWith } from './read';
 
 type Environment = Record<string, string> | undefined;
 
-const texts = (files: Record<string, string>): EnvFiles =>
-  Object.fromEntries(Object.entries(files).map(([name, text]) => [name, { text }]));
 const parsed = (text: string, files: Record<string, string>, variables: Record<string, string> = {}): ParsedCompose =>
-  parseCompose({ text, file: 'compose.yaml', variables, envFiles: texts(files) });
+  parseCompose({ text, file: 'compose.yaml', variables, envFiles: asRead(files) });
 const environmentOf = (...given: Parameters<typeof parsed>): Environment =>
   parsed(...given).model?.services.web?.environment;
 const problemsOf = (...given: Parameters<typeof parsed>): string[] => parsed(...given).problems.map(formatProblem);
@@ -68,9 +67,12 @@ describe('a service with env_file', () => {
 
   it('does without a file that is not required', () => {
     const text = serviceWith('env_file: [a.env, { path: none.env, required: false }]');
-    const envFiles: EnvFiles = { ...texts(files), 'none.env': { failure: 'no such file', kind: 'missing' } };
+    const envFiles: Referenced['envFiles'] = {
+      ...asRead(files),
+      'none.env': { failure: 'no such file', kind: 'missing' },
+    };
     expect(parseCompose({ text, file: 'c', envFiles }).model?.services.web?.environment).toEqual({ A: '1', B: '2' });
-    const denied: EnvFiles = { ...texts(files), 'none.env': { failure: 'not readable by this user' } };
+    const denied: Referenced['envFiles'] = { ...asRead(files), 'none.env': { failure: 'not readable by this user' } };
     expect(parseCompose({ text, file: 'c', envFiles: denied }).problems.map(formatProblem)).toEqual([
       'c:4: services.web.env_file[1]: none.env: not readable by this user',
     ]);
@@ -116,9 +118,9 @@ describe('files of variables', () => {
     const text = serviceWith('env_file: [web.env, none.env, latin.env]');
     const compose = { text, file: path.join(folder, 'compose.yaml') };
     const layers = [{ text: serviceWith('env_file: ./web.env'), file: '/elsewhere/more.yaml' }];
-    const envFiles = loadEnvFiles({ ...compose, layers }, readBytes);
-    expect(Object.keys(envFiles)).toEqual(['web.env', 'none.env', 'latin.env', './web.env']);
-    expect(parseCompose({ ...compose, layers, envFiles }).problems.map(formatProblem)).toEqual([
+    const { referenced, problems } = parseWithFiles({ ...compose, layers }, readSource);
+    expect(Object.keys(referenced.envFiles)).toEqual(['web.env', 'none.env', 'latin.env', './web.env']);
+    expect(problems.map(formatProblem)).toEqual([
       `${compose.file}:4: services.web.env_file[1]: none.env: no such file`,
       `${compose.file}:4: services.web.env_file[2]: latin.env: not UTF-8 text; save it with that encoding`,
     ]);
@@ -169,7 +171,7 @@ describe('files of variables', () => {
       writeFileSync(path.join(folder, 'above.env'), 'A=above\nC=file');
       const layers = [{ text: above, file: 'more.yaml' }];
       const compose = { text: below, file: 'compose.yaml', layers };
-      const { model } = parseCompose({ ...compose, envFiles: loadEnvFiles(compose, readBytes) });
+      const { model } = parseWithFiles(compose, readSource);
       expect(model?.services.web?.environment).toEqual({ A: 'above', B: 'below', C: 'above' });
       expect(dockerMerges([below, above])).toMatch(/A: above\n\s+B: below\n\s+C: above\n/);
     });

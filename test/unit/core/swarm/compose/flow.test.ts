@@ -1,7 +1,7 @@
 /** Where what is put into a compose file comes out. */
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
-import { envFileName } from '../../../../../core/swarm/compose/env-files';
+import { envFileName } from '../../../../../core/swarm/compose/load/reading';
 import { overrideName } from '../../../../../core/swarm/compose/merge/overrides';
 import { type ComposeFile, parseCompose, type ParsedCompose } from '../../../../../core/swarm/compose/parse';
 import { formatProblem } from '../../../../../core/swarm/compose/yaml/source';

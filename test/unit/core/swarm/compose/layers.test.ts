@@ -1,5 +1,4 @@
-/** What is told of compose files that are laid over one another, and how often they are read. */
-import type * as yaml from 'yaml';
+/** What is told of compose files that are laid over one another. */
 import { parseCompose } from '../../../../../core/swarm/compose/parse';
 import { formatProblem } from '../../../../../core/swarm/compose/yaml/source';
 import { parsed, web } from './layered';
@@ -9,21 +8,6 @@ const problemsOf = (...files: readonly unknown[]): string[] => parsed(files).pro
 
 describe('what is read', () => {
   const file = { text: 'services: { web: { image: $A } }', file: 'a.yaml', variables: { A: 'web:1' } };
-
-  it('is read once', () => {
-    expect(parseCompose({ ...file, layers: [], overrides: {} })).toBe(parseCompose(file));
-    expect(parseCompose({ ...file, builds: false, overridesPlace: 'stacks.a.services' })).toBe(parseCompose(file));
-  });
-
-  it('is YAML once, whatever its variables are', () => {
-    const parseAllDocuments = jest.spyOn(jest.requireActual<typeof yaml>('yaml'), 'parseAllDocuments');
-    const text = 'services: { db: { image: $A } }';
-    const images = ['db:1', 'db:2'].map(
-      (A) => parseCompose({ ...file, text, variables: { A } }).model?.services.db?.image,
-    );
-    expect(images).toEqual(['db:1', 'db:2']);
-    expect(parseAllDocuments).toHaveBeenCalledTimes(1);
-  });
 
   it.each([
     ['variables', { variables: { A: 'web:2' } }],

@@ -87,10 +87,17 @@ describe('depends_on', () => {
     ]);
   });
 
-  it('can’t wait for the end of a service that runs on', () => {
-    expect(problemsOf(file('depends_on:', '  db: {condition: service_completed_successfully}'))).toEqual([
+  const awaiting = (db: string): string =>
+    file('depends_on:', '  db: {condition: service_completed_successfully}').replace('image: db,', `image: db, ${db},`);
+
+  it.each(['deploy: {mode: replicated}', 'restart: always'])('can’t wait for the end of a service with %s', (line) => {
+    expect(problemsOf(awaiting(line))).toEqual([
       'compose.yaml:7: services.web.depends_on.db: db never completes: set its deploy.mode to replicated-job, or use the condition service_healthy',
     ]);
+  });
+
+  it.each(['user: db', 'restart: "no"'])('makes a job of a service with %s by waiting for its end', (line) => {
+    expect(modelOf(awaiting(line)).services.db?.deploy.mode).toBe('replicated-job');
   });
 
   it('says which services wait for one another in a circle, and where', () => {

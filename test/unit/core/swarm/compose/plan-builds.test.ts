@@ -12,7 +12,11 @@ interface Said {
 }
 
 function buildOf({ stack, service, context, image }: Said): StackBuild {
-  const at = new Cursor(new Source('compose.yaml', {}), ['services', service, 'build'], context);
+  const at = new Cursor(
+    new Source('compose.yaml', { variables: {}, origins: new Map(), folder: '' }),
+    ['services', service, 'build'],
+    context,
+  );
   return {
     stack,
     service,

@@ -21,13 +21,13 @@ describe('a compose file that swarm cannot honour', () => {
     ]);
   });
 
-  // What docker/cli 26 itself says it ignores, forbids or has deprecated (cli/compose/types), restart and build apart,
-  // which have an equal in swarm.
+  // What docker/cli 26 itself says it ignores, forbids or has deprecated (cli/compose/types), but for restart, build,
+  // extends and profiles, which are resolved before swarm gets the services.
   it.each([
     ...['cgroupns_mode', 'cgroup_parent', 'devices', 'domainname', 'external_links', 'ipc', 'mac_address'],
     ...['network_mode', 'pid', 'privileged', 'security_opt', 'shm_size', 'userns_mode', 'container_name'],
-    ...['extends', 'volume_driver', 'volumes_from', 'cpu_quota', 'cpu_shares', 'cpuset', 'mem_limit', 'memswap_limit'],
-    ...['env_file', 'profiles', 'platform', 'runtime', 'group_add'],
+    ...['volume_driver', 'volumes_from', 'cpu_quota', 'cpu_shares', 'cpuset', 'mem_limit', 'memswap_limit'],
+    ...['env_file', 'platform', 'runtime', 'group_add'],
   ])('because of the service key %s is refused', (key) => {
     const [problem, ...others] = problemsOf(serviceWith(`${key}: x`));
     expect(others).toEqual([]);
@@ -110,7 +110,7 @@ describe('a compose file that swarm cannot honour', () => {
       return `  l${level}: &x${level} [${aliases.join(', ')}]`;
     });
     expect(problemsOf(['services:', ...levels].join('\n'))).toContain(
-      'compose.yaml:1: aliases expand to more than 100000 values',
+      'compose.yaml:6: aliases expand to more than the limit of 100000 values',
     );
   });
 });

@@ -7,6 +7,7 @@ const FILE_REFERENCE = 'source target uid gid mode';
 
 export const SPECIFICATION: Readonly<Record<string, string>> = {
   '': 'version name include services models networks volumes secrets configs',
+  'include[]': 'path project_directory env_file',
   'services.<name>':
     'annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent command configs container_name ' +
     'cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec ' +
@@ -35,6 +36,7 @@ export const SPECIFICATION: Readonly<Record<string, string>> = {
   'services.<name>.deploy.rollback_config': UPDATE,
   'services.<name>.deploy.update_config': UPDATE,
   'services.<name>.env_file[]': 'path required format',
+  'services.<name>.extends': 'service file',
   'services.<name>.healthcheck': 'disable interval retries test timeout start_period start_interval',
   'services.<name>.logging': 'driver options',
   'services.<name>.networks.<name>':

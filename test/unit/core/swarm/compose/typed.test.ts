@@ -7,6 +7,8 @@ import { formatProblem } from '../../../../../core/swarm/compose/yaml/source';
 
 /** Every key of a service that the types have, but for those that say the same as another. */
 const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
+  extends: { service: 'base', file: 'base.yaml' },
+  profiles: ['web'],
   image: 'web:1',
   command: 'run --fast',
   entrypoint: ['/init'],
@@ -69,6 +71,7 @@ it('everything that can be written in TypeScript can be read', () => {
   const { scale, ...web } = service;
   expect(scale).toBe(web.deploy.replicas);
   const specification: ComposeSpecification = {
+    include: [{ path: 'base.yaml', project_directory: '.', env_file: 'web.env' }],
     'x-note': 'anything',
     services: { web, other: { image: 'o', scale } },
     networks: { front: { attachable: true, ipam: { config: [{ subnet: '10.9.0.0/24' }] } }, back: null },
@@ -77,7 +80,9 @@ it('everything that can be written in TypeScript can be read', () => {
     secrets: { key: {} },
   };
   const envFiles = { 'web.env': { text: 'A=1' } };
-  const { problems } = parseCompose({ text: JSON.stringify(specification), file: '', envFiles, builds: true });
+  const files = { 'base.yaml': { text: 'services: { base: { image: base } }' } };
+  const text = JSON.stringify(specification);
+  const { problems } = parseCompose({ text, file: '', files, envFiles, profiles: ['web'], builds: true });
   expect(problems.map(formatProblem)).toEqual([]);
 });
 

@@ -1,0 +1,111 @@
+import type { FileObjectModel, NetworkModel, StackModel, VolumeModel } from '../model';
+import {
+  CONFIG_KEYS,
+  EXTERNAL_KEYS,
+  IPAM_KEYS,
+  IPAM_POOL_KEYS,
+  NETWORK_KEYS,
+  SECRET_KEYS,
+  VOLUME_KEYS,
+} from '../support/objects';
+import { Cursor, compact, sorted } from '../yaml/cursor';
+import { awaitedServices } from './depends-on';
+import { readService } from './service';
+
+/** Reads the services of a compose file, and its networks, volumes, configs and secrets. */
+export function readModel(root: Cursor): StackModel {
+  const awaited = awaitedServices(root.at('services'));
+  const services = section(root, 'services', (service, name) => readService(service, awaited.has(name)));
+  const usesDefault = Object.values(services).some((service) => Object.hasOwn(service.networks, 'default'));
+  const declared = section(root, 'networks', readNetwork);
+  const networks = usesDefault
+    ? { default: readNetwork(new Cursor(root.source, ['networks', 'default'], null)), ...declared }
+    : declared;
+  return {
+    services,
+    networks: sorted(networks),
+    volumes: section(root, 'volumes', readVolume),
+    configs: section(root, 'configs', (config) => readFileObject(config.support(CONFIG_KEYS))),
+    secrets: section(root, 'secrets', (secret) => readFileObject(secret.support(SECRET_KEYS))),
+  };
+}
+
+/** Valid names of services (swarmkit controlapi), and of everything else in a compose file (docker). */
+const ENTRY_NAME = /^[a-z0-9](?:[\w-]*[a-z0-9])?$/i;
+const OTHER_NAME = /^[a-z0-9._-]+$/i;
+
+function section<T>(
+  root: Cursor,
+  name: string,
+  read: (entry: Cursor, key: string) => T | undefined,
+): Record<string, T> {
+  const pattern = name === 'services' ? ENTRY_NAME : OTHER_NAME;
+  const entries = root
+    .at(name)
+    .entries()
+    .map(([key, entry]): [string, T | undefined] => {
+      if (!pattern.test(key))
+        entry.report('not a valid name; use letters, digits, - and _, with a letter or digit at both ends');
+      return [key, read(entry, key)];
+    });
+  return sorted(Object.fromEntries(entries.filter((entry): entry is [string, T] => entry[1] !== undefined)));
+}
+
+function readNetwork(network: Cursor): NetworkModel {
+  network.support(NETWORK_KEYS);
+  const ipam = network.at('ipam').support(IPAM_KEYS);
+  const pools = ipam
+    .at('config')
+    .items()
+    .map((pool) => pool.support(IPAM_POOL_KEYS).at('subnet').text());
+  const config = pools.filter((subnet): subnet is string => subnet !== undefined).map((subnet) => ({ subnet }));
+  return compact<NetworkModel>({
+    ...readNaming(network, ['driver', 'driver_opts', 'attachable', 'internal', 'labels', 'ipam']),
+    driver: network.at('driver').text(),
+    driver_opts: network.at('driver_opts').textMap(),
+    attachable: network.at('attachable').flag() ?? false,
+    internal: network.at('internal').flag() ?? false,
+    labels: network.at('labels').textMap(),
+    ipam: ipam.present ? compact({ driver: ipam.at('driver').text(), config }) : undefined,
+  });
+}
+
+function readVolume(volume: Cursor): VolumeModel {
+  volume.support(VOLUME_KEYS);
+  return compact<VolumeModel>({
+    ...readNaming(volume, ['driver', 'driver_opts', 'labels']),
+    driver: volume.at('driver').text(),
+    driver_opts: volume.at('driver_opts').textMap(),
+    labels: volume.at('labels').textMap(),
+  });
+}
+
+function readFileObject(object: Cursor): FileObjectModel {
+  const [file, content] = [object.at('file'), object.at('content')];
+  if (file.present && content.present) content.report('file sets the content too; remove one of the two');
+  return compact<FileObjectModel>({
+    ...readNaming(object, ['file', 'content', 'template_driver', 'labels']),
+    file: file.file(),
+    content: content.text(),
+    template_driver: object.at('template_driver').oneOf(['golang'] as const),
+    labels: object.at('labels').textMap(),
+  });
+}
+
+/**
+ * Reads `external: true`, or the older `external: {name: ...}`. An external object exists outside the stack, so its
+ * other keys can't be set. docker stack deploy ignores them for networks, and refuses them otherwise.
+ */
+function readNaming(entry: Cursor, own: readonly string[]): { name?: string; external: boolean } {
+  const external = entry.at('external');
+  const older = typeof external.value === 'object' && external.present;
+  const isExternal = older || (external.flag() ?? false);
+  for (const key of isExternal ? own : []) {
+    const other = entry.at(key);
+    if (!other.present) continue;
+    if (entry.path[0] === 'networks') other.warn('has no effect, because the network is external');
+    else other.report('not allowed together with external');
+  }
+  const name = older ? external.support(EXTERNAL_KEYS).at('name').text() : undefined;
+  return { name: name ?? entry.at('name').text(), external: isExternal };
+}
