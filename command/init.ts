@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline/promises';
 import { Option, type Command } from 'commander';
 import { PACKAGE } from '../core/command-line';
 import { requireBytes } from '../core/read-text';
+import { configuredUsers, hasOpenSsh } from './local-ssh';
 import { UsageError } from './project';
 import { IGNORED, KINDS, projectFiles, type ProjectFolder, type ProjectSettings } from './project-files';
 
@@ -27,7 +28,10 @@ export function addInit(program: Command): void {
     .addOption(new Option('--kind <kind>', 'use existing machines, or create them on AWS').choices(KINDS))
     .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
     .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
-    .option('--user <name>', 'login user of the machines: root, or a user with sudo')
+    .option(
+      '--user <name>',
+      'login user of the machines: root, or a user with sudo; default: as in ~/.ssh/config, else root',
+    )
     .action(async (environment: string, options: Options) => {
       if (!/^[\w.-]+$/.test(environment))
         throw new UsageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
@@ -55,15 +59,18 @@ async function ask({ kind, managers, workers, user }: Options): Promise<Omit<Pro
     const chosen = await answer(kind, `Kind of machines, ${KINDS.join(' or ')}`, KINDS[0]);
     const known = KINDS.find((one) => one === chosen);
     if (known === undefined) throw new UsageError(`unknown kind of machines '${chosen}'; use ${KINDS.join(' or ')}`);
-    if (known === 'aws') return { kind: known, managers: [], workers: [], user: '' };
+    if (known === 'aws') return { kind: known, managers: [], workers: [], sudo: false, hasOpenSsh: false };
     // If managers are given, but no workers, there are none.
     const others = managers === undefined ? WORKERS : '';
-    return {
-      kind: known,
+    const hosts = {
       managers: listed(await answer(managers, 'Addresses of the managers, an odd number', MANAGERS)),
       workers: listed(await answer(workers ?? (managers && ''), 'Addresses of the workers', others)),
-      user: await answer(user ?? (managers && 'root'), 'Login user', 'root'),
     };
+    const settings = { kind: known, ...hosts, hasOpenSsh: hasOpenSsh() };
+    const users = settings.hasOpenSsh && user === undefined && configuredUsers([...hosts.managers, ...hosts.workers]);
+    if (users) return { ...settings, sudo: users.some((one) => one !== 'root') };
+    const login = await answer(user ?? (managers && 'root'), 'Login user', 'root');
+    return { ...settings, user: login, sudo: login !== 'root' };
   } finally {
     terminal?.close();
   }

@@ -183,7 +183,7 @@ async function runOnNode(
 ): Promise<NodeResult> {
   try {
     const ssh = await pool.get(name, { dialErrorLimit: 1, ...connection });
-    const { code, stdout, stderr } = await ssh.exec(command, { timeoutSeconds: Infinity, stdin });
+    const { code, stdout, stderr } = await ssh.exec(command, { timeoutSeconds: Infinity, stdin, loginShell: true });
     return { name, status: code, stdout, stderr };
   } catch (error) {
     return { name, status: null, stdout: '', stderr: '', failure: messageOf(error) };

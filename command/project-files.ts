@@ -12,8 +12,12 @@ export interface ProjectSettings {
   /** Addresses or names of existing machines. */
   managers: readonly string[];
   workers: readonly string[];
-  /** Login user of the machines. */
-  user: string;
+  /** Login user of the machines; undefined to leave it to ~/.ssh/config. */
+  user?: string;
+  /** True if the user isn't root. */
+  sudo: boolean;
+  /** True to log in with this computer's `ssh`. */
+  hasOpenSsh: boolean;
 }
 
 export interface ProjectFolder {
@@ -80,18 +84,26 @@ ${settings.kind === 'aws' ? awsMachines() : existingMachines(settings)}
 `;
 }
 
-function existingMachines({ managers, workers, user }: ProjectSettings): string {
+function existingMachines({ managers, workers, user, sudo, hasOpenSsh }: ProjectSettings): string {
   const names = namesOf([...managers, ...workers]);
   const nodes = [...managers, ...workers].map((at, index) => {
     const role = index < managers.length ? 'manager' : 'worker';
     return `      - name: ${names[index] ?? ''}\n        role: ${role}\n        ${isIP(at) ? 'address' : 'host'}: ${at}`;
   });
-  const sudo = user === 'root' ? '' : '\n      sudo: true';
+  const login = [
+    ...(hasOpenSsh ? ['client: openssh # this computer’s ssh, with your ~/.ssh/config, keys and agent'] : []),
+    ...(user === undefined ? [] : [`user: ${user}`]),
+    ...(sudo ? ['sudo: true'] : []),
+    ...(hasOpenSsh
+      ? []
+      : [
+          `privateKeyFile: ~/.ssh/id_ed25519 # copy its public key to each machine: ssh-copy-id ${user ?? 'root'}@<address>`,
+        ]),
+  ];
   return `    machines:
       kind: existing # existing machines with Debian, Ubuntu, CentOS or similar
     ssh:
-      user: ${user}${sudo}
-      privateKeyFile: ~/.ssh/id_ed25519 # copy its public key to each machine: ssh-copy-id ${user}@<address>
+${login.map((line) => `      ${line}`).join('\n')}
     nodes:
 ${nodes.join('\n')}`;
 }

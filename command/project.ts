@@ -6,6 +6,7 @@ import { PACKAGE } from '../core/command-line';
 import { ProgramFailure, runProgram } from './process';
 import { pulumiHome, pulumiSettings } from './pulumi/settings';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './scripts';
+import { isAgentGone } from './local-ssh';
 
 const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
 
@@ -14,6 +15,7 @@ export class UsageError extends Error {}
 
 export class Project {
   private toolchain?: Toolchain;
+  private hasAgent?: boolean;
 
   /** @param folder contains Pulumi.yaml */
   constructor(readonly folder: string) {}
@@ -63,9 +65,8 @@ export class Project {
 
   /** All variables for Pulumi. */
   get variables(): NodeJS.ProcessEnv {
-    // The official plugin `command` always contacts the SSH agent, and fails if it is gone. An environment that needs an
-    // agent sets agentSocketPath.
-    return { ...process.env, ...this.settings, SSH_AUTH_SOCK: undefined };
+    this.hasAgent ??= !isAgentGone();
+    return { ...process.env, ...this.settings, ...(!this.hasAgent && { SSH_AUTH_SOCK: undefined }) };
   }
 
   /**

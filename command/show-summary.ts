@@ -1,11 +1,13 @@
 import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
+import { usesOpenSsh } from '../core/ssh/connection';
 import { needsSudo } from '../core/ssh/shell';
 import { Access } from '../provider/shared/access';
 import { withDefaultLimits } from '../provider/shared/limits';
 import { readSwarm } from '../provider/shared/services';
 import { pollUntilDone } from '../provider/shared/wait';
 import type { Target } from './environment';
+import { withoutAliases } from './local-ssh';
 import { nodesAmong, ofOneSwarm, outputsIn, resourcesIn, type Target as Node } from './nodes';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
 import type { Project } from './project';
@@ -27,13 +29,17 @@ interface Findings {
 /** Prints the summary that is shown after `up`, and fails unless the services run; with `allNodes`, all nodes too. */
 export async function showSummary({ project, environment }: Target, { allNodes = false } = {}): Promise<void> {
   const exported = exportState(project, environment);
-  const outputs: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
+  const stored: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
   const resources = ofOneSwarm(resourcesIn(exported), environment) ?? [];
   const nodes = nodesAmong(resources);
-  const [findings, managers] = await Promise.all([
+  const connections = nodes.map(({ connection }) => connection);
+  const [findings, managers, endpoints] = await Promise.all([
     askSwarm(nodes, stacksAmong(resources), allNodes),
-    askManagers(outputs.dockerHosts ?? []),
+    // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
+    askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
+    withoutAliases(stored.endpoints, connections),
   ]);
+  const outputs = { ...stored, endpoints };
   const answers = await askEndpoints(outputs);
   const usesSudo = managersAmong(nodes).some(({ connection }) => needsSudo(connection));
   const details = { services: findings.services, usesSudo };

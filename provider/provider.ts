@@ -23,6 +23,7 @@ import { type ProviderDefinition } from './protocol/definition';
 import { Progress } from './protocol/progress';
 import { type PropertyMap } from './protocol/values';
 import { schema } from './schema';
+import { ScriptResource } from './script/resource';
 import { Access } from './shared/access';
 import { withConnectionLines } from './shared/connection-encoding';
 import { WaitAbandoned } from './shared/failures';
@@ -59,6 +60,7 @@ export function provider(
     new HostKeyResource(access),
     new PreflightResource(access, power),
     new HostResource(access),
+    new ScriptResource(access),
     new EngineResource(access),
     new BackupResource(access),
     new NodeImageResource(access),

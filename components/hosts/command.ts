@@ -1,8 +1,24 @@
-import type { remote } from '@pulumi/command';
+import { remote } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
 import { shellWithin } from '../../core/hosts/script';
+import { usesOpenSsh } from '../../core/ssh/connection';
 import { asRoot, needsSudo, type RemoteCommand } from '../../core/ssh/shell';
-import { withSecrets, type ConnectionArgs, type Limits } from '../resources';
+import { Script, withSecrets, type ConnectionArgs, type Limits, type ScriptArgs } from '../resources';
+
+/** Returns the resource that runs a bash script on a machine: a command, unless its plugin can't log in there. */
+export function scriptResource(
+  name: string,
+  { triggers, ...args }: Omit<ScriptArgs, 'limits'> & { limits?: Limits } & Pick<remote.CommandArgs, 'triggers'>,
+  options: pulumi.CustomResourceOptions,
+): remote.Command | Script {
+  const { connection, script, limits } = args;
+  if ([connection, connection.proxy].some(needsOwnClient)) return new Script(name, args, options);
+  return new remote.Command(name, { ...commandOf(connection, script, limits), ...(triggers && { triggers }) }, options);
+}
+
+function needsOwnClient(connection: ConnectionArgs | undefined): boolean {
+  return connection !== undefined && (usesOpenSsh(connection) || connection.privateKeyFile !== undefined);
+}
 
 /**
  * Returns a command that runs a bash script on a machine as root. The script is passed on standard input, which has no
@@ -15,7 +31,7 @@ export function commandOf(
   script: pulumi.Input<string>,
   limits: Limits = {},
 ): remote.CommandArgs {
-  const { sudo, sudoPassword, ...connection } = withSecrets(forOtherPlugins(machine));
+  const { sudo, sudoPassword, ...connection } = withSecrets(withoutClient(forOtherPlugins(machine)));
   const shell = shellWithin(limits.installSeconds ?? 1800);
   const command = pulumi.all([sudo, connection.user, sudoPassword]).apply(([sudo, user, password]): RemoteCommand => {
     return needsSudo({ sudo, user }) ? asRoot(shell, password) : { commandLine: shell, preamble: '' };
@@ -35,4 +51,9 @@ export function commandOf(
 export function forOtherPlugins({ instanceId, ...connection }: ConnectionArgs): Omit<ConnectionArgs, 'instanceId'> {
   if (instanceId === undefined) return connection;
   return { ...connection, host: pulumi.output(connection.host).apply((host) => host || 'stopped-instance.invalid') };
+}
+
+/** Removes the settings of our own clients, which the plugin doesn't have. */
+function withoutClient({ client: _client, knownHostsFile: _file, proxy, ...rest }: ConnectionArgs): ConnectionArgs {
+  return { ...rest, ...(proxy && { proxy: withoutClient(proxy) }) };
 }

@@ -1,4 +1,3 @@
-import { remote } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
 import { MEMBERS_SUFFIX } from '../../core/failure-notes';
 import { joinScripts, type HostScript } from '../../core/hosts/script';
@@ -15,7 +14,7 @@ import {
   type ManagerEndpoint,
   type Preflight,
 } from '../resources';
-import { commandOf } from './command';
+import { scriptResource } from './command';
 import type { HostConcerns } from './plan';
 
 export interface HostArgs extends Partial<HostConcerns> {
@@ -82,10 +81,10 @@ export class Host extends pulumi.ComponentResource {
       ? joinScripts(machine, concerns)
       : pulumi.output(concerns).apply((known) => joinScripts(machine, known));
     // A new instance may have the address and the host key of the old one.
-    const triggers = connection.instanceId === undefined ? {} : { triggers: [connection.instanceId] };
-    return new remote.Command(
+    const triggers = connection.instanceId === undefined ? undefined : [connection.instanceId];
+    return scriptResource(
       name,
-      { ...commandOf(connection, script, limits), ...triggers },
+      { name: machine, connection, script, limits, triggers },
       {
         parent: this,
         deletedWith: madeBy,

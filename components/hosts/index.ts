@@ -1,4 +1,4 @@
-export { commandOf, forOtherPlugins } from './command';
+export { commandOf, forOtherPlugins, scriptResource } from './command';
 export { HostPlan, type HostSettings, type OwnSettings } from './plan';
 export * from './find-fit';
 export * from './host';

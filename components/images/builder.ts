@@ -1,7 +1,6 @@
-import { remote } from '@pulumi/command';
 import { Provider } from '@pulumi/docker/provider';
 import * as pulumi from '@pulumi/pulumi';
-import { commandOf, forOtherPlugins, joinScripts, type Host } from '../hosts';
+import { forOtherPlugins, joinScripts, scriptResource, type Host } from '../hosts';
 import { replacedWith } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
 import type { ConnectionArgs } from '../resources';
@@ -61,24 +60,33 @@ export class ImageBuilder extends pulumi.ComponentResource {
     const itself = { ...machine.connection, sudo: false, sudoPassword: undefined };
     const script = joinScripts(machine.name, [{ script: mayUseDocker }]);
     return [
-      new remote.Command(`${name}-login`, commandOf(itself, script), {
-        parent: this,
-        dependsOn: engine,
-        // Every change would run it again, and fail while the machine is stopped.
-        ...(machine.mayMove ? { ignoreChanges: ['connection', 'create', 'stdin'] } : replacedWith(machine)),
-      }),
+      scriptResource(
+        `${name}-login`,
+        { name: machine.name, connection: itself, script },
+        {
+          parent: this,
+          dependsOn: engine,
+          // Every change would run it again, and fail while the machine is stopped.
+          ...(machine.mayMove ? { ignoreChanges: ['connection', 'create', 'stdin'] } : replacedWith(machine)),
+        },
+      ),
     ];
   }
 }
 
 /** Returns the login without its keys, which would make the whole value secret. */
 function loginOf({ proxy, ...own }: ConnectionArgs): pulumi.Output<SshLogin> {
-  const proof = ({ privateKey, agentSocketPath }: Pick<ConnectionArgs, 'privateKey' | 'agentSocketPath'>) => ({
+  const proof = ({ privateKey, privateKeyFile, agentSocketPath }: ConnectionArgs) => ({
     hasKey: privateKey !== undefined,
+    privateKeyFile,
     agentSocketPath,
   });
   const { host, port, user } = proxy ?? {};
-  return pulumi.output({ ...proof(own), ...(proxy && { proxy: { ...proof(proxy), host: host ?? '', port, user } }) });
+  return pulumi.output({
+    client: own.client,
+    ...proof(own),
+    ...(proxy && { proxy: { ...proof(proxy), host: host ?? '', port, user } }),
+  });
 }
 
 /** Writes the files for `ssh`. Does nothing in a preview, which doesn't connect to machines. */

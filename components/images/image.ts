@@ -1,11 +1,10 @@
 import * as path from 'node:path';
-import { remote } from '@pulumi/command';
 import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
 import { contentTag, readContext } from '../../core/docker/build-context';
 import { messageOf } from '../../core/errors';
 import { registryOf } from '../../core/registries';
-import { commandOf, joinScripts } from '../hosts';
+import { joinScripts, scriptResource } from '../hosts';
 import { resourceName, type ComponentOptions } from '../options';
 import type { RegistryLoginArgs } from '../resources';
 import type { ImageBuilder } from './builder';
@@ -106,7 +105,7 @@ export class Image extends pulumi.ComponentResource {
         const loginVariables = { USERNAME: username ?? '', PASSWORD: password ?? '' };
         return joinScripts(machine, [{ script: pushIndex, variables: { ...variables, ...loginVariables } }]);
       });
-    const { stdout } = new remote.Command(name, commandOf(connection, script), { parent: this });
+    const { stdout } = scriptResource(name, { name: machine, connection, script }, { parent: this });
     // A command with a secret input has a secret output, but the digest isn't secret.
     return pulumi.unsecret(stdout).apply((digest) => withDigest(imageName, `@${digest.trim()}`));
   }

@@ -1,30 +1,40 @@
 /** Options that make the program `ssh` connect in the same way as the provider does. */
-import { DEFAULT_PORT, DEFAULT_USER, type Connection } from '../../core/ssh/connection';
+import { DEFAULT_PORT, DEFAULT_USER, type Connection, usesOpenSsh } from '../../core/ssh/connection';
+import {
+  asArguments,
+  destination,
+  NO_EXTRAS,
+  NO_OTHER_TRUST,
+  pathValue,
+  trustOnly,
+} from '../../core/ssh/openssh/options';
 import { quote } from '../hosts';
 
 /** How a login is authenticated: with a key, or with an agent. */
-interface Proof {
+interface Proof extends Pick<Connection, 'privateKeyFile' | 'agentSocketPath'> {
   hasKey: boolean;
-  agentSocketPath?: string;
 }
 
-export interface SshLogin extends Proof {
+export interface SshLogin extends Proof, Pick<Connection, 'client'> {
   /** Jump host. */
   proxy?: Proof & Pick<Connection, 'host' | 'port' | 'user'>;
 }
 
 /**
- * Returns options for `ssh`, without secrets: use the same key, trust only the given host key, never prompt, and ignore
- * the user's own configuration (ssh_config(5)).
+ * Returns options for `ssh`, without secrets: use the same key, trust only the given host key, and never prompt
+ * (ssh_config(5)). The user's own configuration only counts for the client `openssh`.
  * @param folder contains the files of {@link sshFiles}
  */
 export function sshOptions({ proxy, ...login }: SshLogin, folder: string): string[] {
+  const optionsOf = usesOpenSsh(login) ? withConfiguration : withoutConfiguration;
   const own = optionsOf(login, filesIn(folder).machine);
   if (!proxy) return own;
   const { host, user = DEFAULT_USER, port = DEFAULT_PORT } = proxy;
+  const place = usesOpenSsh(login)
+    ? ['-W', '[%h]:%p', ...destination(proxy)]
+    : ['-l', user, '-p', String(port), '-W', '[%h]:%p', host];
   // ProxyJump would ignore these options for the connection to the jump host.
-  const jump = ['ssh', ...optionsOf(proxy, filesIn(folder).jumpHost), '-l', user, '-p', String(port)];
-  const command = [...jump, '-W', '[%h]:%p', host].map(quote).join(' ');
+  const command = ['ssh', ...optionsOf(proxy, filesIn(folder).jumpHost), ...place].map(quote).join(' ');
   return [...own, '-o', `ProxyCommand=${command}`];
 }
 
@@ -47,19 +57,33 @@ function filesIn(folder: string): { machine: Files; jumpHost: Files } {
   return { machine: named('machine'), jumpHost: named('jump-host') };
 }
 
-function optionsOf({ hasKey, agentSocketPath }: Proof, { knownHosts, key }: Files): string[] {
-  const settings = [
-    'BatchMode=yes',
-    'StrictHostKeyChecking=yes',
-    `UserKnownHostsFile=${knownHosts}`,
-    'GlobalKnownHostsFile=/dev/null',
-    'UpdateHostKeys=no',
-    ...(hasKey ? [`IdentityFile=${key}`] : []),
+function withoutConfiguration(proof: Proof, files: Files): string[] {
+  const { agentSocketPath, privateKeyFile } = proof;
+  const options = [
+    ...commonOptions(proof, files),
     `IdentityAgent=${agentSocketPath ?? 'none'}`,
-    // Ignores the keys in the user's ~/.ssh.
-    ...(agentSocketPath === undefined ? ['IdentitiesOnly=yes'] : []),
+    // Ignores the keys in the user's ~/.ssh, and the other keys of an agent.
+    ...(agentSocketPath === undefined || privateKeyFile !== undefined ? ['IdentitiesOnly=yes'] : []),
   ];
-  return ['-F', 'none', ...settings.flatMap((setting) => ['-o', setting])];
+  return ['-F', 'none', ...asArguments(options)];
+}
+
+function withConfiguration(proof: Proof, files: Files): string[] {
+  const { hasKey, agentSocketPath, privateKeyFile } = proof;
+  return asArguments([
+    ...commonOptions(proof, files),
+    ...(agentSocketPath === undefined ? [] : [`IdentityAgent=${pathValue(agentSocketPath)}`]),
+    ...(hasKey || privateKeyFile !== undefined ? ['IdentitiesOnly=yes'] : []),
+    ...NO_OTHER_TRUST,
+    ...NO_EXTRAS,
+    // A login that the user has open was not checked against the pinned key.
+    'ControlPath=none',
+  ]);
+}
+
+function commonOptions({ hasKey, privateKeyFile }: Proof, { knownHosts, key }: Files): string[] {
+  const keyFile = hasKey ? key : privateKeyFile && pathValue(privateKeyFile);
+  return ['BatchMode=yes', ...trustOnly(knownHosts), ...(keyFile ? [`IdentityFile=${keyFile}`] : [])];
 }
 
 /** Returns the key and known_hosts files. The latter uses the pattern `*`, as it is only used for one machine. */

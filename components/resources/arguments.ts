@@ -143,6 +143,9 @@ export type NodeAvailability = 'active' | 'pause' | 'drain';
 /** What happens to node labels that were set by hand. */
 export type OtherLabels = 'remove' | 'keep';
 
+/** The program that logs in to a machine. */
+export type SshClient = 'built-in' | 'openssh';
+
 /** How to reach a machine over SSH. */
 export interface ConnectionArgs {
   /** Host name or address of the machine. */
@@ -151,6 +154,12 @@ export interface ConnectionArgs {
   port?: pulumi.Input<number>;
   /** User to log in as. Default: root. */
   user?: pulumi.Input<string>;
+  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  client?: SshClient;
+  /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
+  knownHostsFile?: pulumi.Input<string>;
+  /** Key file on this computer that is read at each login, as by `ssh -i`. For the built-in client, it only chooses a key of the agent. */
+  privateKeyFile?: pulumi.Input<string>;
   /** Private key in OpenSSH or PEM format. */
   privateKey?: pulumi.Input<string>;
   /** Passphrase of the private key. */
@@ -181,6 +190,12 @@ export interface FirstContact {
   host: pulumi.Input<string>;
   /** Port of the SSH server. Default: 22. */
   port?: pulumi.Input<number>;
+  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  client?: SshClient;
+  /** User for whom `openssh` reads its configuration. Default: the one that this names. */
+  user?: pulumi.Input<string>;
+  /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
+  knownHostsFile?: pulumi.Input<string>;
   /** Jump host through which the machine is reached. It has no jump host of its own. */
   proxy?: ConnectionArgs;
   /** How often to try to connect; -1 for no limit. Default: 10. */
@@ -193,7 +208,7 @@ export interface ManagerEndpoint {
   name: pulumi.Input<string>;
   /** Advertise address of the manager. */
   address: pulumi.Input<string>;
-  /** How to reach the manager. Without a key, password or agent, the login of the resource’s own `connection` is used. */
+  /** How to reach the manager. Without a client, key, password or agent, the login of the resource’s own `connection` is used. */
   connection: ConnectionArgs;
 }
 
@@ -378,6 +393,18 @@ export interface HostArgs {
   openSwarmPorts?: OpenSwarmPorts;
   /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
   members?: pulumi.Input<pulumi.Input<MemberHostArgs>[]>;
+}
+
+/** Inputs of the resource `Script`. */
+export interface ScriptArgs {
+  /** Name of the machine. */
+  name: pulumi.Input<string>;
+  /** How to reach the machine. */
+  connection: ConnectionArgs;
+  /** The script. It runs as root if the connection has `sudo`. */
+  script: pulumi.Input<string>;
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
+  limits?: Limits;
 }
 
 /** Inputs of the resource `Engine`. */

@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { usesOpenSsh } from '../../core/ssh/connection';
 import type { HostKeyArgs } from './arguments';
 import { withSecrets } from './connection';
 
@@ -13,8 +14,9 @@ export class HostKey extends pulumi.CustomResource {
   declare readonly fingerprint: pulumi.Output<string>;
 
   constructor(name: string, args: HostKeyArgs, options?: pulumi.CustomResourceOptions) {
-    const { host, port, proxy, dialErrorLimit } = args.connection;
-    const connection = withSecrets({ host, port, proxy, dialErrorLimit });
+    const { host, port, proxy, dialErrorLimit, client, knownHostsFile } = args.connection;
+    const user = usesOpenSsh(args.connection) ? args.connection.user : undefined;
+    const connection = withSecrets({ host, port, proxy, dialErrorLimit, client, user, knownHostsFile });
     super('swarm:index:HostKey', name, { hostKey: undefined, fingerprint: undefined, ...args, connection }, options);
   }
 }

@@ -12,5 +12,6 @@ export * from './node';
 export * from './node-image';
 export * from './preflight';
 export * from './provider';
+export * from './script';
 export * from './stack';
 export * from './static-address';

@@ -7,13 +7,14 @@ export interface ProviderArgs {
    * Login of the machines, which the state then has only once. It must be known in previews, as Pulumi doesn't call a
    * provider whose configuration is unknown. Default: each resource stores its own.
    */
-  login?: Pick<ConnectionArgs, 'privateKey' | 'privateKeyPassword'>;
+  login?: Pick<ConnectionArgs, 'client' | 'knownHostsFile' | 'privateKey' | 'privateKeyFile' | 'privateKeyPassword'>;
 }
 
 /** The provider of one swarm: its resources learn of each other through it, such as which nodes a firewall lets in. */
 export class Provider extends pulumi.ProviderResource {
   constructor(name: string, { login }: ProviderArgs = {}, options?: pulumi.ResourceOptions) {
     const secret = login && {
+      ...login,
       privateKey: login.privateKey && secretText(login.privateKey),
       privateKeyPassword: login.privateKeyPassword && secretText(login.privateKeyPassword),
     };

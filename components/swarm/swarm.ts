@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { usesOpenSsh } from '../../core/ssh/connection';
 import type { Host } from '../hosts';
 import { replacedWith, type Machine } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
@@ -124,13 +125,18 @@ export function managerEndpoints(machines: readonly { machine: Machine; role: No
     .map(({ machine: { name, address, connection } }) => ({ name, address, connection }));
 }
 
-/** Returns the machine as a value for DOCKER_HOST, `ssh://user@host[:port]`; empty while it is stopped. */
+/**
+ * Returns the machine as a value for DOCKER_HOST, `ssh://user@host[:port]`; empty while it is stopped. It leaves to the
+ * configuration of `ssh` what the connection does.
+ */
 export function dockerHost({ connection }: Pick<ManagerEndpoint, 'connection'>): pulumi.Output<string> {
-  return pulumi
-    .all([connection.user, connection.host, connection.port])
-    .apply(([user = 'root', host, port = 22]) =>
-      host === '' ? '' : `ssh://${user}@${bracketed(host)}${port === 22 ? '' : `:${port}`}`,
-    );
+  const isOpenSsh = usesOpenSsh(connection);
+  return pulumi.all([connection.user, connection.host, connection.port]).apply(([given, host, port]) => {
+    if (host === '') return '';
+    const user = given ?? (isOpenSsh ? undefined : 'root');
+    const hasPort = port !== undefined && (port !== 22 || isOpenSsh);
+    return `ssh://${user === undefined ? '' : `${user}@`}${bracketed(host)}${hasPort ? `:${port}` : ''}`;
+  });
 }
 
 /** Returns a host as it is written in URLs, with brackets around IPv6 addresses (RFC 3986). */

@@ -1,12 +1,9 @@
-import * as os from 'node:os';
 import * as path from 'node:path';
+import { expandHome, homeFolder } from '../../core/home-folder';
 import { mapValues } from '../../core/records';
 import type { EnvironmentFile } from '../schema';
 
-/** Expands `~` to the home folder. Relative paths stay relative to the project's folder. */
-export function expandHome(file: string): string {
-  return file === '~' || file.startsWith('~/') ? path.join(homeFolder(), file.slice(1)) : file;
-}
+export { expandHome };
 
 /** Expands `~` in all paths except those of SSH keys, known_hosts and agents, which messages quote as written. */
 export function withHomeFolder(environment: EnvironmentFile): EnvironmentFile {
@@ -24,10 +21,6 @@ export function withHomeFolder(environment: EnvironmentFile): EnvironmentFile {
 
 function expandEach(files: string | string[]): string | string[] {
   return Array.isArray(files) ? files.map(expandHome) : expandHome(files);
-}
-
-function homeFolder(): string {
-  return process.env.HOME ?? os.homedir();
 }
 
 /** Returns the folder for all files outside the project's folder. Same rule in lab/lib/common.sh and setup/lib.sh. */

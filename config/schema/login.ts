@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { connection } from '../../core/settings/connection';
 import { file, host, input, port, text } from './values';
 
-const { user, port: sshPort, password, agentSocketPath, sudo } = connection.properties;
+const { client, user, port: sshPort, password, agentSocketPath, sudo } = connection.properties;
 
 /** Nodes and jump hosts take the settings under `ssh` before the defaults. */
 const SHARED = 'as under `ssh`, otherwise ';
@@ -18,8 +18,9 @@ const login = (shared: Before = '') => ({
   port: port.optional().meta({ description: `${sshPort.description} Default: ${shared}${sshPort.default}.` }),
   privateKeyFile: file.optional().meta({
     description:
-      'File on this computer with the private key to log in with; `~` is the home folder. ' +
-      `Default: ${shared}~/.ssh/id_ed25519, unless a key, a password or an agent is set.`,
+      'File on this computer with the private key to log in with; `~` is the home folder. With an agent, it chooses the ' +
+      'agent’s key, and may be the .pub file. ' +
+      `Default: ${shared}~/.ssh/id_ed25519, unless a key, a password, an agent or the client \`openssh\` is set.`,
   }),
   privateKey: input(text)
     .optional()
@@ -73,12 +74,13 @@ export const jumpHost = z.strictObject({
 });
 
 export const ssh = z.strictObject({
+  client: z.enum(['built-in', 'openssh']).optional().meta({ description: client.description }),
   ...login(),
   ...privileges(),
   knownHostsFile: file.optional().meta({
     description:
-      'File with the host keys of machines that set no `hostKey`. A file that is set here has to exist. ' +
-      'Default: ~/.ssh/known_hosts.',
+      'File with the host keys of machines that set no `hostKey`. A key that it marks `@revoked` is refused. A file that is set ' +
+      'here has to exist. Default: ~/.ssh/known_hosts, or the files that the client `openssh` uses.',
   }),
   recordHostKeys: z
     .boolean()

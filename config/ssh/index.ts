@@ -1,26 +1,17 @@
 import * as path from 'node:path';
-import { isLater, knownText } from '../../components/later';
+import { knownText } from '../../components/later';
 import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
-import { readText } from '../../core/read-text';
-import type { Connection } from '../../core/ssh/connection';
-import { isLastResort } from '../../core/ssh/host-key';
+import { type Connection, DEFAULT_PORT, DEFAULT_USER, usesOpenSsh } from '../../core/ssh/connection';
 import { absentKey, isAbsentKey, publicHalf } from '../../core/ssh/private-key';
 import { cacheFolder, expandHome } from '../file/paths';
-import { usesOfficialCommandPlugin } from '../plugins';
 import type { EnvironmentFile, JumpHostEntry, Login, NodeEntry } from '../schema';
-import { KeyFiles } from './key-files';
-import { KnownHosts } from './known-hosts';
+import { HostKeys, type Place, type SshTarget } from './host-keys';
+import { choosesAgentKey, KeyFiles } from './key-files';
+
+export type { SshTarget } from './host-keys';
 
 type Ssh = EnvironmentFile['ssh'];
-type Place = ConnectionArgs & { port: number };
-
-/** A machine and how to log in to it. If the connection has no host key, the key is recorded on first contact. */
-export interface SshTarget {
-  connection: Place;
-  /** Host keys from known_hosts, the preferred one first. */
-  knownHostKeys: string[];
-}
 
 /** Login of a lab machine. Its address and host key are known once the machine exists. */
 export type LabLogin = Pick<Connection, 'user' | 'privateKey'>;
@@ -39,8 +30,7 @@ export interface NewLogin {
 export class Connections {
   private readonly keys: KeyFiles;
   private readonly otherProblems: Problem[] = [];
-  private readonly otherWarnings: Problem[] = [];
-  private knownHosts?: KnownHosts;
+  private readonly hostKeys: HostKeys;
 
   /** @param isPreview true if nothing will be changed, so that missing key files are only a warning */
   constructor(
@@ -48,14 +38,15 @@ export class Connections {
     private readonly isPreview: boolean,
   ) {
     this.keys = new KeyFiles(isPreview);
+    this.hostKeys = new HostKeys(ssh);
   }
 
   get warnings(): Problem[] {
-    return [...this.keys.warnings, ...this.otherWarnings];
+    return [...this.keys.warnings, ...this.hostKeys.warnings];
   }
 
   get problems(): Problem[] {
-    return [...this.keys.problems, ...this.otherProblems];
+    return [...this.keys.problems, ...this.otherProblems, ...this.hostKeys.problems];
   }
 
   /**
@@ -89,103 +80,61 @@ export class Connections {
     const jump = node.jumpHost ?? ssh.jumpHost;
     const place = {
       host: node.host ?? node.address ?? '',
-      port: node.port ?? ssh.port ?? 22,
-      ...this.login(node, ssh, node.name, at),
+      ...this.login({ ...node, port: node.port ?? ssh.port }, node.name, at),
       ...privileges(node, ssh),
     };
     return {
-      ...this.pinned(place, node.hostKey, node.name, at),
+      ...this.hostKeys.pinned(place, node.hostKey, node.name, at),
       ...(jump ? { jumpHost: this.jumpHost(jump, node.jumpHost ? `${at}.jumpHost` : 'ssh.jumpHost') } : {}),
     };
   }
 
   private jumpHost(jump: JumpHostEntry, at: string): SshTarget {
-    const { host, port = 22 } = jump;
-    const place = { host, port, ...this.login(jump, this.ssh, `jump host ${knownText(host) ?? ''}`.trim(), at) };
-    return this.pinned(place, jump.hostKey, 'jump host', at);
+    const { host } = jump;
+    const place = { host, ...this.login(jump, `jump host ${knownText(host) ?? ''}`.trim(), at) };
+    return this.hostKeys.pinned(place, jump.hostKey, 'jump host', at);
   }
 
   /**
-   * Adds the host key to a connection. Keys from known_hosts are pinned here only if `recordHostKeys` is off; otherwise
-   * each computer would pin a different one.
+   * Combines a node's own login with the shared one. Key, password and agent are taken from one of them, never mixed. The
+   * client `openssh` gets no defaults: its configuration has the user's own.
    */
-  private pinned(target: Place, given: Place['hostKey'], name: string, at: string): SshTarget {
-    const place = { host: knownText(target.host) ?? '<its address>', port: target.port };
-    if (given !== undefined) {
-      this.warnOfOldKey(knownText(given), `${at}.hostKey`, () => oldHostKey(name, place));
-      return { connection: { ...target, hostKey: given }, knownHostKeys: [] };
-    }
-    const file = this.ssh.knownHostsFile ?? '~/.ssh/known_hosts';
-    this.knownHosts ??= new KnownHosts(this.readKnownHosts(file));
-    const knownHostKeys = this.knownHosts.keysOf(place.host, place.port);
-    this.warnOfOldKey(knownHostKeys[0], at, () => oldHostKey(name, place, file));
-    if (this.ssh.recordHostKeys ?? true) return { connection: target, knownHostKeys };
-    const [hostKey] = knownHostKeys;
-    const message = isLater(target.host)
-      ? `${name} needs a hostKey, as its address is only known later`
-      : unknownHostKey(name, place, file);
-    if (hostKey === undefined) this.otherProblems.push({ path: at, message });
-    return { connection: { ...target, hostKey }, knownHostKeys };
-  }
-
-  private warnOfOldKey(hostKey: string | undefined, path: string, message: () => string): void {
-    if (isLastResort(hostKey) && usesOfficialCommandPlugin()) this.otherWarnings.push({ path, message: message() });
-  }
-
-  /**
-   * Reads known_hosts. Only the default file may be missing: without a file that was named, any host key would be
-   * trusted.
-   */
-  private readKnownHosts(file: string): string {
-    const read = readText(expandHome(file));
-    if ('text' in read) return read.text;
-    const isOptional = this.ssh.knownHostsFile === undefined && read.kind === 'missing';
-    const at = 'ssh.knownHostsFile';
-    if (!isOptional) this.otherProblems.push({ path: at, message: `${file}: ${read.failure}` });
-    return '';
-  }
-
-  /**
-   * Combines a node's own login with the shared one. Key, password and agent are taken from one of them, never mixed.
-   */
-  private login(own: Login, shared: Login, name: string, at: string): Omit<ConnectionArgs, 'host' | 'port'> {
+  private login(own: Login, name: string, at: string): Omit<Place, 'host'> {
+    const { ssh: shared } = this;
     const proof = provesIdentity(own) ? own : shared;
-    const file = proof.privateKeyFile ?? (provesIdentity(proof) ? undefined : '~/.ssh/id_ed25519');
-    const place = `${proof === own ? at : 'ssh'}.privateKeyFile`;
-    if (proof.privateKey !== undefined) this.keys.checkGiven(proof, name, proof === own ? at : 'ssh');
+    const proofAt = proof === own ? at : 'ssh';
+    if (proof.privateKey !== undefined) this.keys.checkGiven(proof, name, proofAt);
+    const isOpenSsh = usesOpenSsh(shared);
     return withoutUndefined({
-      user: own.user ?? shared.user ?? 'root',
-      privateKey:
-        proof.privateKey ?? (file && this.keys.read(file, name, place, newKey(file), proof.privateKeyPassword)),
+      port: own.port ?? (isOpenSsh ? undefined : DEFAULT_PORT),
+      user: own.user ?? shared.user ?? (isOpenSsh ? undefined : DEFAULT_USER),
+      client: isOpenSsh ? shared.client : undefined,
+      knownHostsFile: shared.knownHostsFile,
+      ...this.key(proof, name, `${proofAt}.privateKeyFile`),
       privateKeyPassword: proof.privateKeyPassword,
       password: proof.password,
-      agentSocketPath: proof.agentSocketPath && expandHome(proof.agentSocketPath),
+      agentSocketPath: proof.agentSocketPath && (isOpenSsh ? proof.agentSocketPath : expandHome(proof.agentSocketPath)),
     });
+  }
+
+  /** Returns the key itself; or only its file, if `ssh` or an agent has to use it. */
+  private key(proof: Login, name: string, at: string): Pick<Place, 'privateKey' | 'privateKeyFile'> {
+    const { privateKey, privateKeyPassword, agentSocketPath } = proof;
+    if (privateKey !== undefined) return { privateKey };
+    const isOpenSsh = usesOpenSsh(this.ssh);
+    const file = proof.privateKeyFile ?? (isOpenSsh || provesIdentity(proof) ? undefined : '~/.ssh/id_ed25519');
+    if (file === undefined) return {};
+    if (!isOpenSsh && !(agentSocketPath !== undefined && choosesAgentKey(file, privateKeyPassword))) {
+      return { privateKey: this.keys.read(file, name, at, newKey(file), privateKeyPassword) };
+    }
+    this.keys.checkExists(file, name, at);
+    return { privateKeyFile: file };
   }
 }
 
 function newKey(file: string): string {
   return `ssh-keygen -t ed25519 -f ${file}`;
 }
-
-function unknownHostKey(name: string, place: Connection, file: string): string {
-  return `${name} at ${place.host} has no known host key: hostKey isn't set and ${file} has no entry; add one with: ${scan(place)} >> ${file} ${COMPARE}`;
-}
-
-/** Returns a warning. It is no error because servers older than OpenSSH 8.8 still accept the key. */
-function oldHostKey(name: string, place: Connection, file?: string): string {
-  const other = `${scan(place, '-t ecdsa,ed25519 ')}${file === undefined ? '' : ` >> ${file}`}`;
-  return (
-    `only an ssh-rsa host key is known for ${name}, with which Pulumi's command plugin can't connect to OpenSSH 8.8 and ` +
-    `later; ${file === undefined ? 'set another of its keys' : 'add its other keys'}: ${other} ${COMPARE}`
-  );
-}
-
-function scan({ host, port }: Connection, options = ''): string {
-  return `ssh-keyscan ${options}${port === 22 ? '' : `-p ${port} `}${host}`;
-}
-
-const COMPARE = '(first compare the fingerprint with the one shown on the machine)';
 
 /** Returns the sudo settings of a node. The shared sudo password only applies to the shared user. */
 function privileges(own: NodeEntry, shared: Ssh): Pick<ConnectionArgs, 'sudo' | 'sudoPassword'> {

@@ -1,7 +1,8 @@
 import { commandLine } from '../../core/command-line';
 import type { Problem } from '../../core/problem';
 import { readText } from '../../core/read-text';
-import { absentKey, foreignFormat, needsPassphrase, withoutIndentation } from '../../core/ssh/private-key';
+import { USE_OPENSSH } from '../../core/ssh/dial-errors';
+import { absentKey, foreignFormat, needsPassphrase, publicKeyIn, withoutIndentation } from '../../core/ssh/private-key';
 import { expandHome } from '../file/paths';
 import type { Login } from '../schema';
 
@@ -28,6 +29,15 @@ export class KeyFiles {
     if (failed) failed.names.push(name);
     else if (!this.keys.has(file)) this.readFirst(file, name, place, fix, passphrase);
     return this.keys.get(file);
+  }
+
+  /** Checks a file that is only read at the login. */
+  checkExists(file: string, name: string, place: string): void {
+    const read = readText(expandHome(file));
+    if ('text' in read) return;
+    const names = [...(this.failures.get(`${place} ${file}`)?.names ?? []), name];
+    const what = `key file ${file}: ${read.failure}; ${commandLine('up')} needs it, so correct its path`;
+    this.failures.set(`${place} ${file}`, { path: place, names, what, isAbsent: this.isPreview });
   }
 
   /** Checks a key that is given as a text, and not as a file. @param at path of the login */
@@ -61,6 +71,14 @@ export class KeyFiles {
   }
 }
 
+/** Returns true for a key file that only an agent can use: a public key, or a private one whose passphrase isn't set. */
+export function choosesAgentKey(file: string, passphrase: unknown): boolean {
+  const read = readText(expandHome(file));
+  if (!('text' in read)) return file.endsWith('.pub');
+  if (publicKeyIn(read.text) === undefined) return false;
+  return !read.text.includes('PRIVATE KEY') || (passphrase === undefined && needsPassphrase(read.text));
+}
+
 interface Failure extends Omit<Problem, 'message'> {
   /** Nodes that use the key. */
   names: string[];
@@ -87,10 +105,13 @@ function unusableText(key: Login['privateKey'], passphrase: unknown): string | u
 function unusable(text: string, file: string, passphrase: unknown): string | undefined {
   const format = foreignFormat(text, file);
   if (format !== undefined) return format;
-  if (!text.includes('PRIVATE KEY')) return 'is not a private key; use the file name without .pub';
+  if (!text.includes('PRIVATE KEY'))
+    return `is not a private key; use the file name without .pub; for a key in an agent, also set agentSocketPath, or ${USE_OPENSSH}`;
+  if (publicKeyIn(text)?.startsWith('sk-'))
+    return `is a hardware key, which the built-in client can't use; ${USE_OPENSSH}`;
   if (passphrase !== undefined || !needsPassphrase(text)) return undefined;
   return (
-    'is protected by a passphrase; use an SSH agent instead of the file (agentSocketPath: the value of $SSH_AUTH_SOCK), ' +
-    'or set the passphrase, encrypted, as privateKeyPassword'
+    'is protected by a passphrase; let an SSH agent hold the key (agentSocketPath: the value of $SSH_AUTH_SOCK), ' +
+    `set the passphrase, encrypted, as privateKeyPassword, or ${USE_OPENSSH}`
   );
 }

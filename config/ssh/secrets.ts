@@ -25,9 +25,11 @@ export class LoginSecrets {
     return withSecrets(connection, this.mark);
   }
 
-  /** Returns the key of a marked connection, if it has one that is known in every preview. */
-  knownKeyOf({ privateKey, privateKeyPassword }: ConnectionArgs): ProviderArgs['login'] {
-    const isKnown = privateKey !== undefined && !this.later.has(privateKey) && !this.later.has(privateKeyPassword);
-    return isKnown ? { privateKey, privateKeyPassword } : undefined;
+  /** Returns the key and the client of a marked connection, if it has them and they are known in every preview. */
+  knownKeyOf(connection: ConnectionArgs): ProviderArgs['login'] {
+    const { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword } = connection;
+    if ((privateKey ?? client) === undefined) return undefined;
+    if (this.later.has(privateKey) || this.later.has(privateKeyPassword)) return undefined;
+    return { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword };
   }
 }

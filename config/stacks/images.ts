@@ -3,6 +3,7 @@ import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
 import { hasRegistry } from '../../core/registries';
+import { usesOpenSsh } from '../../core/ssh/connection';
 import { isImageReference } from '../../core/swarm/compose/image';
 import { suggest } from '../../core/swarm/compose/yaml/suggest';
 import type { NodeSettings } from '../environment';
@@ -102,8 +103,10 @@ function builderProblems(
 /** Reports logins that need a person at a terminal: image builds run the program `ssh` without one. */
 function loginProblems(node: string, connection: ConnectionArgs, at: string): Problem[] {
   const logins = [connection, ...(connection.proxy ? [connection.proxy] : [])];
-  const isUsable = ({ agentSocketPath, privateKey, privateKeyPassword }: (typeof logins)[number]): boolean =>
-    agentSocketPath !== undefined || (privateKey !== undefined && privateKeyPassword === undefined);
+  const isUsable = ({ agentSocketPath, privateKey, privateKeyPassword, password }: (typeof logins)[number]): boolean =>
+    agentSocketPath !== undefined ||
+    (privateKeyPassword === undefined &&
+      (privateKey !== undefined || (usesOpenSsh(connection) && password === undefined)));
   if (logins.every(isUsable)) return [];
   const message =
     `${node} is logged in to with a password or a key with a passphrase, which don't work for building images; use a key ` +

@@ -1,7 +1,24 @@
 /** How machines are reached. */
-import { boolean, integer, list, object, setting, text } from './definition';
+import { boolean, choice, integer, list, object, setting, text } from './definition';
+
+export const sshClient = choice('SshClient', 'The program that logs in to a machine.', 'built-in', 'openssh');
 
 const login = {
+  client: setting(
+    sshClient,
+    'What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or ' +
+      'key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in.',
+    { plain: true },
+  ),
+  knownHostsFile: setting(
+    text,
+    'File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts.',
+  ),
+  privateKeyFile: setting(
+    text,
+    'Key file on this computer that is read at each login, as by `ssh -i`. For the built-in client, it only chooses a key ' +
+      'of the agent.',
+  ),
   privateKey: setting(text, 'Private key in OpenSSH or PEM format.', { secret: true }),
   privateKeyPassword: setting(text, 'Passphrase of the private key.', { secret: true }),
 };
@@ -52,6 +69,9 @@ export const firstContact = object(
   {
     host: connection.properties.host,
     port: connection.properties.port,
+    client: login.client,
+    user: setting(text, 'User for whom `openssh` reads its configuration. Default: the one that this names.'),
+    knownHostsFile: login.knownHostsFile,
     proxy,
     dialErrorLimit: connection.properties.dialErrorLimit,
   },
@@ -66,7 +86,7 @@ export const managerEndpoint = object(
     address: setting(text, 'Advertise address of the manager.'),
     connection: setting(
       connection,
-      'How to reach the manager. Without a key, password or agent, the login of the resource’s own `connection` is used.',
+      'How to reach the manager. Without a client, key, password or agent, the login of the resource’s own `connection` is used.',
       { plain: true },
     ),
   },

@@ -4,7 +4,7 @@
  */
 import { backup, folderBackup, keep, volumeBackup } from './backup';
 import { cluster, clusterSpec } from './cluster';
-import { connection, firstContact, loginType, managerEndpoint } from './connection';
+import { connection, firstContact, loginType, managerEndpoint, sshClient } from './connection';
 import { type NamedType, type ResourceDefinition } from './definition';
 import { engine, engineSource } from './engine';
 import * as host from './host';
@@ -12,6 +12,7 @@ import { limitsType } from './limits';
 import { addressToCome, hostKey, keyPair, preflight, preflightMachine, staticAddress } from './machines';
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
 import { nodeImage } from './node-image';
+import { script } from './script';
 import { claim, composeLayer, registryLogin, serviceOverride, stack } from './stack';
 import { volumePolicy } from './volumes';
 
@@ -21,6 +22,7 @@ export const resources: Readonly<Record<string, ResourceDefinition>> = {
   HostKey: hostKey,
   Preflight: preflight,
   Host: host.host,
+  Script: script,
   Engine: engine,
   Backup: backup,
   NodeImage: nodeImage,
@@ -48,6 +50,7 @@ export const types: readonly NamedType[] = [
   nodeRole,
   nodeAvailability,
   otherLabels,
+  sshClient,
   connection,
   loginType,
   firstContact,

@@ -142,6 +142,9 @@ export type NodeAvailability = 'active' | 'pause' | 'drain';
 /** What happens to node labels that were set by hand. */
 export type OtherLabels = 'remove' | 'keep';
 
+/** The program that logs in to a machine. */
+export type SshClient = 'built-in' | 'openssh';
+
 /** How to reach a machine over SSH. */
 export interface Connection {
   /** Host name or address of the machine. */
@@ -150,6 +153,12 @@ export interface Connection {
   port?: number;
   /** User to log in as. Default: root. */
   user?: string;
+  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  client?: SshClient;
+  /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
+  knownHostsFile?: string;
+  /** Key file on this computer that is read at each login, as by `ssh -i`. For the built-in client, it only chooses a key of the agent. */
+  privateKeyFile?: string;
   /** Private key in OpenSSH or PEM format. */
   privateKey?: string;
   /** Passphrase of the private key. */
@@ -176,6 +185,12 @@ export interface Connection {
 
 /** How to log in to machines. */
 export interface Login {
+  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  client?: SshClient;
+  /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
+  knownHostsFile?: string;
+  /** Key file on this computer that is read at each login, as by `ssh -i`. For the built-in client, it only chooses a key of the agent. */
+  privateKeyFile?: string;
   /** Private key in OpenSSH or PEM format. */
   privateKey?: string;
   /** Passphrase of the private key. */
@@ -188,6 +203,12 @@ export interface FirstContact {
   host: string;
   /** Port of the SSH server. Default: 22. */
   port?: number;
+  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  client?: SshClient;
+  /** User for whom `openssh` reads its configuration. Default: the one that this names. */
+  user?: string;
+  /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
+  knownHostsFile?: string;
   /** Jump host through which the machine is reached. It has no jump host of its own. */
   proxy?: Connection;
   /** How often to try to connect; -1 for no limit. Default: 10. */
@@ -200,7 +221,7 @@ export interface ManagerEndpoint {
   name: string;
   /** Advertise address of the manager. */
   address: string;
-  /** How to reach the manager. Without a key, password or agent, the login of the resource’s own `connection` is used. */
+  /** How to reach the manager. Without a client, key, password or agent, the login of the resource’s own `connection` is used. */
   connection: Connection;
 }
 
@@ -405,6 +426,18 @@ export interface HostInputs {
   openSwarmPorts?: OpenSwarmPorts;
   /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
   members?: MemberHost[];
+}
+
+/** Inputs of the resource `Script`. */
+export interface ScriptInputs {
+  /** Name of the machine. */
+  name: string;
+  /** How to reach the machine. */
+  connection: Connection;
+  /** The script. It runs as root if the connection has `sudo`. */
+  script: string;
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
+  limits?: Limits;
 }
 
 /** Inputs of the resource `Engine`. */

@@ -1,15 +1,29 @@
 /** Explains why an SSH connection failed, with a fix for each cause. */
-import { messageOf, StepError, type FailureParts } from '../errors';
-import { type Authentication, CredentialsError } from './authentication';
-import { isConnectFailure, isNotStarted } from './channel';
-import { addressOf, type Connection, DEFAULT_PER_DIAL_TIMEOUT, DEFAULT_PORT } from './connection';
-import { fingerprint } from './host-key';
+import { type FailureKind, type FailureParts, messageOf, StepError } from '../errors';
+import { addressOf, type Connection, DEFAULT_PER_DIAL_TIMEOUT, DEFAULT_PORT, usesOpenSsh } from './connection';
+import { fingerprint, type HostKey, parseHostKey } from './host-key';
+import { isConnectFailure, isNotStarted, isProhibited } from './link';
+import { type RevokedKey } from './local-files';
 import { TimeLimitError } from './time-limit';
 
-/** The machine refused every login method. */
-export class LoginError extends Error {
-  constructor(authentication: Authentication, reason?: string) {
-    super(authentication.describe() + (reason ? `: ${reason}` : ''));
+/** The line that switches to this computer's `ssh`. */
+export const USE_OPENSSH = 'set `client: openssh` under `ssh`';
+
+/** The machine refused every login method of the built-in client. */
+export class LoginError extends Error {}
+
+/** The private key or its passphrase can't be used. Nothing was sent to the machine. */
+export class CredentialsError extends Error {}
+
+/** A failure of this computer's `ssh`, in its own words. */
+export class OpenSshError extends Error {
+  constructor(
+    readonly kind: FailureKind,
+    cause: string,
+    readonly fix?: string,
+    readonly isTransient = false,
+  ) {
+    super(cause);
   }
 }
 
@@ -23,11 +37,22 @@ export class HostKeyError extends Error {
   }
 }
 
-/** The pinned host key can't be parsed. */
-export class PinnedKeyError extends Error {
-  constructor() {
-    super('hostKey is not a public key in the format of ssh-keyscan, `ssh-ed25519 AAAA…`');
-  }
+class RevokedKeyError extends Error {}
+
+/** Returns the error for a host key that is revoked; undefined for any other. */
+export function revocationOf(key: Buffer, revoked: readonly RevokedKey[]): Error | undefined {
+  const found = revoked.find(({ blob }) => blob.equals(key));
+  return found && new RevokedKeyError(`its host key ${fingerprint(key)} is marked @revoked in ${found.file}`);
+}
+
+class PinnedKeyError extends Error {}
+
+/** @throws an error for {@link connectionFailure} if the key can't be parsed */
+export function pinnedKey({ hostKey }: Connection): HostKey | undefined {
+  if (hostKey === undefined) return undefined;
+  const key = parseHostKey(hostKey);
+  if (!key) throw new PinnedKeyError('hostKey is not a public key in the format of ssh-keyscan, `ssh-ed25519 AAAA…`');
+  return key;
 }
 
 /** Error codes of the operating system that can occur while a machine boots. */
@@ -45,6 +70,7 @@ const TRANSIENT_CODES = [
 /** Returns true if a retry may succeed without anybody changing anything. */
 export function isTransient(error: unknown): boolean {
   if (error instanceof TimeLimitError) return true;
+  if (error instanceof OpenSshError) return error.isTransient;
   const { code } = error as { code?: unknown };
   if (isConnectFailure(error) || isNotStarted(error)) return true;
   return (typeof code === 'string' && TRANSIENT_CODES.includes(code)) || isClosedBeforeLogin(error);
@@ -78,7 +104,13 @@ type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'kind'>;
 
 function explain(connection: Connection, error: unknown, tries: number): Explanation {
   const cause = messageOf(error);
-  const user = connection.user ?? 'root';
+  if (error instanceof OpenSshError) {
+    return { kind: error.kind, cause: tries > 1 ? `${cause} (${tries} tries)` : cause, fix: error.fix };
+  }
+  if (error instanceof RevokedKeyError) {
+    const fix = 'give the machine new host keys, and set one as its hostKey; until then, anybody may pose as it';
+    return { kind: 'host-key', cause, fix };
+  }
   if (error instanceof PinnedKeyError) {
     return { kind: 'host-key', cause, fix: `copy it from the output of \`ssh-keyscan ${connection.host}\`` };
   }
@@ -89,6 +121,19 @@ function explain(connection: Connection, error: unknown, tries: number): Explana
       fix: 'if the machine was reinstalled, set hostKey to its new key, or record it again: pulumi up --replace with the URN of its HostKey; otherwise this may be an attack, or the address belongs to another machine',
     };
   }
+  if (usesOpenSsh(connection)) {
+    const fix = `check that the machine is running, and that \`ssh ${connection.host}\` works without waiting for anything`;
+    const isSilent = error instanceof TimeLimitError;
+    return { kind: 'unreachable', cause: isSilent ? unreachable(connection, error, tries).cause : cause, fix };
+  }
+  const { fix, ...parts } = refused(connection, error) ?? unreachable(connection, error, tries);
+  const other = `if \`ssh ${connection.host}\` works, ${USE_OPENSSH}`;
+  return { ...parts, fix: fix === undefined ? other : `${fix}; ${other}` };
+}
+
+/** Explains failures of the built-in client at a machine that answers. */
+function refused({ user = 'root', host }: Connection, error: unknown): Explanation | undefined {
+  const cause = messageOf(error);
   if (error instanceof CredentialsError) {
     return {
       kind: 'credentials',
@@ -97,13 +142,20 @@ function explain(connection: Connection, error: unknown, tries: number): Explana
     };
   }
   if (error instanceof LoginError) {
-    return {
-      kind: 'login',
-      cause,
-      fix: `check that \`ssh ${user}@${connection.host}\` works with the same key: its public half must be in ~${user}/.ssh/authorized_keys on the machine`,
-    };
+    const fix = cause.includes('Too many authentication failures')
+      ? 'the agent has too many keys: choose one by its .pub file as privateKeyFile'
+      : `the public half of the key must be in ~${user}/.ssh/authorized_keys on the machine: the built-in client uses no certificates, hardware keys or ~/.ssh/config`;
+    return { kind: 'login', cause, fix };
   }
-  return unreachable(connection, error, tries);
+  if (cause.startsWith('Handshake failed: no matching')) {
+    const fix = cause.includes('key exchange')
+      ? "add curve25519-sha256 to KexAlgorithms in the machine's sshd_config"
+      : undefined;
+    return { kind: 'login', cause: `the built-in client lacks the algorithms that ${host} asks for (${cause})`, fix };
+  }
+  if (!isProhibited(error)) return undefined;
+  const fix = 'allow that with AllowTcpForwarding and PermitOpen in the sshd_config of the jump host';
+  return { kind: 'login', cause: `the jump host doesn't forward connections to ${host}`, fix };
 }
 
 function unreachable(connection: Connection, error: unknown, tries: number): Explanation {

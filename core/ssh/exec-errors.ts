@@ -1,10 +1,25 @@
+/** Explains to the user why a command failed. */
 import { type FailureParts, messageOf } from '../errors';
-import { isNotStarted, SessionRefusedError, UnfinishedError } from './channel';
-import { addressOf, type Connection } from './connection';
+import { type ExecResult, NotRunError, UnfinishedError } from './channel';
+import { addressOf, type Connection, DEFAULT_USER } from './connection';
+import { isNotStarted } from './link';
+import { lastLines } from './output';
+import { SessionRefusedError } from './sessions';
+import { needsSudo } from './shell';
+import { sudoFix } from './sudo-refusals';
 import { TimeLimitError } from './time-limit';
 
+type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'kind'>;
+
+/** Explains the exit code of a command. */
+export function explainExit(result: ExecResult, { user = DEFAULT_USER }: Connection): Explanation {
+  const ending = result.signal ? `ended by ${result.signal}` : `exit code ${result.code}`;
+  const output = lastLines(result.stderr) || lastLines(result.stdout);
+  return { cause: output ? `${output} (${ending})` : ending, fix: sudoFix(result.stderr, user) };
+}
+
 /**
- * Explains to the user why a command could not be run to its end.
+ * Explains why a command could not be run to its end.
  * @param isLost whether the connection to the machine has been lost
  */
 export function explainFailure(
@@ -12,8 +27,9 @@ export function explainFailure(
   signal: AbortSignal | undefined,
   isLost: boolean,
   connection: Connection,
-): Pick<FailureParts, 'cause' | 'fix' | 'kind'> {
+): Explanation {
   if (signal?.aborted) return { kind: 'cancelled', cause: messageOf(error) };
+  if (error instanceof NotRunError) return explainNotRun(error.result, connection);
   if (error instanceof TimeLimitError) {
     return {
       kind: 'time-limit',
@@ -29,7 +45,20 @@ export function explainFailure(
     };
   }
   if (error instanceof SessionRefusedError) {
-    return { cause: messageOf(error), fix: "raise MaxSessions in the machine's sshd_config" };
+    return { kind: 'login', cause: messageOf(error), fix: "raise MaxSessions in the machine's sshd_config" };
   }
   return { cause: messageOf(error) };
+}
+
+function explainNotRun(result: ExecResult, connection: Connection): Explanation {
+  const { cause, fix } = explainExit(result, connection);
+  if (fix !== undefined) return { kind: 'login', cause, fix };
+  const { user = DEFAULT_USER } = connection;
+  const checks = [
+    `the login shell of user ${user}`,
+    'ForceCommand in sshd_config',
+    '`command=` in authorized_keys',
+    ...(needsSudo(connection) ? ['the rules of sudo'] : []),
+  ];
+  return { kind: 'login', cause: `the login runs no commands: ${cause}`, fix: `check ${checks.join(', ')}` };
 }

@@ -27,7 +27,7 @@ const ALGORITHMS = [
 ];
 
 /** Returns the signature algorithms for a type of key; RSA has three (RFC 8332). */
-function algorithmsFor(type: string): string[] {
+export function algorithmsFor(type: string): string[] {
   return type === 'ssh-rsa' ? ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa'] : [type];
 }
 
@@ -63,9 +63,12 @@ export function isLastResort(hostKey: string | undefined): boolean {
   return hostKey?.startsWith('ssh-rsa ') ?? false;
 }
 
-/** Returns the algorithms to offer to a machine whose key isn't known yet. */
-export function firstContactAlgorithms(): string[] {
-  return KEY_TYPES.flatMap(algorithmsFor);
+/**
+ * Returns the algorithms to offer to a machine whose key isn't known yet.
+ * @param isLikeSsh true for the order of ssh, so that the machine shows the same key as to that
+ */
+export function firstContactAlgorithms(isLikeSsh: boolean): string[] {
+  return isLikeSsh ? ALGORITHMS : KEY_TYPES.flatMap(algorithmsFor);
 }
 
 /**

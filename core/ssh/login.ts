@@ -1,8 +1,17 @@
 /** Compares and copies the credentials of connections. */
 
-const LOGIN = ['privateKey', 'privateKeyPassword', 'agentSocketPath', 'password', 'sudoPassword'] as const;
+const LOGIN = [
+  'client',
+  'knownHostsFile',
+  'privateKey',
+  'privateKeyFile',
+  'privateKeyPassword',
+  'agentSocketPath',
+  'password',
+  'sudoPassword',
+] as const;
 
-/** The credentials of a connection, which may be Pulumi outputs. */
+/** The credentials of a connection and the client that presents them. They may be Pulumi outputs. */
 type Login = Partial<Record<(typeof LOGIN)[number], unknown>>;
 
 /** Returns true if both connections have the same credentials. False if they have none. */

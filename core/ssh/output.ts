@@ -3,6 +3,8 @@ import { StringDecoder } from 'node:string_decoder';
 
 /** A longer line is passed on in parts, so that output without line breaks can't fill the memory. */
 const LONGEST_LINE = 64 * 1024;
+/** How much of a failed command's output is shown in the error message. */
+const SHOWN = { lines: 3, characters: 500 };
 
 /** Keeps the last bytes of a stream, and calls back for every complete line. */
 export class Output {
@@ -49,4 +51,14 @@ export class Output {
       this.line = '';
     }
   }
+}
+
+/** Returns the end of a command's output, shortened for a message. */
+export function lastLines(text: string): string {
+  const lines = text.split('\n').map((line) => line.trim());
+  return lines
+    .filter((line) => line !== '')
+    .slice(-SHOWN.lines)
+    .join('; ')
+    .slice(-SHOWN.characters);
 }

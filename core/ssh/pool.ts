@@ -2,12 +2,16 @@
 import { createHash } from 'node:crypto';
 import { messageOf, StepError } from '../errors';
 import { isRecord } from '../records';
-import { type Connection, DEFAULT_PORT } from './connection';
-import { dial, type DialOptions } from './dial';
-import { readHostKey } from './first-contact';
+import { builtIn } from './built-in';
+import { type Connection, usesOpenSsh } from './connection';
 import { type HostKey } from './host-key';
+import { type Attempt, type Link, type SshClient } from './link';
+import { openSsh } from './openssh';
+import { type GetOptions, withRetries } from './retries';
 import { SshConnection } from './session';
 import { untilAborted } from './time-limit';
+
+export type { GetOptions } from './retries';
 
 /** With two missed answers, a dead machine is noticed after 30 s. */
 const DEFAULT_KEEPALIVE_SECONDS = 10;
@@ -18,12 +22,6 @@ export interface PoolOptions {
    * 10.
    */
   keepaliveSeconds?: number;
-}
-
-export interface GetOptions {
-  signal?: AbortSignal;
-  /** Called with a message for the user before each retry. */
-  onRetry?: (message: string) => void;
 }
 
 /** A connection that is open or being opened, and the callers that wait for it. */
@@ -77,8 +75,7 @@ export class ConnectionPool {
    * @throws StepError with the cause
    */
   async hostKeyOf(machine: string, connection: Connection, options: GetOptions = {}, known?: HostKey): Promise<Buffer> {
-    const openTransport = await this.transportTo(machine, connection, options);
-    return readHostKey(machine, connection, { ...options, openTransport }, known);
+    return this.dial(machine, connection, options, (client, attempt) => client.readHostKey(connection, attempt, known));
   }
 
   /** Closes all connections and ends all attempts. */
@@ -133,26 +130,31 @@ export class ConnectionPool {
     signal: AbortSignal,
     onRetry: (message: string) => void,
   ): Promise<SshConnection> {
-    const { keepaliveSeconds } = this;
-    const openTransport = await this.transportTo(machine, connection, { signal, onRetry });
-    const client = await dial(machine, connection, { signal, onRetry, keepaliveSeconds, openTransport });
-    return new SshConnection(machine, connection, client);
+    const logIn = (options: GetOptions): Promise<Link> =>
+      this.dial(machine, connection, options, (client, attempt) => client.logIn(connection, attempt));
+    return new SshConnection(machine, connection, await logIn({ signal, onRetry }), (again) =>
+      logIn({ signal: again }),
+    );
   }
 
-  /**
-   * Opens a connection through the jump host. Connects to the jump host first, so that its errors are reported as its
-   * own.
-   */
-  private async transportTo(
+  /** Makes attempts with the client of a connection. Logs in to its jump host first, so that errors there are its own. */
+  private async dial<T>(
     machine: string,
     connection: Connection,
     options: GetOptions,
-  ): Promise<DialOptions['openTransport']> {
-    const { host, port = DEFAULT_PORT, proxy } = connection;
-    if (!proxy) return undefined;
-    await this.jumpHost(machine, proxy, options);
-    // Gets the connection again for each attempt, because it may have been lost.
-    return async (signal) => (await this.jumpHost(machine, proxy, { ...options, signal })).openTcp(host, port, signal);
+    work: (client: SshClient, attempt: Attempt) => Promise<T>,
+  ): Promise<T> {
+    const isOpenSsh = usesOpenSsh(connection);
+    // ssh can only go through a login of its own kind.
+    const proxy = connection.proxy && { ...connection.proxy, ...(isOpenSsh && { client: connection.client }) };
+    if (proxy) await this.jumpHost(machine, proxy, options);
+    const { keepaliveSeconds } = this;
+    const onMessage = (message: string): void => options.onRetry?.(`${machine}: ${message}`);
+    return withRetries(machine, connection, options, async (signal) => {
+      // Gets the connection again for each attempt, because it may have been lost.
+      const jumpHost = proxy && (await this.jumpHost(machine, proxy, { ...options, signal })).link;
+      return work(isOpenSsh ? openSsh : builtIn, { signal, keepaliveSeconds, jumpHost, onMessage });
+    });
   }
 
   /** Connects to a jump host, shared by all machines behind it. Its errors name the machine that needs it. */

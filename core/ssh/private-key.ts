@@ -1,3 +1,5 @@
+import { Fields } from './fields';
+
 /**
  * Returns the public half of a private key as in authorized_keys, `ssh-ed25519 AAAA…`. It isn't encrypted, so no
  * passphrase is needed.
@@ -11,12 +13,17 @@ export function publicHalf(privateKey: string): string | undefined {
     const fields = new Fields(content);
     // Skips cipher, key derivation function and its options.
     for (let field = 0; field < 3; field++) fields.next();
-    fields.skipNumber(); // Number of keys: always 1.
+    fields.number(); // Number of keys: always 1.
     const key = fields.next();
     return `${key.toString('latin1', 4, 4 + key.readUInt32BE(0))} ${key.toString('base64')}`;
   } catch {
     return undefined;
   }
+}
+
+/** Returns the public key, `ssh-ed25519 AAAA…`, of a .pub file or of a private key in OpenSSH format. */
+export function publicKeyIn(text: string): string | undefined {
+  return /^(?:ssh|ecdsa|sk)-\S+ AAAA\S+/.exec(text)?.[0] ?? publicHalf(text);
 }
 
 /** Returns true if the private key is encrypted. */
@@ -68,22 +75,4 @@ function contentOf(privateKey: string): Buffer | undefined {
   const [, body = ''] = /-----BEGIN OPENSSH PRIVATE KEY-----([^-]*)-----END/.exec(privateKey) ?? [];
   const content = Buffer.from(body, 'base64');
   return content.subarray(0, MAGIC.length).equals(MAGIC) ? content.subarray(MAGIC.length) : undefined;
-}
-
-/** Reads fields, each of which starts with its length. @throws RangeError if the content is truncated */
-class Fields {
-  private at = 0;
-
-  constructor(private readonly content: Buffer) {}
-
-  next(): Buffer {
-    const start = this.at + 4;
-    this.at = start + this.content.readUInt32BE(this.at);
-    if (this.at > this.content.length) throw new RangeError('cut off');
-    return this.content.subarray(start, this.at);
-  }
-
-  skipNumber(): void {
-    this.at += 4;
-  }
 }

@@ -1,46 +1,33 @@
 /** Runs commands and opens sockets on a machine over SSH. */
 import { type Duplex } from 'node:stream';
-import { type Client } from 'ssh2';
 import { StepError } from '../errors';
-import { type Connection, DEFAULT_USER } from './connection';
+import { collect, type ExecResult, NotRunError, type OutputOptions, toStream } from './channel';
+import { type Connection } from './connection';
+import { explainExit, explainFailure } from './exec-errors';
+import { forward, hangUp, isConnectFailure, isNotStarted, isRefused, type Link } from './link';
+import { lastLines } from './output';
+import { explainClosedSocket, relayCommand } from './relay';
+import { Sessions } from './sessions';
 import {
-  collect,
-  type ExecResult,
-  explainExit,
-  hangUp,
-  isConnectFailure,
-  isNotStarted,
-  isProhibited,
-  type OutputOptions,
-  toStream,
-} from './channel';
-import { Channels } from './channels';
-import { explainFailure } from './exec-errors';
-import {
-  asRoot,
+  CHECK_SUDO_PASSWORD,
+  type CommandOptions,
   fileWriter,
   needsSudo,
-  CHECK_SUDO_PASSWORD,
-  quote,
-  type RemoteCommand,
-  withEnvironment,
+  type MarkedCommand,
+  remoteCommand,
 } from './shell';
+import { sudoFix } from './sudo-refusals';
 import { whenAborted, within } from './time-limit';
 
 const DEFAULT_TIMEOUT_SECONDS = 600;
-/** Time limit for opening a forwarded socket. */
-const OPEN_SECONDS = 15;
-const CLOSE_SECONDS = 1;
-/** Time limit for checking sudo's password; sudo answers a wrong one after some seconds. */
-const PROOF_SECONDS = 60;
+/** Time limit for opening a socket or starting a stream, or for checking sudo's password. sudo is slow on a busy machine. */
+const START_SECONDS = 60;
 
-export interface ExecOptions extends OutputOptions {
+export interface ExecOptions extends OutputOptions, Pick<CommandOptions, 'env' | 'loginShell'> {
   /** What the command does, for messages: `installing Docker`. */
   step?: string;
   /** Standard input of the command; empty by default. Pass secrets here. */
   stdin?: string | Buffer;
-  /** Environment variables. Sent over standard input, so that the machine's process list doesn't show their values. */
-  env?: Record<string, string>;
   /** Ends the wait at once when aborted. */
   signal?: AbortSignal;
   /** Default 600; Infinity for no limit. */
@@ -53,23 +40,26 @@ export interface ExecOptions extends OutputOptions {
 export class SshConnection {
   /** True if each connection to a socket starts a process on the machine; see {@link openUnixSocket}. */
   relaysSockets: boolean;
-  private readonly channels: Channels;
+  private readonly connection: Connection;
+  private readonly sessions: Sessions;
   private readonly whenLost: (() => void)[] = [];
   private lost = false;
+  private hasForwarded = false;
   private sudoCheck: Promise<void> | undefined;
 
-  /** @param client an ssh2 client that is logged in */
+  /** @param logInAgain for more sessions than sshd allows one login */
   constructor(
     readonly machine: string,
-    private readonly connection: Connection,
-    private readonly client: Client,
+    connection: Connection,
+    readonly link: Link,
+    logInAgain: (signal: AbortSignal) => Promise<Link>,
   ) {
-    this.channels = new Channels(client);
-    this.relaysSockets = needsSudo(connection);
-    const onLost = (): void => {
+    this.connection = { ...connection, user: link.user };
+    this.sessions = new Sessions(link, logInAgain);
+    this.relaysSockets = needsSudo(this.connection);
+    link.onceLost(() => {
       this.markLost();
-    };
-    client.once('end', onLost).once('close', onLost);
+    });
   }
 
   /** Calls back when the connection has closed, at once if it already has. */
@@ -79,15 +69,24 @@ export class SshConnection {
   }
 
   /**
-   * Runs a command with the user's login shell, or as root if the connection has `sudo`. If the signal or the time
+   * Runs a command with `sh`, as root if the connection has `sudo`. If the signal or the time
    * limit ends the wait, the session is closed, and the command fails when it next writes.
    * @throws StepError if the command could not be run to its end; a non-zero exit code is a result, not an error
    */
   async exec(command: string, options: ExecOptions = {}): Promise<ExecResult> {
     return this.withinLimits(options, async (signal) => {
-      const inner = withEnvironment(command, options.env ?? {}, Boolean(options.stdin?.length));
-      const { commandLine, preamble } = await this.withSudo(inner.commandLine);
-      return this.execute({ commandLine, preamble: preamble + inner.preamble }, options, signal);
+      const { env, loginShell, stdin } = options;
+      const remote = remoteCommand(command, {
+        env,
+        loginShell,
+        hasInput: Boolean(stdin?.length),
+        sudo: await this.sudo(),
+      });
+      return this.execute(remote, options, signal).catch((error: unknown) => {
+        // A shell runs nothing of a line with a syntax error.
+        if (loginShell && error instanceof NotRunError && !sudoFix(error.result.stderr, '')) return error.result;
+        throw error;
+      });
     });
   }
 
@@ -122,99 +121,106 @@ export class SshConnection {
    * throws its error output.
    */
   async converse(step: string, command: string, signal?: AbortSignal): Promise<Duplex> {
-    return this.withinLimits({ signal, step, timeoutSeconds: OPEN_SECONDS }, (limit) => this.relay(command, limit));
+    return this.withinLimits({ signal, step, timeoutSeconds: START_SECONDS }, (limit) => this.stream(command, limit));
   }
 
   /**
-   * Opens a connection to a Unix socket of the machine. Uses `docker system dial-stdio` if the user may not open the
-   * socket (sudo), or if sshd forbids forwarding.
+   * Opens a connection to Docker's socket. Uses `docker system dial-stdio` if the user may not open the socket (sudo), or
+   * if sshd doesn't forward it. sshd answers the same if nothing listens there.
    */
-  async openUnixSocket(path: string, signal?: AbortSignal): Promise<Duplex> {
-    const options = { signal, step: `connecting to ${path}`, timeoutSeconds: OPEN_SECONDS };
-    const relay = `docker --host ${quote(`unix://${path}`)} system dial-stdio`;
-    return this.withinLimits(options, async (limit) => {
-      if (this.relaysSockets) return this.relay(relay, limit);
+  async openUnixSocket(socketPath: string, signal?: AbortSignal): Promise<Duplex> {
+    const step = `connecting to ${socketPath}`;
+    const { machine, link } = this;
+    const closedSocket = (result: Pick<ExecResult, 'code' | 'stderr'>): Error | undefined => {
+      const explanation = explainClosedSocket(socketPath, link.user, result);
+      return explanation && new StepError({ machine, step, ...explanation });
+    };
+    return this.withinLimits({ signal, step, timeoutSeconds: START_SECONDS }, async (limit) => {
+      if (needsSudo(this.connection)) return this.stream(relayCommand(socketPath), limit, closedSocket);
       try {
-        return await this.channels.unixSocket(path, limit);
+        const channel = await forward(link, { socketPath }, limit);
+        [this.hasForwarded, this.relaysSockets] = [true, false];
+        return channel;
       } catch (error) {
-        if (isConnectFailure(error)) throw this.closedSocket(path, options.step);
-        if (!isProhibited(error)) throw error;
+        if (!isRefused(error)) throw error;
+        if (this.hasForwarded && isConnectFailure(error)) {
+          throw new StepError({ machine, step, kind: 'unreachable', cause: `no process listens at ${socketPath}` });
+        }
         this.relaysSockets = true;
-        return this.relay(relay, limit);
+        return this.stream(relayCommand(socketPath), limit, closedSocket);
       }
     });
   }
 
-  private async relay(command: string, signal: AbortSignal): Promise<Duplex> {
-    const { commandLine, preamble } = await this.withSudo(`exec ${command}`);
-    return this.channels.session(commandLine, signal, (channel) => {
-      if (preamble) channel.write(preamble);
-      return toStream(channel);
-    });
-  }
-
-  /**
-   * Opens a TCP connection from the machine to another one.
-   * @throws the error of ssh2, because the caller decides whether to retry
-   */
-  async openTcp(host: string, port: number, signal?: AbortSignal): Promise<Duplex> {
-    try {
-      return await this.channels.tcp(host, port, signal);
-    } catch (error) {
-      this.markIfLost(error);
-      throw error;
-    }
-  }
-
   /** Closes the connection and everything that uses it. */
   async close(): Promise<void> {
-    if (this.lost) return;
-    const ended = new Promise<void>((resolve) => {
-      this.onceClosed(resolve);
-    });
-    this.client.end();
-    await within({ seconds: CLOSE_SECONDS }, () => ended).catch(() => this.client.destroy());
+    await Promise.all([this.sessions.close(), this.link.close()]);
   }
 
-  private execute(remote: RemoteCommand, options: ExecOptions, signal: AbortSignal): Promise<ExecResult> {
-    return this.channels.session(remote.commandLine, signal, (channel) => {
+  private execute(remote: MarkedCommand, options: ExecOptions, signal: AbortSignal): Promise<ExecResult> {
+    return this.sessions.open('command', remote.commandLine, signal, (channel) => {
       whenAborted(signal, () => {
         hangUp(channel);
       });
-      const result = collect(channel, options, signal);
-      if (remote.preamble) channel.write(remote.preamble);
-      channel.end(options.stdin);
+      const sendInput = (): void => {
+        if (remote.preamble) channel.write(remote.preamble);
+        channel.end(options.stdin);
+      };
+      const result = collect(channel, options, signal, remote.passwordLine === undefined ? undefined : sendInput);
+      if (remote.passwordLine === undefined) sendInput();
+      else channel.write(remote.passwordLine);
       return result;
     });
   }
 
-  /** Wraps the command in sudo if necessary. @throws StepError if sudo refuses the password */
-  private async withSudo(commandLine: string): Promise<RemoteCommand> {
-    if (!needsSudo(this.connection)) return { commandLine, preamble: '' };
-    const { sudoPassword } = this.connection;
-    if (sudoPassword !== undefined) await (this.sudoCheck ??= this.checkSudoPassword(sudoPassword));
-    return asRoot(commandLine, sudoPassword);
+  /** @param explain returns a better error for a failure of the command than its error output */
+  private async stream(
+    command: string,
+    signal: AbortSignal,
+    explain?: (result: ExecResult) => Error | undefined,
+  ): Promise<Duplex> {
+    const { commandLine, passwordLine, preamble } = remoteCommand(`exec ${command}`, { sudo: await this.sudo() });
+    const failureOf = (result?: ExecResult): Error =>
+      (result && explain?.(result)) ?? new Error(lastLines(result?.stderr ?? '') || 'the machine closed the session');
+    return this.sessions.open('stream', commandLine, signal, async (channel) => {
+      whenAborted(signal, () => {
+        hangUp(channel);
+      });
+      if (passwordLine !== undefined) channel.write(passwordLine);
+      const stream = await toStream(channel, failureOf);
+      if (preamble) channel.write(preamble);
+      return stream;
+    });
+  }
+
+  /** Returns how commands become root; undefined if they don't. @throws StepError if sudo refuses the password */
+  private async sudo(): Promise<CommandOptions['sudo']> {
+    if (!needsSudo(this.connection)) return undefined;
+    const { sudoPassword: password } = this.connection;
+    if (password !== undefined) await (this.sudoCheck ??= this.checkSudoPassword(password));
+    return { password };
   }
 
   /**
    * Checks the password separately, and only once per connection: some machines lock users out after wrong passwords.
    */
   private async checkSudoPassword(password: string): Promise<void> {
-    const options = { stdin: `${password}\n`, step: 'becoming root by sudo', timeoutSeconds: PROOF_SECONDS };
-    const remote = { commandLine: CHECK_SUDO_PASSWORD, preamble: '' };
+    const step = 'becoming root by sudo';
+    const options = { stdin: `${password}\n`, step, timeoutSeconds: START_SECONDS };
+    const remote = remoteCommand(CHECK_SUDO_PASSWORD);
     const result = await this.withinLimits(options, (signal) => this.execute(remote, options, signal));
     if (result.code === 0) return;
-    throw new StepError({ machine: this.machine, step: options.step, ...explainExit(result, this.connection) });
-  }
-
-  /** Marks the connection as lost before ssh2 emits its events, so that a retry gets a new one. */
-  private markIfLost(error: unknown): void {
-    if (isNotStarted(error)) this.markLost();
+    const { cause, fix = `check that user ${this.link.user} can run \`sudo -v\`` } = explainExit(
+      result,
+      this.connection,
+    );
+    throw new StepError({ machine: this.machine, step, kind: 'login', cause, fix });
   }
 
   private markLost(): void {
     if (this.lost) return;
     this.lost = true;
+    void this.sessions.close();
     for (const callback of this.whenLost) callback();
   }
 
@@ -225,15 +231,10 @@ export class SshConnection {
       return await within({ signal: options.signal, seconds }, work);
     } catch (error) {
       if (error instanceof StepError) throw error;
-      this.markIfLost(error);
+      // ssh2 emits its events later, and a retry must get a new connection.
+      if (isNotStarted(error)) this.markLost();
       const parts = { machine: this.machine, step: options.step ?? 'running a command' };
       throw new StepError({ ...parts, ...explainFailure(error, options.signal, this.lost, this.connection) });
     }
-  }
-
-  private closedSocket(path: string, step: string): StepError {
-    const user = this.connection.user ?? DEFAULT_USER;
-    const cause = `no process listens at ${path}, or user ${user} may not open it`;
-    return new StepError({ machine: this.machine, step, kind: 'unreachable', cause });
   }
 }

@@ -1,6 +1,7 @@
 /** Builds command lines for a remote POSIX shell. */
 import { randomBytes } from 'node:crypto';
-import { type Connection } from './connection';
+import { type Connection, DEFAULT_USER, usesOpenSsh } from './connection';
+import { MARKER } from './greeting';
 
 /** Quotes a word for a POSIX shell. */
 export function quote(word: string): string {
@@ -14,26 +15,61 @@ export interface RemoteCommand {
   preamble: string;
 }
 
+export interface CommandOptions {
+  /** Environment variables. Sent over standard input, so that the machine's process list doesn't show their values. */
+  env?: Record<string, string>;
+  /** True if the command has standard input of its own, which follows the preamble. */
+  hasInput?: boolean;
+  /** True to run a user's command with that user's login shell, as ssh does. Default, and with sudo: `sh`. */
+  loginShell?: boolean;
+  /** Set to run the command as root. Check a password with {@link CHECK_SUDO_PASSWORD} first. */
+  sudo?: { password?: string };
+}
+
+export interface MarkedCommand extends RemoteCommand {
+  /** The line for sudo. All other input has to wait for the MARKER: sudo-rs 0.2.5 swallows what arrives with this line. */
+  passwordLine?: string;
+}
+
 /**
- * Adds environment variables to a command. Their values are sent over standard input, because every user of the machine
- * can read command lines, and sshd only accepts SSH `env` requests for the names in AcceptEnv.
- * @param hasInput true if the command has standard input of its own, which follows the preamble
- * @throws Error if a name is invalid or a value contains NUL; the message doesn't quote the value
+ * Returns what sshd gets to run a command. The command prints the MARKER first.
+ * @throws Error if a name in `env` is invalid or a value contains NUL; the message doesn't quote the value
  */
-export function withEnvironment(
-  command: string,
-  environment: Record<string, string>,
-  hasInput: boolean,
-): RemoteCommand {
-  const variables = Object.entries(environment);
-  if (variables.length === 0) return { commandLine: command, preamble: '' };
-  const exports = variables.map(([name, value]) => `${exportLine(name, value)}\n`).join('');
+export function remoteCommand(command: string, options: CommandOptions = {}): MarkedCommand {
+  const { env = {}, hasInput = false, loginShell = false, sudo } = options;
+  const marked = (script: string): string => `echo ${MARKER}; ${script}`;
+  const { reader, preamble } = environmentReader(env, hasInput);
+  if (sudo?.password !== undefined) {
+    const commandLine = `${SUDO.withPassword} ${inSh(marked(`${SKIP_PASSWORD}; ${reader}${command}`))}`;
+    return { commandLine, passwordLine: `${sudo.password}\n`, preamble: `\n${preamble}` };
+  }
+  if (sudo) return { commandLine: `${SUDO.withoutPassword} ${inSh(marked(reader + command))}`, preamble };
+  if (loginShell && reader === '') return { commandLine: marked(command), preamble };
+  const run = loginShell ? `exec "\${SHELL:-/bin/sh}" -c ${quote(marked(command))}` : marked(command);
+  return { commandLine: `exec ${inSh(reader + run)}`, preamble };
+}
+
+/** Returns the start of a script that reads variables from its input: sshd only accepts those of its AcceptEnv. */
+function environmentReader(env: Record<string, string>, hasInput: boolean): { reader: string; preamble: string } {
+  const exports = Object.entries(env).map(([name, value]) => `${exportLine(name, value)}\n`);
+  if (exports.length === 0) return { reader: '', preamble: '' };
   const end = `end-${randomBytes(12).toString('hex')}`;
-  const script = `${hasInput ? readUpTo(end) : '_p=$(cat)'}; eval "$_p"; exec "\${SHELL:-/bin/sh}" -c "$1"`;
   return {
-    commandLine: `sh -c ${quote(script)} sh ${quote(command)}`,
-    preamble: hasInput ? `${exports}${end}\n` : exports,
+    reader: `${hasInput ? readUpTo(end) : '_p=$(cat)'}; eval "$_p"; `,
+    preamble: exports.join('') + (hasInput ? `${end}\n` : ''),
   };
+}
+
+/** Joins its arguments to a script, a line each, and runs that without arguments. */
+const RUN_LINES = 'eval "set --; $(printf "%s\\n" "$@")"';
+
+/**
+ * Returns a command line that runs a script with `sh`, whatever login shell reads it. Within single quotes, fish gives a
+ * meaning to backslashes, and csh to `!` and line breaks; so these stay outside.
+ */
+export function inSh(script: string): string {
+  const lines = script.split('\n').map((line) => `'${line.replaceAll(/['\\!]/g, "'\\$&'")}'`);
+  return lines.length === 1 ? `sh -c ${lines.join('')}` : `sh -c '${RUN_LINES}' sh ${lines.join(' ')}`;
 }
 
 /** Reads lines up to `end`. The shell's `read` reads byte by byte, so it consumes nothing after that line. */
@@ -52,28 +88,32 @@ function exportLine(name: string, value: string): string {
 }
 
 /** Returns true if commands must be run with sudo. */
-export function needsSudo({ sudo, user = 'root' }: Pick<Connection, 'sudo' | 'user'>): boolean {
+export function needsSudo(connection: Pick<Connection, 'sudo' | 'user' | 'client'>): boolean {
+  const { sudo, user = usesOpenSsh(connection) ? undefined : DEFAULT_USER } = connection;
   return sudo === true && user !== 'root';
 }
 
 /**
- * Succeeds if sudo accepts the password on its standard input. LC_ALL=C: explainExit() recognises the English messages.
+ * Succeeds if sudo accepts the password on its standard input. LC_ALL=C: sudoFix() recognises the English messages.
  */
 export const CHECK_SUDO_PASSWORD = "LC_ALL=C sudo -S -p '' -v";
+
+const SUDO = { withoutPassword: 'sudo -n --', withPassword: "sudo -S -p '' --" };
 
 /** Skips to the empty line after the password. If sudo needs no password, it leaves the password in standard input. */
 const SKIP_PASSWORD = 'while IFS= read -r _p && [ -n "$_p" ]; do :; done; unset _p';
 
 /**
- * Runs a command as root with sudo.
+ * Runs a command as root with sudo, for the plugin `command`, which sends all input at once.
  * @param password for sudo, one line, sent over standard input. Check it with {@link CHECK_SUDO_PASSWORD} first: after a wrong
  * password, sudo reads the following input as further attempts, and may lock the user out. Undefined if sudo needs no
  * password
  */
 export function asRoot(commandLine: string, password?: string): RemoteCommand {
-  if (password === undefined) return { commandLine: `sudo -n -- sh -c ${quote(commandLine)}`, preamble: '' };
+  if (password === undefined)
+    return { commandLine: `${SUDO.withoutPassword} sh -c ${quote(commandLine)}`, preamble: '' };
   const script = `${SKIP_PASSWORD}; ${commandLine}`;
-  return { commandLine: `sudo -S -p '' -- sh -c ${quote(script)}`, preamble: `${password}\n\n` };
+  return { commandLine: `${SUDO.withPassword} sh -c ${quote(script)}`, preamble: `${password}\n\n` };
 }
 
 /**

@@ -36,7 +36,7 @@ export interface HostKeyInputs {
   /** Name of the machine. */
   name: string;
   /** Has no login, as nobody logs in to the machine for this; its jump host has one. */
-  connection: Pick<Connection, 'host' | 'port' | 'proxy' | 'dialErrorLimit'>;
+  connection: Pick<Connection, 'host' | 'port' | 'proxy' | 'dialErrorLimit' | 'client' | 'user' | 'knownHostsFile'>;
   /** Trusted keys; the first one is pinned. Default: none, so that the key on first contact is trusted. */
   known?: string[];
 }

@@ -45,16 +45,27 @@ export async function runScripts(
   limitSeconds: number,
   context: Pick<OperationContext, 'signal' | 'status'>,
 ): Promise<void> {
-  const { code, stderr } = await ssh.exec(shellWithin(limitSeconds), {
+  await runScript(ssh, joinScripts(ssh.machine, scripts), limitSeconds, context);
+}
+
+/** Like {@link runScripts}, for scripts that are joined already. @returns the standard output */
+export async function runScript(
+  ssh: SshConnection,
+  script: string,
+  limitSeconds: number,
+  context: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<string> {
+  const { code, stdout, stderr } = await ssh.exec(shellWithin(limitSeconds), {
     step: 'setting up the host',
     // Sent through standard input, as it contains private keys, which must not appear in the process list.
-    stdin: joinScripts(ssh.machine, scripts),
+    stdin: script,
     timeoutSeconds: limitSeconds + GRACE_SECONDS,
     signal: context.signal,
     onStdout: context.status,
     onStderr: context.status,
   });
   if (code !== 0) throw failureIn(ssh.machine, stderr, code);
+  return stdout;
 }
 
 /** Parses the last output of a script: see `stop` and `failed` in core/hosts/common.sh. */

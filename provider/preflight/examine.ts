@@ -12,7 +12,9 @@ import { sampleOf, type ReachabilitySettings } from '../../core/swarm/preflight/
 import { clockFindings, mixedArchitectures, secondSwarm, sharedAddresses } from '../../core/swarm/preflight/together';
 import { type OperationContext } from '../protocol/resource';
 import { type Access } from '../shared/access';
+import { UNREACHABLE_KINDS } from '../shared/unreachable';
 import { SINGLE_ATTEMPT, findMachine } from '../static-address/find';
+import { checkEngineAccess } from './engine-access';
 import { readState } from './machine-state';
 import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } from './properties';
 import { checkConnections, type Candidate } from './connection-check';
@@ -120,6 +122,7 @@ async function checkMachine(
       findMachine(access, machine, machine.comesTo?.foundAt, { ...context, signal: booting }),
     );
     const state = await readState(ssh, settings, signal);
+    if (isNew) await checkEngineAccess(ssh, state, signal);
     const { address, connection, formerAddress } = machine;
     const choice = address ? { address } : chooseAdvertiseAddress(state.addresses, connection.host, formerAddress);
     const reachableAt = 'address' in choice ? addressForCheck(machine, choice.address, host) : undefined;
@@ -168,7 +171,9 @@ export function addressForCheck(
 }
 
 function unreachableFinding({ name, connection }: MachineToCheck, error: unknown, settings: Settings): Finding {
-  const { step, cause, kind, fix = 'start the machine, then run it again' } = partsOf(error);
+  const { step, cause, kind = 'failed', fix: own } = partsOf(error);
+  const isDown = UNREACHABLE_KINDS.includes(kind);
+  const fix = own ?? `${isDown ? 'start the machine' : 'correct this on the machine'}, then run it again`;
   const hint = kind === 'unreachable' && connection.host !== '' ? settings.unreachableHint : undefined;
   return {
     machine: name,

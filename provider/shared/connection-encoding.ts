@@ -10,7 +10,9 @@ import { type StateEncoding } from '../protocol/resource';
 import { childPath, type PropertyMap, type PropertyPath, type Value } from '../protocol/values';
 
 /** Connections with more settings, such as a jump host or a login of their own, stay objects. */
-const CONNECTION = /^(?:([^\s@]+)@)?([^\s@]+):(\d+) (\S+)( sudo)?$/;
+const CONNECTION = /^(?:([^\s@]+)@)?([^\s@]+):(\d+|\?) (\S+)( sudo)?$/;
+/** Stands for a user or port that is left to the configuration of `ssh`. */
+const OPEN = '?';
 /** Name and address, followed by the connection. */
 const MANAGER = /^(\S+) (\S+) (.+)$/;
 
@@ -39,8 +41,9 @@ export function withConnectionLines(inner: StateEncoding): StateEncoding {
 /** Returns a connection as a line, or undefined if the line would lose any of its settings. */
 function connectionLine(connection: Value): string | undefined {
   if (!isRecord(connection)) return undefined;
-  const { user, host, port, hostKey, sudo } = connection;
-  if (typeof user !== 'string' || typeof host !== 'string' || typeof port !== 'number') return undefined;
+  const { user = OPEN, host, port = OPEN, hostKey, sudo } = connection;
+  if (typeof user !== 'string' || typeof host !== 'string' || !(typeof port === 'number' || port === OPEN))
+    return undefined;
   const [, key = ''] = typeof hostKey === 'string' ? hostKey.split(' ') : [];
   const short = key.startsWith(ED25519) ? key.slice(ED25519.length) : key;
   const login = user === DEFAULT_USER ? '' : `${user}@`;
@@ -53,7 +56,13 @@ function connectionOf(line: Value): PropertyMap | undefined {
   if (!parts) return undefined;
   const [, user = DEFAULT_USER, host, port, key = '', sudo] = parts;
   const hostKey = formatHostKey(Buffer.from(key.length === ED25519_REST ? ED25519 + key : key, 'base64'));
-  return { host, hostKey, port: Number(port), user, ...(sudo !== undefined && { sudo: true }) };
+  return {
+    host,
+    hostKey,
+    ...(port !== OPEN && { port: Number(port) }),
+    ...(user !== OPEN && { user }),
+    ...(sudo !== undefined && { sudo: true }),
+  };
 }
 
 /** Returns a manager as a line, or undefined if the line would lose any of its settings. */

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { StepError } from '../../core/errors';
 import { type Problem } from '../../core/problem';
 import { isRecordOrList } from '../../core/records';
-import { type Connection } from '../../core/ssh/connection';
+import { type Connection, usesOpenSsh } from '../../core/ssh/connection';
 import { withLoginOf } from '../../core/ssh/login';
 import { type CheckFailure, type PropertyChange, type WithUnknowns } from '../protocol/resource';
 import { childPath, containsUnknown, UNKNOWN, type Unknown } from '../protocol/values';
@@ -71,8 +71,9 @@ export function connectionFailures(connection: WithUnknowns<Connection>, path: s
     const reason = 'the machine’s public host key is required, as printed by `ssh-keyscan -t ed25519 HOST`';
     failures.push({ property: `${path}.hostKey`, reason });
   }
-  if (!connection.privateKey && !connection.agentSocketPath && !connection.password) {
-    failures.push({ property: path, reason: 'a privateKey, an agentSocketPath or a password is required' });
+  if (!usesOpenSsh(connection) && !connection.privateKey && !connection.agentSocketPath && !connection.password) {
+    const reason = 'a privateKey, an agentSocketPath or a password is required, or the client openssh';
+    failures.push({ property: path, reason });
   }
   const { sudoPassword } = connection;
   if (typeof sudoPassword === 'string' && !/^[^\n\r\0]+$/.test(sudoPassword)) {

@@ -24,13 +24,19 @@ export class NoManager extends StepError {
     });
     this.mayBeElection = errors.some(isServerError);
     const others = errors.filter((error) => !isLocked(error));
-    this.mayComeBack = others.some(others.length < errors.length ? isServerError : isManagerLost);
+    this.mayComeBack =
+      !errors.every(isRefusal) && others.some(others.length < errors.length ? isServerError : isManagerLost);
   }
 }
 
 /** Returns true for a lost connection, and for the server error of a manager that was demoted or has no leader. */
 function isManagerLost(error: unknown): boolean {
   return isConnectionFailure(error) || isServerError(error);
+}
+
+/** Returns true if a machine answers, and its key or the login is refused. Trying again could lock the user out. */
+function isRefusal(error: unknown): error is StepError {
+  return error instanceof StepError && ['host-key', 'login', 'credentials'].includes(error.kind);
 }
 
 /** Returns true if a manager answers but can't process requests, usually because the swarm has no leader. */
@@ -40,7 +46,10 @@ export function isServerError(error: unknown): boolean {
 
 function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
-  const fix = `start the managers that are down; if too many are lost for good, see ${page('quorum.md')}`;
+  const start = `start the managers that are down; if too many are lost for good, see ${page('quorum.md')}`;
+  // One manager that let us in would do, unless the swarm has no leader.
+  const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
+  const fix = refusal?.parts.fix ?? start;
   return { kind: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
 }
 

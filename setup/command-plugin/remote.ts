@@ -57,6 +57,7 @@ async function execute(run: Run<RemoteInputs>, connect: () => Promise<SshConnect
     step: 'running a command',
     stdin: run.inputs.stdin,
     env: run.environment,
+    loginShell: true,
     signal: run.context.signal,
     timeoutSeconds: Infinity,
     onStdout: run.onStdout,

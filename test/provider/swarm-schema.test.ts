@@ -62,6 +62,7 @@ describe('the schema of the provider swarm', () => {
       'Node',
       'NodeImage',
       'Preflight',
+      'Script',
       'Stack',
       'StaticAddress',
     ];

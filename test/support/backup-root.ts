@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { StepError } from '../../core/errors';
 import type { BackupInputs } from '../../core/settings/values';
-import { lastLines } from '../../core/ssh/channel';
+import { lastLines } from '../../core/ssh/output';
 import { quote } from '../../core/ssh/shell';
 import type { BackupMachine } from '../../provider/backup/program';
 import { backupPart } from '../../provider/backup/settings';

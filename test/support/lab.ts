@@ -77,7 +77,7 @@ export class Shell {
       privateKey: readFileSync(labKeyFile, 'utf8'),
     };
     const ssh = await this.pool.get(machine.name, connection);
-    return ssh.run(command, command, { timeoutSeconds, stdin });
+    return ssh.run(command, command, { timeoutSeconds, stdin, loginShell: true });
   }
 
   /** Uses new connections from now on. Needed after a power cut, as the old connections would hang. */

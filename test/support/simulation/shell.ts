@@ -1,4 +1,5 @@
 /** Simulates the project's scripts on a machine. No shell is started. */
+import { MARKER } from '../../../core/ssh/greeting';
 import { certificateOf } from './certificate';
 import { isHostLook, lookAtHost, setUpHost } from './host';
 import { DOCKER, KERNEL, type SimulatedMachine } from './machine';
@@ -16,10 +17,21 @@ interface Script {
   run: (machine: SimulatedMachine, stdin: string, command: string) => string;
 }
 
-/** Returns the command without sudo. On a simulated machine, the user has all permissions. */
-export function withoutSudo(command: string): string {
-  const asRoot = /^sudo -n -- sh -c '([^]*)'$/.exec(command)?.[1];
-  return asRoot?.replaceAll("'\\''", "'") ?? command.replace(/^sudo -n /, '');
+/**
+ * Returns the command within sudo and `sh -c`, and what it prints first. On a simulated machine, the user has all
+ * permissions.
+ */
+export function unwrapped(commandLine: string): { command: string; marker: string } {
+  const inner = /^(?:sudo -n --|exec) sh -c ((?:'[^']*'|\\.| sh | )+)$/s.exec(commandLine)?.[1];
+  const words = (inner?.match(/(?:'[^']*'|\\.|\w)+/gs) ?? []).map((word) =>
+    word.replaceAll(/'([^']*)'|\\(.)/gs, '$1$2'),
+  );
+  const [first = commandLine.replace(/^sudo -n /, ''), , ...lines] = words;
+  const script = first.startsWith('eval "set --;') ? lines.join('\n') : words.length > 1 ? commandLine : first;
+  const echo = `echo ${MARKER}; `;
+  return script.startsWith(echo)
+    ? { command: script.slice(echo.length), marker: `${MARKER}\n` }
+    : { command: script, marker: '' };
 }
 
 /** Returns true for the command that connects to the engine if the SSH server doesn't forward its socket. */
@@ -35,6 +47,11 @@ const READS_SCRIPT = 'sh -c "$(cat)"';
 
 const SCRIPTS: Script[] = [
   { name: 'true', matches: (command) => command === 'true', run: () => '' },
+  {
+    name: 'running engine',
+    matches: (command) => command.startsWith('grep -lsx dockerd '),
+    run: ({ isOnline }) => (isOnline ? '/proc/700/comm\n' : ''),
+  },
   {
     name: 'poweroff',
     matches: (command) => command.includes('systemctl poweroff'),

@@ -9,7 +9,7 @@ import { messageOf } from '../../../core/errors';
 import { type KeyPair } from '../../unit/ssh/server';
 import { type Faults } from './faults';
 import { type SimulatedMachine } from './machine';
-import { isDialStdio, isReach, reachAnswer, scriptOf, withoutSudo } from './shell';
+import { isDialStdio, isReach, reachAnswer, scriptOf, unwrapped } from './shell';
 
 export class MachineSshServer {
   /** Number of TCP connections so far. */
@@ -61,7 +61,7 @@ export class MachineSshServer {
     });
     client.on('session', (accept) => {
       accept().on('exec', (acceptExec, _reject, { command }) => {
-        this.run(acceptExec(), withoutSudo(command));
+        this.run(acceptExec(), command);
       });
     });
     client.on('openssh.streamlocal', (accept, reject) => {
@@ -94,9 +94,17 @@ export class MachineSshServer {
     this.engine.emit('connection', channel);
   }
 
-  private run(channel: ServerChannel, command: string): void {
+  private run(channel: ServerChannel, commandLine: string): void {
+    const { command, marker } = unwrapped(commandLine);
     // The client may disconnect before the answer.
     for (const stream of [channel, channel.stderr]) stream.on('error', () => undefined);
+    if (marker) channel.write(marker);
+    if (isDialStdio(command) && !this.machine.isOnline) {
+      channel.stderr.write('failed to open the raw stream connection: dial unix: connect: no such file or directory\n');
+      channel.exit(1);
+      channel.end();
+      return;
+    }
     if (isDialStdio(command)) {
       channel.once('close', () => {
         channel.exit(0);

@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { completionFor } from '../../../command/completion';
 import { createProgram, main } from '../../../command/main';
 import { readYaml } from '../../support/environment-file';
+import { withSshConfig } from '../../support/ssh-config';
 
 let folder: string;
 let said: string[];
@@ -63,6 +64,7 @@ it('env prints a failing command for eval if it has no settings', async () => {
 });
 
 describe('init', () => {
+  const sshConfig = withSshConfig();
   const FILES = ['.gitignore', 'Pulumi.home.yaml', 'Pulumi.yaml', 'index.js', 'stacks/web/compose.yaml'];
   const filesThere = (): string[] => {
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
@@ -83,6 +85,23 @@ describe('init', () => {
       { name: 'node2', role: 'worker', host: 'a.example.org' },
       { name: 'node3', role: 'worker', host: 'b.example.org' },
     ]);
+  });
+
+  it.each([
+    ['root where ssh_config names no user', '', [], { client: 'openssh', user: 'root' }],
+    ['the user of ssh_config', 'User deploy', [], { client: 'openssh', sudo: true }],
+    ['the user that is given', 'User deploy', ['--user', 'ada'], { client: 'openssh', user: 'ada', sudo: true }],
+  ])('chooses this computer’s ssh, and %s', async (_, config, options, ssh) => {
+    sshConfig.write(config);
+    await run('init', 'home', '--managers', 'alpha', ...options);
+    expect(parse(read('Pulumi.home.yaml'))).toHaveProperty(['config', 'swarm:environment', 'ssh'], ssh);
+  });
+
+  it('chooses the built-in client where there is no ssh', async () => {
+    process.env.PATH = '/nowhere';
+    await run('init', 'home', '--managers', 'alpha').finally(() => Object.assign(process.env, sshConfig.variables));
+    const ssh = { user: 'root', privateKeyFile: '~/.ssh/id_ed25519' };
+    expect(parse(read('Pulumi.home.yaml'))).toHaveProperty(['config', 'swarm:environment', 'ssh'], ssh);
   });
 
   it.each(['existing', 'aws'])('writes an environment of the kind %s that the program takes', async (kind) => {

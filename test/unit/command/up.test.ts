@@ -1,4 +1,7 @@
 /** How `make up` runs Pulumi. */
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { Clone } from '../../support/clone';
 
 let clone: Clone;
@@ -75,7 +78,18 @@ it('refuses an environment whose aliases expand without bounds, and runs another
   expect(clone.command('up home').status).toBe(0);
 });
 
-it('hides the SSH agent from Pulumi', () => {
+it('passes on an SSH agent that answers, for the client openssh', async () => {
+  const socket = join(clone.base, 'agent');
+  const agent = createServer().listen(socket);
+  await once(agent, 'listening');
+  clone.program('ssh-add', 'exit 0');
+  clone.pulumi('[ "$1" != up ] || echo "agent ${SSH_AUTH_SOCK-none}"');
+  const { stdout } = clone.command('up home', { SSH_AUTH_SOCK: socket });
+  agent.close();
+  expect(stdout).toContain(`agent ${socket}\n`);
+});
+
+it('hides an SSH agent that is gone from Pulumi', () => {
   clone.pulumi('[ "$1" != up ] || echo "agent ${SSH_AUTH_SOCK-none}"');
   expect(clone.command('up home', { SSH_AUTH_SOCK: '/run/agent' }).stdout).toMatch(/^agent none\n/);
 });

@@ -124,6 +124,21 @@ describe('a host', () => {
       expect(command).not.toHaveProperty('connection.value.sudo');
     });
 
+    it.each([{ client: 'openssh' as const }, { privateKeyFile: 'key.pub', agentSocketPath: '/agent' }])(
+      'has scripts run by the provider if the plugin can not log in: %j',
+      async (login) => {
+        const recording = await record(() => hostOf(existingMachine('node2', '10.0.0.2', login), { concerns }));
+        expect(recording.ids.filter((id) => id.includes('Command'))).toEqual([]);
+        const script = joinScripts('node2', concerns);
+        expect(recording.get('Script node2').inputs).toMatchObject({ name: 'node2', connection: login, script });
+        expect(recording.get('Engine node2').dependsOn).toContain('Script node2');
+      },
+    );
+
+    it('gives the plugin no setting that it lacks', async () => {
+      expect(await commandOn({ knownHostsFile: 'hosts' })).not.toHaveProperty('connection.value.knownHostsFile');
+    });
+
     it('tells sudo its password on standard input, where nothing shows it', async () => {
       const command = await commandOn({ user: 'odroid', sudo: true, sudoPassword: 'word' });
       expect(command).toMatchObject({

@@ -32,14 +32,15 @@ describe('files that an environment names', () => {
     [
       'a public key in place of a private one',
       boards({ ssh: '{ privateKeyFile: HOME/key.pub, knownHostsFile: HOME/known_hosts }' }),
-      'ssh.privateKeyFile: node1: private key file HOME/key.pub: is not a private key; use the file name without .pub',
+      'ssh.privateKeyFile: node1: private key file HOME/key.pub: is not a private key; use the file name without .pub; ' +
+        'for a key in an agent, also set agentSocketPath, or set `client: openssh` under `ssh`',
     ],
     [
       'a private key without the passphrase that it needs',
       boards({ ssh: '{ privateKeyFile: HOME/locked-key, knownHostsFile: HOME/known_hosts }' }),
-      'ssh.privateKeyFile: node1: private key file HOME/locked-key: is protected by a passphrase; use an ' +
-        'SSH agent instead of the file (agentSocketPath: the value of $SSH_AUTH_SOCK), or set the ' +
-        'passphrase, encrypted, as privateKeyPassword',
+      'ssh.privateKeyFile: node1: private key file HOME/locked-key: is protected by a passphrase; let an ' +
+        'SSH agent hold the key (agentSocketPath: the value of $SSH_AUTH_SOCK), set the ' +
+        'passphrase, encrypted, as privateKeyPassword, or set `client: openssh` under `ssh`',
     ],
     [
       'a private key as openssl makes it',

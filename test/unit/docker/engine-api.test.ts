@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isNotFound } from '../../../core/docker/engine-api';
 import { type ApiEvent } from '../../../core/docker/types';
 import { until } from '../ssh/server';
@@ -168,10 +170,12 @@ describe('the Engine API of a machine', () => {
 
   it('says so when no engine is running', async () => {
     const api = await scene.start({}, { client: { socketPath: '/nowhere/docker.sock' } });
+    const said = 'failed to open the raw stream connection: dial unix /nowhere/docker.sock: connect: no such file';
+    writeFileSync(join(scene.engine.folder, 'docker'), `#!/bin/sh\necho '${said}' >&2; exit 1`, { mode: 0o755 });
     const attempt = api.info();
     await expect(attempt).rejects.toMatchObject({ kind: 'unreachable' });
     await expect(attempt).rejects.toThrow(
-      'node1: asking the engine for its state failed: no process listens at /nowhere/docker.sock, or user tester may not open it\n' +
+      'node1: asking the engine for its state failed: no process listens at /nowhere/docker.sock\n' +
         '  fix: see `systemctl status docker` on node1',
     );
   });

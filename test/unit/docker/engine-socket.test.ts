@@ -31,7 +31,7 @@ describe('the Engine API where the socket can not be forwarded', () => {
     install('docker', DOCKER);
     install('sudo', SUDO);
     expect(await api.info()).toEqual({ Version: '26.1.5' });
-    expect(scene.ssh.commandLines[0]).toMatch(/^sudo -n -- sh -c 'exec docker --host /);
+    expect(scene.ssh.commandLines[0]).toMatch(/^sudo -n -- sh -c 'echo output-follows; exec docker --host /);
   });
 
   it('tells sudo its password first, and the engine nothing of it', async () => {

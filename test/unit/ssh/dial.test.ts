@@ -91,7 +91,8 @@ describe('connecting to a machine', () => {
     await expect(attempt).rejects.toMatchObject({ kind: 'login' });
     await expect(attempt).rejects.toThrow(
       'user alice was refused (tried: private key; the machine accepts: publickey)\n' +
-        '  fix: check that `ssh alice@127.0.0.1` works with the same key: its public half must be in ~alice/.ssh/authorized_keys on the machine',
+        '  fix: the public half of the key must be in ~alice/.ssh/authorized_keys on the machine: the built-in client uses no ' +
+        'certificates, hardware keys or ~/.ssh/config; if `ssh 127.0.0.1` works, set `client: openssh` under `ssh`',
     );
     expect(server.connections).toBe(1);
   });

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { KEY_TYPES } from '../../core/ssh/host-key';
+import { KEY_TYPES } from './host-key';
 
 interface Line {
   /** Line number in the file. */
@@ -10,8 +10,7 @@ interface Line {
 
 /**
  * Looks up host keys in a known_hosts file. The text is parsed only once, as there may be as many lookups as machines.
- * Format: sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT". Hashed names are supported; certificate authorities and revoked keys
- * are skipped.
+ * Format: sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT". Hashed names are supported.
  */
 export class KnownHosts {
   private readonly named = new Map<string, Line[]>();
@@ -19,10 +18,14 @@ export class KnownHosts {
   private readonly hashed = new Set<Line & { salt: Buffer; hash: string }>();
   private readonly found = new Map<string, string[]>();
 
-  constructor(text: string) {
+  /** @param marker only lines with this marker count. Default: only those without one */
+  constructor(text: string, marker?: '@revoked' | '@cert-authority') {
+    if (marker !== undefined && !text.includes(marker)) return;
     for (const [index, line] of text.split('\n').entries()) {
-      const [names = '', type = '', key = ''] = line.trim().split(/\s+/);
-      if (KEY_TYPES.includes(type)) this.add(names, { index, type, key });
+      const words = line.trim().split(/\s+/);
+      const own = words[0]?.startsWith('@') ? words.shift() : undefined;
+      const [names = '', type = '', key = ''] = words;
+      if (own === marker && KEY_TYPES.includes(type)) this.add(names, { index, type, key });
     }
   }
 

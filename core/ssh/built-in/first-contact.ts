@@ -1,30 +1,26 @@
 /** Reads the host key of a machine that has none pinned. */
 import { type Duplex } from 'node:stream';
 import { Client, type ServerHostKeyAlgorithm } from 'ssh2';
-import { type Connection } from './connection';
-import { type DialOptions, overTransport } from './dial';
-import { firstContactAlgorithms, type HostKey, hostKeyAlgorithms } from './host-key';
-import { untilAborted } from './time-limit';
+import { type Connection } from '../connection';
+import { revocationOf } from '../dial-errors';
+import { firstContactAlgorithms, type HostKey, hostKeyAlgorithms } from '../host-key';
+import { type Attempt } from '../link';
+import { untilAborted } from '../time-limit';
+import { openTransport, revokedFor } from './transport';
 
-/**
- * Returns the host key that a machine shows and proves to own, in wire format, without logging in.
- * @param known the key to ask for first; if the machine doesn't have it, it shows another one
- * @throws StepError with the cause after `dialErrorLimit` attempts; or the signal's reason
- */
-export function readHostKey(
-  machine: string,
-  connection: Connection,
-  options: Omit<DialOptions, 'keepaliveSeconds'>,
-  known?: HostKey,
-): Promise<Buffer> {
-  const algorithms = known ? hostKeyAlgorithms(known) : firstContactAlgorithms();
-  return overTransport(machine, connection, options, async (transport, signal) => {
-    try {
-      return await untilAborted(signal, shownKey(transport, algorithms));
-    } finally {
-      transport.destroy();
-    }
-  });
+export async function readHostKey(connection: Connection, attempt: Attempt, known?: HostKey): Promise<Buffer> {
+  const revoked = known ? [] : revokedFor(connection);
+  // A machine whose key is revoked must not pass with its key of another type.
+  const algorithms = known ? hostKeyAlgorithms(known) : firstContactAlgorithms(revoked.length > 0);
+  const transport = await openTransport(connection, attempt);
+  try {
+    const shown = await untilAborted(attempt.signal, shownKey(transport, algorithms));
+    const refusal = revocationOf(shown, revoked);
+    if (refusal) throw refusal;
+    return shown;
+  } finally {
+    transport.destroy();
+  }
 }
 
 /** Stops after the key exchange, which proves that the machine has the private half of the key. */

@@ -1,6 +1,8 @@
 /** Login methods for an SSH connection. */
 import { type AnyAuthMethod, type AuthHandlerMiddleware, type ParsedKey, utils } from 'ssh2';
-import { type Connection, DEFAULT_USER } from './connection';
+import { type Connection, DEFAULT_USER } from '../connection';
+import { CredentialsError } from '../dial-errors';
+import { MissingKeyError, OneKeyAgent } from './one-key-agent';
 
 /** Tries the login methods in order, and records what was tried and what the machine accepts, for the error message. */
 export class Authentication {
@@ -32,8 +34,9 @@ export class Authentication {
   };
 
   /** Records that the agent didn't answer; another method may still succeed. */
-  agentFailed(): void {
-    this.agentProblem = `; no SSH agent answers at ${this.agentSocketPath ?? ''}`;
+  agentFailed(error: Error): void {
+    const problem = error instanceof MissingKeyError ? error.message : 'no SSH agent answers';
+    this.agentProblem = `; ${problem} at ${this.agentSocketPath ?? ''}`;
   }
 
   /** Returns why the login was refused. */
@@ -50,16 +53,16 @@ const METHOD_NAMES: Partial<Record<string, string>> = {
   'keyboard-interactive': 'password (keyboard-interactive)',
 };
 
-/** The private key or its passphrase can't be used. Nothing was sent to the machine. */
-export class CredentialsError extends Error {}
-
 function authenticationMethods(connection: Connection, username: string): AnyAuthMethod[] {
-  const { privateKey, privateKeyPassword, agentSocketPath, password } = connection;
+  const { privateKey, privateKeyPassword, agentSocketPath, privateKeyFile, password } = connection;
   const methods: AnyAuthMethod[] = [];
   if (privateKey) {
     methods.push({ type: 'publickey', username, key: usableKey(privateKey, privateKeyPassword) });
   }
-  if (agentSocketPath) methods.push({ type: 'agent', username, agent: agentSocketPath });
+  if (agentSocketPath) {
+    const agent = privateKeyFile === undefined ? agentSocketPath : new OneKeyAgent(agentSocketPath, privateKeyFile);
+    methods.push({ type: 'agent', username, agent });
+  }
   if (password) {
     methods.push({ type: 'password', username, password });
     methods.push({

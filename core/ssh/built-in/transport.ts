@@ -1,0 +1,34 @@
+/** The connection to a machine's SSH port. */
+import { connect } from 'node:net';
+import { type Duplex } from 'node:stream';
+import { type Connection, DEFAULT_PORT, KNOWN_HOSTS_FILE } from '../connection';
+import { type Attempt, forward } from '../link';
+import { type RevokedKey, revokedKeys } from '../local-files';
+import { untilAborted, whenAborted } from '../time-limit';
+import { withBatchedWrites } from './gather';
+
+/**
+ * Milliseconds before the next address of a host name is tried as well. Node's default, 250, is too short for remote
+ * machines.
+ */
+const NEXT_ADDRESS_MILLISECONDS = 1500;
+
+export async function openTransport(
+  { host, port = DEFAULT_PORT }: Connection,
+  { signal, jumpHost }: Attempt,
+): Promise<Duplex> {
+  if (jumpHost) return forward(jumpHost, { host, port }, signal);
+  const socket = connect({ host, port, noDelay: true, autoSelectFamilyAttemptTimeout: NEXT_ADDRESS_MILLISECONDS });
+  whenAborted(signal, () => socket.destroy());
+  await untilAborted(
+    signal,
+    new Promise<void>((resolve, reject) => {
+      socket.once('connect', resolve).once('error', reject);
+    }),
+  );
+  return withBatchedWrites(socket);
+}
+
+export function revokedFor({ host, port = DEFAULT_PORT, knownHostsFile = KNOWN_HOSTS_FILE }: Connection): RevokedKey[] {
+  return revokedKeys([knownHostsFile], host, port);
+}

@@ -1,0 +1,139 @@
+/** What an SSH client provides: the built-in one (built-in/) or this computer's `ssh` (openssh/). All else is shared. */
+import { type Duplex, type Readable } from 'node:stream';
+import { type Connection } from './connection';
+import { type HostKey } from './host-key';
+import { untilAborted } from './time-limit';
+
+/** Each call is one attempt. Its errors are explained in dial-errors.ts. */
+export interface SshClient {
+  logIn(connection: Connection, attempt: Attempt): Promise<Link>;
+  /**
+   * Returns the host key that a machine shows and proves to own, in wire format, without logging in.
+   * @param known the key to ask for first; if the machine doesn't have it, it shows another one
+   */
+  readHostKey(connection: Connection, attempt: Attempt, known?: HostKey): Promise<Buffer>;
+}
+
+export interface Attempt {
+  signal: AbortSignal;
+  /** Seconds between keepalive messages. */
+  keepaliveSeconds: number;
+  /** Login at the jump host. Default: a direct connection. */
+  jumpHost?: Link;
+  /** Called with a message for the user, such as the request to touch a hardware key. */
+  onMessage?: (message: string) => void;
+}
+
+/** Number of unanswered keepalive messages after which the machine is considered dead. */
+export const KEEPALIVE_MISSES = 2;
+
+/** One login, which carries any number of channels (RFC 4254). */
+export interface Link {
+  /** Who has logged in. With OpenSSH, its configuration may have chosen the user. */
+  readonly user: string;
+  /** Socket through which another `ssh` can use this login. Only with OpenSSH. */
+  readonly controlPath?: string;
+  /** May also throw instead of calling back. If the machine refuses, the error has the `reason` of RFC 4254, 5.1. */
+  open(target: ChannelTarget, opened: (error: Error | undefined, channel: Channel) => void): void;
+  /** Calls back when the connection has ended, for whatever reason. */
+  onceLost(callback: () => void): void;
+  close(): Promise<void>;
+}
+
+export type ChannelTarget = { commandLine: string } | { socketPath: string } | { host: string; port: number };
+
+/**
+ * Standard input and output of a command, or a forwarded connection. Emits `exit` with the exit code, or with null and the
+ * name of a signal.
+ */
+export interface Channel extends Duplex {
+  readonly stderr: Readable;
+  close(): void;
+}
+
+/** Handles an open channel. */
+export type Use<T> = (channel: Channel) => T | Promise<T>;
+
+/**
+ * @param use called with the channel before anything else is read: a short command's exit code can arrive in the same
+ * packet as the confirmation of the channel, and would be lost without a listener
+ * @param onClosed called when the channel has closed, or could not be opened
+ */
+export function openChannel<T>(
+  link: Link,
+  target: ChannelTarget,
+  signal: AbortSignal | undefined,
+  use: Use<T>,
+  onClosed: () => void = () => undefined,
+): Promise<T> {
+  const result = new Promise<T>((resolve, reject) => {
+    const fail = (error: Error): void => {
+      onClosed();
+      reject(error);
+    };
+    try {
+      link.open(target, (error, channel) => {
+        if (error) {
+          fail(error);
+          return;
+        }
+        channel.once('close', onClosed);
+        if (signal?.aborted) hangUp(channel);
+        else resolve(use(channel));
+      });
+    } catch (error) {
+      fail(error as Error);
+    }
+  });
+  return untilAborted(signal, result);
+}
+
+/** Opens a connection from the machine to a socket or a port. */
+export function forward(link: Link, target: ChannelTarget, signal?: AbortSignal): Promise<Channel> {
+  return openChannel(link, target, signal, (channel) => channel);
+}
+
+/**
+ * Closes a session without waiting for the other end. Sends no signal, because sshd only delivers signals in some
+ * configurations, and not to root. The command fails when it next reads or writes; start a command that must not be
+ * interrupted, such as a package manager, detached from the session.
+ */
+export function hangUp(channel: Channel): void {
+  // ssh2 only closes a channel whose data is read.
+  channel.resume();
+  channel.stderr.resume();
+  channel.close();
+}
+
+/** The connection was lost before the machine had confirmed a channel. */
+export class NotConnectedError extends Error {
+  constructor() {
+    super('Not connected');
+  }
+}
+
+/**
+ * Returns true if the connection was lost before the command can have started, so that it can safely be run again.
+ * Compares messages, because ssh2's errors have no codes.
+ */
+export function isNotStarted(error: unknown): boolean {
+  return error instanceof Error && ['Not connected', 'No response from server'].includes(error.message);
+}
+
+/** Returns true if the machine refused to open the channel. */
+export function isRefused(error: unknown): boolean {
+  return typeof (error as { reason?: unknown }).reason === 'number';
+}
+
+/** Reason codes for a channel that can't be opened. RFC 4254, section 5.1. */
+const OPEN_FAILURE = { administrativelyProhibited: 1, connectFailed: 2 };
+
+/** Returns true if the configuration of the machine's sshd forbids forwarding. */
+export function isProhibited(error: unknown): boolean {
+  return (error as { reason?: unknown }).reason === OPEN_FAILURE.administrativelyProhibited;
+}
+
+/** Returns true if the machine couldn't connect to the target of a forward. For a socket, also if sshd forbids it. */
+export function isConnectFailure(error: unknown): boolean {
+  return (error as { reason?: unknown }).reason === OPEN_FAILURE.connectFailed;
+}

@@ -1,0 +1,130 @@
+/** One process of ssh, with a private folder for its socket and files. Neither outlives this process. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { type Connection } from '../connection';
+import { type Attempt } from '../link';
+import { Output } from '../output';
+import { pause, whenAborted } from '../time-limit';
+import { ASKPASS, CONTROL, KNOWN_HOSTS, type Plan } from './arguments';
+import { failureIn, hasProvenHostKey } from './messages';
+import { SUPERVISE } from './scripts';
+
+const POLL_SECONDS = 0.01;
+/** Seconds to wait for the last words of ssh: a ProxyCommand may keep the pipe open. */
+const LAST_WORDS_SECONDS = 0.5;
+const LOG_BYTES = 64 * 1024;
+
+export class SshProcess {
+  readonly controlPath: string;
+  private readonly folder = mkdtempSync(path.join(temporaryFolder(), 'swarm-ssh-'));
+  private readonly files: string[];
+  private readonly child: ChildProcess;
+  private readonly stderr: Output;
+  private readonly closed: Promise<void>;
+  private isLoggedIn = false;
+  private hasExited = false;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly attempt: Pick<Attempt, 'signal' | 'onMessage'>,
+    planFor: (folder: string) => Plan,
+  ) {
+    const plan = planFor(this.folder);
+    this.controlPath = path.join(this.folder, CONTROL);
+    this.files = Object.entries(plan.files).map(([name, content]) => {
+      const file = path.join(this.folder, name);
+      writeFileSync(file, content, { mode: name === ASKPASS ? 0o700 : 0o600 });
+      return file;
+    });
+    this.stderr = new Output(LOG_BYTES, (line) => {
+      if (!this.isLoggedIn && line.trim() !== '') attempt.onMessage?.(line);
+    });
+    // Detached, so that it has no terminal to ask on, and that Ctrl-C leaves us the connection to finish a step.
+    this.child = spawn('/bin/sh', ['-c', SUPERVISE, 'sh', this.folder, ...plan.arguments], {
+      env: { ...process.env, ...plan.variables },
+      stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+      detached: true,
+    });
+    this.closed = this.watch();
+  }
+
+  /**
+   * Waits until ssh has logged in, and removes its files.
+   * @returns a connection to its control socket
+   * @throws OpenSshError if it ends instead; the signal's reason
+   */
+  async loggedIn(): Promise<Socket> {
+    const { signal } = this.attempt;
+    while (!existsSync(this.controlPath) && !this.hasExited) await pause(POLL_SECONDS, signal);
+    if (this.hasExited) {
+      await this.lastWords();
+      throw failureIn(this.log(), this.connection);
+    }
+    this.isLoggedIn = true;
+    for (const file of this.files) if (path.basename(file) !== KNOWN_HOSTS) rmSync(file, { force: true });
+    const socket = connect(this.controlPath);
+    whenAborted(signal, () => socket.destroy());
+    return socket;
+  }
+
+  /** Returns what ssh has printed. */
+  log(): string {
+    return this.stderr.text();
+  }
+
+  hasProvenHostKey(): boolean {
+    return hasProvenHostKey(this.log());
+  }
+
+  knownHosts(): string {
+    return readFileSync(path.join(this.folder, KNOWN_HOSTS), 'utf8');
+  }
+
+  /** Resolves when the folder is gone and ssh has been told to end. */
+  async stop(): Promise<void> {
+    this.lifeline?.end();
+    await this.closed;
+  }
+
+  /** See SUPERVISE. Missing if no process could be started. */
+  private get lifeline(): Socket | undefined {
+    return (this.child.stdio as unknown[] | undefined)?.[3] as Socket | undefined;
+  }
+
+  private watch(): Promise<void> {
+    const { child } = this;
+    child.stderr?.on('data', (chunk: Buffer) => {
+      this.stderr.write(chunk);
+    });
+    child.once('exit', () => (this.hasExited = true));
+    return new Promise((resolve) => {
+      const end = (): void => {
+        child.stderr?.destroy();
+        rmSync(this.folder, { recursive: true, force: true });
+        resolve();
+      };
+      child.on('error', (error) => {
+        this.stderr.write(Buffer.from(error.message));
+        this.hasExited = true;
+        end();
+      });
+      this.lifeline
+        ?.on('error', () => undefined)
+        .once('close', end)
+        .resume();
+    });
+  }
+
+  private async lastWords(): Promise<void> {
+    const deadline = Date.now() + LAST_WORDS_SECONDS * 1000;
+    while (this.child.stderr?.readable && Date.now() < deadline) await pause(POLL_SECONDS);
+  }
+}
+
+/** The path of a socket has at most 103 bytes on macOS, of which our names and ssh's temporary suffix take 42. */
+function temporaryFolder(): string {
+  return /^[\w./-]{1,60}$/.test(tmpdir()) ? tmpdir() : '/tmp';
+}

@@ -1,0 +1,28 @@
+/** Reaches Docker's socket through its command line, where sshd can't or won't forward it. */
+import { type FailureParts } from '../errors';
+import { type ExecResult } from './channel';
+import { lastLines } from './output';
+import { quote } from './shell';
+
+export function relayCommand(socketPath: string): string {
+  return `docker --host ${quote(`unix://${socketPath}`)} system dial-stdio`;
+}
+
+/** Exit code of a shell for a program that it can't find. */
+const NOT_FOUND = 127;
+
+/** Explains the end of a relay that has never reached the socket; undefined for any other end. */
+export function explainClosedSocket(
+  path: string,
+  user: string,
+  { code, stderr }: Pick<ExecResult, 'code' | 'stderr'>,
+): Pick<FailureParts, 'cause' | 'fix' | 'kind'> | undefined {
+  const kind = 'unreachable';
+  if (code === NOT_FOUND) {
+    const cause = `${path} can't be reached: Docker isn't installed, or lacks its program docker (${lastLines(stderr)})`;
+    return { kind, cause, fix: 'if Docker runs there, install its command line: docker-cli or docker-ce-cli' };
+  }
+  if (!stderr.includes('failed to open the raw stream connection')) return undefined;
+  if (!/permission denied/i.test(stderr)) return { kind, cause: `no process listens at ${path}` };
+  return { kind, cause: `user ${user} may not open ${path}`, fix: 'set `sudo: true` under `ssh`, or log in as root' };
+}

@@ -1,0 +1,108 @@
+/** Shares the sessions that sshd allows among commands and streams. */
+import { isRefused, type Link, openChannel, type Use } from './link';
+import { pause, untilAborted } from './time-limit';
+
+/**
+ * sshd allows 10 sessions per login by default (MaxSessions, sshd_config(5)); two are left for those that it hasn't
+ * cleared away yet. Forwards don't count.
+ */
+const MAX_SESSIONS = 8;
+/** Pause before a retry, and the number of attempts, if sshd refuses even the first session. */
+const REFUSED = { pauseSeconds: 0.2, tries: 5 };
+
+/** A command ends by itself. A stream, such as a relay to the engine, may last as long as the connection. */
+export type SessionKind = 'command' | 'stream';
+
+/** sshd refuses to open any session. */
+export class SessionRefusedError extends Error {
+  constructor() {
+    super('the machine refuses new sessions (MaxSessions)');
+  }
+}
+
+/** A login and the number of its sessions. */
+interface Login extends Record<SessionKind, number> {
+  link: Promise<Link>;
+}
+
+/**
+ * If all sessions are taken, a command waits for other commands. Nothing waits for a stream, and no stream waits: they get
+ * another login.
+ */
+export class Sessions {
+  private readonly logins = new Set<Login>();
+  private readonly waiting = new Set<() => void>();
+  private readonly closing = new AbortController();
+  /** Sessions per login. Lowered when sshd refuses one. */
+  private limit = MAX_SESSIONS;
+
+  constructor(
+    first: Link,
+    private readonly logInAgain: (signal: AbortSignal) => Promise<Link>,
+  ) {
+    this.logins.add({ link: Promise.resolve(first), command: 0, stream: 0 });
+  }
+
+  async open<T>(kind: SessionKind, commandLine: string, signal: AbortSignal, use: Use<T>): Promise<T> {
+    for (let refusals = 0; ;) {
+      const login = await this.reserve(kind, signal);
+      const release = (): void => {
+        login[kind]--;
+        this.wake();
+      };
+      const link = await untilAborted(signal, login.link).catch((error: unknown) => {
+        release();
+        throw error;
+      });
+      try {
+        return await openChannel(link, { commandLine }, signal, use, release);
+      } catch (error) {
+        if (!isRefused(error)) throw error;
+        // The first refusal may be for a session that has just ended, and that sshd still counted.
+        if (++refusals === 1) continue;
+        const open = login.command + login.stream;
+        this.limit = Math.min(this.limit, Math.max(open, 1));
+        if (open > 0) refusals = 0;
+        else if (refusals >= REFUSED.tries) throw new SessionRefusedError();
+        else await pause(REFUSED.pauseSeconds, signal);
+      }
+    }
+  }
+
+  /** Closes the further logins. */
+  async close(): Promise<void> {
+    this.closing.abort(new Error('the connection is being closed'));
+    const [, ...further] = this.logins;
+    await Promise.allSettled(further.map(async ({ link }) => (await link).close()));
+  }
+
+  private async reserve(kind: SessionKind, signal: AbortSignal): Promise<Login> {
+    for (;;) {
+      signal.throwIfAborted();
+      const logins = [...this.logins];
+      const mayWait = kind === 'command' && logins.some(({ command }) => command > 0);
+      const free = logins.find(({ command, stream }) => command + stream < this.limit);
+      const login = free ?? (mayWait ? undefined : this.addLogin());
+      if (login) {
+        login[kind]++;
+        return login;
+      }
+      await untilAborted(signal, new Promise<void>((resolve) => this.waiting.add(resolve)));
+    }
+  }
+
+  private addLogin(): Login {
+    const login: Login = { link: this.logInAgain(this.closing.signal), command: 0, stream: 0 };
+    const forget = (): void => void this.logins.delete(login);
+    this.logins.add(login);
+    login.link.then((link) => {
+      link.onceLost(forget);
+    }, forget);
+    return login;
+  }
+
+  private wake(): void {
+    for (const resolve of this.waiting) resolve();
+    this.waiting.clear();
+  }
+}
