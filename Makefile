@@ -121,7 +121,7 @@ reliability: ## inject faults into a running swarm, and write the results to doc
 reference: ## generate docs/environments.md, its JSON schema and docs/compose.md from the program's own schema
 	@exec tools/run node --import tsx tools/reference/main.ts
 
-bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks scale setup'
+bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks clients scale setup'
 	@exec tools/run bench/run $(PARTS)
 
 clean: ## remove build results and npm packages of this clone; state and environments stay

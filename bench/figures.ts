@@ -147,3 +147,21 @@ export interface ScaleFigures {
 export function cpuSecondsOf(run: Pick<ScaleRun, 'used'> | undefined): number {
   return run ? run.used.program.cpuSeconds + run.used.provider.cpuSeconds : NaN;
 }
+
+export const clients = ['built-in', 'openssh'] as const;
+export type Client = (typeof clients)[number];
+export type ClientStep = 'adopt' | 'refresh' | 'status' | 'run';
+
+/** Some commands with one SSH client. */
+export interface ClientRun {
+  client: Client;
+  seconds: Record<ClientStep, number>;
+  /** Load average of the minute before its end. */
+  load: number;
+}
+
+export interface ClientFigures {
+  origin: Origin;
+  /** In the order of measurement. */
+  runs: ClientRun[];
+}

@@ -25,10 +25,10 @@ export function writeEnvironmentFile(folder: string, name: string, config: objec
 
 export type LabConfig = EnvironmentConfig;
 
-/** Boots machines in parallel, as by-hand.sh does. */
-export async function bootMachines(nodes: LabConfig['nodes']): Promise<LabMachine[]> {
+/** Boots machines in parallel, as by-hand.sh does. @param base what their disks hold, see lab/README.md */
+export async function bootMachines(nodes: LabConfig['nodes'], base = 'debian'): Promise<LabMachine[]> {
   await lab(['network', 'up'], labSettings);
-  const settings = { ...labSettings, MACHINE_PORTS: '80 8080', MACHINE_MEMORY: '768' };
+  const settings = { ...labSettings, MACHINE_PORTS: '80 8080', MACHINE_MEMORY: '768', MACHINE_BASE: base };
   return Promise.all(nodes.map(({ name, address }) => machineUp({ ...settings, ...machineSettings(name, address) })));
 }
 

@@ -1,6 +1,7 @@
 /**
- * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md and docs/scale.md. Parts, as arguments: `service` (about ten
- * minutes), `stacks` (stacks on a running swarm; about four), `scale` (simulated nodes; about ten), and, only on request,
+ * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md, docs/scale.md and
+ * docs/ssh-clients.md. Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four),
+ * `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
  * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
  * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
  * 5,200,1000).
@@ -11,11 +12,13 @@ import { format, resolveConfig } from 'prettier';
 import { Installation } from '../test/support/installation';
 import { measureAgain } from './again';
 import { measureChanges } from './changes';
+import { measureClients } from './clients';
 import { orderOf, type ScaleFigures, type ServiceFigures, type SetupFigures, type StackFigures } from './figures';
 import { removeLab, withStacks } from './lab';
 import { originNow } from './origin';
 import { createPackageProject } from './projects';
 import { report } from './report';
+import { clientsReport } from './report-clients';
 import { scaleReport } from './report-scale';
 import { measureSize } from './scale';
 import { measureSetup } from './set-up';
@@ -124,7 +127,7 @@ async function writePage(name: string, text: string): Promise<void> {
   process.stdout.write(`${text}\nwritten to ${path.relative(root, file)}\n`);
 }
 
-const PARTS = ['service', 'setup', 'scale', 'stacks'];
+const PARTS = ['service', 'setup', 'scale', 'stacks', 'clients'];
 
 async function main(parts: string[], rounds: number, nodes: number[]): Promise<void> {
   const unknown = parts.find((part) => !PARTS.includes(part));
@@ -160,7 +163,9 @@ async function measure(context: Context, parts: string[], rounds: number, nodes:
   if (parts.includes('service')) store('service', await measureService(context, rounds));
   if (parts.includes('stacks')) store('stacks', await measureStacks(context, rounds));
   if (parts.includes('setup')) store('setup', { origin: originNow(), ...(await measureSetup(context)) });
-  if (parts.some((part) => part !== 'scale')) await writeReport();
+  if (parts.some((part) => !['scale', 'clients'].includes(part))) await writeReport();
+  if (parts.includes('clients'))
+    await writePage('ssh-clients.md', clientsReport(await measureClients(context, rounds)));
   if (parts.includes('scale')) await writePage('scale.md', scaleReport(await measureScale(context, nodes)));
 }
 
@@ -175,7 +180,9 @@ function say(message: string): void {
 const parts = process.argv.slice(2);
 const { BENCH_ROUNDS = '3', BENCH_NODES = '5,200,1000' } = process.env;
 const nodes = BENCH_NODES.split(',').map(Number);
-main(parts.length > 0 ? parts : ['service', 'stacks', 'scale'], Number(BENCH_ROUNDS), nodes).catch((error: unknown) => {
-  process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
-  process.exitCode = error instanceof Interruption ? 130 : 1;
-});
+main(parts.length > 0 ? parts : ['service', 'stacks', 'clients', 'scale'], Number(BENCH_ROUNDS), nodes).catch(
+  (error: unknown) => {
+    process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.exitCode = error instanceof Interruption ? 130 : 1;
+  },
+);

@@ -26,8 +26,12 @@ export async function pulumi(context: Context, args: string[], options: PulumiOp
 
 /** Runs `pulumi-swarm up`. @returns seconds from start to exit */
 export async function commandUp(context: Context, args: string[], options: PulumiOptions): Promise<number> {
-  const words = ['up', options.environment, '--', ...args, ...PLAIN_OUTPUT];
-  return run('node_modules/.bin/pulumi-swarm', words, runOptions(context, 'pulumi-swarm up', options));
+  return command(context, ['up', options.environment, '--', ...args, ...PLAIN_OUTPUT], options);
+}
+
+/** Runs `pulumi-swarm`. @returns seconds from start to exit */
+export async function command(context: Context, words: string[], options: PulumiOptions): Promise<number> {
+  return run('node_modules/.bin/pulumi-swarm', words, runOptions(context, `pulumi-swarm ${words[0] ?? ''}`, options));
 }
 
 function runOptions({ project, signal }: Context, title: string, options: PulumiOptions): RunOptions {
