@@ -8,7 +8,7 @@ import { addressWarnings } from './addresses';
 import type { Environment, NodeSettings } from './environment';
 import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
-import { awsPreflight } from './machines/aws';
+import { AWS_PREFLIGHT } from './machines/aws';
 import { withDatesAsWritten } from './file/dates';
 import { encryptedPaths, encryptedProblems } from './file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
@@ -126,7 +126,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       names: neededNames(entries, found.images),
       publishedPorts: found.meshPorts,
       dataRoot: unusualDataRoot(entries),
-      ...(entries.machines.kind === 'aws' && awsPreflight(name)),
+      ...(entries.machines.kind === 'aws' && AWS_PREFLIGHT),
     },
     nodes,
     images: Object.entries(entries.images)

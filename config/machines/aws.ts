@@ -2,7 +2,6 @@
 import type { MachineDeclaration } from '../../components/machines';
 import { IMAGES } from '../../components/machines/aws/images';
 import type { PreflightArgs } from '../../components/resources';
-import { commandLine } from '../../core/command-line';
 import type { Problem } from '../../core/problem';
 import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { movesForQuorum, zoneByName } from '../../core/swarm/membership/zones';
@@ -67,16 +66,14 @@ export function awsProblems(file: EnvironmentFile, machines: AwsMachines): Probl
   ];
 }
 
-/** An instance answers a minute or two after its start. A security group that blocks SSH looks the same until then. */
-const BOOT_SECONDS = 300;
-
-/** Returns what the preflight has to know of AWS. */
-export function awsPreflight(environment: string): Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint'> {
-  const unreachableHint =
+/** What the preflight has to know of AWS. */
+export const AWS_PREFLIGHT: Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint'> = {
+  // An instance answers a minute or two after its start. A security group that blocks SSH looks the same until then.
+  bootSeconds: 300,
+  unreachableHint:
     'check that machines.sshFrom has the address from which this computer reaches AWS; the instances cost money ' +
-    `until they are deleted: ${commandLine('down', environment)}`;
-  return { bootSeconds: BOOT_SECONDS, unreachableHint };
-}
+    'until they are deleted: pulumi-swarm down',
+};
 
 /** Reports an `sshFrom` that still has nothing but an example: machines would be created, and never be reached. */
 export function exampleProblems({ nodes: [first] }: Pick<Environment, 'nodes'>): Problem[] {
