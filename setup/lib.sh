@@ -23,10 +23,13 @@ fail() {
   exit 1
 }
 
-# digest <file>...: prints a short digest of the files' contents.
-digest() {
-  if command -v sha256sum >/dev/null; then cat "$@" | sha256sum; else cat "$@" | shasum -a 256; fi | cut -c1-12
+# sha256 <file>...: prints the checksum of the files' contents. macOS only has shasum.
+sha256() {
+  if command -v sha256sum >/dev/null; then cat "$@" | sha256sum; else cat "$@" | shasum -a 256; fi | cut -c1-64
 }
+
+# digest <file>...: prints a short digest of the files' contents.
+digest() { sha256 "$@" | cut -c1-12; }
 
 # within <seconds> <command>...: runs a command with a time limit. There is none on macOS, which lacks timeout(1).
 within() {
