@@ -25,7 +25,7 @@ export function addInit(program: Command): void {
     .command('init')
     .description('create a project in this folder, interactively or from options; existing files stay unchanged')
     .argument('[environment]', 'name of the first environment', 'production')
-    .addOption(new Option('--kind <kind>', 'use existing machines, or create them on AWS').choices(KINDS))
+    .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
     .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
     .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
     .option(
@@ -59,7 +59,7 @@ async function ask({ kind, managers, workers, user }: Options): Promise<Omit<Pro
     const chosen = await answer(kind, `Kind of machines, ${KINDS.join(' or ')}`, KINDS[0]);
     const known = KINDS.find((one) => one === chosen);
     if (known === undefined) throw new UsageError(`unknown kind of machines '${chosen}'; use ${KINDS.join(' or ')}`);
-    if (known === 'aws') return { kind: known, managers: [], workers: [], sudo: false, hasOpenSsh: false };
+    if (known !== 'existing') return { kind: known, managers: [], workers: [], sudo: false, hasOpenSsh: false };
     // If managers are given, but no workers, there are none.
     const others = managers === undefined ? WORKERS : '';
     const hosts = {
@@ -81,7 +81,7 @@ function listed(text: string): string[] {
 }
 
 function checkManagers({ kind, managers }: ProjectSettings): void {
-  if (kind === 'aws' || managers.length % 2 === 1) return;
+  if (kind !== 'existing' || managers.length % 2 === 1) return;
   throw new UsageError(
     `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}\n  fix: use an odd number`,
   );
@@ -148,7 +148,7 @@ function checkKept(
     // In an existing project, the program may be the user's own, in any file.
     'index.js': kept.includes('Pulumi.yaml') ? [] : [PACKAGE],
     [`Pulumi.${environment}.yaml`]:
-      kind === 'aws' ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
+      kind !== 'existing' ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
   };
   for (const file of kept) {
     const text = requireBytes(path.join(folder, file)).toString();

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { PACKAGE, page } from '../core/command-line';
 
-export const KINDS = ['existing', 'aws'] as const;
+export const KINDS = ['existing', 'virtualbox', 'aws'] as const;
 
 export interface ProjectSettings {
   /** Name of the first environment. */
@@ -69,13 +69,19 @@ services:
       replicas: 2
 `;
 
+const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSettings) => string>> = {
+  existing: existingMachines,
+  virtualbox: virtualBoxMachines,
+  aws: awsMachines,
+};
+
 function environmentFile(settings: ProjectSettings, packageFolder: string): string {
   return `# yaml-language-server: $schema=${packageFolder}/docs/environment.schema.json
 # The environment \`${settings.environment}\`: its machines and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
     confirm: true # ask before down, off, and an up that removes nodes or stacks; scripts add --yes
-${settings.kind === 'aws' ? awsMachines() : existingMachines(settings)}
+${MACHINES[settings.kind](settings)}
     volumes:
       default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
     stacks:
@@ -115,6 +121,19 @@ function namesOf(addresses: readonly string[]): string[] {
   const labels = addresses.map((at) => (isIP(at) ? '' : (at.split('.')[0] ?? '')));
   const areTold = labels.every((label) => label !== '') && new Set(labels).size === labels.length;
   return areTold ? labels : addresses.map((_, index) => `node${index + 1}`);
+}
+
+function virtualBoxMachines(): string {
+  const nodes = ['manager1', 'worker1', 'worker2'].map(
+    (name, index) =>
+      `      - name: ${name}\n        role: ${name.replace(/\d/, '')}\n        address: 192.168.56.${11 + index}`,
+  );
+  return `    machines:
+      kind: virtualbox # what this computer needs: ${page('virtualbox.md')}
+      image:
+        file: ~/Downloads/debian-13-generic-amd64.qcow2 # from https://cloud.debian.org/images/cloud/
+    nodes:
+${nodes.join('\n')}`;
 }
 
 /**

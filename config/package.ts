@@ -5,16 +5,12 @@ import type { Problem } from '../core/problem';
 import { devDependencies } from '../package.json';
 import type { Environment } from './environment';
 
-/** Kinds of machines that only scripts of the repository can create, with their names for messages. */
-const NEEDS_REPOSITORY: Readonly<Record<string, string>> = { uml: 'lab', virtualbox: 'VirtualBox' };
-
 export function packageProblems({ nodes }: Pick<Environment, 'nodes'>): Problem[] {
   const kind = nodes[0]?.machine.kind ?? 'existing';
-  const maker = NEEDS_REPOSITORY[kind];
-  if (isPackaged() && maker !== undefined) {
+  if (isPackaged() && kind === 'uml') {
     const message =
-      `${maker} machines need scripts that the npm package doesn't contain; run this environment in a clone of the ` +
-      'pulumi-swarm repository (make up), or use the kind existing or aws';
+      "lab machines need scripts that the npm package doesn't contain; run this environment in a clone of the " +
+      'pulumi-swarm repository (make up), or use the kind existing, virtualbox or aws';
     return [{ path: 'machines.kind', message }];
   }
   if (kind !== 'aws' || hasPackage('@pulumi/aws')) return [];

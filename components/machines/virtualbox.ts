@@ -3,10 +3,8 @@ import * as pulumi from '@pulumi/pulumi';
 import { resourceName, type ComponentOptions } from '../options';
 import { KeyPair, type ConnectionArgs } from '../resources';
 import type { Machine } from './machine';
+import { vmCommand } from './virtualbox/script';
 import { hardwareAddresses, metaData, networkConfig, userData } from './virtualbox/seed';
-
-/** Relative to the project's folder, where Pulumi starts its plugins, so that the state works in every clone. */
-const VM = './components/machines/virtualbox/vm';
 
 /** A cloud image with cloud-init, as a file or a URL: qcow2, vmdk, vdi, vhd, raw, or an ova with one vmdk. */
 export interface VirtualBoxImage {
@@ -46,9 +44,7 @@ export class VirtualBoxGroup extends pulumi.ComponentResource {
     this.command = new local.Command(
       this.resourceName,
       {
-        create: `${VM} group up`,
-        update: `${VM} group up`,
-        delete: `${VM} group down`,
+        ...commandsFor('group'),
         environment: {
           ...this.environment,
           VM_IMAGE_FILE: image.file ?? '',
@@ -118,9 +114,7 @@ export class VirtualBoxMachine extends pulumi.ComponentResource implements Machi
     const machine = new local.Command(
       resourceName(name, options),
       {
-        create: `${VM} machine up`,
-        update: `${VM} machine up`,
-        delete: `${VM} machine down`,
+        ...commandsFor('machine'),
         environment: { ...settings(name, args), MACHINE_HOST_KEY: hostKey },
         // Passed on standard input: VirtualBox's long-running processes would inherit the environment, and keep the
         // secret.
@@ -150,6 +144,11 @@ export class VirtualBoxMachine extends pulumi.ComponentResource implements Machi
     this.madeBy = machine;
     this.registerOutputs({ address });
   }
+}
+
+function commandsFor(subject: 'group' | 'machine'): Record<'create' | 'update' | 'delete', string> {
+  const command = `${vmCommand()} ${subject}`;
+  return { create: `${command} up`, update: `${command} up`, delete: `${command} down` };
 }
 
 function settings(name: string, { group, address, memory, cpus, disk }: VirtualBoxMachineArgs): Record<string, string> {

@@ -102,7 +102,7 @@ describe('the npm package', () => {
     expect(first.text).toContain('Environment home: 2 nodes');
     expect(first.status).toBe(0);
     expect(isUnchanged(await installation.command(['up', 'home']))).toBe(true);
-    const state = installation.read('.state/.pulumi/stacks/my-cluster/home.json');
+    const state = installation.read('.state/.pulumi/stacks/Bob-s-cluster/home.json');
     expect(state).toContain('swarm:index:Node');
     expect(state).not.toContain('library.js');
   });

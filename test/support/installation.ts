@@ -39,7 +39,7 @@ export interface Result {
 
 export class Installation {
   private readonly base = mkdtempSync(path.join(tmpdir(), 'installation-'));
-  readonly folder = path.join(this.base, 'my cluster');
+  readonly folder = path.join(this.base, "Bob's cluster");
 
   constructor() {
     mkdirSync(this.folder);
@@ -82,9 +82,12 @@ export class Installation {
     return `git+file://${repository}`;
   }
 
-  /** @param sources tarballs, URLs or packages */
+  /**
+   * @param sources tarballs, URLs or packages
+   * @throws Error also if a package asks for another version of Node.js
+   */
   async install(...sources: string[]): Promise<void> {
-    await run('npm', ['install', ...QUICKLY, ...sources], { cwd: this.folder, env: this.variables });
+    await run('npm', ['install', '--engine-strict', ...QUICKLY, ...sources], { cwd: this.folder, env: this.variables });
   }
 
   /** Runs the package's command directly, as npx takes another second of processor time. */

@@ -71,7 +71,7 @@ driver_hint() {
 
 # group_command: prints the command that creates the network and base disk again after somebody has removed them.
 group_command() {
-  printf '%s' "VM_GROUP=$VM_GROUP VM_SUBNET=$VM_SUBNET VM_IMAGE_FILE=<image> $HERE/vm group up"
+  printf 'VM_GROUP=%s VM_SUBNET=%s VM_IMAGE_FILE=<image> %q group up' "$VM_GROUP" "$VM_SUBNET" "$HERE/vm"
 }
 
 # attempt COMMAND...: runs a command that may fail, because its work may already be done.

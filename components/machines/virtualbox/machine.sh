@@ -2,7 +2,6 @@
 # Creates and changes machines. Every step checks the current state first, so that an interrupted run can be repeated.
 
 BOOT_PATIENCE=${BOOT_PATIENCE:-300} # seconds to wait for SSH after a start
-STOP_PATIENCE=${STOP_PATIENCE:-180} # seconds to wait for machines to shut down
 
 # The NAT network must not overlap with overlay networks: swarm allocates those from 10.0.0.0/8 upwards, and
 # VirtualBox's default, 10.0.2.0/24, would be the third.
@@ -14,6 +13,7 @@ ADDRESS_MARK=swarm/address
 UP_MARK=swarm/up
 
 machine_up() {
+  check_keyscan
   if is_registered "$VM"; then
     check_ours "$VM"
     [ -n "$(mark_of "$VM" "$ADDRESS_MARK")" ] || machine_remove "$VM"
@@ -124,13 +124,22 @@ machine_start() {
   esac
 }
 
+check_keyscan() {
+  command -v ssh-keyscan >/dev/null ||
+    fail 'look for ssh-keyscan' "it isn't on the PATH, and is needed to wait for machines" "install OpenSSH's client"
+}
+
+# host_key_at ADDRESS: prints the host key that answers there; nothing if there is no answer.
+host_key_at() {
+  { ssh-keyscan -T 5 -t ed25519 "$1" 2>/dev/null </dev/null || true; } | sed -n 's/^[^#][^ ]* \([^ ]* [^ ]*\).*/\1/p'
+}
+
 # wait_for_ssh: waits until the machine answers with its generated host key; an image may have another one before its
-# first boot. The machine is asked at least once, however slow the computer is. ssh-keyscan fails while nothing answers.
+# first boot. The machine is asked at least once, however slow the computer is.
 wait_for_ssh() {
   local begin=$SECONDS shown console=$GROUP_FOLDER/$VM/console.log
   while true; do
-    shown=$({ ssh-keyscan -T 5 -t ed25519 "$MACHINE_ADDRESS" 2>/dev/null || true; } |
-      sed -n 's/^[^#][^ ]* \([^ ]* [^ ]*\).*/\1/p')
+    shown=$(host_key_at "$MACHINE_ADDRESS")
     [ "$shown" != "$MACHINE_HOST_KEY" ] || return 0
     ! is_off "$VM" || fail 'boot' 'the machine has shut itself down' "see $console, then run this again to start it"
     if [ "$((SECONDS - begin))" -ge "$BOOT_PATIENCE" ]; then
@@ -164,77 +173,4 @@ disk_forget() {
   attempt VBoxManage -q closemedium disk "$1/disk.vdi"
   attempt VBoxManage -q closemedium dvd "$1/seed.viso"
   rm -rf "$1"
-}
-
-# machine_names: prints the names of all machines. VirtualBox lists machines whose files it can't read, for example on a
-# missing disk, as <inaccessible>; they are left out.
-machine_names() { VBoxManage -q list vms | sed -n '/^"<inaccessible>"/d; s/^"\(.*\)" {.*}$/\1/p'; }
-
-machines_of_group() {
-  local name
-  machine_names | while IFS= read -r name; do
-    [ "$(value "$name" groups)" != "/$VM_GROUP" ] || printf '%s\n' "$name"
-  done
-}
-
-# machines_information: prints the properties of every machine in VirtualBox.
-machines_information() {
-  local name
-  machine_names | while IFS= read -r name; do VBoxManage -q showvminfo "$name" --machinereadable; done
-}
-
-# machines_made: prints the machines of all environments, with their addresses.
-machines_made() {
-  local name address
-  machine_names | while IFS= read -r name; do
-    address=$(mark_of "$name" "$ADDRESS_MARK")
-    [ -z "$address" ] || printf '%s %s\n' "$name" "$address"
-  done
-}
-
-machines_list() {
-  local name address
-  printf '%-32s %-15s %s\n' NAME ADDRESS STATE
-  machines_made | while read -r name address; do
-    printf '%-32s %-15s %s\n' "$name" "$address" "$(value "$name" VMState)"
-  done
-}
-
-machines_start() {
-  local name
-  machines_made | while read -r name _; do
-    [ -z "${VM_GROUP:-}" ] || [ "$(value "$name" groups)" = "/$VM_GROUP" ] || continue
-    subject=$name
-    machine_start "$name"
-  done
-}
-
-# machines_stop: shuts down all running machines by pressing their power button, and waits until they are off.
-machines_stop() {
-  local begin=$SECONDS name names
-  names=$(machines_on)
-  for name in $names; do
-    subject=$name
-    [ "$(value "$name" VMState)" != paused ] || manage 'resume the machine' controlvm "$name" resume
-    say 'shutting down'
-    manage 'shut the machine down' controlvm "$name" acpipowerbutton
-  done
-  for name in $names; do
-    subject=$name
-    until is_off "$name"; do
-      [ "$((SECONDS - begin))" -lt "$STOP_PATIENCE" ] ||
-        fail 'shut the machine down' "it is still running after $STOP_PATIENCE s" \
-          "see console.log in the machine's folder, or power it off: VBoxManage controlvm $name poweroff"
-      sleep 1
-    done
-  done
-}
-
-machines_on() {
-  local name
-  machines_made | while read -r name _; do
-    case $(value "$name" VMState) in
-      starting | running | paused | stopping) printf '%s\n' "$name" ;;
-    esac
-  done
 }

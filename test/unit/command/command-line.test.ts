@@ -28,6 +28,11 @@ describe('with the npm package', () => {
     expect(page('quorum.md')).toBe('node_modules/pulumi-swarm/docs/quorum.md');
   });
 
+  it('VirtualBox machines are accepted', () => {
+    const nodes = [{ machine: { kind: 'virtualbox' } }];
+    expect(packageProblems({ nodes } as unknown as typeof lab)).toEqual([]);
+  });
+
   it('machines of the lab are refused, with the place where they work', () => {
     const [problem] = packageProblems(lab);
     expect(problem).toMatchObject({ path: 'machines.kind', message: expect.stringContaining('a clone') as string });

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
+import { installedScript } from '../../../components/machines/virtualbox/script';
 
 const SCRIPTS = path.join(__dirname, '../../../components/machines/virtualbox');
 
@@ -169,6 +170,50 @@ it('waits for a machine that boots until it shows its host key', () => {
   const outcome = call('machine', 'wait_for_ssh', { ...machine, GROUP_FOLDER: folder });
   expect(outcome).toMatchObject({ status: 0, stderr: '' });
   expect(fs.readFileSync(path.join(folder, 'tries'), 'utf8')).toBe('\n\n\n');
+});
+
+it('start waits for a machine that is shutting down, and then starts it', () => {
+  const state = `[ $(wc -l <${folder}/tries) -ge 2 ] && echo VMState=poweroff || echo VMState=running`;
+  virtualBox(`'list vms') echo '"swarm-node1" {1}' ;;
+  'getextradata '*) echo 'Value: 192.168.56.11' ;;
+  'showvminfo '*) ${state} ;;`);
+  fs.writeFileSync(path.join(folder, 'tries'), '');
+  install('ssh-keyscan', `echo >>${folder}/tries; exit 1`);
+  expect(vm('start', {})).toMatchObject({ status: 0, stderr: 'swarm-node1: starting\n' });
+  expect(asked().at(-1)).toBe('startvm swarm-node1 --type=headless');
+});
+
+it('without ssh-keyscan, a machine is refused before it is created', () => {
+  const { status, stderr } = call('machine', 'PATH=/none machine_up');
+  expect([status, stderr]).toEqual([3, expect.stringContaining("fix: install OpenSSH's client")]);
+});
+
+it.each(['', '3.2'])('a path with an apostrophe is quoted for the seed, with BASH_COMPAT=%s', (BASH_COMPAT) => {
+  const { stdout } = call('seed', 'eval "printf %s $(quoted "$FILE")"', { BASH_COMPAT, FILE: "/Bob's VMs/a&b" });
+  expect(stdout).toBe("/Bob's VMs/a&b");
+});
+
+describe('the script of an installed package', () => {
+  const INSTALLED = 'node_modules/pulumi-swarm/components/machines/virtualbox/vm';
+  const scriptFor = (program: string, ...files: string[]): string => {
+    for (const file of files) {
+      fs.mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+      fs.writeFileSync(path.join(folder, file), '');
+    }
+    return installedScript(path.join(folder, program), '/store/1.0');
+  };
+
+  it('has a path relative to the project', () => {
+    expect(scriptFor('.', 'Pulumi.yaml', INSTALLED)).toBe(INSTALLED);
+  });
+
+  it('is found in a folder above the project, as in a workspace', () => {
+    expect(scriptFor('infra/swarm', 'infra/swarm/Pulumi.yaml', INSTALLED)).toBe(`../../${INSTALLED}`);
+  });
+
+  it('has an absolute path for a program outside a project', () => {
+    expect(scriptFor('.', INSTALLED)).toBe('/store/1.0/components/machines/virtualbox/vm');
+  });
 });
 
 it('says of an appliance without a disk that it has none, and nothing else', () => {
