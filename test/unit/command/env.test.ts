@@ -4,6 +4,8 @@ import { createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { Clone } from '../../support/clone';
 
+const README = join(__dirname, '../../../README.md');
+
 let clone: Clone;
 beforeEach(() => {
   clone = new Clone();
@@ -26,6 +28,15 @@ test('nothing but settings is printed', () => {
 
 test('state is kept in the clone, whatever characters its path has', () => {
   expect(valueOf('PULUMI_BACKEND_URL')).toBe(`file://${clone.root}/.state`);
+});
+
+test('the settings survive the apostrophe in the path of the clone under the rules of bash 3.2', () => {
+  expect(valueOf('PULUMI_BACKEND_URL', { BASH_COMPAT: '3.2' })).toBe(`file://${clone.root}/.state`);
+});
+
+test('the README gives plain pulumi the option that keeps the AWS plugin away, as the settings do', () => {
+  const [, option = ''] = /add `--([a-z-]+)`[^\n]*AWS plugin/.exec(readFileSync(README, 'utf8')) ?? [];
+  expect(valueOf(`PULUMI_OPTION_${option.replaceAll('-', '_').toUpperCase()}`)).toBe('true');
 });
 
 test('the passphrase is for its owner only, and stays once it is made', () => {
