@@ -6,7 +6,7 @@
  * target;
  * - the test of a healthcheck is replaced (docker joins the words of both into one command).
  */
-import type { Value } from '../yaml/document';
+import type { Value } from '../yaml/value';
 import type { Source } from '../yaml/source';
 import { hostList, portKey, sourceKey, targetKey, expandPortRange } from './entry-keys';
 import { without } from './remove';

@@ -3,7 +3,7 @@
  * reported when the merged file is read.
  */
 import { ownValue } from '../../../records';
-import type { Value } from '../yaml/document';
+import type { Value } from '../yaml/value';
 import { entryOfPair } from './entry-keys';
 import { entriesOf, isEmpty, isList, itemsOf, textOf, type Tree } from './tree';
 

@@ -1,4 +1,4 @@
-import type { Value } from '../yaml/document';
+import type { Value } from '../yaml/value';
 import { keyOf, type Path, type Source } from '../yaml/source';
 import { LayeredSource, type Origin, type Part, type UseIn, usesIn } from './layered-source';
 

@@ -1,7 +1,7 @@
 import { isRecord, ownValue } from '../../../records';
 import type { SupportTable } from '../support';
 import { formatDuration, parseBytes, parseDuration } from '../units';
-import type { Value } from './document';
+import type { Value } from './value';
 import { type ComposeProblem, fileIn, type Path, type Scope, type Source } from './source';
 import { suggest } from './suggest';
 

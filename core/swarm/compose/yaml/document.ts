@@ -5,9 +5,7 @@ import { interpolate } from './interpolate';
 import { readNumber } from './numbers';
 import type { Path, Source } from './source';
 import { OVERRIDE, RESET } from './text';
-
-/** A YAML value after the replacement of variables. JSON can represent it. */
-export type Value = string | number | boolean | null | Value[] | { [key: string]: Value };
+import type { Value } from './value';
 
 /**
  * Converts YAML to plain values. Resolves aliases and merge keys, replaces variables, and stores the line of each value in
