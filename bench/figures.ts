@@ -45,7 +45,7 @@ export interface ChangeFigures {
 
 export type Way = 'script' | 'pulumi';
 /** `empty` is `pulumi up` of an empty program, and `command` is `pulumi-swarm up`. */
-export type Again = 'empty' | 'up' | 'command' | 'preview' | 'upSkipPreview';
+export type Again = 'empty' | 'idle' | 'up' | 'command' | 'preview' | 'upSkipPreview';
 
 /** From a fresh clone to a working service. */
 export interface SetupFigures {

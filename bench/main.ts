@@ -36,7 +36,7 @@ async function measureService(context: Context, rounds: number): Promise<Service
     script: [],
     pulumi: [],
     providerBytes: [],
-    again: { empty: [], up: [], command: [], preview: [], upSkipPreview: [] },
+    again: { empty: [], idle: [], up: [], command: [], preview: [], upSkipPreview: [] },
   };
   if (figures.origin.load > 0.5) context.say(`this computer is busy (load ${figures.origin.load.toFixed(1)})`);
   await removeLab(root);

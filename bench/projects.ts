@@ -11,8 +11,16 @@ export async function createPackageProject(installation: Installation): Promise<
   if (status !== 0) throw new Error(`pulumi-swarm init failed: ${text}`);
 }
 
+/** Folder of a project whose resources do nothing, inside that of the empty one. */
+export const IDLE_FOLDER = 'idle';
+
+/** About as many resources as five nodes with a stack have. */
+const IDLE_PROGRAM = `const { ComponentResource } = require('@pulumi/pulumi');
+for (let index = 0; index < 33; index++) new ComponentResource('idle:index:Idle', 'idle' + index).registerOutputs({});
+`;
+
 /**
- * Creates the project of `pulumi new typescript`, which would download its template.
+ * Creates the project of `pulumi new typescript`, which would download its template, and the idle one.
  * @param other folder of the project whose version of the Pulumi SDK is used
  */
 export async function createEmptyProject(installation: Installation, other: string): Promise<void> {
@@ -23,5 +31,11 @@ export async function createEmptyProject(installation: Installation, other: stri
   installation.write('tsconfig.json', JSON.stringify({ compilerOptions: TEMPLATE_OPTIONS, files: ['index.ts'] }));
   installation.write('index.ts', 'import * as pulumi from "@pulumi/pulumi";\n');
   installation.write('Pulumi.yaml', 'name: empty\nruntime: nodejs\n');
+  installation.write(
+    `${IDLE_FOLDER}/Pulumi.yaml`,
+    'name: idle\nruntime: { name: nodejs, options: { typescript: false } }\n',
+  );
+  installation.write(`${IDLE_FOLDER}/package.json`, '{}');
+  installation.write(`${IDLE_FOLDER}/index.js`, IDLE_PROGRAM);
   await installation.install(`@pulumi/pulumi@${version}`);
 }

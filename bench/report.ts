@@ -35,6 +35,7 @@ const phaseTitles: Record<Phase, string> = {
 
 const againTitles: Record<Again, string> = {
   empty: 'empty program: `pulumi up`',
+  idle: '33 components that do nothing: `pulumi up`',
   up: '**five nodes: `pulumi up`**',
   command: 'five nodes: `pulumi-swarm up`',
   upSkipPreview: 'five nodes: `pulumi up --skip-preview`',
@@ -99,6 +100,8 @@ function againSection({ again }: ServiceFigures): string[] {
     '## A run without changes',
     'The same environment, beside an empty program with the files of `pulumi new typescript`. Both have the same Pulumi, ' +
       'SDK, variables and kind of backend. `pulumi-swarm up` skips the preview, and prints a summary.',
+    'TypeScript removes the unused import of the empty program, which so never loads the whole SDK. The second program is ' +
+      'plain JavaScript without a provider: the least that this many resources cost through the public SDK.',
     table(['command', 'seconds', 'ratio'], rows),
     `Medians of ${String(again.empty.length)} runs from start to exit, in which the commands took turns.`,
   ];

@@ -18,6 +18,7 @@ const service = (more: Partial<ServiceFigures> = {}): ServiceFigures => ({
   pulumi: [run(118), run(124)],
   again: {
     empty: [3, 3.2, 2],
+    idle: [3.5],
     command: [2.4],
     preview: [1.9, 2.1, 9, 2, 1.8],
     up: [3, 4, 5, 3.9, 4.1],
