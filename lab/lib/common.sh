@@ -68,6 +68,8 @@ DOCKER_SOURCES=("${BASE_SOURCES[@]}" lab/prepare/docker)
 docker_key() { digest_of "${DOCKER_SOURCES[@]}"; }
 swarm_key() { digest_of "${DOCKER_SOURCES[@]}" lab/prepare/swarm; }
 board_key() { digest_of "${DOCKER_SOURCES[@]}" lab/prepare/board lab/board lab/images/copy-program; }
+system_key() { digest_of "${KERNEL_SOURCES[@]}" lab/base lab/prepare/system "lab/systems/$1"; }
+system_names() { (cd "$LAB_HOME/systems" && printf '%s\n' */ | tr -d /); }
 
 # image_sources NAME: prints the files and folders that an image is built from.
 image_sources() {
@@ -89,6 +91,7 @@ docker_path() { printf '%s/docker-%s' "$LAB_CACHE" "$(docker_key)"; }
 # Inside the folder of the root file system with Docker, as copy-on-write disks only work with the file below them.
 swarm_path() { printf '%s/swarm-%s' "$(docker_path)" "$(swarm_key)"; }
 board_path() { printf '%s/board-%s' "$LAB_CACHE" "$(board_key)"; }
+system_path() { printf '%s/system-%s-%s' "$LAB_CACHE" "$1" "$(system_key "$1")"; }
 # image_path NAME: prints the folder of an image; prefers the one for both architectures, if it was built for boards.
 image_path() {
   local path
@@ -123,6 +126,7 @@ require_result() {
     */docker-*) with=' docker' ;;
     */swarm-*) with=' swarm' ;;
     */board-*) with=' board' ;;
+    */system-*) with=' systems' ;;
   esac
   [ -d "$1" ] || fail "find ${1##*/}" 'it has not been built yet' "run: $LAB_HOME/lab prepare$with"
 }

@@ -5,9 +5,12 @@
 # disk_make: creates the disks. The folder gets its final name when it is complete.
 disk_make() {
   local base partial=$MACHINE_DIR.partial
-  base=$(base_path)
-  [ "$MACHINE_BASE" = debian ] || base=$(docker_path)
-  [ "$MACHINE_BASE" != board ] || base=$(board_path)
+  case $MACHINE_BASE in
+    debian) base=$(base_path) ;;
+    docker | swarm) base=$(docker_path) ;;
+    board) base=$(board_path) ;;
+    *) base=$(system_path "$MACHINE_BASE") ;;
+  esac
   require_result "$base"
   [ "$MACHINE_BASE" != swarm ] || check_prepared_swarm
   [ -f "$CLIENT_KEY.pub" ] || fail 'find the client key' "$CLIENT_KEY.pub doesn't exist" "run: $LAB_HOME/lab prepare"
@@ -54,6 +57,7 @@ seed_make() {
   # The lab has no name server. This names the resolver's own default, as preflight warns of a file without any.
   printf 'nameserver 127.0.0.1\n' >"$tree/etc/resolv.conf"
   chmod 644 "$tree/etc/resolv.conf" "$tree/etc/lab/address" "$tree/etc/hostname" "$tree/etc/hosts" "$tree/etc/ssh/ssh_host_ed25519_key.pub"
+  [ -z "${MACHINE_USER_DATA:-}" ] || printf '%s\n' "$MACHINE_USER_DATA" >"$tree/etc/lab/user-data"
   (cd "$tree" && find . -type f -print0 | tar --null --owner=0 --group=0 --files-from=- -cf ../seed.tar)
   printf '%s %s\n' "$MACHINE_FORWARD" "$(cut -d' ' -f1,2 "$tree/etc/ssh/ssh_host_ed25519_key.pub")" >"$1/known_hosts"
   rm -r "$tree"

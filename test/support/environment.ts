@@ -40,6 +40,8 @@ export interface ExportedState {
 export interface RunOptions {
   /** Sends SIGINT, like Ctrl-C, when this returns true for an event. */
   interruptWhen?: (event: EngineEvent) => boolean;
+  /** Gets each message and status line while Pulumi runs. */
+  onMessage?: (message: string) => void;
   refresh?: boolean;
   /** URNs of resources to replace. */
   replace?: string[];
@@ -194,12 +196,17 @@ export class Environment {
 
   private async run(
     args: string[],
-    { interruptWhen, variables }: Pick<RunOptions, 'interruptWhen'> & { variables?: Record<string, string> } = {},
+    {
+      interruptWhen,
+      onMessage,
+      variables,
+    }: Pick<RunOptions, 'interruptWhen' | 'onMessage'> & { variables?: Record<string, string> } = {},
     outcome = emptyOutcome(),
   ): Promise<Outcome> {
     const interrupt = new AbortController();
     const onEvent = (event: EngineEvent): void => {
       if (!interrupt.signal.aborted && interruptWhen?.(event)) interrupt.abort();
+      onMessage?.(messageIn(event));
       record(event, outcome);
     };
     const onOutput = (text: string): void => {

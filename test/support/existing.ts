@@ -2,7 +2,7 @@
 import { lab, labKeyFile, machineSettings, machineUp, Shell, type LabMachine } from './lab';
 
 /** Contents of a new machine's disk, see lab/README.md. */
-type Base = 'debian' | 'docker' | 'swarm' | 'board';
+type Base = 'debian' | 'docker' | 'swarm' | 'board' | 'debian12' | 'ubuntu';
 
 /** Nodes of the prepared swarm (lab/README.md). Its addresses are fixed, so they are the same in all labs. */
 const PREPARED_NODES = [1, 2, 3, 4, 5];
@@ -89,6 +89,12 @@ export class LabMachines {
   /** Boots an emulated arm64 board, which has Docker. Requires `lab prepare board`. */
   async bootBoard(number: number): Promise<void> {
     await this.up(number, 'board');
+  }
+
+  /** Boots a new machine with another system, without Docker. Requires `lab prepare systems`. @param userData for cloud-init */
+  async bootSystem(number: number, system: 'debian12' | 'ubuntu', userData = ''): Promise<void> {
+    const settings = { ...this.settingsOf(number), MACHINE_BASE: system, MACHINE_USER_DATA: userData };
+    this.machines.set(number, await machineUp(settings));
   }
 
   /** Simulates a power cut. */

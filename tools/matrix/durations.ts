@@ -33,6 +33,7 @@ export const DURATIONS: Durations = {
   logins: 60,
   'many-nodes': 80,
   membership: 570,
+  mixed: 900,
   mtu: 240,
   nftables: 600,
   'no-checkpoints': 150,
