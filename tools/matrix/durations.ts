@@ -18,6 +18,7 @@ export const DURATIONS: Durations = {
   compose: 60,
   database: 200,
   dev: 640,
+  dnf: 60,
   docker: 150,
   'docker-29': 700,
   'docker-29-upgrade': 300,

@@ -71,6 +71,17 @@ describe('on a kernel with AppArmor, what loads Docker’s profile', () => {
   });
 });
 
+it('holds the packages as before if a change of their version fails', () => {
+  trustAuthorities();
+  root.install('apt-cache', 'echo "docker.io | 28.5.2 | forky"');
+  root.install('apt-get', 'exit 100');
+  root.install('dpkg-query', "echo 'hold docker.io'; echo 'install docker-cli'");
+  root.install('dpkg', '[ $1 != --set-selections ] || cat >>$LOG/selections');
+  const variables = { PACKAGES: 'docker.io docker-cli', CONFLICTS: '', VERSION: '28', ACTION: 'install' };
+  expect(root.run(withVariables(variables, INSTALL_SCRIPTS.apt)).status).toBe(100);
+  expect(root.log('selections')).toEqual(['docker.io hold']);
+});
+
 describe('the repository of Docker', () => {
   const FILE = '/etc/apt/sources.list.d/docker.sources';
   const OTHER = 'apt/sources.list.d/download_docker_com_linux_ubuntu.list';

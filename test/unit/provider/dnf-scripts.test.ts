@@ -1,7 +1,7 @@
 /**
  * The scripts for machines with dnf, run for real in namespaces, where dnf and rpm answer what dnf 4.14 and rpm 4.18 of
- * Debian 12 said of a repository with packages called as Docker's are (test/support/recorded). No machine of the lab has
- * dnf.
+ * Debian 12 said of a repository with packages called as Docker's are (test/support/recorded). test/matrix/dnf.test.ts
+ * has the real dnf.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import * as fs from 'node:fs';
