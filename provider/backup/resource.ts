@@ -184,7 +184,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const { name, limits } = inputs;
     const ssh = await this.access.ssh(inputs, context);
     const { installSeconds } = withDefaultLimits(limits);
-    await runScripts(ssh, [backupPackages], installSeconds, context);
+    await runScripts(ssh, [backupPackages(inputs)], installSeconds, context);
     context.status('looking for the repository of the backups');
     // First, so that a wrong password or key doesn't replace one that works.
     await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));

@@ -42,8 +42,10 @@ Persistent=true
 [Install]
 WantedBy=timers.target`;
 
-/** Installs the programs that backups need. */
-export const backupPackages: HostScript = packages(['restic', 'curl']);
+/** Installs the programs that backups need. restic runs `ssh` for SFTP, which Debian 14's SSH server no longer brings. */
+export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>): HostScript {
+  return packages(['restic', 'curl', ...(repository.startsWith('sftp:') ? ['openssh-client openssh-clients'] : [])]);
+}
 
 /** Returns the script that opens or creates the repository with these settings, without installing them. */
 export function trySettings(inputs: BackupInputs): HostScript {

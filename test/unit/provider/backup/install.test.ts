@@ -1,7 +1,7 @@
 /** Installs the program that backs up a machine. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { backupPart, noBackup, trySettings } from '../../../../provider/backup/settings';
+import { backupPackages, backupPart, noBackup, trySettings } from '../../../../provider/backup/settings';
 import { settingsScript } from '../../../../provider/host/read-settings';
 import { BackupRoot } from '../../../support/backup-root';
 import { SILENT_SUCCESS } from '../../../support/machine-root';
@@ -23,6 +23,14 @@ describe('the set-up of backups', () => {
     expect(fs.readdirSync(root.etc('pulumi-swarm'))).toEqual(['backup']);
     expect(root.run('echo another | swarm-backup restic key add').status).toBe(0);
     expect(root.apply(withNew)).toEqual(SILENT_SUCCESS);
+  });
+
+  it('installs the SSH client for a repository on an SFTP server, and for no other', () => {
+    root.install('dpkg-query', "echo 'installed restic, '; echo 'installed curl, '");
+    root.install('apt-get', 'exit 0');
+    const install = (repository: string): string => root.apply(backupPackages({ repository })).stdout;
+    expect(install('sftp:backup@nas.lan:/srv')).toBe('node1: installing openssh-client\n');
+    expect(install('/srv/backups')).toBe('');
   });
 
   it('notes when the next backup is due, for alarms', () => {
