@@ -80,6 +80,7 @@ export class Operations {
   async create(request: rpc.CreateRequest): Promise<rpc.CreateResponse> {
     const resource = this.resource(request.getUrn());
     const inputs = readProperties(resource, request.getProperties());
+    if (request.getPreview()) this.notePreview(request, resource, inputs);
     await showChanges(this.log, request.getUrn(), resource, inputs);
     if (request.getPreview()) {
       const outputs = resource.preview(inputs.value) as PropertyMap;
@@ -111,6 +112,7 @@ export class Operations {
     const resource = this.resource(request.getUrn());
     const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
     const inputs = readProperties(resource, request.getNews());
+    if (request.getPreview()) this.notePreview(request, resource, inputs);
     await showChanges(this.log, request.getUrn(), resource, inputs, old);
     if (request.getPreview()) {
       const outputs = resource.preview(inputs.value, old) as PropertyMap;
@@ -159,6 +161,10 @@ export class Operations {
 
   private resource(urn: string): AnyResource {
     return this.resources.get(typeOf(urn)) ?? this.refuse(typeOf(urn));
+  }
+
+  private notePreview(request: OperationRequest, resource: AnyResource, inputs: Decoded): void {
+    this.definition.progress?.previewed(request.getUrn(), resource.blocksDeletions?.(inputs.value) ?? true);
   }
 
   /** Runs a creation or an update. */

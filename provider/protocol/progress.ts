@@ -23,6 +23,11 @@ export class Progress {
     if (isRequired) this.unfinished.add(urn);
   }
 
+  /** Pulumi 3.277 doesn't check a resource that it skips after a failure. It only asks for a preview, even in a real run. */
+  previewed(urn: string, isRequired: boolean): void {
+    if (!this.declared.has(urn)) this.checked(urn, isRequired);
+  }
+
   /** @throws StepError for a replacement after a failure. Unlike a failed deletion, this ends every run. */
   compared(urn: string, result: 'same' | 'update' | 'replace'): void {
     if (result === 'same') this.unfinished.delete(urn);

@@ -30,6 +30,17 @@ it('a resource that has left the program is deleted only if every required one i
   await fc.assert(property, { seed: 1 });
 });
 
+it('a resource that Pulumi previews without a check counts as skipped, and blocks deletions', () => {
+  const progress = new Progress();
+  progress.checked(urn('same'), true);
+  progress.compared(urn('same'), 'same');
+  progress.previewed(urn('same'), true);
+  progress.previewed(urn('optional'), false);
+  expect(mayDelete(progress, 'old')).toBe(true);
+  progress.previewed(urn('successor'), true);
+  expect(mayDelete(progress, 'old')).toBe(false);
+});
+
 it('a resource that is replaced is deleted while others are still under way', () => {
   const progress = new Progress();
   for (const name of ['busy', 'declared']) progress.checked(urn(name), true);
