@@ -9,7 +9,7 @@ import { KeyPairResource } from '../../provider/key-pair/resource';
 const PROJECT = path.join(__dirname, '../..');
 
 /** Returns the root file system with VBoxManage and cloud-init from tools/virtualbox; undefined if there is none. */
-function virtualBoxRoot(): string | undefined {
+export function virtualBoxRoot(): string | undefined {
   const { status, stdout } = spawnSync(path.join(PROJECT, 'tools/virtualbox'), ['path'], { encoding: 'utf8' });
   return status === 0 ? stdout.trim() : undefined;
 }

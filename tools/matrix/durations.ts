@@ -42,6 +42,7 @@ export const DURATIONS: Durations = {
   odroid: 1800,
   openssh: 150,
   'openssh-switch': 30,
+  'package-newest': 500,
   quorum: 220,
   power: 600,
   registry: 360,
@@ -51,5 +52,6 @@ export const DURATIONS: Durations = {
   stacks: 520,
   storage: 280,
   update: 430,
+  'virtualbox-boot': 700,
   volumes: 900,
 };
