@@ -58,6 +58,7 @@ seed_make() {
   printf 'nameserver 127.0.0.1\n' >"$tree/etc/resolv.conf"
   chmod 644 "$tree/etc/resolv.conf" "$tree/etc/lab/address" "$tree/etc/hostname" "$tree/etc/hosts" "$tree/etc/ssh/ssh_host_ed25519_key.pub"
   [ -z "${MACHINE_USER_DATA:-}" ] || printf '%s\n' "$MACHINE_USER_DATA" >"$tree/etc/lab/user-data"
+  [ -z "${MACHINE_META_DATA:-}" ] || printf '%s\n' "$MACHINE_META_DATA" >"$tree/etc/lab/meta-data"
   (cd "$tree" && find . -type f -print0 | tar --null --owner=0 --group=0 --files-from=- -cf ../seed.tar)
   printf '%s %s\n' "$MACHINE_FORWARD" "$(cut -d' ' -f1,2 "$tree/etc/ssh/ssh_host_ed25519_key.pub")" >"$1/known_hosts"
   rm -r "$tree"

@@ -18,6 +18,8 @@ machine_up() {
   cable_in
   forwards_set
   wait_for_ssh
+  # A cloud's image gets its keys from cloud-init, so only the caller knows them.
+  [ "$MACHINE_BASE" != cloud ] || return 0
   verify_login
   print_machine
 }
