@@ -42,8 +42,10 @@ describe('a swarm on a link of 1400 bytes', () => {
       stacks: { transfer: { compose } },
     });
   const setLink = (mtu: number): void => {
+    // With netfilter, the lab's bridge would fragment large packets. Without, it allows 4 more bytes for a VLAN tag.
+    execFileSync('ip', ['netns', 'exec', `lab-${LAB}`, 'sysctl', '-qe', 'net.bridge.bridge-nf-call-iptables=0']);
     for (const tap of ['tap11', 'tap12']) {
-      execFileSync('ip', ['-n', `lab-${LAB}`, 'link', 'set', tap, 'mtu', String(mtu)]);
+      execFileSync('ip', ['-n', `lab-${LAB}`, 'link', 'set', tap, 'mtu', String(mtu - 4)]);
     }
   };
   /** Returns the bytes that arrive on node1 from the task on node2 in some seconds. */
@@ -97,7 +99,7 @@ describe('a swarm on a link of 1400 bytes', () => {
 
   it('loses transfers once the link takes only 1300, and a refresh warns of it', async () => {
     setLink(1300);
-    expect(Math.max(...Object.values(await transfers(10)))).toBeLessThan(10_000);
+    expect(Object.entries(await transfers(10)).filter(([, bytes]) => bytes > 10_000)).toEqual([]);
     const outcome = succeed(await environment.up({ refresh: true }));
     expect(changesOf(outcome)).toEqual([]);
     expect(outcome.text).toContain('the swarm has an MTU of 1400, but the network between its machines only 1300');
