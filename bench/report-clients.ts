@@ -37,6 +37,9 @@ export function clientsReport({ origin, runs }: ClientFigures): string {
       ['figure', 'measured', 'target', ''],
       [row('all four: `openssh` relative to `built-in`', ratioOf(total), '', TARGET, 2)],
     ),
+    ...(runs.length > 2
+      ? []
+      : ['There was time for only one run of each client, so the ratios also show how the load changed meanwhile.']),
     'The tables show medians. The clients took turns; other work on the computer shows in the load average at the end of each run:',
     table(
       ['run', 'seconds of all four', 'load'],
