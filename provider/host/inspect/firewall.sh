@@ -25,12 +25,14 @@ listed_elsewhere() {
 }
 
 is_in_force() {
-  local pair tool file
+  local pair tool file active
   for pair in nft:rules.nft iptables:rules.v4 ip6tables:rules.v6; do
     IFS=: read -r tool file <<<"$pair"
     file=$firewall_folder/$file
     [ -e "$file" ] || continue
-    [ "$(listed "$tool" || true)" = "$(listed_elsewhere "$tool" "$file" || true)" ] || return 1
+    # Two lists that can't be read must not count as equal.
+    active=$(listed "$tool" || true)
+    [[ -n $active && $active == "$(listed_elsewhere "$tool" "$file" || true)" ]] || return 1
     [ "$tool" = nft ] || "$tool" -w -C INPUT -j "$chain" 2>/dev/null || return 1
   done
 }
