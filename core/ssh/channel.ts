@@ -1,6 +1,6 @@
 /** Input and output of remote commands over SSH channels. */
 import { constants } from 'node:os';
-import { Duplex } from 'node:stream';
+import { Duplex, Writable } from 'node:stream';
 import { Greeting } from './greeting';
 import { type Channel } from './link';
 import { Output } from './output';
@@ -86,13 +86,35 @@ export async function toStream(channel: Channel, failureOf: (result?: ExecResult
     if (!value) throw unfinished(await exit, greeting, stderr);
     first = greeting.skip(value);
   }
+  const input = inputOf(channel);
   async function* untilExit(): AsyncGenerator<Buffer> {
     if (first.length > 0) yield first;
     yield* chunks;
     const ending = await exit;
     if (ending?.code !== 0) throw failureOf(ending && { ...ending, stdout: '', stderr: stderr.text() });
+    input.end();
   }
-  return Duplex.from({ readable: untilExit(), writable: channel });
+  return Duplex.from({ readable: untilExit(), writable: input });
+}
+
+/** Returns the standard input of a command. It drops what comes after the command's end, so that reading can tell why. */
+function inputOf(channel: Channel): Writable {
+  return new Writable({
+    // The end of the input isn't the end of the channel.
+    autoDestroy: false,
+    write: (chunk: Buffer, _encoding, done) => {
+      if (!channel.writable || channel.write(chunk)) done();
+      else channel.once('drain', done);
+    },
+    final: (done) => {
+      if (channel.writable) channel.end();
+      done();
+    },
+    destroy: (error, done) => {
+      channel.destroy();
+      done(error);
+    },
+  });
 }
 
 /** Reads standard error, and resolves when the channel has closed; with undefined if there was no exit code. */
