@@ -67,7 +67,7 @@ describe('nodes that are logged in to with one key', () => {
     const login = provider?.inputs?.login as object;
     const inputs = (type: string): Record<string, unknown>[] =>
       state.deployment.resources.filter((one) => one.type === type).map((one) => one.inputs ?? {});
-    for (const own of [...inputs('swarm:index:Engine'), ...inputs('swarm:index:Node')])
+    for (const own of ['Host', 'Engine', 'Node'].flatMap((type) => inputs(`swarm:index:${type}`)))
       Object.assign(own, withLogin(asObjects(own), login));
     // The swarm belongs to no machine, so it had the login of each manager.
     for (const own of inputs('swarm:index:Cluster'))
