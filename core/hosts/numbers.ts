@@ -5,7 +5,7 @@ export function wholeNumber(text: string | undefined): number | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** Converts a figure of `df -k`; undefined if there is none. */
+/** Converts a figure of `df -k`; undefined for any other text. */
 export function megabytesOf(kilobytes: string): number | undefined {
   const number = wholeNumber(kilobytes);
   return number === undefined ? undefined : Math.floor(number / 1024);

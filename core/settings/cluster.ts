@@ -1,4 +1,5 @@
 /** The swarm as a whole. */
+import { ETHERNET_MTU } from '../swarm/mtu';
 import { managers } from './connection';
 import { boolean, integer, list, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
@@ -54,7 +55,7 @@ export const cluster = {
     mtu: setting(
       integer,
       'Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the ' +
-        `overlay networks of stacks. Default: what preflight measures when the swarm is formed, at most 1500. ${REBUILDS}`,
+        `overlay networks of stacks. ${REBUILDS} Default: what preflight measures when the swarm is formed, at most ${ETHERNET_MTU}.`,
       { example: 1400 },
     ),
     rotateJoinTokens: setting(
@@ -72,7 +73,7 @@ export const cluster = {
       integer,
       'The smallest `mtu` that Preflight has found. Without `mtu`, a new swarm gets it, and a running swarm with a larger ' +
         'one gets a warning.',
-      { default: 1500 },
+      { default: ETHERNET_MTU },
     ),
     protect: setting(
       boolean,

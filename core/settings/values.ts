@@ -528,7 +528,7 @@ export interface ClusterInputs {
   subnetSize?: number;
   /** UDP port of overlay networks, 1024 to 49151. A change rebuilds the swarm, see `protect`. Default: 4789. */
   dataPathPort?: number;
-  /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. Default: what preflight measures when the swarm is formed, at most 1500. A change rebuilds the swarm, see `protect`. */
+  /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. A change rebuilds the swarm, see `protect`. Default: what preflight measures when the swarm is formed, at most 1500. */
   mtu?: number;
   /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
   rotateJoinTokens?: string;

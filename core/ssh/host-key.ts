@@ -45,6 +45,11 @@ export function parseHostKey(text: string): HostKey | undefined {
   return typeOf(blob) === type ? { type, blob } : undefined;
 }
 
+/** Returns the bytes of a public key of any type. @param key its type, a space, and base64 */
+export function blobOf(key: string): Buffer {
+  return Buffer.from(key.split(' ')[1] ?? '', 'base64');
+}
+
 /**
  * Types of host keys in the order in which to pin them. RSA is last: the official `command` plugin requests the pinned
  * key by its type, `ssh-rsa`, which also means SHA-1 signatures, and OpenSSH has refused those since 8.8.

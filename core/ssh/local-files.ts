@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { expandHome } from '../home-folder';
 import { readText } from '../read-text';
+import { blobOf } from './host-key';
 import { KnownHosts } from './known-hosts';
 
 /** Returns the absolute path. A relative one starts at the project's folder, also if a command runs in a folder below. */
@@ -27,6 +28,6 @@ export function revokedKeys(files: readonly string[], host: string, port: number
   return files.flatMap((file) => {
     const read = readText(localPath(file));
     const keys = new KnownHosts('text' in read ? read.text : '', '@revoked').keysOf(host, port);
-    return keys.map((key) => ({ blob: Buffer.from(key.split(' ')[1] ?? '', 'base64'), file }));
+    return keys.map((key) => ({ blob: blobOf(key), file }));
   });
 }

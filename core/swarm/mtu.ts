@@ -3,6 +3,7 @@
  * holds for every run and for swarms that were set up by hand. Docker subtracts the headers of VXLAN and IPsec from the
  * option of an overlay network itself (moby, libnetwork/drivers/overlay, maxMTU).
  */
+import { chosenOptions } from '../docker/network-options';
 import { type NetworkRequest } from '../docker/requests';
 import { type ApiNetwork } from '../docker/types';
 
@@ -55,12 +56,11 @@ function copyWith(
   old: Pick<ApiNetwork, 'Name' | 'Driver' | 'Options'> & Partial<ApiNetwork>,
 ): NetworkRequest {
   const { Name, Driver, Options, Labels, EnableIPv6, IPAM } = old;
-  const options = Object.entries(Options ?? {}).filter(([key]) => !key.endsWith('.vxlanid_list'));
   const Config = (IPAM?.Config ?? []).flatMap(({ Subnet, Gateway }) => (Subnet ? [{ Subnet, Gateway }] : []));
   return {
     Name,
     Driver,
-    Options: { ...Object.fromEntries(options), [OPTION]: String(mtu) },
+    Options: { ...chosenOptions(Options), [OPTION]: String(mtu) },
     Labels: Labels ?? {},
     Internal: false,
     Attachable: false,

@@ -47,7 +47,7 @@ function movingKeys(wanted: DaemonConfiguration | undefined, found: MachineFacts
 /** Returns true if a data folder contains the certificate of a swarm member; works without a running engine. */
 async function hasMembership(ssh: SshConnection, settings: typeof DEFAULTS, signal: AbortSignal): Promise<boolean> {
   const folder = `${quote(settings['data-root'])}${settings['userns-remap'] === '' ? '' : '/*.*'}`;
-  // Unlike the failure of `ls`, an empty answer can only mean that there is none.
+  // Unlike the failure of `ls`, an empty answer can only mean that the file is missing.
   const command = `for file in ${folder}/swarm/certificates/swarm-node.crt; do [ ! -e "$file" ] || echo "$file"; done`;
   return (await ssh.run('looking for the certificate of a swarm', command, { signal })) !== '';
 }

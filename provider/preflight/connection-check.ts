@@ -5,7 +5,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { ETHERNET_MTU } from '../../core/swarm/mtu';
 import { type AddressChoice } from '../../core/swarm/preflight/advertise-address';
 import { swarmPorts, type Finding, type MachineState } from '../../core/swarm/preflight/machine';
-import { interfaceMtu, type MeasuredMtu } from '../../core/swarm/preflight/path-mtu';
+import { interfaceMtu, interfaceWith, type MeasuredMtu } from '../../core/swarm/preflight/path-mtu';
 import {
   firewallFindings,
   probesOf,
@@ -99,7 +99,7 @@ class ConnectionCheck {
           const process = await ReachProcess.start(ssh, command, this.signal);
           this.processes.set(name, process);
           const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);
-          const device = state.addresses?.find((one) => one.address === address)?.interface;
+          const device = interfaceWith(state, address);
           this.members.push({ name, address, role, isNew, taken, firewalls: state.firewalls, device });
           const answersAt = taken.has(dataPath) ? dataPath : 'icmp/0';
           this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });

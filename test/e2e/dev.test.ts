@@ -5,7 +5,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { DevSwarm } from '../support/dev-swarm';
-import { succeed, type Outcome } from '../support/environment';
+import { succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { fetchText, lab, labKeyFile } from '../support/lab';
 import { pushImage } from '../support/lab-stacks';
 import { labImage } from '../support/stack-trial';

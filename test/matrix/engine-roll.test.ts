@@ -4,7 +4,8 @@
  */
 import { AVAILABILITY_LABEL } from '../../core/swarm/membership/labels';
 import { devInLab } from '../support/e2e-config';
-import { Environment, succeed, type Outcome } from '../support/environment';
+import { Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { bootWithDocker, lab, Shell, type LabMachine } from '../support/lab';
 import { Load } from '../support/load';
 

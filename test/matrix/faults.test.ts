@@ -6,7 +6,8 @@ import { execFileSync } from 'node:child_process';
 import { type EngineEvent } from '@pulumi/pulumi/automation';
 import { machineFindings } from '../../core/swarm/preflight/findings';
 import { readState } from '../../provider/preflight/machine-state';
-import { Environment, messageIn, type Outcome } from '../support/environment';
+import { Environment, messageIn } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { lab, labKeyFile, machineSettings, machineUp, Shell, type LabMachine } from '../support/lab';
 
 const LAB = { LAB: 'faults', LAB_SUBNET: '10.75.0' };

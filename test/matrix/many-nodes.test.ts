@@ -3,7 +3,8 @@
  * as it is asked for. Each test goes on from where the one before has left the swarm.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { changesOf, type Environment, succeed, type Outcome } from '../support/environment';
+import { changesOf, type Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 

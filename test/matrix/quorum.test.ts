@@ -1,5 +1,6 @@
 /** Two of three managers are lost for good: the swarm is brought back from the third, with all that ran on it. */
-import { changesOf, Environment, succeed, type Outcome } from '../support/environment';
+import { changesOf, Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';
 

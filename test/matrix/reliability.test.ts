@@ -3,7 +3,8 @@
  * to what is wanted, and nothing is lost. A client asks a service all the time.
  */
 import { type EngineEvent } from '@pulumi/pulumi/automation';
-import { Environment, messageIn, succeed, type Outcome } from '../support/environment';
+import { Environment, messageIn, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { Load } from '../support/load';
 import { endProviderOf } from '../support/processes';

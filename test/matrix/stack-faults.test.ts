@@ -3,7 +3,8 @@
  * with its place, and what ran before goes on running. Each test goes on from where the one before has left the swarm.
  */
 import { type EngineEvent } from '@pulumi/pulumi/automation';
-import { Environment, messageIn, succeed, type Outcome } from '../support/environment';
+import { Environment, messageIn, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';
 import { Load, type LoadCount } from '../support/load';

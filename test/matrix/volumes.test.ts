@@ -4,7 +4,8 @@
  */
 import { Database, DATABASE_NODE, DATABASE_STACKS, DATABASE_TASK, databaseBackup } from '../support/database';
 import { devInLab, type NodeConfig } from '../support/e2e-config';
-import { changesOf, Environment, succeed, type Outcome } from '../support/environment';
+import { changesOf, Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { LabMachines } from '../support/existing';
 import { lab } from '../support/lab';
 import { lasting } from '../support/reliability';

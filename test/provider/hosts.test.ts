@@ -1,5 +1,6 @@
 /** What hosts are made ready with, by the real Pulumi engine on simulated machines. Each test goes on from the one before. */
-import { changesOf, type Environment, succeed, type Outcome } from '../support/environment';
+import { changesOf, type Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { Refusal } from '../support/simulation/refusal';

@@ -2,7 +2,8 @@
  * Preflight of all machines together, with the real Pulumi engine on simulated machines. Each test goes on from where
  * the one before has left them.
  */
-import { type Environment, succeed, type Outcome } from '../support/environment';
+import { type Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 

@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { type Environment, succeed, type Outcome } from '../support/environment';
+import { type Environment, succeed } from '../support/environment';
+import { type Outcome } from '../support/outcome';
 import { simulatedEnvironment } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { Refusal } from '../support/simulation/refusal';

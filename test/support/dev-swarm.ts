@@ -1,7 +1,8 @@
 /** Runs the environment `dev` in a separate lab, and reads the state of its swarm. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { devInLab, type EnvironmentConfig, type NodeConfig } from './e2e-config';
-import { Environment, succeed, type Outcome } from './environment';
+import { Environment, succeed } from './environment';
+import { type Outcome } from './outcome';
 import { fetchText, lab, machineSettings, machineUp, Shell, type LabMachine } from './lab';
 import { Load } from './load';
 

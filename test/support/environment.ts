@@ -8,6 +8,7 @@ import { upInPasses } from '../../command/pulumi/passes';
 import { type Step } from '../../command/removals';
 import { messageOf } from '../../core/errors';
 import { cutOff, make, type Interruption } from './make';
+import { emptyOutcome, record, type Outcome } from './outcome';
 import { projectRoot } from './plugin';
 import { pulumi } from './pulumi';
 import { keeperVariables, SECRETS_PROVIDER } from './secrets-keeper';
@@ -15,23 +16,6 @@ import { keeperVariables, SECRETS_PROVIDER } from './secrets-keeper';
 /** Targets of the Makefile that act on an environment. */
 type Action =
   'up' | 'run' | 'status' | 'logs' | 'tasks' | 'update' | 'off' | 'on' | 'volumes' | 'backup' | 'restore' | 'down';
-
-/** Result of an operation. */
-export interface Outcome {
-  succeeded: boolean;
-  /** Everything that Pulumi printed, including standard error. */
-  text: string;
-  /** Number of resources by operation: `{ same: 30, update: 1 }`. */
-  changes: Record<string, number>;
-  /** The started operations except `same`, such as `update Node node4`. */
-  operations: string[];
-  /** The finished operations except `same`, such as `update Node node4`, in their order. */
-  done: string[];
-  /** Properties that differ from the program, such as `Node node4: labels.zone`, in order. */
-  differences: string[];
-  /** URNs of the resources whose operation has failed. */
-  failed: string[];
-}
 
 export interface ExportedState {
   deployment: { resources: { urn: string; type: string }[]; secrets_providers?: object };
@@ -234,20 +218,6 @@ export class Environment {
   }
 }
 
-function emptyOutcome(): Outcome {
-  return { succeeded: true, text: '', changes: {}, operations: [], done: [], differences: [], failed: [] };
-}
-
-function record(event: EngineEvent, outcome: Outcome): void {
-  const { metadata } = event.resourcePreEvent ?? {};
-  const places = Object.keys(metadata?.detailedDiff ?? {}).sort();
-  outcome.differences.push(...places.map((place) => `${nameOf(metadata?.urn ?? '')}: ${place}`));
-  note(metadata, outcome.operations);
-  note(event.resOutputsEvent?.metadata, outcome.done);
-  if (event.resOpFailedEvent) outcome.failed.push(event.resOpFailedEvent.metadata.urn);
-  if (event.summaryEvent) outcome.changes = event.summaryEvent.resourceChanges;
-}
-
 /** Returns the operations without those of the refresh before them. */
 export function changesOf({ operations }: Outcome): string[] {
   return operations.filter((operation) => !operation.startsWith('refresh '));
@@ -257,17 +227,6 @@ export function changesOf({ operations }: Outcome): string[] {
 export function succeed(outcome: Outcome): Outcome {
   if (!outcome.succeeded) throw new Error(outcome.text);
   return outcome;
-}
-
-function note(metadata: { op: string; urn: string } | undefined, list: string[]): void {
-  if (!metadata || metadata.op === 'same') return;
-  list.push(`${metadata.op} ${nameOf(metadata.urn)}`);
-}
-
-/** Returns the type and name of a resource, such as `Node node4`. */
-function nameOf(urn: string): string {
-  const [type, name] = urn.split('::').slice(2);
-  return `${type?.split(/[$:]/).pop() ?? ''} ${name ?? ''}`;
 }
 
 function configurationFile(name: string): string {

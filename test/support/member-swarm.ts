@@ -1,6 +1,7 @@
 /** A swarm of lab machines whose nodes change, with functions that compare it with the environment file. */
 import { type ImportResource } from '@pulumi/pulumi/automation';
-import { Environment, succeed, type Outcome, type RunOptions } from './environment';
+import { Environment, succeed, type RunOptions } from './environment';
+import { type Outcome } from './outcome';
 import { existingEnvironment, type LabMachines } from './existing';
 
 export type Role = 'manager' | 'worker';

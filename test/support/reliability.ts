@@ -1,6 +1,6 @@
 /** Writes the results of fault injections to the table of docs/reliability.md. */
 import { writeFileSync } from 'node:fs';
-import { type Outcome } from './environment';
+import { type Outcome } from './outcome';
 
 export interface FaultReport {
   /** Description of the fault. */

@@ -1,6 +1,7 @@
 /** An environment of lab machines in which a test adds, changes and removes stacks. */
 import { dockerPlugin } from './docker-plugin/find';
-import { Environment, succeed, type Outcome } from './environment';
+import { Environment, succeed } from './environment';
+import { type Outcome } from './outcome';
 import { existingEnvironment, type LabMachines } from './existing';
 import { fetchText } from './lab';
 import { lasting } from './reliability';

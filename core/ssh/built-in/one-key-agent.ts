@@ -1,6 +1,7 @@
 import { type IdentityCallback, OpenSSHAgent, type ParsedKey } from 'ssh2';
 import { readText } from '../../read-text';
 import { CredentialsError } from '../dial-errors';
+import { blobOf } from '../host-key';
 import { localPath } from '../local-files';
 import { publicKeyIn } from '../private-key';
 
@@ -19,7 +20,7 @@ export class OneKeyAgent extends OpenSSHAgent {
     const read = readText(localPath(file));
     const key = 'text' in read ? publicKeyIn(read.text) : undefined;
     if (key === undefined) throw new CredentialsError(`${file}: ${'text' in read ? 'has no key' : read.failure}`);
-    this.blob = Buffer.from(key.split(' ')[1] ?? '', 'base64');
+    this.blob = blobOf(key);
   }
 
   override getIdentities(callback: IdentityCallback<ParsedKey>): void {

@@ -20,6 +20,9 @@ const SIZES_PER_ROUND = 10;
 /** Each machine sends to this many others. More would overflow the receivers' buffers, which looks like a small MTU. */
 const PARTNERS = 3;
 
+/** A note names this many machines at most, and counts more. */
+const MOST_NAMES = 3;
+
 /**
  * Returns the pairs to measure. Each member sends to the next one, so that every boundary between two groups of machines
  * is crossed in both directions, and to others that are evenly spread.
@@ -46,10 +49,15 @@ export function narrowed(range: MtuRange, tried: readonly number[], lost: Readon
   return { fits, tooLarge: Math.min(range.tooLarge, ...tried.filter((size) => size > fits)) };
 }
 
+/** Returns the name of the machine's interface with an address. */
+export function interfaceWith({ addresses }: MachineState, address: string | undefined): string | undefined {
+  return addresses?.find((one) => one.address === address)?.interface;
+}
+
 /** Returns the MTU of the interface with an address, at most that of Ethernet: larger ones rarely hold for all paths. */
-export function interfaceMtu({ addresses, mtus }: MachineState, address: string | undefined): number {
-  const name = addresses?.find((one) => one.address === address)?.interface;
-  return Math.max(LEAST_MTU, Math.min(ETHERNET_MTU, mtus?.get(name ?? '') ?? ETHERNET_MTU));
+export function interfaceMtu(state: MachineState, address: string | undefined): number {
+  const mtu = state.mtus?.get(interfaceWith(state, address) ?? '');
+  return Math.max(LEAST_MTU, Math.min(ETHERNET_MTU, mtu ?? ETHERNET_MTU));
 }
 
 /** Returns a note on the smallest MTU, if it is less than that of Ethernet. @param mtus by name of the machine */
@@ -61,7 +69,7 @@ export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): Finding[] {
   return [
     {
       machine:
-        narrowest.length > PARTNERS ? `${narrowest.length} machines` : narrowest.map(([name]) => name).join(', '),
+        narrowest.length > MOST_NAMES ? `${narrowest.length} machines` : narrowest.map(([name]) => name).join(', '),
       severity: 'note',
       what: `the MTU of the network is ${least}${sendsTooLarge ? ', less than that of the interface' : ''}`,
       why: 'larger packets are lost; a new swarm gets this MTU, unless `cluster.mtu` sets another',

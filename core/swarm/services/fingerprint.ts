@@ -1,3 +1,4 @@
+import { chosenOptions } from '../../docker/network-options';
 import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
 import { diffTrees } from '../compose/diff';
@@ -42,10 +43,9 @@ export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Rec
  */
 export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Fingerprint {
   const { Driver, Attachable, Internal, Labels, Options, IPAM } = network;
-  const options = Object.entries(Options ?? {}).filter(([key]) => !key.endsWith('.vxlanid_list'));
   const parts: Record<string, Description | undefined> = {
     driver: Driver,
-    driver_opts: record(Object.fromEntries(options)),
+    driver_opts: record(chosenOptions(Options)),
     attachable: Attachable ? 'true' : undefined,
     internal: Internal ? 'true' : undefined,
     labels: record(Labels),

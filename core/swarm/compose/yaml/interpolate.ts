@@ -111,7 +111,7 @@ function readReference(template: string, dollar: number): Found {
 }
 
 /**
- * Returns the position of the brace that closes a reference, after any nested references; -1 if there is none, and
+ * Returns the position of the brace that closes a reference, after any nested references; -1 if it is missing, and
  * undefined if they are nested too deeply.
  */
 function closingBrace(template: string, from: number): number | undefined {

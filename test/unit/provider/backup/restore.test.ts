@@ -37,7 +37,7 @@ describe('the restore of a volume', () => {
     return root.newest();
   };
 
-  it('says that the room is unknown if df fails, not that there is none', async () => {
+  it('says that the room is unknown if df fails, not that the disk is full', async () => {
     const backup = backUp();
     root.install('df', 'exit 1');
     await expect(fetchVolume(root.ssh, 'today', backup, signal)).rejects.toThrow(
