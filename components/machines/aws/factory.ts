@@ -39,7 +39,7 @@ export class AwsMachineFactory {
     const lines = pulumi.all(this.machines.map(({ knownHost }) => knownHost));
     return {
       privateKey,
-      knownHosts: lines.apply((known) => known.join('')),
+      knownHosts: lines.apply((known) => known.map((line) => (line === '' ? '' : `${line}\n`)).join('')),
       loadBalancer: loadBalancer?.dnsName,
       sharedFiles: sharedFiles?.export,
     };

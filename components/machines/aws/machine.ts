@@ -57,7 +57,7 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
   readonly firstContactTries = BOOTING_TRIES;
   readonly mayMove: boolean;
   readonly afterJoin: Machine['afterJoin'];
-  /** The machine's line in a known_hosts file, with its line break; empty while it has no address. */
+  /** The machine's line in a known_hosts file; empty while it has no address. */
   readonly knownHost: pulumi.Output<string>;
   private readonly resourceName: string;
 
@@ -97,7 +97,7 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
       // The key pair outlives an instance that was terminated.
       instanceId: instance.id,
     };
-    this.knownHost = pulumi.all([host, hostKey.publicKey]).apply(([at, key]) => (at === '' ? '' : `${at} ${key}\n`));
+    this.knownHost = pulumi.all([host, hostKey.publicKey]).apply(([at, key]) => (at === '' ? '' : `${at} ${key}`));
     this.madeBy = instance;
     this.mayMove = network.args.publicAddresses;
     this.registerOutputs({ address: this.address });

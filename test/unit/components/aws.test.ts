@@ -151,8 +151,9 @@ describe('a machine on AWS', () => {
 
 describe('machines on AWS together', () => {
   it('let in the one key that is made for them, and show host keys that are known beforehand', async () => {
-    const { access } = (await recorded()).result;
+    const { access, machine } = (await recorded()).result;
     expect(await valueOf(access?.privateKey)).toEqual(secret('key of aws'));
+    expect(await valueOf(machine.knownHost)).toBe('203.0.113.5 ssh-ed25519 node1');
     expect(await valueOf(access?.knownHosts)).toBe('203.0.113.5 ssh-ed25519 node1\n');
   });
 
