@@ -32,7 +32,7 @@ test('only httpd and the visualizer are built for dev', () => {
 });
 
 test('all images are built if no environment is given', () => {
-  const all = ['demo', 'httpd', 'mariadb', 'nginx', 'redis', 'registry', 'visualizer', 'wordpress'];
+  const all = ['caddy', 'demo', 'httpd', 'mariadb', 'nginx', 'redis', 'registry', 'visualizer', 'wordpress'];
   expect(prepare()).toEqual(['debian', ...all]);
 });
 
