@@ -1,6 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import { backUp } from '../components/backups';
-import { findFit, prepareHosts } from '../components/hosts';
+import { runPreflight, prepareHosts } from '../components/hosts';
 import { buildOnNodes } from '../components/images';
 import { MachineFactory } from '../components/machines';
 import { resourceName, type ComponentOptions } from '../components/options';
@@ -71,7 +71,7 @@ export class Environment extends pulumi.ComponentResource {
 
     const factory = new MachineFactory(child);
     const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
-    const { preflight, machines } = findFit(name, declared, { ...environment.preflight, volumes }, child);
+    const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, child);
     const managers = managerEndpoints(machines);
     const files = factory.access.sharedFiles;
     const members = prepareHosts(name, machines, { preflight, settings, engine, limits, managers, files }, child);
@@ -96,7 +96,7 @@ export class Environment extends pulumi.ComponentResource {
         onNodes: references,
         hosts,
         buildersFolder: `.state/ssh/${name}`,
-        nodes: this.swarm.takingTasks,
+        nodes: this.swarm.activeNodeIds,
       },
       // Swarm doesn't rebalance running tasks: stacks deployed earlier would all run on the first nodes.
       { ...child, dependsOn: this.swarm },

@@ -1,7 +1,16 @@
 /** Exports of the npm package: the complete environment, and the components it consists of. */
 export { Environment, type EnvironmentOutputs } from './environment';
 export type { EnvironmentArgs } from './args';
-export { findFit, Host, prepareHosts, type HostArgs, type HostSettings, type PrepareArgs } from '../components/hosts';
+export {
+  Host,
+  prepareHosts,
+  runPreflight,
+  type HostArgs,
+  type HostSettings,
+  type PrepareArgs,
+} from '../components/hosts';
+// oxlint-disable-next-line typescript/no-deprecated -- released programs import it
+export { findFit } from '../components/hosts';
 export { ExistingMachine, type ExistingMachineArgs, type Machine, type NetworkSettings } from '../components/machines';
 export type { ComponentOptions } from '../components/options';
 export { Provider, type ProviderArgs } from '../components/resources';

@@ -1,6 +1,6 @@
 export { commandOf, forOtherPlugins, scriptResource } from './command';
 export { HostPlan, type HostSettings, type OwnSettings } from './plan';
-export * from './find-fit';
+export * from './run-preflight';
 export * from './host';
 export * from './prepare';
 export { joinScripts, type HostScript } from '../../core/hosts/script';

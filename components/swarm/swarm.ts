@@ -55,7 +55,7 @@ export class Swarm extends pulumi.ComponentResource {
   readonly unlockKey?: pulumi.Output<string | undefined>;
   readonly nodes: readonly NodeSummary[];
   /** Ids of the active nodes, by name. */
-  readonly takingTasks: Readonly<Record<string, pulumi.Output<string>>>;
+  readonly activeNodeIds: Readonly<Record<string, pulumi.Output<string>>>;
 
   constructor(name: string, { members, managers, cluster, after = [], limits }: SwarmArgs, options?: ComponentOptions) {
     super('swarm:swarm:Swarm', name, {}, options);
@@ -82,10 +82,15 @@ export class Swarm extends pulumi.ComponentResource {
     const active = new Set(
       members.filter(({ availability = 'active' }) => availability === 'active').map(({ host }) => host.machine.name),
     );
-    this.takingTasks = Object.fromEntries(
+    this.activeNodeIds = Object.fromEntries(
       this.nodes.filter((node) => active.has(node.name)).map((node) => [node.name, node.nodeId]),
     );
     this.registerOutputs({});
+  }
+
+  /** @deprecated Use {@link activeNodeIds}. */
+  get takingTasks(): Swarm['activeNodeIds'] {
+    return this.activeNodeIds;
   }
 
   private join(

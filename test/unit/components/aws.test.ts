@@ -2,7 +2,7 @@ import * as pulumi from '@pulumi/pulumi';
 import { parse } from 'yaml';
 import { AwsMachineFactory, IMAGES, type AwsNetworkArgs } from '../../../components/machines/aws';
 import { userData } from '../../../components/machines/aws/user-data';
-import { findFit, prepareHosts } from '../../../components/hosts';
+import { runPreflight, prepareHosts } from '../../../components/hosts';
 import { KeyPair } from '../../../components/resources';
 import { preflightOf } from '../../support/machines';
 import { record, secret, Secret, UNKNOWN, valueOf, type RecordOptions } from '../../support/record';
@@ -58,7 +58,7 @@ const INSTANCE = 'ec2/instance:Instance node1';
 const MANAGERS = 'ec2/networkInterfaceSecurityGroupAttachment:NetworkInterfaceSecurityGroupAttachment node1';
 
 describe('a machine on AWS', () => {
-  it('is reached at its public address, as a user of its own, with the host key that was made for it', async () => {
+  it('is reached at its public address, as a dedicated user, with the host key that was made for it', async () => {
     const { connection, address, endpoint } = (await recorded()).result.machine;
     const { host, hostKey, privateKey, instanceId, ...plain } = connection;
     expect(await valueOf(instanceId)).toBe('node1-id');
@@ -68,27 +68,27 @@ describe('a machine on AWS', () => {
     expect([await valueOf(address), await valueOf(endpoint)]).toEqual(['10.200.0.5', '203.0.113.5']);
   });
 
-  it('is reached at its private address where it has no other', async () => {
+  it('is reached at its private address if it has no public one', async () => {
     const vpc = { id: 'vpc-1', subnets: { a: 'subnet-1' } };
     const recording = await recorded('manager', { vpc, publicAddresses: false });
     expect(await valueOf(recording.result.machine.connection.host)).toBe('10.200.0.5');
     expect(recording.get(INSTANCE).inputs).toMatchObject({ associatePublicIpAddress: false, subnetId: 'subnet-1' });
   });
 
-  it('keeps what it boots with secret, as there is a private key in it', async () => {
+  it('has secret user data, as that contains a private key', async () => {
     const { inputs } = (await recorded()).get(INSTANCE);
     expect(inputs.userData).toBeInstanceOf(Secret);
     expect(JSON.stringify({ ...inputs, userData: undefined })).not.toContain('key of');
   });
 
-  it('can be reached before anything connects to it, and until everything has left it', async () => {
+  it('depends on its routes and firewall rules, so that it is reachable from creation to deletion', async () => {
     const recording = await recorded();
     const needed = recording.ids.filter((id) => /(Route|RouteTableAssociation|IngressRule|EgressRule) aws/.test(id));
     expect(needed).toHaveLength(12);
     expect(recording.get(INSTANCE).dependsOn).toEqual(expect.arrayContaining(needed));
   });
 
-  it('is in the managers’ security group for as long as it is one, and no other machine then', async () => {
+  it('is in the managers’ security group only while it is a manager', async () => {
     const [manager, worker] = [await recorded('manager'), await recorded('worker')];
     expect(manager.get(MANAGERS).inputs).toEqual({
       networkInterfaceId: 'interface of node1',
@@ -104,10 +104,10 @@ describe('a machine on AWS', () => {
     expect(valuesFrom.machines).toContain(MANAGERS);
   });
 
-  it('is given time to start, and no more than any other machine once it has', async () => {
+  it('gets extra connection attempts for its boot, but only at the first contact', async () => {
     const program = () => {
       const declared = [{ name: 'node1', role: 'worker' as const, machine: makeMachine().machine }];
-      const { preflight, machines } = findFit('test', declared, {});
+      const { preflight, machines } = runPreflight('test', declared, {});
       prepareHosts('test', machines, { preflight, settings: {}, managers: [] });
     };
     const recording = await record(program, { outputs: deployed });
@@ -116,19 +116,19 @@ describe('a machine on AWS', () => {
     expect(recording.get('Engine node1').inputs.connection).not.toHaveProperty('dialErrorLimit');
   });
 
-  it('is neither stopped nor made anew by another image, type, zone or login, nor after it was stopped', async () => {
+  it('is neither stopped nor replaced for another image, type, zone or login, nor after it was stopped', async () => {
     const { ignoreChanges } = (await recorded()).get(INSTANCE);
     const fixed = ['ami', 'associatePublicIpAddress', 'instanceType', 'keyName', 'subnetId', 'userData'];
     expect(ignoreChanges).toEqual(expect.arrayContaining(fixed));
   });
 
-  it('tells in a preview what it will be made of', async () => {
+  it('shows its settings in a preview', async () => {
     const preview = await record(() => makeMachine(), { preview: true });
     expect(preview.ids).toEqual((await recorded()).ids);
     expect(await valueOf(preview.result.machine.address)).toBe(UNKNOWN);
   });
 
-  it('is said to be other than the file says, as changes are for machines that are still to be made', async () => {
+  it('gets a warning if it differs from the file, as changes only apply to new machines', async () => {
     const warn = jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
     const older: RecordOptions['outputs'] = (resource) => ({
       ...deployed(resource),
@@ -142,7 +142,7 @@ describe('a machine on AWS', () => {
     ]);
   });
 
-  it('is as the file says, and nothing is said of it', async () => {
+  it('gets no warning if it matches the file', async () => {
     const warn = jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
     await recorded();
     expect(warn).not.toHaveBeenCalled();
@@ -150,14 +150,14 @@ describe('a machine on AWS', () => {
 });
 
 describe('machines on AWS together', () => {
-  it('let in the one key that is made for them, and show host keys that are known beforehand', async () => {
+  it('accept the one key that is made for them, and have host keys that are known beforehand', async () => {
     const { access, machine } = (await recorded()).result;
     expect(await valueOf(access?.privateKey)).toEqual(secret('key of aws'));
     expect(await valueOf(machine.knownHost)).toBe('203.0.113.5 ssh-ed25519 node1');
     expect(await valueOf(access?.knownHosts)).toBe('203.0.113.5 ssh-ed25519 node1\n');
   });
 
-  it('answer through the load balancer where there is one, and to nobody else', async () => {
+  it('accept published ports only from the load balancer, if there is one', async () => {
     const recording = await recorded('worker', { loadBalancer: true });
     expect(await valueOf(recording.result.machine.endpoint)).toBe('dns.example.org');
     const open = recording.registrations.filter(({ inputs }) => inputs.fromPort === 80);
@@ -180,7 +180,7 @@ describe('machines on AWS together', () => {
     expect([await setting(false), await setting(true)]).toEqual(['false', undefined]);
   });
 
-  it('have a load balancer once the internet reaches its subnets, and never two for the same ports', async () => {
+  it('get a load balancer after its subnets are routed to the internet, and never two for the same ports', async () => {
     const recording = await recorded('worker', { loadBalancer: true });
     const { dependsOn, deletedBeforeReplaced } = recording.get('lb/loadBalancer:LoadBalancer aws');
     const routes = recording.ids.filter((id) => /:(Route|RouteTableAssociation) aws/.test(id));
@@ -189,14 +189,14 @@ describe('machines on AWS together', () => {
     expect(deletedBeforeReplaced).toBe(true);
   });
 
-  it('have nothing made around them that is there already', async () => {
+  it('get no new VPC, subnets or routes in an existing VPC', async () => {
     const recording = await recorded('worker', { vpc: { id: 'vpc-1', subnets: { a: 'subnet-1' } } });
     const kinds = recording.ids.map((id) => id.replace(/^.*:(\w+) .*$/, '$1'));
     expect(kinds.filter((kind) => /^(Vpc|Subnet|Route.*|InternetGateway)$/.test(kind))).toEqual([]);
     expect(recording.get('ec2/securityGroup:SecurityGroup aws-members').inputs.vpcId).toBe('vpc-1');
   });
 
-  it('answer each other by SSH and NFS where that is asked for, and nobody else by these', async () => {
+  it('open SSH and NFS to each other on request, and to nobody else', async () => {
     const sources = async (network: Partial<AwsNetworkArgs>) =>
       (await recorded('worker', network)).registrations
         .filter(({ inputs }) => inputs.fromPort === 22 || inputs.fromPort === 2049)
@@ -209,18 +209,18 @@ describe('machines on AWS together', () => {
     expect(await sources({ memberServices: ['ssh', 'nfs'] })).toEqual(among);
   });
 
-  it('share files where that is asked for, with members alone', async () => {
+  it('get a shared file system on request, open to members only', async () => {
     const recording = await recorded('worker', { sharedFiles: true });
     expect(await valueOf(recording.result.access?.sharedFiles?.server)).toBe('dns.example.org');
     const [rule] = recording.registrations.filter(({ inputs }) => inputs.fromPort === 2049);
     expect(rule?.inputs).toMatchObject({ referencedSecurityGroupId: 'aws-members-id', ipProtocol: 'tcp' });
   });
 
-  it('mount these where no server is named, once they answer in every zone and let members in', async () => {
+  it('mount it where no server is named, once it has a target in every zone and lets members in', async () => {
     const program = () => {
       const { machine, access } = makeMachine('worker', { sharedFiles: true });
       const nfs = { exports: [], mounts: [{ source: '/', target: '/mnt/share', options: [] }] };
-      const { preflight, machines } = findFit('test', [{ name: 'node1', role: 'worker' as const, machine }], {});
+      const { preflight, machines } = runPreflight('test', [{ name: 'node1', role: 'worker' as const, machine }], {});
       prepareHosts('test', machines, { preflight, settings: { nfs }, managers: [], files: access?.sharedFiles });
     };
     const { inputs, valuesFrom } = (await record(program, { outputs: deployed })).get('Host node1');
@@ -233,10 +233,10 @@ describe('machines on AWS together', () => {
   });
 });
 
-describe('what a machine on AWS boots with', () => {
+describe('the user data of a machine on AWS', () => {
   const keys = { publicKey: 'ssh-ed25519 AAAA node1', privateKey: '-----BEGIN "KEY": \\-----\n# one\n%two\n' };
 
-  it('is read by cloud-init as it is meant, whatever a key looks like', () => {
+  it('is valid for cloud-init, whatever a key looks like', () => {
     const text = userData(keys);
     expect(text).toMatch(/^#cloud-config\n/);
     expect(parse(text)).toMatchObject({
@@ -247,7 +247,7 @@ describe('what a machine on AWS boots with', () => {
     });
   });
 
-  it('has the machine show no host key but the one that is known', () => {
+  it('leaves the machine no host key but the known one', () => {
     expect((parse(userData(keys)) as { write_files: unknown }).write_files).toEqual([
       { path: '/etc/ssh/sshd_config.d/10-host-key.conf', content: 'HostKey /etc/ssh/ssh_host_ed25519_key\n' },
     ]);

@@ -1,4 +1,4 @@
-import { findFit } from '../../../components/hosts';
+import { findFit, runPreflight } from '../../../components/hosts';
 import {
   ExistingMachine,
   MachineFactory,
@@ -11,8 +11,13 @@ import { connectionTo, labOutputs, umlMachine } from '../../support/machines';
 
 const node1 = (ports: number[] = [80]) => umlMachine('node1', '10.77.0.11', ports);
 
+it('findFit, the deprecated name of runPreflight, is the same function', () => {
+  // oxlint-disable-next-line typescript/no-deprecated -- released programs use it
+  expect(findFit).toBe(runPreflight);
+});
+
 describe('an existing machine', () => {
-  it('is reached where its connection says, and makes nothing', async () => {
+  it('is reached where its connection says, and creates no resource', async () => {
     const { result, ids } = await record(
       () => new ExistingMachine('board', { address: '192.168.1.100', connection: connectionTo('board.lan') }),
     );
@@ -21,15 +26,15 @@ describe('an existing machine', () => {
     expect(result.connection).toMatchObject({ host: 'board.lan', user: 'root' });
   });
 
-  describe('that is given its address', () => {
+  describe('that gets a fixed address', () => {
     const network = { prefixLength: 24, gateway: '192.168.1.1', nameservers: ['192.168.1.1'] };
     const found = (foundAt: string) => () => {
       const connection = connectionTo(foundAt);
       const machine = new ExistingMachine('board', { address: '192.168.1.100', connection, network });
-      return findFit('test', [{ role: 'worker' as const, machine }], {}).machines[0]?.machine;
+      return runPreflight('test', [{ role: 'worker' as const, machine }], {}).machines[0]?.machine;
     };
 
-    it('is looked at where it answers until then, and is reached at it from then on', async () => {
+    it('is checked at its current address, and reached at the fixed one afterwards', async () => {
       for (const preview of [false, true]) {
         const recording = await record(found('192.168.1.57'), { preview });
         expect(recording.get('Preflight test').inputs.machines).toMatchObject([
@@ -44,7 +49,7 @@ describe('an existing machine', () => {
       }
     });
 
-    it('and is nowhere else, is looked for at no other', async () => {
+    it('has no former address in the preflight if its host is the fixed one', async () => {
       const recording = await record(found('192.168.1.100'));
       expect(recording.get('Preflight test').inputs.machines).toMatchObject([{ comesTo: { prefixLength: 24 } }]);
       expect(JSON.stringify(recording.registrations)).not.toContain('foundAt');
@@ -55,10 +60,10 @@ describe('an existing machine', () => {
   const learned = { outputs: () => ({ hostKey: 'ssh-ed25519 AAAA', found: { board: { address: '10.0.0.1' } } }) };
   const settled = () => {
     const machine = new ExistingMachine('board', { connection: unpinned });
-    return findFit('test', [{ role: 'worker' as const, machine }], {}).machines[0]?.machine;
+    return runPreflight('test', [{ role: 'worker' as const, machine }], {}).machines[0]?.machine;
   };
 
-  it('has its host key recorded on first contact where nobody gives it, by a resource that knows no login', async () => {
+  it('without a given host key has it recorded on first contact, by a resource without a login', async () => {
     const machine = () =>
       new ExistingMachine('board', { address: '10.0.0.1', connection: unpinned, knownHostKeys: ['ssh-ed25519 AAAA'] });
     const { result, ...recording } = await record(machine, learned);
@@ -71,7 +76,7 @@ describe('an existing machine', () => {
     });
   });
 
-  it('has its advertise address chosen where nobody gives it, when it is looked at with the others', async () => {
+  it('without a given address gets its advertise address from the preflight', async () => {
     const recording = await record(settled, learned);
     expect(await valueOf(recording.result?.address)).toBe('10.0.0.1');
     const { inputs, dependsOn } = recording.get('Preflight test');
@@ -80,13 +85,13 @@ describe('an existing machine', () => {
     expect(dependsOn).toEqual(['HostKey board']);
   });
 
-  it('has both unknown in the first preview, and all else known', async () => {
+  it('has an unknown host key and address in the first preview, and all else known', async () => {
     const { result } = await record(settled, { preview: true });
     const { hostKey, host } = result?.connection ?? {};
     expect([await valueOf(hostKey), await valueOf(result?.address), host]).toEqual([UNKNOWN, UNKNOWN, 'board.lan']);
   });
 
-  it('outlives the environment', async () => {
+  it('is not deleted with the environment', async () => {
     const { result } = await record(
       (): UnsettledMachine =>
         new ExistingMachine('board', { address: '10.0.0.1', connection: connectionTo('10.0.0.1') }),
@@ -147,7 +152,7 @@ describe('a uml machine', () => {
     expect(forwards.dependsOn).toEqual(['local:Command node1']);
   });
 
-  it('says what the lab printed when there is no host key in it', () => {
+  it('fails with the lab’s output if that has no host key', () => {
     expect(() => readHostKey('{"name":"node1"}')).toThrow(/no host key: \{"name":"node1"\}/);
   });
 });

@@ -1,5 +1,5 @@
 /** In which order the hosts of an environment are made ready, and what they are told of one another. */
-import { findFit, prepareHosts, type HostSettings } from '../../../components/hosts';
+import { runPreflight, prepareHosts, type HostSettings } from '../../../components/hosts';
 import { existingMachine, managerAt } from '../../support/machines';
 import { record, type Recording } from '../../support/record';
 
@@ -23,7 +23,7 @@ async function prepare(settings: HostSettings, addresses = ['10.0.0.1', '10.0.0.
         ...(index === 0 ? { dockerDisk: disk } : {}),
       };
     });
-    const { preflight, machines } = findFit('test', declared, {});
+    const { preflight, machines } = runPreflight('test', declared, {});
     return prepareHosts('test', machines, { preflight, settings, managers });
   };
   return record(program);
@@ -31,7 +31,7 @@ async function prepare(settings: HostSettings, addresses = ['10.0.0.1', '10.0.0.
 
 const inputsOf = (recording: Recording<unknown>, name: string) => recording.get(`Host ${name}`).inputs;
 
-it('leaves the machines in their order, also when one of them has to be first', async () => {
+it('prepareHosts returns the machines in their order, also when the NFS server has to be first', async () => {
   const { result } = await prepare({ nfs: NFS });
   expect(result.map(({ name, host }) => [name, host.machine.name])).toEqual(
     ['node1', 'node2', 'node3'].map((name) => [name, name]),
@@ -39,7 +39,7 @@ it('leaves the machines in their order, also when one of them has to be first', 
 });
 
 describe('a disk for Docker', () => {
-  it('is there, with what makes it, before Docker is installed, on the hosts that have one', async () => {
+  it('is set up, with the packages for it, before Docker is installed, on the hosts that have one', async () => {
     const recording = await prepare({});
     expect(inputsOf(recording, 'node1')).toMatchObject({
       packages: ['lvm2', 'xfsprogs'],
@@ -60,7 +60,7 @@ describe('shared folders', () => {
     expect(inputsOf(recording, 'node1').nfs).toEqual({ ...NFS, exports: [] });
   });
 
-  it('change nothing in what hosts are given when a node comes', async () => {
+  it('don’t change the inputs of hosts when a node is added', async () => {
     const [few, more] = [
       await prepare({ nfs: NFS }),
       await prepare({ nfs: NFS }, ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4']),
@@ -68,13 +68,13 @@ describe('shared folders', () => {
     for (const name of ['node1', 'node2-members']) expect(inputsOf(more, name)).toEqual(inputsOf(few, name));
   });
 
-  it('of before are taken away by a host’s own set-up', async () => {
+  it('that have left the file are removed by the host’s own resource', async () => {
     expect(inputsOf(await prepare({}), 'node2').nfs).toEqual({ exports: [], mounts: [] });
   });
 });
 
 describe('the firewall', () => {
-  it('is a resource of its own that nothing waits for; what loads its rules is installed before', async () => {
+  it('is a resource of its own that nothing waits for, and its tools are installed before', async () => {
     const recording = await prepare({ firewall: FIREWALL });
     for (const name of ['node1', 'node2', 'node3']) {
       expect(inputsOf(recording, `${name}-members`).firewall).toEqual(FIREWALL);
@@ -84,7 +84,7 @@ describe('the firewall', () => {
     expect(recording.registrations.flatMap(({ dependsOn }) => dependsOn)).not.toContain('Host node1-members');
   });
 
-  it('lets the clients of a server of folders in, on the server only', async () => {
+  it('opens NFS to the clients, on the server only', async () => {
     const recording = await prepare({ firewall: FIREWALL, nfs: NFS });
     const clients = { port: 2049, from: ['members', '10.9.0.0/24'] };
     expect(inputsOf(recording, 'node2-members').firewall).toEqual({ ...FIREWALL, allow: [{ port: 80 }, clients] });

@@ -91,10 +91,16 @@ describe('a swarm', () => {
     expect(keysOf('Engine node2')).toEqual([true, false]);
   });
 
-  it('knows the nodes that take tasks: those that are not drained or paused', async () => {
+  it('lists the ids of nodes that are neither drained nor paused in activeNodeIds', async () => {
     const { result } = await record(formSwarm, { outputs });
-    expect(Object.keys(result.takingTasks)).toEqual(['node1', 'node3', 'node4']);
-    expect(await valueOf(result.takingTasks.node4)).toBe('id-of-node4');
+    expect(Object.keys(result.activeNodeIds)).toEqual(['node1', 'node3', 'node4']);
+    expect(await valueOf(result.activeNodeIds.node4)).toBe('id-of-node4');
+  });
+
+  it('has activeNodeIds under its deprecated name takingTasks, too', async () => {
+    const { result } = await record(formSwarm, { outputs });
+    // oxlint-disable-next-line typescript/no-deprecated -- released programs use it
+    expect(result.takingTasks).toBe(result.activeNodeIds);
   });
 
   it('lets a node leave before its machine is replaced, and another one join in its place', async () => {

@@ -1,6 +1,6 @@
 /** Hosts that released versions have set up (test/released): after their scripts, this version finds nothing left to do. */
 import * as fs from 'node:fs';
-import { findFit, prepareHosts } from '../../../../components/hosts';
+import { runPreflight, prepareHosts } from '../../../../components/hosts';
 import { hostSettings } from '../../../../config/hosts';
 import { environmentSchema } from '../../../../config/schema';
 import { settingsScript, parseSettings } from '../../../../provider/host/read-settings';
@@ -55,7 +55,7 @@ async function partsNow({ config, state }: Released, name: string): Promise<Part
       role,
       machine: existingMachine(name, address),
     }));
-    const { preflight, machines } = findFit('test', candidates, {});
+    const { preflight, machines } = runPreflight('test', candidates, {});
     prepareHosts('test', machines, { preflight, settings: hostSettings(file), managers: [] });
   };
   const { registrations } = await record(program, {
@@ -80,7 +80,7 @@ describe.each(environments)('%s, environment %s', (release, environment) => {
   // A disk takes LVM, which only a real machine has.
   const names = released.config.nodes.filter(({ dockerDisk }) => dockerDisk === undefined).map(({ name }) => name);
 
-  it.each(names)('%s', async (name) => {
+  it.each(names)('leaves nothing to set up again on %s', async (name) => {
     const parts = await partsNow(released, name);
     const scripts = scriptsRunOn(name, released.state).map((script) => `(\n${script})`);
     // The folders that are exported and mounted are in them.

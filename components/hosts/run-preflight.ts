@@ -14,7 +14,7 @@ interface Candidate {
  * @param demands requirements for the machines
  * @returns the preflight, and the machines in the same order, whose connections wait until it has passed
  */
-export function findFit<C extends Candidate>(
+export function runPreflight<C extends Candidate>(
   environment: string,
   candidates: readonly C[],
   demands: Omit<PreflightArgs, 'machines'>,
@@ -27,6 +27,9 @@ export function findFit<C extends Candidate>(
   });
   return { preflight, machines };
 }
+
+/** @deprecated Use {@link runPreflight}. */
+export const findFit = runPreflight;
 
 /** Returns a machine as input for the preflight, with enough connection attempts for one that is still booting. */
 function preflightMachine({ role, machine }: Candidate): PreflightMachine {
