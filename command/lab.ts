@@ -17,7 +17,7 @@ export function requireLabSupport({ project, environment }: Target): void {
   if (isPackaged()) {
     throw new Error(
       `environment ${environment} needs the lab, which is only part of the pulumi-swarm repository\n` +
-        `  fix: run it in a clone of the repository: make up ENV=${environment}; or use your own machines (machines.kind: existing)`,
+        '  fix: run it in a clone of the repository, or use your own machines (machines.kind: existing)',
     );
   }
   if (type() === 'Linux' && existsSync('/dev/net/tun')) return;

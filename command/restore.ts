@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
-import { commandLine, isPackaged } from '../core/command-line';
+import { commandLine, isPackaged, optionName } from '../core/command-line';
 import { restoreVariables, type RestoreRequest } from '../core/restore-request';
 import { restoreCommand } from '../core/swarm/volumes/advice';
 import { withoutMachines, type StateResource } from '../operations/backup/forget';
@@ -35,7 +35,7 @@ export function addRestore(program: Command): void {
     .option('--from <name>', 'with --volume: use the backup of this node, not that of the copy that was live')
     .action(async (name: string | undefined, { volume, ...options }: Partial<VolumeRestore>) => {
       if (volume === undefined && (options.node ?? options.from) !== undefined) {
-        throw new UsageError('a node is named, but no volume\n  fix: add --volume; with make, VOLUME=');
+        throw new UsageError(`a node is named, but no volume\n  fix: add ${optionName('volume')}`);
       }
       const target = targetOf(name);
       if (volume === undefined) await restoreEnvironment(target, options.before);

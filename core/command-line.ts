@@ -28,3 +28,8 @@ export function commandLine(action: Action, environment?: string, option?: strin
 export function page(name: string): string {
   return isPackaged() ? `node_modules/${PACKAGE}/docs/${name}` : `docs/${name}`;
 }
+
+/** Returns how an option with a value is given: `--node` with the package, `NODE=` in a clone. */
+export function optionName(name: string): string {
+  return isPackaged() ? `--${name}` : `${name.toUpperCase()}=`;
+}

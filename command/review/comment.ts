@@ -86,7 +86,7 @@ function headOf({
   }
   if (errors.length > 0) return `${title}\n\n❌ **The preview fails**\n\n${errorBlock(errors)}`;
   if (isForgotten) {
-    return `${title}\n\nIts file is deleted, its machines and services are not: run \`make down\` before this is merged.`;
+    return `${title}\n\nIts file is deleted, its machines and services are not: run \`pulumi-swarm down\` before this is merged.`;
   }
   const effects = effectsOf({ before, after, changes });
   if (secrets.length > 0) effects.push(md`**Secrets that change**: ${secrets}`);

@@ -1,4 +1,5 @@
 /** Restores one volume on a running swarm. */
+import { isPackaged, optionName } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { nearest } from '../../core/swarm/compose/yaml/suggest';
 import { isReady } from '../../core/swarm/membership/nodes';
@@ -105,7 +106,7 @@ async function plan(
   return { target, handover };
 }
 
-const NAME_A_NODE = 'name the node to restore it on (--node; with make, NODE=)';
+const NAME_A_NODE = `name the node to restore it on (${optionName('node')})`;
 
 function onlyLiveNode(volume: string, live: readonly ApiNode[]): ApiNode {
   const [only, ...others] = live;
@@ -131,7 +132,7 @@ function backupsOf(snapshots: readonly Snapshot[], request: VolumeRestore, volum
   }
   const meant = nearest(volume, [...new Set(snapshots.flatMap((snapshot) => tagValues(snapshot, 'volume')))]);
   const hint = meant === undefined || meant === volume ? '' : `; the nearest name is ${meant}`;
-  throw refusal(volume, `it ${none}${hint}`, 'see which there are (backup --list; with make, LIST=1)');
+  throw refusal(volume, `it ${none}${hint}`, `see which there are (backup ${isPackaged() ? '--list' : 'LIST=1'})`);
 }
 
 /** Of several live copies, a node gets its own. */
@@ -142,5 +143,5 @@ function chooseBackup(snapshots: readonly Snapshot[], request: VolumeRestore, vo
   );
   if (chosen) return chosen;
   const cause = `${backups.map(({ machine }) => machine).join(', ')} have each backed up a copy that may be the right one`;
-  throw refusal(volume, cause, 'name the node whose backup you want (--from; with make, FROM=)');
+  throw refusal(volume, cause, `name the node whose backup you want (${optionName('from')})`);
 }

@@ -1,7 +1,7 @@
 /** Messages name what a person has: make and the pages of a clone, or the command and the pages of the npm package. */
 import fs from 'node:fs';
 import { packageProblems } from '../../../config/package';
-import { commandLine, page } from '../../../core/command-line';
+import { commandLine, optionName, page } from '../../../core/command-line';
 
 const lab = { nodes: [{ machine: { kind: 'uml' } }] } as unknown as Parameters<typeof packageProblems>[0];
 
@@ -9,6 +9,7 @@ describe('in a clone', () => {
   it('commands are those of make', () => {
     expect(commandLine('up')).toBe('make up');
     expect(commandLine('up', 'home', '--refresh')).toBe('make up ENV=home ARGS=--refresh');
+    expect(optionName('node')).toBe('NODE=');
     expect(page('quorum.md')).toBe('docs/quorum.md');
   });
 
@@ -25,6 +26,7 @@ describe('with the npm package', () => {
   it('commands are its own', () => {
     expect(commandLine('up')).toBe('npx pulumi-swarm up');
     expect(commandLine('up', 'home', '--refresh')).toBe('npx pulumi-swarm up home --refresh');
+    expect(optionName('node')).toBe('--node');
     expect(page('quorum.md')).toBe('node_modules/pulumi-swarm/docs/quorum.md');
   });
 

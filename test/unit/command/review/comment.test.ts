@@ -105,7 +105,7 @@ describe('the comment says', () => {
 
   it('that machines stay where an environment’s file is deleted', () => {
     expect(review(plan(manager('a')), plan(), { isForgotten: true })).toContain(
-      'run `make down` before this is merged',
+      'run `pulumi-swarm down` before this is merged',
     );
   });
 });
