@@ -8,7 +8,7 @@
 # The boards' host keys are those of ~/.ssh/known_hosts, which ssh-copy-id has filled. The key of a board that is not in
 # there is recorded on first contact, its fingerprint shown, and checked from then on. To be sure from the start, compare
 # with what each board's own console says to `ssh-keygen -l -f /etc/ssh/ssh_host_ecdsa_key.pub`; or pin a key here, by
-# `hostKey: <type> <base64>` at a node: any but `ssh-rsa`, which the official `command` plugin has no modern way to check.
+# `hostKey: <type> <base64>` at a node (docs/machines.md).
 config:
   swarm:environment:
     machines:

@@ -12,7 +12,7 @@
 #    components/machines/virtualbox/vm list     lists them, with address and state
 #    components/machines/virtualbox/vm stop     shuts them down, as before a restart of this computer
 #    components/machines/virtualbox/vm start    starts those that are off
-# The program makes the key that lets it in. To log in yourself, name a key of your own before the first `make up`:
+# The program makes the key that lets it in. To log in yourself, name a key of your own before the first `up`:
 # ssh.privateKeyFile.
 config:
   swarm:environment:

@@ -46,7 +46,7 @@ export const environmentSchema = z.strictObject({
     .meta({
       description:
         'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks show what goes and ask first. ' +
-        'Scripts agree with `--yes` (make: `YES=1`). `init` sets it. Default: false.',
+        'Scripts agree with `--yes`. `init` sets it. Default: false.',
       examples: [true],
     }),
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),

@@ -40,6 +40,11 @@ describe('the description of a run', () => {
     expect(describeEnd({ succeeded: false, text })).toMatch(/Detected that provider\/pulumi-resource-swarm exited/);
   });
 
+  it('leaves out the long output of a program that has failed', () => {
+    const text = `    error: node5: installing Docker failed: ${'dpkg: error processing archive; '.repeat(4)}`;
+    expect(describeEnd({ succeeded: false, text })).toBe('it failed with “node5: installing Docker failed: …”');
+  });
+
   it('is short for a successful run', () => {
     expect(describeEnd({ succeeded: true, text: 'error: none' })).toBe('it was completed');
   });

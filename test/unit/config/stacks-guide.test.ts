@@ -45,7 +45,7 @@ it('so is that of the stacks that ship', async () => {
 });
 
 it('so is that of tags that are looked up again', async () => {
-  const { stacks } = await environmentOf(exampleOf('## Update images'));
+  const { stacks } = await environmentOf(exampleOf('## Update images', 'deployments.md'));
   expect(stacks).toMatchObject([{ name: 'dataapp', pull: '2026-11-21' }]);
 });
 
