@@ -98,7 +98,7 @@ export async function toStream(channel: Channel, failureOf: (result?: ExecResult
 }
 
 /** Returns the standard input of a command. It drops what comes after the command's end, so that reading can tell why. */
-function inputOf(channel: Channel): Writable {
+export function inputOf(channel: Channel): Writable {
   return new Writable({
     // The end of the input isn't the end of the channel.
     autoDestroy: false,
@@ -118,7 +118,7 @@ function inputOf(channel: Channel): Writable {
 }
 
 /** Reads standard error, and resolves when the channel has closed; with undefined if there was no exit code. */
-function exitOf(channel: Channel, stderr: Output): Promise<Exit | undefined> {
+export function exitOf(channel: Channel, stderr: Pick<Output, 'write'>): Promise<Exit | undefined> {
   channel.stderr.on('data', (chunk: Buffer) => {
     stderr.write(chunk);
   });

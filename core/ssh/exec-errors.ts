@@ -2,7 +2,7 @@
 import { type FailureParts, messageOf } from '../errors';
 import { type ExecResult, NotRunError, UnfinishedError } from './channel';
 import { addressOf, type Connection, DEFAULT_USER } from './connection';
-import { isNotStarted } from './link';
+import { isNotStarted, NO_TERMINAL } from './link';
 import { lastLines } from './output';
 import { SessionRefusedError } from './sessions';
 import { needsSudo } from './shell';
@@ -46,6 +46,10 @@ export function explainFailure(
   }
   if (error instanceof SessionRefusedError) {
     return { kind: 'login', cause: messageOf(error), fix: "raise MaxSessions in the machine's sshd_config" };
+  }
+  if (messageOf(error) === NO_TERMINAL) {
+    const fix = "add --no-tty, or allow terminals: PermitTTY in the machine's sshd_config, `pty` in authorized_keys";
+    return { kind: 'login', cause: 'the machine grants this login no terminal', fix };
   }
   return { cause: messageOf(error) };
 }

@@ -40,7 +40,13 @@ export interface Link {
   close(): Promise<void>;
 }
 
-export type ChannelTarget = { commandLine: string } | { socketPath: string } | { host: string; port: number };
+export type ChannelTarget = SessionTarget | { socketPath: string } | { host: string; port: number };
+
+/** A command. On a terminal, its standard error is part of its standard output. */
+export interface SessionTarget {
+  commandLine: string;
+  terminal?: { /** Value of TERM. */ type: string; rows: number; columns: number };
+}
 
 /**
  * Standard input and output of a command, or a forwarded connection. Emits `exit` with the exit code, or with null and the
@@ -48,6 +54,8 @@ export type ChannelTarget = { commandLine: string } | { socketPath: string } | {
  */
 export interface Channel extends Duplex {
   readonly stderr: Readable;
+  /** Changes the size of the command's terminal. @param height in pixels, like `width`; 0 if unknown */
+  setWindow(rows: number, columns: number, height: number, width: number): void;
   close(): void;
 }
 
@@ -119,6 +127,9 @@ export class NotConnectedError extends Error {
 export function isNotStarted(error: unknown): boolean {
   return error instanceof Error && ['Not connected', 'No response from server'].includes(error.message);
 }
+
+/** The message of a client if the machine grants no terminal. The words are those of ssh2. */
+export const NO_TERMINAL = 'Unable to request a pseudo-terminal';
 
 /** Returns true if the machine refused to open the channel. */
 export function isRefused(error: unknown): boolean {

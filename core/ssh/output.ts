@@ -10,7 +10,7 @@ const SHOWN = { lines: 3, characters: 500 };
 export class Output {
   private readonly decoder = new StringDecoder('utf8');
   private readonly chunks: Buffer[] = [];
-  private bytes = 0;
+  private size = 0;
   private line = '';
 
   /** @param limit minimum number of bytes to keep; up to twice as many can be in memory */
@@ -21,9 +21,9 @@ export class Output {
 
   write(chunk: Buffer): void {
     this.chunks.push(chunk);
-    this.bytes += chunk.length;
-    for (let first = this.chunks[0]; first && this.bytes - first.length >= this.limit; first = this.chunks[0]) {
-      this.bytes -= first.length;
+    this.size += chunk.length;
+    for (let first = this.chunks[0]; first && this.size - first.length >= this.limit; first = this.chunks[0]) {
+      this.size -= first.length;
       this.chunks.shift();
     }
     if (this.onLine) this.splitLines(this.decoder.write(chunk));
@@ -36,10 +36,14 @@ export class Output {
     this.line = '';
   }
 
-  /** Returns the last `limit` bytes as text. */
-  text(): string {
+  /** Returns the last `limit` bytes. */
+  bytes(): Buffer {
     const all = Buffer.concat(this.chunks);
-    return all.subarray(Math.max(0, all.length - this.limit)).toString('utf8');
+    return all.subarray(Math.max(0, all.length - this.limit));
+  }
+
+  text(): string {
+    return this.bytes().toString('utf8');
   }
 
   private splitLines(text: string): void {

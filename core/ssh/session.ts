@@ -1,13 +1,14 @@
 /** Runs commands and opens sockets on a machine over SSH. */
 import { type Duplex } from 'node:stream';
 import { StepError } from '../errors';
+import { attach, type Attachment } from './attach';
 import { collect, type ExecResult, NotRunError, type OutputOptions, toStream } from './channel';
 import { type Connection } from './connection';
 import { explainExit, explainFailure } from './exec-errors';
 import { forward, hangUp, isConnectFailure, isNotStarted, isRefused, type Link } from './link';
 import { lastLines } from './output';
 import { explainClosedSocket, relayCommand } from './relay';
-import { Sessions } from './sessions';
+import { Sessions, START_SECONDS } from './sessions';
 import {
   CHECK_SUDO_PASSWORD,
   type CommandOptions,
@@ -20,8 +21,6 @@ import { sudoFix } from './sudo-refusals';
 import { whenAborted, within } from './time-limit';
 
 const DEFAULT_TIMEOUT_SECONDS = 600;
-/** Time limit for opening a socket or starting a stream, or for checking sudo's password. sudo is slow on a busy machine. */
-const START_SECONDS = 60;
 
 export interface ExecOptions extends OutputOptions, Pick<CommandOptions, 'env' | 'loginShell'> {
   /** What the command does, for messages: `installing Docker`. */
@@ -124,6 +123,13 @@ export class SshConnection {
     return this.withinLimits({ signal, step, timeoutSeconds: START_SECONDS }, (limit) => this.stream(command, limit));
   }
 
+  /** Runs a command with streams of this computer, for as long as it takes. @returns its exit code */
+  async attach(step: string, command: string, attachment: Attachment, signal?: AbortSignal): Promise<number> {
+    return this.withinLimits({ signal, step, timeoutSeconds: Infinity }, async (limit) =>
+      attach(this.sessions, command, { ...attachment, sudo: await this.sudo() }, limit),
+    );
+  }
+
   /**
    * Opens a connection to Docker's socket. Uses `docker system dial-stdio` if the user may not open the socket (sudo), or
    * if sshd doesn't forward it. sshd answers the same if nothing listens there.
@@ -158,7 +164,7 @@ export class SshConnection {
   }
 
   private execute(remote: MarkedCommand, options: ExecOptions, signal: AbortSignal): Promise<ExecResult> {
-    return this.sessions.open('command', remote.commandLine, signal, (channel) => {
+    return this.sessions.open('command', { commandLine: remote.commandLine }, signal, (channel) => {
       whenAborted(signal, () => {
         hangUp(channel);
       });
@@ -182,7 +188,7 @@ export class SshConnection {
     const { commandLine, passwordLine, preamble } = remoteCommand(`exec ${command}`, { sudo: await this.sudo() });
     const failureOf = (result?: ExecResult): Error =>
       (result && explain?.(result)) ?? new Error(lastLines(result?.stderr ?? '') || 'the machine closed the session');
-    return this.sessions.open('stream', commandLine, signal, async (channel) => {
+    return this.sessions.open('stream', { commandLine }, signal, async (channel) => {
       whenAborted(signal, () => {
         hangUp(channel);
       });

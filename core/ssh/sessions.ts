@@ -1,5 +1,5 @@
 /** Shares the sessions that sshd allows among commands and streams. */
-import { isRefused, type Link, openChannel, type Use } from './link';
+import { isRefused, type Link, openChannel, type SessionTarget, type Use } from './link';
 import { pause, untilAborted } from './time-limit';
 
 /**
@@ -9,6 +9,9 @@ import { pause, untilAborted } from './time-limit';
 const MAX_SESSIONS = 8;
 /** Pause before a retry, and the number of attempts, if sshd refuses even the first session. */
 const REFUSED = { pauseSeconds: 0.2, tries: 5 };
+
+/** Time limit for opening a socket or starting a stream, or for checking sudo's password. sudo is slow on a busy machine. */
+export const START_SECONDS = 60;
 
 /** A command ends by itself. A stream, such as a relay to the engine, may last as long as the connection. */
 export type SessionKind = 'command' | 'stream';
@@ -43,7 +46,7 @@ export class Sessions {
     this.logins.add({ link: Promise.resolve(first), command: 0, stream: 0 });
   }
 
-  async open<T>(kind: SessionKind, commandLine: string, signal: AbortSignal, use: Use<T>): Promise<T> {
+  async open<T>(kind: SessionKind, target: SessionTarget, signal: AbortSignal, use: Use<T>): Promise<T> {
     for (let refusals = 0; ;) {
       const login = await this.reserve(kind, signal);
       const release = (): void => {
@@ -55,7 +58,7 @@ export class Sessions {
         throw error;
       });
       try {
-        return await openChannel(link, { commandLine }, signal, use, release);
+        return await openChannel(link, target, signal, use, release);
       } catch (error) {
         if (!isRefused(error)) throw error;
         // The first refusal may be for a session that has just ended, and that sshd still counted.

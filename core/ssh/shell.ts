@@ -1,7 +1,7 @@
 /** Builds command lines for a remote POSIX shell. */
 import { randomBytes } from 'node:crypto';
 import { type Connection, DEFAULT_USER, usesOpenSsh } from './connection';
-import { MARKER } from './greeting';
+import { MARKER, TERMINAL_MARKER } from './greeting';
 
 /** Quotes a word for a POSIX shell. */
 export function quote(word: string): string {
@@ -47,6 +47,22 @@ export function remoteCommand(command: string, options: CommandOptions = {}): Ma
   if (loginShell && reader === '') return { commandLine: marked(command), preamble };
   const run = loginShell ? `exec "\${SHELL:-/bin/sh}" -c ${quote(marked(command))}` : marked(command);
   return { commandLine: `exec ${inSh(reader + run)}`, preamble };
+}
+
+/** sudo's question for the password on a terminal, and how it is written, so that a quoted command line is no question. */
+export const PASSWORD_PROMPT = { text: 'password-%-wanted', format: 'password-%%-wanted' };
+
+/**
+ * Returns what sshd gets to run a command on a terminal. The command prints the TERMINAL_MARKER first. Send a password
+ * only after the PASSWORD_PROMPT: sudo discards what is typed before, and doesn't always ask.
+ */
+export function terminalCommand(
+  command: string,
+  { loginShell, sudo }: Pick<CommandOptions, 'loginShell' | 'sudo'>,
+): string {
+  const script = `${TERMINAL_MARKER.command}; ${command}`;
+  if (!sudo) return loginShell ? script : `exec ${inSh(script)}`;
+  return `${sudo.password === undefined ? SUDO.withoutPassword : `sudo -p ${PASSWORD_PROMPT.format} --`} ${inSh(script)}`;
 }
 
 /** Returns the start of a script that reads variables from its input: sshd only accepts those of its AcceptEnv. */

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import * as path from 'node:path';
 import { NO_PASSWORD, ROWS, WITH_PASSWORD } from '../support/logins/rows';
 import { describeLogins, type Login, PASSWORD, type Row, Scene } from '../support/logins/table';
+import { tryTerminal } from '../support/logins/terminal';
 
 const scene = new Scene();
 beforeAll(() =>
@@ -26,6 +27,7 @@ const SHELLS = Object.entries(STARTUP).flatMap(([name, file]): Row[] => {
     {
       name: `${name} with a greeting, sudo and its password`,
       login: { user: name, shell, script: greeting, ...withPassword(PASSWORD) },
+      also: tryTerminal,
     },
     {
       name: `${name} as the shell of root`,
@@ -35,16 +37,39 @@ const SHELLS = Object.entries(STARTUP).flatMap(([name, file]): Row[] => {
           loginShell: true,
         });
         expect(own.stdout).toBe(`${name}\n`);
+        await tryTerminal(ssh);
       },
     },
   ];
 });
 
+const TERMINALS: Row[] = [
+  { name: 'a terminal through sudo', login: { user: 'free', sudoers: NO_PASSWORD }, also: tryTerminal },
+  {
+    name: 'a terminal through a sudo that does not ask for the given password',
+    login: { user: 'unasked', ...withPassword(PASSWORD), sudoers: NO_PASSWORD },
+    also: tryTerminal,
+  },
+  {
+    name: 'a terminal through a sudo that asks every time and makes no terminal of its own',
+    login: {
+      user: 'asked',
+      script: "echo 'Defaults:asked timestamp_timeout=0, !use_pty' >>/etc/sudoers.d/asked",
+      ...withPassword(PASSWORD),
+    },
+    also: tryTerminal,
+  },
+];
+
 const SUDO_RS = 'ln -sf /usr/bin/sudo-rs /usr/bin/sudo; chmod u+s /usr/bin/sudo-rs';
 
 const REFUSALS_OF_SUDO_RS: Row[] = [
-  { name: 'sudo-rs', login: { user: 'rs1', script: SUDO_RS, sudoers: NO_PASSWORD } },
-  { name: 'sudo-rs with its password', login: { user: 'rs2', script: SUDO_RS, ...withPassword(PASSWORD) } },
+  { name: 'sudo-rs', login: { user: 'rs1', script: SUDO_RS, sudoers: NO_PASSWORD }, also: tryTerminal },
+  {
+    name: 'sudo-rs with its password',
+    login: { user: 'rs2', script: SUDO_RS, ...withPassword(PASSWORD) },
+    also: tryTerminal,
+  },
   {
     name: 'sudo-rs without its password',
     login: { user: 'rs3', script: SUDO_RS, sudoers: WITH_PASSWORD },
@@ -63,5 +88,5 @@ const REFUSALS_OF_SUDO_RS: Row[] = [
 ];
 
 describe('logins at a real sshd', () => {
-  describeLogins(scene, [...ROWS.filter(({ isRare }) => isRare), ...SHELLS, ...REFUSALS_OF_SUDO_RS]);
+  describeLogins(scene, [...ROWS.filter(({ isRare }) => isRare), ...SHELLS, ...TERMINALS, ...REFUSALS_OF_SUDO_RS]);
 });

@@ -1,9 +1,9 @@
 /** Logs in with ssh2. */
-import { Client, type ClientErrorExtensions, type ServerHostKeyAlgorithm } from 'ssh2';
+import { Client, type ClientErrorExtensions, type ExecOptions, type ServerHostKeyAlgorithm } from 'ssh2';
 import { type Connection } from '../connection';
 import { HostKeyError, LoginError, pinnedKey, revocationOf } from '../dial-errors';
 import { hostKeyAlgorithms } from '../host-key';
-import { type Attempt, KEEPALIVE_MISSES, type Link } from '../link';
+import { type Attempt, KEEPALIVE_MISSES, type Link, type SessionTarget } from '../link';
 import { untilAborted, within } from '../time-limit';
 import { Authentication } from './authentication';
 import { openTransport, revokedFor } from './transport';
@@ -82,7 +82,7 @@ function linkOf(client: Client, user: string): Link {
     user,
     onceLost,
     open(target, opened) {
-      if ('commandLine' in target) client.exec(target.commandLine, opened);
+      if ('commandLine' in target) client.exec(target.commandLine, execOptions(target), opened);
       else if ('socketPath' in target) client.openssh_forwardOutStreamLocal(target.socketPath, opened);
       else client.forwardOut('127.0.0.1', 0, target.host, target.port, opened);
     },
@@ -92,4 +92,8 @@ function linkOf(client: Client, user: string): Link {
       await within({ seconds: CLOSE_SECONDS }, () => new Promise<void>(onceLost)).catch(() => client.destroy());
     },
   };
+}
+
+function execOptions({ terminal }: SessionTarget): ExecOptions {
+  return { pty: terminal && { term: terminal.type, rows: terminal.rows, cols: terminal.columns, height: 0, width: 0 } };
 }

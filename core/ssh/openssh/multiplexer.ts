@@ -5,7 +5,7 @@
  */
 import { type Duplex } from 'node:stream';
 import { Fields } from '../fields';
-import { type ChannelTarget, type Link, NotConnectedError } from '../link';
+import { type ChannelTarget, type Link, NO_TERMINAL, NotConnectedError, type SessionTarget } from '../link';
 import { MAX_PACKET, ProxiedChannel, WINDOW } from './proxied-channel';
 import { controlMessage, type Field, Frames, MESSAGE, packet } from './wire';
 
@@ -101,8 +101,21 @@ export class Multiplexer implements Pick<Link, 'open' | 'onceLost'> {
       if (!this.isLost) this.socket.write(bytes);
     });
     this.channels.set(id, channel);
-    if ('commandLine' in request.target) channel.request('exec', request.target.commandLine);
-    request.opened(undefined, channel);
+    if ('commandLine' in request.target) this.start(channel, request.target, request.opened);
+    else request.opened(undefined, channel);
+  }
+
+  /** Starts a command; one that needs a terminal only once the machine has granted that. */
+  private start(channel: ProxiedChannel, { commandLine, terminal }: SessionTarget, opened: Opened): void {
+    if (!terminal) {
+      channel.request('exec', commandLine);
+      opened(undefined, channel);
+      return;
+    }
+    channel.requestTerminal(terminal, (isGranted) => {
+      if (isGranted) this.start(channel, { commandLine }, opened);
+      else opened(this.isLost ? new NotConnectedError() : new Error(NO_TERMINAL), undefined as never);
+    });
   }
 
   private fail(id: number, error: Error): void {

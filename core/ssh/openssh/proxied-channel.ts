@@ -1,7 +1,7 @@
 /** A channel of the SSH connection protocol as a stream, with flow control in both directions (RFC 4254, section 5). */
 import { Duplex, Readable } from 'node:stream';
 import { type Fields } from '../fields';
-import { type Channel } from '../link';
+import { type Channel, type SessionTarget } from '../link';
 import { type Field, MESSAGE, packet } from './wire';
 
 /** Bytes that the machine may send unasked, and in one packet: the same as ssh allows for a session. */
@@ -22,6 +22,7 @@ export class ProxiedChannel extends Duplex implements Channel {
   private received = 0;
   private wantsData = true;
   private writing: { rest: Buffer; done: () => void } | undefined;
+  private awaitsTerminal: ((isGranted: boolean) => void) | undefined;
   private isClosed = false;
   private hasEnded = false;
 
@@ -36,6 +37,19 @@ export class ProxiedChannel extends Duplex implements Channel {
   /** Sends a request such as `exec`. If the machine refuses it, the channel closes. */
   request(name: string, ...fields: Field[]): void {
     this.send(MESSAGE.request, name, true, ...fields);
+  }
+
+  /** Asks for a terminal with the machine's default modes (RFC 4254, section 6.2). Must be the first request. */
+  requestTerminal(
+    { type, columns, rows }: NonNullable<SessionTarget['terminal']>,
+    done: (isGranted: boolean) => void,
+  ): void {
+    this.awaitsTerminal = done;
+    this.request('pty-req', type, columns, rows, 0, 0, Buffer.of(0));
+  }
+
+  setWindow(rows: number, columns: number, height: number, width: number): void {
+    this.send(MESSAGE.request, 'window-change', false, columns, rows, width, height);
   }
 
   close(): void {
@@ -61,6 +75,9 @@ export class ProxiedChannel extends Duplex implements Channel {
       case MESSAGE.eof:
         this.endOutputs();
         break;
+      case MESSAGE.success:
+        this.reportTerminal(true);
+        break;
       case MESSAGE.failure:
       case MESSAGE.close:
         this.closedByMachine();
@@ -74,6 +91,7 @@ export class ProxiedChannel extends Duplex implements Channel {
     this.endOutputs();
     if (this.readableEnded) this.destroy();
     else this.once('end', () => this.destroy());
+    this.reportTerminal(false);
   }
 
   override _read(): void {
@@ -131,6 +149,12 @@ export class ProxiedChannel extends Duplex implements Channel {
     if (name === 'exit-signal') this.emit('exit', null, `SIG${fields.next().toString()}`);
     // That is all that sshd's ClientAliveInterval asks for.
     if (wantsReply) this.send(MESSAGE.failure);
+  }
+
+  private reportTerminal(isGranted: boolean): void {
+    const done = this.awaitsTerminal;
+    this.awaitsTerminal = undefined;
+    done?.(isGranted);
   }
 
   private endOutputs(): void {

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineApi } from '../../../core/docker/engine-api';
 import { ALIAS, type Login, PASSWORD, type Row, type Scene } from './table';
+import { tryRefusedTerminal, tryTerminal } from './terminal';
 
 export const NO_PASSWORD = 'ALL=(ALL) NOPASSWD: ALL';
 export const WITH_PASSWORD = 'ALL=(ALL) ALL';
@@ -165,7 +166,7 @@ const HOST_KEYS: Row[] = [
 
 const SERVERS: Row[] = [
   { name: 'AllowTcpForwarding no', login: { sshd: 'AllowTcpForwarding no' } },
-  { name: '`restrict` before the key', isRare: true, login: { keyOptions: 'restrict' } },
+  { name: '`restrict` before the key', isRare: true, login: { keyOptions: 'restrict' }, also: tryRefusedTerminal },
   {
     name: 'post-quantum key exchange only',
     login: { sshd: 'KexAlgorithms mlkem768x25519-sha256,sntrup761x25519-sha512@openssh.com' },
@@ -205,6 +206,7 @@ const USERS: Row[] = [
       script: 'echo "echo Welcome; printf Hello" >~greeted/.bashrc',
       both: { sudoPassword: PASSWORD },
     },
+    also: tryTerminal,
   },
   {
     name: 'sudo without its password',
