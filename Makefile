@@ -12,16 +12,18 @@ PARTS =
 # Test files for test-all, such as: ONLY='quorum storage'
 ONLY =
 
-# Options of status, logs and tasks.
+# Options of status, and of the commands for a service.
 SERVICE =
 SINCE =
 TAIL =
 FOLLOW =
 JSON =
 WATCH =
+# For tunnel: the port on this computer.
+PORT =
 # For update.
 CHECK =
-# For backup and restore.
+# For backup and restore; NODE also for exec, tunnel, ssh and docker.
 VERIFY =
 LIST =
 BEFORE =
@@ -31,7 +33,7 @@ NODE =
 MOVE =
 FROM =
 TO =
-export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE FROM TO
+export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE FROM TO PORT
 
 MAKEFLAGS += --no-print-directory
 # POSIX shells read the file that the environment variable ENV names.
@@ -42,7 +44,7 @@ unexport SWARM_PROJECT
 # The revision that `make review` compares with.
 BASE = origin/main
 
-.PHONY: help up preview review drift down status logs tasks update off on volumes backup restore outputs run env setup test test-all lint bench reliability reference clean clean-cache
+.PHONY: help up preview review drift down status logs tasks update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-all lint bench reliability reference clean clean-cache
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -99,6 +101,21 @@ export CMD
 
 run: ## run a command as root on all nodes or some: CMD='uptime' NODES='node1 worker'
 	@exec setup/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
+
+exec: ## open a shell in a task of a service, or run CMD='ls /' there: SERVICE=home_httpd
+	@exec setup/command exec '$(ENV)' "$$SERVICE" $(if $(NODE),--node "$$NODE") -- $(CMD)
+
+tunnel: ## reach a service's port on this computer, published or not: SERVICE=home_httpd:80; PORT=8000 is the local one
+	@exec setup/command tunnel '$(ENV)' "$$SERVICE" $(if $(NODE),--node "$$NODE") $(if $(PORT),--port "$$PORT")
+
+restart: ## replace the tasks of a service in a rolling update, and wait for it: SERVICE=home_httpd
+	@exec setup/command restart '$(ENV)' "$$SERVICE"
+
+ssh: ## open a root shell on a node: NODE=node1
+	@exec setup/command ssh '$(ENV)' "$$NODE" $(if $(CMD),-- "$$CMD")
+
+docker: ## run docker on a manager that answers, or on NODE: CMD='service ls'
+	@exec setup/command docker '$(ENV)' $(if $(NODE),--node "$$NODE") -- $(CMD)
 
 env: ## print shell settings for running pulumi directly: eval "$(make env)"
 	@setup/command env || { echo false; exit 1; }

@@ -5,8 +5,10 @@ import { messageOf } from '../core/errors';
 import { description, version } from '../package.json';
 import { addBackup } from './backup';
 import { addCompletion } from './completion';
+import { addDocker } from './docker';
 import { addDown } from './down';
 import { addEnv } from './env';
+import { addExec } from './exec';
 import { addInit } from './init';
 import { addLogs } from './logs';
 import { addOff } from './off';
@@ -15,19 +17,23 @@ import { addOutputs } from './outputs';
 import { addPreview } from './preview';
 import { ProgramFailure } from './process';
 import { UsageError } from './project';
+import { addRestart } from './restart';
 import { addRestore } from './restore';
 import { addReview } from './review/subcommands';
 import { addRun } from './run';
 import { addSetup } from './setup';
+import { addSsh } from './ssh';
 import { addStatus } from './status';
 import { addTasks } from './tasks';
+import { addTunnel } from './tunnel';
 import { addUp } from './up';
 import { addUpdate } from './update';
 import { addVolumes } from './volumes';
 
 const SUBCOMMANDS = [
   ...[addInit, addPreview, addUp, addDown],
-  ...[addStatus, addLogs, addTasks, addRun, addUpdate],
+  ...[addStatus, addLogs, addTasks, addExec, addTunnel, addRestart],
+  ...[addSsh, addDocker, addRun, addUpdate],
   ...[addOff, addOn, addVolumes, addBackup, addRestore],
   ...[addReview, addOutputs, addEnv, addSetup, addCompletion],
 ];

@@ -1,15 +1,39 @@
-/** Finds the command for the nodes among the arguments of `run`, and makes one line for their shell of it. */
+/** Finds the command for the nodes among the arguments of `run`, `exec`, `ssh` and `docker`, and makes one line for their shell of it. */
 import { quote } from '../core/ssh/shell';
 
 /** Options of `run` that may follow the command. A mistyped --nodes must be an error, or the command runs everywhere. */
 const OWN_OPTION = /^(--json|--literal|--?nodes?(=.*)?)$/;
 
+/** The subcommands whose options end where their command begins, with the number of arguments before it. */
+const OPERANDS = new Map([
+  ['exec', 2],
+  ['ssh', 2],
+  ['docker', 1],
+]);
+
+/** Their options: with the value in the next word, and in one word. */
+const TAKES_VALUE = /^--(node|replica|user)$/;
+const STANDS_ALONE = /^(--(node|replica|user)=.*|--no-tty|--help)$/;
+
 /**
- * Moves the command of `run` behind `--`, so that its options, such as `--force`, `-h` or `--version`, aren't parsed.
+ * Moves the command for the nodes behind `--`, so that its options, such as `--force`, `-h` or `--version`, aren't parsed.
  * @param words all arguments; those of other subcommands are returned unchanged
  */
 export function separateRemoteCommand(words: readonly string[]): string[] {
-  if (words[0] !== 'run') return [...words];
+  if (words[0] === 'run') return separateCommandOfRun(words);
+  let operands = OPERANDS.get(words[0] ?? '');
+  if (operands === undefined) return [...words];
+  for (let at = 1; at < words.length && words[at] !== '--'; at++) {
+    const word = words[at] ?? '';
+    // No command begins with a dash, but the arguments of docker may.
+    const isOption = operands > 0 || words[0] !== 'docker' ? word.startsWith('-') : STANDS_ALONE.test(word);
+    if (TAKES_VALUE.test(word)) at++;
+    else if (!isOption && operands-- === 0) return [...words.slice(0, at), '--', ...words.slice(at)];
+  }
+  return [...words];
+}
+
+function separateCommandOfRun(words: readonly string[]): string[] {
   const options: string[] = [];
   /** The environment, then the command. */
   const operands: string[] = [];
@@ -27,6 +51,8 @@ export function separateRemoteCommand(words: readonly string[]): string[] {
   }
   return ['run', ...options, '--', ...operands];
 }
+
+export const SPLIT_WARNING = "warning: the node's shell splits words with spaces; --literal keeps them whole";
 
 /**
  * Joins words with spaces, as ssh does, so that `'|'` and `'*.log'` work on the node. The script of `sh -c` stays whole.

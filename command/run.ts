@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { commandLine, isPackaged } from '../core/command-line';
 import { selectNodes, nodesOf, runOn, textOf, prefixLines } from './nodes';
 import { Project, UsageError } from './project';
-import { remoteCommand } from './remote-command';
+import { remoteCommand, SPLIT_WARNING } from './remote-command';
 
 interface Options {
   nodes: string;
@@ -21,7 +21,7 @@ export function addRun(program: Command): void {
     .option('--literal', "pass each word as one argument, without the node's shell splitting or expanding it")
     .action(async (environment: string, words: string[], { nodes, json, literal }: Options) => {
       const { command, splitsWords } = remoteCommand(words, literal);
-      if (splitsWords) console.error("warning: the node's shell splits words with spaces; --literal keeps them whole");
+      if (splitsWords) console.error(SPLIT_WARNING);
       const sample = isPackaged() ? `${commandLine('run', environment)} uptime` : "make run CMD='uptime'";
       if (command.trim() === '') throw new UsageError(`no command is given\n  fix: add one, as in: ${sample}`);
       const chosen = selectNodes(nodesOf({ project: Project.find(), environment }), nodes);

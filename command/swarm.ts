@@ -1,29 +1,36 @@
 /** The running swarm of an environment, reached as its state says: so it works with every kind of machine. */
 import { type Tell } from '../operations/context';
-import { Access, type RunOnManager } from '../provider/shared/access';
+import { Access, type ConnectedMachine, type RunOnManager } from '../provider/shared/access';
 import { type ManagerEndpoint } from '../provider/shared/endpoints';
 import type { Target } from './environment';
 import { nodesOf, prefixLines, type Target as Node } from './nodes';
+import { UsageError } from './project';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */
 const QUORUM_SECONDS = 15;
 
+/** Logs in to a node of the environment. */
+export type Connect = (node: Node) => Promise<ConnectedMachine>;
+
 /**
- * Opens connections to an environment's managers for the duration of `work`.
+ * Opens connections to an environment's machines for the duration of `work`.
  * @param nodes of the environment, if its state has been read already
  * @throws Error if the environment has no nodes
  */
 export async function withSwarm<T>(
   target: Target,
   signal: AbortSignal,
-  work: (onManager: RunOnManager) => Promise<T>,
+  work: (onManager: RunOnManager, connect: Connect) => Promise<T>,
   nodes: readonly Node[] = nodesOf(target),
 ): Promise<T> {
   const swarm = { managers: managersAmong(nodes), limits: { quorumSeconds: QUORUM_SECONDS } };
   const access = new Access();
   const context = { isRefresh: true, status: (): void => undefined, signal };
   try {
-    return await work((task) => access.onManager(swarm, context, task));
+    return await work(
+      (task) => access.onManager(swarm, context, task),
+      (node) => access.connect(withOneTry(node), context),
+    );
   } finally {
     await access.close();
   }
@@ -53,13 +60,19 @@ export function tellAbout(machines: readonly Node[]): Tell {
   };
 }
 
+/** @throws UsageError with the names that exist */
+export function nodeNamed(nodes: readonly Node[], name: string): Node {
+  const found = nodes.find((node) => node.name === name);
+  if (found) return found;
+  throw new UsageError(`there is no node '${name}'\n  fix: use one of: ${nodes.map((node) => node.name).join(', ')}`);
+}
+
 /** Returns the managers among an environment's nodes, as the provider's functions take them. */
 export function managersAmong(nodes: readonly Node[]): ManagerEndpoint[] {
-  const managers = nodes.filter(({ role }) => role === 'manager');
-  // One try shows which machines are off; more would only take time.
-  return managers.map(({ name, address, connection }) => ({
-    name,
-    address,
-    connection: { dialErrorLimit: 1, ...connection },
-  }));
+  return nodes.filter(({ role }) => role === 'manager').map(withOneTry);
+}
+
+/** One try shows which machines are off; more would only take time. */
+function withOneTry({ name, address, connection }: Node): ManagerEndpoint {
+  return { name, address, connection: { dialErrorLimit: 1, ...connection } };
 }

@@ -24,6 +24,20 @@ export function commandLine(action: Action, environment?: string, option?: strin
   return words.filter(Boolean).join(' ');
 }
 
+/** Returns the command that shows the tasks or the log of a service, for messages. */
+export function inspectCommand(action: 'tasks' | 'logs', environment: string, service: string): string {
+  return isPackaged()
+    ? `npx ${PACKAGE} ${action} ${environment} ${service}`
+    : `make ${action} ENV=${environment} SERVICE=${service}`;
+}
+
+/** Returns the command that runs docker on a manager. @param args must need no quotes */
+export function dockerCommand(environment: string, args: string): string {
+  return isPackaged()
+    ? `npx ${PACKAGE} docker ${environment} -- ${args}`
+    : `make docker ENV=${environment} CMD='${args}'`;
+}
+
 /** Returns where a page of docs/ is, from the project's folder. */
 export function page(name: string): string {
   return isPackaged() ? `node_modules/${PACKAGE}/docs/${name}` : `docs/${name}`;

@@ -4,6 +4,7 @@ import { type CallOptions, type ClientOptions, EngineClient } from './engine-cli
 import { jsonLines } from './engine-streams';
 import { type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
 import {
+  type ApiContainer,
   type ApiEvent,
   type ApiFilter,
   type ApiInfo,
@@ -148,6 +149,10 @@ export class EngineApi extends WorkloadApi {
   volumeCreate({ Name, Driver, Options, Labels }: ApiVolume, options?: CallOptions): Promise<ApiVolume> {
     const call = { step: `creating the volume ${Name}`, method: 'POST', path: '/volumes/create' } as const;
     return this.client.json({ ...call, body: { Name, Driver, DriverOpts: Options, Labels } }, options);
+  }
+
+  container(id: string, options?: CallOptions): Promise<ApiContainer> {
+    return this.client.json({ step: 'reading a container', path: `/containers/${id}/json`, shared: true }, options);
   }
 
   /** Lists the running and paused containers of this machine. */

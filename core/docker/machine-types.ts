@@ -46,3 +46,10 @@ export interface ApiVolume {
   Options: Record<string, string> | null;
   Labels: Record<string, string> | null;
 }
+
+/** A container on one machine. */
+export interface ApiContainer {
+  /** The process id is 0 unless it runs. */
+  State: { Running: boolean; Pid: number };
+  NetworkSettings: { Networks: Record<string, { IPAddress: string }> | null };
+}

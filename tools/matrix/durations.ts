@@ -16,6 +16,7 @@ export const DURATIONS: Durations = {
   cluster: 270,
   commands: 180,
   compose: 60,
+  daily: 420,
   database: 200,
   dev: 640,
   dnf: 60,

@@ -45,6 +45,10 @@ describe('a wrong command line', () => {
   it.each([
     [['upp'], /unknown command 'upp'\n\(Did you mean up\?\)/],
     [['up', '--refreshh'], /unknown option '--refreshh'/],
+    [['tunnel', 'home', 'shop_db'], /'shop_db' is not a service and a port\n {2}fix: name both/],
+    [['tunnel', 'home', 'shop_db:0'], /'0' is not a TCP port\n {2}fix: use a number from 1 to 65535/],
+    [['tunnel', 'home', 'shop_db:80', '--port', '0.0.0.0:80'], /'0.0.0.0:80' is not a TCP port/],
+    [['exec', 'home', 'shop_db', '--replica', 'first'], /'first' is not the number of a replica/],
     [['up'], /no Pulumi.yaml in .*\n {2}fix: create a project here: npx pulumi-swarm init/],
   ])('%j ends with 2 and says why', async (words, message) => {
     expect(await run(...words)).toBe(2);

@@ -32,6 +32,37 @@ describe('the arguments of run', () => {
   });
 });
 
+describe('the arguments of exec, ssh and docker', () => {
+  it.each([
+    ['exec home shop_db', 'exec home shop_db'],
+    ['exec home shop_db ls -l --node x', 'exec home shop_db -- ls -l --node x'],
+    [
+      'exec --user root home shop_db --replica 2 --no-tty id',
+      'exec --user root home shop_db --replica 2 --no-tty -- id',
+    ],
+    ['exec home shop_db -- rm -- -x', 'exec home shop_db -- rm -- -x'],
+    ['exec home shop_db --nod n1', 'exec home shop_db --nod -- n1'],
+    ['ssh home n1 df -h', 'ssh home n1 -- df -h'],
+    ['docker home --version', 'docker home -- --version'],
+    ['docker home --node=n2 ps --help', 'docker home --node=n2 -- ps --help'],
+    ['docker home --help', 'docker home --help'],
+  ])('%s are parsed as %s', (typed, parsed) => {
+    expect(separateRemoteCommand(typed.split(' ')).join(' ')).toBe(parsed);
+  });
+
+  it('keep their order, and gain at most a separator', () => {
+    const word = fc.oneof(fc.string(), fc.constantFrom('--', '--node', '--no-tty', '-h', 'home'));
+    fc.assert(
+      fc.property(fc.constantFrom('exec', 'ssh', 'docker'), fc.array(word), (name, words) => {
+        const parsed = separateRemoteCommand([name, ...words]);
+        expect(parsed.filter((one) => one !== '--')).toEqual([name, ...words.filter((one) => one !== '--')]);
+        expect([1, 2]).toContain(parsed.length - words.length);
+      }),
+      { seed: 1 },
+    );
+  });
+});
+
 describe('the command for the nodes', () => {
   it.each([
     [['sh', '-c', 'echo "a  b"'], 'a  b'],

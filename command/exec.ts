@@ -1,0 +1,43 @@
+/** Runs a command in a task of a service. */
+import type { Command } from 'commander';
+import { quote } from '../core/ssh/shell';
+import { targetOf } from './environment';
+import { nodesOf } from './nodes';
+import { reachTask, type TaskChoice, withTaskChoice } from './reach-task';
+import { serviceCommand } from './services';
+import { runWithStdio, type TtyOptions, usesTerminal, withTtyOption } from './stdio';
+import { interruption, withSwarm } from './swarm';
+
+const SHELL = ['sh', '-c', 'if command -v bash >/dev/null; then exec bash; fi; exec sh'];
+
+interface Options extends TaskChoice, TtyOptions {
+  user?: string;
+}
+
+export function addExec(program: Command): void {
+  const description = 'open a shell or run a command in a task of a service, on whichever node runs it';
+  withTtyOption(withTaskChoice(serviceCommand(program, 'exec', description)))
+    .argument('[command...]', 'the program and its arguments, after --; default: bash, or else sh')
+    .option('--user <name>', "user in the container; default: the service's")
+    .action(async (environment: string, service: string, words: string[], options: Options) => {
+      const target = targetOf(environment);
+      const nodes = nodesOf(target);
+      const signal = interruption();
+      const { node, replica, user, tty } = options;
+      const hasTerminal = usesTerminal(options);
+      await withSwarm(
+        target,
+        signal,
+        async (onManager, connect) => {
+          const search = { environment, service, nodes, node, replica };
+          const { machine, container, place } = await reachTask(search, onManager, connect);
+          if (hasTerminal) console.error(`${service}, ${place}`);
+          const flags = ['--interactive', ...(hasTerminal ? ['--tty'] : []), ...(user ? [`--user=${user}`] : [])];
+          const args = [...flags, container, ...(words.length > 0 ? words : SHELL)];
+          const command = `exec docker exec ${args.map(quote).join(' ')}`;
+          await runWithStdio(machine.ssh, { step: `running a command in ${service}`, command, tty }, signal);
+        },
+        nodes,
+      );
+    });
+}

@@ -1,0 +1,82 @@
+/**
+ * Reaches a port of a container from inside its network namespace, with programs of the node. So it needs neither an image
+ * nor sshd's forwarding, and also reaches internal networks and servers that listen on loopback only.
+ */
+import { type Socket } from 'node:net';
+import { isNotFound } from '../../core/docker/engine-api';
+import { lastLines, Output } from '../../core/ssh/output';
+import { quote } from '../../core/ssh/shell';
+import { type ConnectedMachine } from '../../provider/shared/access';
+import relayScript from './relay.sh';
+
+/** The network of a running container. */
+export interface ContainerNetwork {
+  machine: ConnectedMachine;
+  /** Its first process, as the node sees it. */
+  pid: number;
+  /** Its own addresses, loopback first. */
+  addresses: string[];
+}
+
+/** Returns undefined if the container has ended. */
+export async function networkOf(
+  machine: ConnectedMachine,
+  container: string,
+  signal: AbortSignal,
+): Promise<ContainerNetwork | undefined> {
+  try {
+    const { State, NetworkSettings } = await machine.api.container(container, { signal });
+    // At the address in the ingress network, Docker drops connections to unpublished ports without an answer.
+    const { ingress: _, ...networks } = NetworkSettings.Networks ?? {};
+    const own = Object.values(networks).map(({ IPAddress }) => IPAddress);
+    return State.Running
+      ? { machine, pid: State.Pid, addresses: ['127.0.0.1', '::1', ...own.filter(Boolean)] }
+      : undefined;
+  } catch (error) {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  }
+}
+
+/** Lists the TCP ports on which a container listens, without connecting to any. */
+export async function listeningPorts({ machine, pid }: ContainerNetwork, signal: AbortSignal): Promise<number[]> {
+  // A kernel without IPv6 has no tcp6.
+  const command = `cd /proc/${pid}/net && { cat tcp tcp6 2>/dev/null | grep ' 0A ' || true; }`;
+  return parseListening(await machine.ssh.run("reading a container's ports", command, { signal }));
+}
+
+/** 127.0.0.11 in either byte order: Docker's DNS server listens there in every container. */
+const DOCKER_DNS = ['0B00007F', '7F00000B'];
+
+/** @param table lines of /proc/net/tcp and tcp6, in which the state 0A is LISTEN (Linux, proc_net_tcp.rst) */
+export function parseListening(table: string): number[] {
+  const sockets = [...table.matchAll(/^ *\d+: (\w+):([\dA-F]{4}) \S+ 0A /gm)];
+  const ports = sockets.flatMap(([, address = '', port = '']) =>
+    DOCKER_DNS.includes(address) ? [] : parseInt(port, 16),
+  );
+  return [...new Set(ports)].sort((one, other) => one - other);
+}
+
+/** Carries a connection to the port until one side closes it. @throws Error if the port or the node doesn't answer */
+export async function relay(
+  { machine, pid, addresses }: ContainerNetwork,
+  port: number,
+  socket: Socket,
+): Promise<void> {
+  const closed = new AbortController();
+  const close = (): void => {
+    closed.abort(new Error('the client has gone'));
+  };
+  if (socket.destroyed) return;
+  socket.once('close', close);
+  const stderr = new Output(1024);
+  const words = ['bash', '--norc', '-c', relayScript, 'relay', String(port), ...addresses];
+  const command = `exec nsenter --target ${pid} --net ${words.map(quote).join(' ')}`;
+  try {
+    const streams = { stdin: socket, stdout: socket, stderr };
+    const status = await machine.ssh.attach(`connecting to port ${port}`, command, streams, closed.signal);
+    if (status !== 0 && stderr.text() !== '') throw new Error(lastLines(stderr.text()));
+  } catch (error) {
+    if (!closed.signal.aborted) throw error;
+  }
+}

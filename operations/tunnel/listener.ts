@@ -1,0 +1,53 @@
+/** The end of a tunnel on this computer. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { messageOf } from '../../core/errors';
+
+/** The only address that a tunnel listens on. */
+export const LOOPBACK = '127.0.0.1';
+
+export class Listener {
+  private readonly sockets = new Set<Socket>();
+  /** A client may end its request and still wait for the answer. */
+  private readonly server = createServer({ allowHalfOpen: true, noDelay: true });
+
+  /**
+   * @param carry passes a connection on, and resolves when its other end has closed
+   * @param onFailure called if `carry` throws; the client's connection is reset then
+   */
+  constructor(carry: (socket: Socket) => Promise<void>, onFailure: (error: unknown) => void) {
+    this.server.on('connection', (socket) => {
+      this.sockets.add(socket);
+      // A client that resets its connection is no error of the tunnel.
+      socket.on('error', () => undefined).once('close', () => this.sockets.delete(socket));
+      carry(socket).then(
+        () => socket.end().resume(),
+        (error: unknown) => {
+          if (socket.destroyed) return;
+          onFailure(error);
+          socket.resetAndDestroy();
+        },
+      );
+    });
+  }
+
+  /** Listens on the first of the ports that is free and allowed; 0 stands for any. @returns the port */
+  async listen(port: number, ...others: number[]): Promise<number> {
+    try {
+      await once(this.server.listen(port, LOOPBACK), 'listening');
+      return (this.server.address() as AddressInfo).port;
+    } catch (error) {
+      const [next, ...rest] = others;
+      if (next !== undefined) return this.listen(next, ...rest);
+      const causes: Partial<Record<string, string>> = { EADDRINUSE: 'it is in use', EACCES: 'only root may use it' };
+      const cause = causes[(error as NodeJS.ErrnoException).code ?? ''] ?? messageOf(error);
+      const fix = 'choose another local port, or name none';
+      throw new Error(`port ${port} of this computer can't be opened: ${cause}\n  fix: ${fix}`, { cause: error });
+    }
+  }
+
+  close(): void {
+    this.server.close();
+    for (const socket of this.sockets) socket.destroy();
+  }
+}
