@@ -1,4 +1,5 @@
 /** The program that backs up a machine, with real restic. test/matrix/backup-restic.test.ts repeats this with other versions. */
+import startScript from '../../../../operations/backup/start.sh';
 import { BackupRoot, VOLUME } from '../../../support/backup-root';
 
 let root: BackupRoot;
@@ -31,6 +32,13 @@ describe('a backup', () => {
     expect(root.snapshots().map(({ tags }) => tags)).toEqual([
       ['home', 'volume:shop_database', 'live:shop_database.1'],
     ]);
+  });
+
+  it('tells the command `backup` what it is doing before its result', () => {
+    root.setUp();
+    root.install('systemctl', '[ "$1" != start ] || { sleep 0.3; bash swarm-backup run >/dev/null; sleep 0.3; }');
+    root.install('start', startScript);
+    expect(root.shell('bash $LOG/bin/start 2>&1 | cat')).toMatch(/^saving the volume shop_database\n[^]*saved in/m);
   });
 
   it('records when a volume without a container was last written to', () => {
