@@ -1,7 +1,6 @@
 import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { usesOpenSsh } from '../core/ssh/connection';
-import { needsSudo } from '../core/ssh/shell';
 import { Access } from '../provider/shared/access';
 import { withDefaultLimits } from '../provider/shared/limits';
 import { readSwarm } from '../provider/shared/services';
@@ -41,8 +40,7 @@ export async function showSummary({ project, environment }: Target, { allNodes =
   ]);
   const outputs = { ...stored, endpoints };
   const answers = await askEndpoints(outputs);
-  const usesSudo = managersAmong(nodes).some(({ connection }) => needsSudo(connection));
-  const details = { services: findings.services, usesSudo };
+  const details = { services: findings.services };
   console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
   assertRunning(environment, findings, allNodes);
 }

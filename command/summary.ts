@@ -7,7 +7,8 @@ import * as https from 'node:https';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { align } from '../core/columns';
-import { commandLine } from '../core/command-line';
+import { commandLine, dockerCommand } from '../core/command-line';
+import { isOnThisComputer } from './local-urls';
 import type { ServiceOutcome } from './outcome';
 
 /** The outputs of an environment that the summary uses; see environment/environment.ts. */
@@ -39,8 +40,6 @@ const NO_ANSWER = 'no answer';
 export interface Details {
   /** All services of the stacks. The outputs only have those with a published port. */
   services?: readonly ServiceOutcome[];
-  /** True if the login isn't root, and so may have no access to Docker's socket. */
-  usesSudo?: boolean;
 }
 
 /**
@@ -62,16 +61,14 @@ export function renderSummary(
   const heading = ['SERVICE', 'TASKS', 'URL', answers.size > 0 ? 'ANSWER' : ''];
   if (services.length > 0) sections.push(table(heading, services.flatMap(serviceRows(answers))));
   if (services.some(({ urls }) => urls.some((url) => !answers.has(url)))) {
-    sections.push('URLs on other computers were not tested: a firewall may keep this one out.');
+    sections.push('Not all URLs were tested: a firewall may keep this computer out.');
   }
   const unreachable = unreachableManagers(outputs, managers);
   if (unreachable.length > 0) {
     const refresh = commandLine('up', undefined, '--refresh');
     sections.push(`No SSH connection to ${unreachable.join(', ')}: start these machines, then run: ${refresh}`);
   }
-  const dockerHost = answeringManager(outputs.dockerHosts ?? [], managers);
-  const condition = details.usesSudo ? '  (if that user is in the group docker)' : '';
-  if (dockerHost !== undefined) sections.push(`Docker on a manager:  DOCKER_HOST=${dockerHost}${condition}`);
+  if (outputs.nodes.length > 0) sections.push(`Docker on a manager:  ${dockerCommand(environment, 'service ls')}`);
   const open = services.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
   const mute = services.filter((service) => service.urls.length > 0 && !open.includes(service));
   if (mute.length > 0) sections.push(`No answer over HTTP from ${mute.map(({ name }) => name).join(', ')}`);
@@ -128,10 +125,10 @@ function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Sends a request to every endpoint on a loopback address. Other endpoints may not be reachable from this computer. */
+/** Sends a request to every endpoint on this computer. Other endpoints may not be reachable from here. */
 export async function askEndpoints(outputs: Outputs, timeouts = TIMEOUTS): Promise<Answers> {
   const urls = listServices(outputs).flatMap((service) => service.urls);
-  const local = urls.filter((url) => /^https?:\/\/(127\.[\d.]+|localhost|\[::1\])([:/]|$)/.test(url));
+  const local = urls.filter((url) => isOnThisComputer(url));
   const until = Date.now() + timeouts.connect;
   return new Map(
     await Promise.all(local.map(async (url): Promise<[string, string]> => [url, await ask(url, timeouts, until)])),
@@ -181,11 +178,6 @@ const MANAGER_TIMEOUT_MS = 2000;
 /** Checks for each manager whether it accepts connections. */
 export async function askManagers(dockerHosts: readonly string[], timeout = MANAGER_TIMEOUT_MS): Promise<boolean[]> {
   return Promise.all(dockerHosts.map(async (host) => host !== '' && takesConnections(new URL(host), timeout)));
-}
-
-/** Returns the first manager that accepts connections, or the first of all if none does. */
-export function answeringManager(dockerHosts: readonly string[], managers: readonly boolean[]): string | undefined {
-  return dockerHosts[Math.max(0, managers.indexOf(true))];
 }
 
 /**

@@ -1,7 +1,9 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createConnectionServer } from 'node:net';
+import { type NetworkInterfaceInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { answeringManager, askEndpoints, askManagers, renderSummary, type Outputs } from '../../../command/summary';
+import { isOnThisComputer } from '../../../command/local-urls';
+import { askEndpoints, askManagers, renderSummary, type Outputs } from '../../../command/summary';
 
 const outputs: Outputs = {
   nodes: [
@@ -20,7 +22,6 @@ describe('the summary', () => {
       { stack: 'home', service: 'httpd', tasks: '2/2' },
       { stack: 'home', service: 'idle', tasks: '1/1' },
     ],
-    usesSudo: true,
   });
   const lines = text.split('\n');
 
@@ -37,7 +38,7 @@ describe('the summary', () => {
 
   test('marks each address with what it said, and names a service once', () => {
     expect(lines).toContain('home httpd       2/2      http://127.77.0.11/');
-    expect(text).toContain('URLs on other computers were not tested');
+    expect(text).toContain('Not all URLs were tested');
     expect(lines).toContain('                          http://127.77.0.14/       ok');
   });
 
@@ -64,8 +65,8 @@ describe('the summary', () => {
     expect(renderSummary('dev', outputs, answers).split('Open in a browser')[1]).not.toContain('visualizer');
   });
 
-  test('says what DOCKER_HOST needs with a sudo login', () => {
-    expect(text).toMatch(/DOCKER_HOST=.*if that user is in the group docker/);
+  test('names the command for Docker, which works with every login', () => {
+    expect(lines).toContain("Docker on a manager:  make docker ENV=dev CMD='service ls'");
   });
 
   test('of an environment without stacks shows its nodes only', () => {
@@ -138,9 +139,19 @@ describe('asking endpoints', () => {
     const both = [dead ?? '', alive ?? ''];
     const managers = await askManagers(both);
     expect(managers).toEqual([false, true]);
-    expect(answeringManager(both, managers)).toBe(alive);
-    expect(answeringManager([dead ?? ''], [false])).toBe(dead);
-    expect(answeringManager([], [])).toBeUndefined();
+  });
+
+  test("counts VirtualBox's host-only network as this computer, but not its other networks", () => {
+    const at = (address: string) => [{ address, cidr: `${address}/24` } as NetworkInterfaceInfo];
+    const interfaces = { vboxnet0: at('192.168.56.1'), eth0: at('192.168.1.5') };
+    const hosts = ['192.168.56.11:4000', '192.168.57.11', '192.168.1.11', 'localhost:80', '[::1]'];
+    expect(hosts.map((host) => isOnThisComputer(`http://${host}/`, interfaces))).toEqual([
+      true,
+      false,
+      false,
+      true,
+      true,
+    ]);
   });
 
   test('leaves addresses on other computers alone', async () => {
