@@ -1,5 +1,5 @@
 import { RunError } from '@pulumi/pulumi';
-import { z } from 'zod';
+import * as z from 'zod';
 import { isLater } from '../components/later';
 import type { Problem } from '../core/problem';
 import { suggest } from '../core/swarm/compose/yaml/suggest';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { readText } from '../../core/read-text';
 import { environmentIn, parseEnvironmentFile } from './environment-file';
 

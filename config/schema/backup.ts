@@ -1,5 +1,5 @@
 /** Backups of volumes and folders. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { schedule, volumeName } from '../../core/hosts/backup-rules';
 import { folder as folderRule } from '../../core/hosts/rules';
 import { backup as definition, folderBackup, keep as retention, volumeBackup } from '../../core/settings/backup';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { platforms } from './image';
 import { text } from './values';
 

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { mapValues } from '../../core/records';
 import { cluster as definition, clusterSpec } from '../../core/settings/cluster';
 import { node } from '../../core/settings/node';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { engine as definition, engineSource } from '../../core/settings/engine';
 import { about, text } from './values';
 

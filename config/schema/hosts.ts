@@ -1,5 +1,5 @@
 /** How the operating system of every host is set up, besides what a swarm needs. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { dockerDisk } from './hosts/docker-disk';
 import { entries } from './hosts/entries';
 import { firewall } from './hosts/firewall';

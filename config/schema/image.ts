@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { nodeImage } from '../../core/settings/node-image';
 import { about, file, text, texts } from './values';
 

@@ -1,5 +1,5 @@
 /** The schema of an environment file. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { limitsType } from '../../core/settings/limits';
 import { volumes } from '../../core/settings/volumes';
 import { backup } from './backup';

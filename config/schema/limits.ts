@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { mapValues } from '../../core/records';
 import { limitsType } from '../../core/settings/limits';
 import { about } from './values';

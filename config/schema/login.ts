@@ -1,5 +1,5 @@
 /** Settings to reach machines over SSH. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { connection } from '../../core/settings/connection';
 import { file, host, input, port, text } from './values';
 

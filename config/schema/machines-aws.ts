@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { IMAGES, type ImageName } from '../../components/machines/aws/images';
 import { isNetwork } from '../networks';
 import { port, text } from './values';

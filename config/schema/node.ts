@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { MAC_ADDRESS } from '../../core/mac-address';
 import { node as definition } from '../../core/settings/node';
 import { device } from './hosts/docker-disk';

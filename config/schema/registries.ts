@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { registryLogin } from '../../core/settings/stack';
 import { about, input, text } from './values';
 

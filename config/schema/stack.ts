@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { serviceOverride, stack as definition } from '../../core/settings/stack';
 import { about, file, inputs, text } from './values';
 

@@ -1,5 +1,5 @@
 /** Values that several parts of an environment file are made of. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { isLater, type Later } from '../../components/later';
 import { describe, type Property } from '../../core/settings/definition';
 

@@ -1,5 +1,5 @@
 /** Generates the JSON schema of environment files from the zod schema that the program uses. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { canBeSecret } from '../../config/file/encrypted';
 import { CONFIG_KEY } from '../../config/file/environment-file';
 import { environmentSchema } from '../../config/schema';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { device as deviceRule } from '../../../core/hosts/rules';
 import { dockerDisk as definition } from '../../../core/settings/host';
 import { about } from '../values';

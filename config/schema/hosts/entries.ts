@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { host } from '../../../core/settings/host';
 
 export const entries = z.boolean().meta({

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { portOrRange } from '../../../core/hosts/rules';
 import { allowedTraffic } from '../../../core/settings/host';
 import { about, port } from '../values';

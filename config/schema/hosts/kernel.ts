@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { kernelModule, kernelParameter, parameterValue } from '../../../core/hosts/rules';
 import { host } from '../../../core/settings/host';
 import { about } from '../values';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { addressSettings } from '../../../core/settings/machines';
 import { about, text } from '../values';
 

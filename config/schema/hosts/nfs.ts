@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { serverName } from '../../../core/hosts/rules';
 import { nfsExport as exported, nfsMount as mounted } from '../../../core/settings/host';
 import { about, text } from '../values';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Rule } from '../../../core/hosts/rules';
 
 /** A text that keeps a rule of core/hosts. */

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { userName } from '../../../core/hosts/rules';
 import { textLike } from './rule';
 

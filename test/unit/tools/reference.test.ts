@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { CONFIG_KEY } from '../../../config/file/environment-file';
 import { examples } from '../../../tools/reference/examples';
 import { keysOf } from '../../../tools/reference/markdown';
