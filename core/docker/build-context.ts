@@ -10,7 +10,7 @@ export interface ContextFile {
   /** Relative to the context's folder, with `/` on every operating system. */
   path: string;
   kind: 'file' | 'link';
-  /** Permissions. */
+  /** Permissions; of a file, without those to write for group and others, which depend on the umask of a checkout. */
   mode: number;
   /** SHA-256 of the file's content, or of the link's target. */
   digest: string;
@@ -93,7 +93,7 @@ function walk(folder: string, below: string, ignored: Ignore, hasExceptions: boo
 function readFile(folder: string, place: string): ContextFile[] {
   const file = path.join(folder, place);
   const status = fs.lstatSync(file);
-  const shared = { path: place, mode: status.mode & 0o777 };
+  const shared = { path: place, mode: status.mode & (status.isFile() ? 0o755 : 0o777) };
   if (status.isSymbolicLink()) return [{ ...shared, kind: 'link', digest: sha256(fs.readlinkSync(file)) }];
   return status.isFile() ? [{ ...shared, kind: 'file', digest: digestOf(file) }] : [];
 }
