@@ -5,6 +5,8 @@ interface Subcommand {
   name: string;
   description: string;
   options: string[];
+  /** Its own subcommands, such as `set` of `secret`. */
+  verbs: string[];
   takesEnvironment: boolean;
 }
 
@@ -34,8 +36,13 @@ export function completionFor(program: Command, shell: keyof typeof SHELLS): str
   const subcommands = visible.map((command) => ({
     name: command.name(),
     description: command.description(),
-    options: command.options.flatMap(({ long }) => long ?? []),
-    takesEnvironment: command.registeredArguments.some((argument) => argument.name() === 'environment'),
+    options: [
+      ...new Set([command, ...command.commands].flatMap(({ options }) => options.flatMap(({ long }) => long ?? []))),
+    ],
+    verbs: command.commands.map((verb) => verb.name()),
+    takesEnvironment: [command, ...command.commands].some(({ registeredArguments }) =>
+      registeredArguments.some((argument) => argument.name() === 'environment'),
+    ),
   }));
   return SHELLS[shell](program.name(), subcommands);
 }
@@ -48,9 +55,9 @@ function withoutNpx(name: string): string {
 }
 
 function casesOf(subcommands: readonly Subcommand[]): string {
-  const cases = subcommands.map(({ name, options, takesEnvironment }) => {
+  const cases = subcommands.map(({ name, options, verbs, takesEnvironment }) => {
     const environments = takesEnvironment ? ['$environments'] : [];
-    return `    ${name}) choices="${[...options, '--help', ...environments].join(' ')}" ;;`;
+    return `    ${name}) choices="${[...verbs, ...options, '--help', ...environments].join(' ')}" ;;`;
   });
   return cases.join('\n');
 }
@@ -88,10 +95,11 @@ compdef _pulumi_swarm ${name}`;
 }
 
 function forFish(name: string, subcommands: readonly Subcommand[]): string {
-  const lines = subcommands.flatMap(({ name: subcommand, description, options, takesEnvironment }) => {
+  const lines = subcommands.flatMap(({ name: subcommand, description, options, verbs, takesEnvironment }) => {
     const below = `complete -c ${name} -n '__fish_seen_subcommand_from ${subcommand}'`;
     return [
       `complete -c ${name} -f -n __fish_use_subcommand -a ${subcommand} -d ${quoteForFish(description)}`,
+      ...verbs.map((verb) => `${below} -f -a ${verb}`),
       ...options.map((option) => `${below} -l ${option.replace('--', '')}`),
       ...(takesEnvironment ? [`${below} -f -a ${quoteForFish(`(${ENVIRONMENTS})`)}`] : []),
     ];

@@ -17,8 +17,9 @@ import { whatStays } from './removals';
 import { installAwsPlugin } from './setup';
 import { requireUnclaimed } from './state/exclusive';
 import { requireCompleteState } from './state/journal';
+import { requireState, stackExists } from './state/presence';
 import { recover } from './state/recover';
-import { forgetState, stackExists } from './state/stack';
+import { forgetState } from './state/stack';
 import { interruption } from './swarm';
 
 /** Kinds of machines that are created and deleted with their environment. */
@@ -37,6 +38,7 @@ export function addDown(program: Command): void {
 async function down(target: Target, isAgreed: boolean): Promise<void> {
   const { project, environment, options } = target;
   const settings = readEnvironment(project, environment, settingsIn);
+  requireState(target);
   requireUnclaimed(target);
   requireCompleteState(target);
   // Another environment's machines may be in the lab.

@@ -21,7 +21,7 @@ export interface Settings {
 }
 
 /** Maximum size of an environment variable on Linux, including its name. Source: execve(2), MAX_ARG_STRLEN. */
-const MAX_VARIABLE_BYTES = 128 * 1024;
+export const MAX_VARIABLE_BYTES = 128 * 1024;
 
 /**
  * Checks the size of the environment: Pulumi passes it to the program as one variable, and only reports "argument list
@@ -92,6 +92,11 @@ export function readEnvironment<T>(project: Project, environment: string, parse:
     const fix = 'correct the file, then run this again';
     throw new Error(`Pulumi.${environment}.yaml: ${messageOf(error)}\n  fix: ${fix}`, { cause: error });
   }
+}
+
+/** Returns true if an environment's machines run on this computer. */
+export function hasLocalMachines(project: Project, environment: string): boolean {
+  return ['uml', 'virtualbox'].includes(readEnvironment(project, environment, settingsIn).kind);
 }
 
 /** Returns the lab of an environment; empty if it has none, or its file is invalid. */

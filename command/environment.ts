@@ -10,12 +10,11 @@ export interface Target {
   options: string[];
 }
 
+export const ENVIRONMENT_HELP = 'name of the environment, as in Pulumi.<name>.yaml; optional if there is only one';
+
 /** Adds a subcommand for an environment. The name is optional if there is only one environment. */
 export function environmentCommand(program: Command, name: string, description: string): Command {
-  return program
-    .command(name)
-    .description(description)
-    .argument('[environment]', 'name of the environment, as in Pulumi.<name>.yaml; optional if there is only one');
+  return program.command(name).description(description).argument('[environment]', ENVIRONMENT_HELP);
 }
 
 /** Passes unknown options of a subcommand on to Pulumi. */

@@ -8,7 +8,7 @@ import type { Target } from './environment';
 import { labOf } from './environment-file';
 import { runProgram, statusUnlessInterrupted, supervise } from './process';
 import { home } from './scripts';
-import { stackExists } from './state/stack';
+import { stackExists } from './state/presence';
 
 const LAB_SCRIPT = path.join(home, 'lab/lab');
 

@@ -3,13 +3,14 @@ import { Command, CommanderError } from 'commander';
 import { PACKAGE } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { description, version } from '../package.json';
+import { addAdd } from './add/subcommand';
 import { addBackup } from './backup';
 import { addCompletion } from './completion';
 import { addDocker } from './docker';
 import { addDown } from './down';
 import { addEnv } from './env';
 import { addExec } from './exec';
-import { addInit } from './init';
+import { addInit } from './init/subcommand';
 import { addLogs } from './logs';
 import { addOff } from './off';
 import { addOn } from './on';
@@ -21,8 +22,10 @@ import { addRestart } from './restart';
 import { addRestore } from './restore';
 import { addReview } from './review/subcommands';
 import { addRun } from './run';
+import { addSecret } from './secret/subcommands';
 import { addSetup } from './setup';
 import { addSsh } from './ssh';
+import { addState } from './state/subcommands';
 import { addStatus } from './status';
 import { addTasks } from './tasks';
 import { addTunnel } from './tunnel';
@@ -31,11 +34,11 @@ import { addUpdate } from './update';
 import { addVolumes } from './volumes';
 
 const SUBCOMMANDS = [
-  ...[addInit, addPreview, addUp, addDown],
+  ...[addInit, addAdd, addSecret, addPreview, addUp, addDown],
   ...[addStatus, addLogs, addTasks, addExec, addTunnel, addRestart],
   ...[addSsh, addDocker, addRun, addUpdate],
   ...[addOff, addOn, addVolumes, addBackup, addRestore],
-  ...[addReview, addOutputs, addEnv, addSetup, addCompletion],
+  ...[addReview, addState, addOutputs, addEnv, addSetup, addCompletion],
 ];
 
 export function createProgram(): Command {

@@ -14,6 +14,8 @@ import { SIGNATURE_KEY } from '../provider/protocol/values';
 import { withoutConnectionLines } from '../provider/shared/connection-encoding';
 import type { Limits } from '../provider/shared/limits';
 import type { Target as Environment } from './environment';
+import { readEnvironment } from './environment-file';
+import { requireState } from './state/presence';
 
 /** A node as recorded in the state. */
 export interface Target {
@@ -68,7 +70,14 @@ export function resourcesOf(target: Pick<Environment, 'project' | 'environment'>
 }
 
 export function allResourcesOf({ project, environment }: Pick<Environment, 'project' | 'environment'>): Resource[] {
-  return resourcesIn(project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]));
+  requireState({ project, environment });
+  try {
+    return resourcesIn(project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]));
+  } catch (error) {
+    if (!messageOf(error).startsWith('no stack named')) throw error;
+    readEnvironment(project, environment, String);
+    throw new Error(`${environment} is not deployed\n  fix: ${commandLine('up', environment)}`, { cause: error });
+  }
 }
 
 /** Of a program with several swarms, leaves out all but the one with this name; undefined if there is none. */

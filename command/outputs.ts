@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { environmentCommand, targetOf, withPulumiOptions } from './environment';
+import { requireState } from './state/presence';
 
 export function addOutputs(program: Command): void {
   const description = 'print the outputs of an environment, such as nodes, endpoints and dockerHost';
@@ -8,6 +9,7 @@ export function addOutputs(program: Command): void {
     .option('--show-secrets', 'print secrets in plain text')
     .action(async (name: string | undefined, more: string[], { json, showSecrets }: Options) => {
       const { project, environment, options } = targetOf(name, more);
+      requireState({ project, environment });
       if (project.isUnfinished(environment)) {
         console.error(`warning: ${environment} is off or its last run is unfinished, so its outputs may be outdated`);
       }

@@ -10,6 +10,9 @@ import { isAgentGone } from './local-ssh';
 
 const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
 
+const WRONG_PASSPHRASE =
+  'use that of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
+
 /** A mistake on the command line: printed without a stack trace, with exit status 2. */
 export class UsageError extends Error {}
 
@@ -75,8 +78,9 @@ export class Project {
    */
   pulumi(args: readonly string[], input?: string): string {
     const { status, stdout, stderr } = this.tryPulumi(args, input);
-    if (status !== 0) throw new Error(stderr.trim().replace(/^error: /, ''));
-    return stdout;
+    if (status === 0) return stdout;
+    const fix = stderr.includes('incorrect passphrase') ? `\n  fix: ${WRONG_PASSPHRASE}` : '';
+    throw new Error(`${stderr.trim().replace(/^error: /, '')}${fix}`);
   }
 
   /** Runs `pulumi`, and returns its output even if it fails. */

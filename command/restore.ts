@@ -11,8 +11,8 @@ import { environmentCommand, targetOf, type Target } from './environment';
 import { nodesAmong, resourcesOf, runOn } from './nodes';
 import { UsageError } from './project';
 import { showSummary } from './show-summary';
+import { requireState, stackExists } from './state/presence';
 import { recover } from './state/recover';
-import { stackExists } from './state/stack';
 import { up } from './up';
 import { changeVolume } from './volumes';
 
@@ -52,6 +52,7 @@ async function restoreOneVolume(target: Target, request: VolumeRestore): Promise
 
 async function restoreEnvironment(target: Target, before: Date | undefined): Promise<void> {
   const { project, environment } = target;
+  requireState(target);
   const record = project.statePath('restoring', environment);
   const isContinued = existsSync(record);
   if (isContinued) {

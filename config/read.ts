@@ -2,6 +2,7 @@ import * as pulumi from '@pulumi/pulumi';
 import type { RegistryLoginArgs } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
 import { withLogRotation } from '../core/engine/daemon-file';
+import type { Problem } from '../core/problem';
 import { pickUnchanged } from '../core/settings/stack';
 import { formatProblem, type Path } from '../core/swarm/compose/yaml/source';
 import { addressWarnings } from './addresses';
@@ -10,7 +11,7 @@ import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
 import { AWS_PREFLIGHT } from './machines/aws';
 import { withDatesAsWritten } from './file/dates';
-import { encryptedPaths, encryptedProblems } from './file/encrypted';
+import { encryptedPaths, encryptedProblems, missingSecret, withSecretFix } from './file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
@@ -53,7 +54,9 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   const encrypted = fileText === undefined ? undefined : encryptedPaths(onDisk);
   const given = withDatesAsWritten(value, onDisk);
   const invalid = [...schemaProblems(environmentSchema, given), ...encryptedProblems(encrypted ?? [])];
-  if (invalid.length > 0) throw new EnvironmentError(invalid.map((problem) => problemLine(file, problem)));
+  const lineOf = (problem: Problem): string =>
+    problemLine(file, fileText === undefined ? problem : withSecretFix(name, problem));
+  if (invalid.length > 0) throw new EnvironmentError(invalid.map(lineOf));
 
   const written = withHomeFolder(environmentSchema.parse(given));
   const load = composeLoader();
@@ -96,8 +99,10 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     ...connections.problems,
     ...imageProblems(written, nodes),
     ...found.problems,
+    // A program's own environment has no file to put them in; the provider reports those.
+    ...(fileText === undefined ? [] : found.missingSecrets.map((keys) => missingSecret(name, keys))),
   ];
-  const lines = [...broken.map((problem) => problemLine(file, problem)), ...found.composeProblems, ...builds.problems];
+  const lines = [...broken.map(lineOf), ...found.composeProblems, ...builds.problems];
   if (lines.length > 0) throw new EnvironmentError(lines);
 
   const stacks = Object.entries(entries.stacks).map(([stack, entry]) =>

@@ -38,6 +38,11 @@ export function dockerCommand(environment: string, args: string): string {
     : `make docker ENV=${environment} CMD='${args}'`;
 }
 
+/** Returns the command line of a subcommand for which a clone has no target of make, or whose words make can't take. */
+export function subcommandLine(...words: string[]): string {
+  return [isPackaged() ? `npx ${PACKAGE}` : 'setup/command', ...words].join(' ');
+}
+
 /** Returns where a page of docs/ is, from the project's folder. */
 export function page(name: string): string {
   return isPackaged() ? `node_modules/${PACKAGE}/docs/${name}` : `docs/${name}`;

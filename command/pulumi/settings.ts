@@ -7,6 +7,7 @@ import { cacheFolder, expandHome } from '../../config/file/paths';
 import { messageOf } from '../../core/errors';
 import { readSource } from '../../core/read-text';
 import type { Toolchain } from '../scripts';
+import { usesPassphrase } from '../state/salt';
 
 /** Reads Pulumi.yaml. @throws Error if it isn't valid YAML */
 export function readProjectFile(folder: string): { name?: string; backend?: { url?: string } } {
@@ -24,12 +25,17 @@ export function backendOf(folder: string): string {
   const { PULUMI_BACKEND_URL: url = '' } = process.env;
   if (url !== '') return url;
   const { backend } = readProjectFile(folder);
-  return backend ? (backend.url ?? '') : `file://${folder}/.state`;
+  return backend ? (backend.url ?? '') : ownBackend(folder);
+}
+
+/** Returns the URL of a state in the project's folder. */
+export function ownBackend(folder: string): string {
+  return `file://${folder}/.state`;
 }
 
 /** True if the state is in the project's folder, which is the default. */
 export function hasOwnBackend(folder: string): boolean {
-  return backendOf(folder) === `file://${folder}/.state`;
+  return backendOf(folder) === ownBackend(folder);
 }
 
 /** Returns Pulumi's folder. With another backend, it is the user's own one, which contains the login. */
@@ -58,22 +64,38 @@ export function pulumiSettings(folder: string, { searchPath, ownPlugin }: Toolch
     no_grpc_proxy: '127.0.0.1,localhost',
     SWARM_CACHE: cache,
     TMPDIR: temporary,
-    ...(hasOwnBackend(folder) && ownBackendSettings(path.join(folder, '.state'))),
+    ...stateSettings(folder),
   };
 }
 
-function ownBackendSettings(state: string): Record<string, string> {
-  const file = path.join(state, 'passphrase');
-  if (!existsSync(file)) createPassphrase(file);
-  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: givenFile } = process.env;
+function stateSettings(folder: string): Record<string, string> {
+  const isOwn = hasOwnBackend(folder);
+  // Where a file has a salt, the passphrase exists already, if only in another checkout.
+  if (isOwn && !existsSync(passphraseFile(folder)) && !usesPassphrase(folder)) createPassphrase(folder);
+  const usesFile = !isPassphraseGiven() && (isOwn || existsSync(passphraseFile(folder)));
   return {
-    PULUMI_BACKEND_URL: `file://${state}`,
-    ...(given === undefined && !givenFile && { PULUMI_CONFIG_PASSPHRASE_FILE: file }),
+    ...(isOwn && { PULUMI_BACKEND_URL: ownBackend(folder) }),
+    ...(usesFile && { PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile(folder) }),
   };
 }
 
-/** Creates the passphrase for secrets in the state. The link creates it only once, even if two commands run at once. */
-function createPassphrase(file: string): void {
+/** Returns true if Pulumi gets a passphrase, from a variable or the project's file. */
+export function hasPassphrase(folder: string): boolean {
+  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: givenFile = '' } = process.env;
+  return given !== undefined || existsSync(givenFile === '' ? passphraseFile(folder) : givenFile);
+}
+
+function isPassphraseGiven(): boolean {
+  return process.env.PULUMI_CONFIG_PASSPHRASE !== undefined || Boolean(process.env.PULUMI_CONFIG_PASSPHRASE_FILE);
+}
+
+function passphraseFile(folder: string): string {
+  return path.join(folder, '.state/passphrase');
+}
+
+/** Creates the passphrase for secrets unless it exists. The link creates it only once, even if two commands run at once. */
+export function createPassphrase(folder: string): void {
+  const file = passphraseFile(folder);
   const partial = `${file}.${process.pid}`;
   mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
   writeFileSync(partial, `${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });

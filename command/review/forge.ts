@@ -1,4 +1,5 @@
 /** Writes comments and issues on GitHub and GitLab, with the access that their CI provides. */
+import { page } from '../../core/command-line';
 
 export interface Comment {
   id: number;
@@ -68,7 +69,7 @@ function gitLab(variables: Variables): Forge {
 
 function needed(variables: Variables, name: string): string {
   const value = variables[name];
-  if (!value) throw new Error(`${name} is not set; see docs/pull-requests.md`);
+  if (!value) throw new Error(`${name} is not set; see ${page('pull-requests.md')}`);
   return value;
 }
 
@@ -97,8 +98,8 @@ function caller(login: Record<string, string>): Caller {
     },
     all: async <Entry>(url: string) => {
       const entries: Entry[] = [];
-      for (let page = 1; ; page++) {
-        const query = `${url.includes('?') ? '&' : '?'}per_page=${PER_PAGE}&page=${page}`;
+      for (let number = 1; ; number++) {
+        const query = `${url.includes('?') ? '&' : '?'}per_page=${PER_PAGE}&page=${number}`;
         const next = (await (await request('GET', url + query)).json()) as Entry[];
         entries.push(...next);
         if (next.length < PER_PAGE) return entries;

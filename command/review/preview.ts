@@ -1,9 +1,10 @@
 /** Runs `preview` in a process of its own, and parses its output. */
 import { execFile } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { isPackaged } from '../../core/command-line';
+import { ownBackend } from '../pulumi/settings';
 import { home } from '../scripts';
 import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
 
@@ -46,7 +47,9 @@ export async function preview(
  * @param copy a copy of the project without a state, in a folder that only this user can read
  */
 export async function declaredIn(copy: string, environment: string): Promise<Plan> {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !STATE_VARIABLES.test(name)));
+  const kept = Object.entries(process.env).filter(([name]) => !STATE_VARIABLES.test(name));
+  // Takes precedence over a backend in Pulumi.yaml.
+  const env = { ...Object.fromEntries(kept), PULUMI_BACKEND_URL: ownBackend(realpathSync(copy)) };
   const file = path.join(copy, SAVED_PLAN);
   try {
     const { errors } = await preview(copy, environment, ['--show-secrets', `--save-plan=${SAVED_PLAN}`], env);

@@ -74,10 +74,11 @@ async function review(folder: string, revision: string, hasState: boolean): Prom
  * Writes the comment to the file in the variable OUTPUT, or to standard output. The exit status is 1 if a preview fails,
  * unless it did so before and MAY_FAIL names its environment.
  */
-export async function writeReview(project: Project, revision: string): Promise<void> {
+export async function writeReview(project: Project, revision: string, ignoresState: boolean): Promise<void> {
   await project.setUp();
   const { OUTPUT, MAY_FAIL = '' } = process.env;
-  const reviewed = await review(project.folder, revision, !hasOwnBackend(project.folder)).catch((error: unknown) => {
+  const hasState = !ignoresState && !hasOwnBackend(project.folder);
+  const reviewed = await review(project.folder, revision, hasState).catch((error: unknown) => {
     if (OUTPUT) writeFileSync(OUTPUT, renderFailure(messageOf(error)));
     throw error;
   });

@@ -8,6 +8,7 @@ import { EnvironmentFileError, parseEnvironmentDocument } from '../../config/fil
 import { ownValue } from '../../core/records';
 import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
+import { ENCRYPTION_KEYS } from '../state/salt';
 
 const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
 
@@ -111,9 +112,6 @@ export function prepareCopy(copy: string, packages: string): void {
     if ('text' in read) writeFileSync(file, withoutEncryption(read.text));
   }
 }
-
-/** Keys in which Pulumi stores how values are encrypted. */
-const ENCRYPTION_KEYS = ['encryptionsalt', 'encryptedkey', 'secretsprovider'];
 
 /** Keys that may be encrypted and whose value is checked, with a beginning that passes the check. */
 const PREFIXES: Readonly<Record<string, string>> = {

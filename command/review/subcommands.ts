@@ -10,9 +10,10 @@ export function addReview(program: Command): void {
     .command('review')
     .description('describe what the changes since a revision do to each environment, as a pull request comment')
     .argument('[revision]', 'git revision to compare with', 'origin/main')
-    .action(async (revision: string) => {
+    .option('--without-state', 'compare the two revisions even if the state is shared; needs no secrets')
+    .action(async (revision: string, { withoutState }: { withoutState?: true }) => {
       const { writeReview } = await import('./review');
-      await writeReview(Project.find(), revision).catch(reportUnknown);
+      await writeReview(Project.find(), revision, withoutState === true).catch(reportUnknown);
     });
   program
     .command('comment <file>')

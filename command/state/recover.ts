@@ -6,7 +6,7 @@ import type { Target } from '../environment';
 import { describeProcess } from '../process';
 import { removeRecord } from '../project';
 import { backendOf } from '../pulumi/settings';
-import { stateFiles } from './stack';
+import { stateFiles } from './presence';
 
 interface Lock {
   pid: number;

@@ -1,14 +1,17 @@
 /**
  * Adds and removes the encryption salt that Pulumi needs in an environment file. Pulumi itself would rewrite the whole
- * file without its comments; this changes nothing else.
+ * file without its comments; this changes nothing else. A salt also shows that somebody has made a state for the file.
  */
-import { realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
+import { readdirSync } from 'node:fs';
+import * as path from 'node:path';
+import { withoutKey, withValue } from '../../config/file/edit';
 import { parseEnvironmentFile } from '../../config/file/environment-file';
-import { requireBytes } from '../../core/read-text';
-import { decodeText } from '../../core/text-encoding';
+import { readText } from '../../core/read-text';
 
 const KEY = 'encryptionsalt';
+
+/** Keys in which Pulumi stores how the values of a file are encrypted. */
+export const ENCRYPTION_KEYS = [KEY, 'encryptedkey', 'secretsprovider'];
 
 /** Returns the salt in an environment file, if there is one. */
 export function saltIn(text: string): string | undefined {
@@ -16,53 +19,27 @@ export function saltIn(text: string): string | undefined {
   return typeof salt === 'string' ? salt : undefined;
 }
 
-/**
- * Adds the salt on a separate line, or after the first brace of a file in flow style.
- * @throws RangeError if that isn't possible without changing anything else
- */
+/** @throws RangeError if the salt can't be added without changing anything else */
 export function withSalt(text: string, salt: string): string {
-  const before = parseEnvironmentFile(text);
-  const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  const end = text === '' || text.endsWith('\n') ? '' : newline;
-  const ways = [
-    `${text}${end}${KEY}: ${salt}${newline}`,
-    // If the file ends with a document marker or a multi-line string, the line is added at the top.
-    text.replace(/^(?=[^\s#%-])/m, `${KEY}: ${salt}${newline}`),
-    text.replace('{', `{"${KEY}": "${salt}", `),
-  ];
-  const changed = ways.find((way) => holds(way, { ...before, [KEY]: salt }));
-  if (changed === undefined)
-    throw new RangeError(`can't add the line "${KEY}: ${salt}" automatically; add it yourself`);
-  return changed;
+  return withValue(text, [KEY], salt);
 }
 
 /** Reverts {@link withSalt}. Files with encrypted values keep the salt, which is needed to decrypt them. */
 export function withoutSalt(text: string): string {
-  const { [KEY]: salt, ...others } = parseEnvironmentFile(text);
-  if (salt === undefined || JSON.stringify(others).includes('"secure":')) return text;
-  const ways = [
-    text.replace(new RegExp(`^${KEY}:.*\\n?`, 'm'), ''),
-    text.replace(new RegExp(`"${KEY}": "[^"]*", `), ''),
-  ];
-  return ways.find((way) => holds(way, others)) ?? text;
+  return hasEncryptedValues(text) ? text : withoutKey(text, [KEY]);
 }
 
-function holds(text: string, wanted: Record<string, unknown>): boolean {
-  try {
-    return isDeepStrictEqual(parseEnvironmentFile(text), wanted);
-  } catch {
-    return false;
-  }
+export function hasEncryptedValues(text: string): boolean {
+  return JSON.stringify(parseEnvironmentFile(text)).includes('"secure":');
 }
 
-/** Edits a file atomically, in its encoding, and only if its text changes. */
-export function editFile(file: string, edit: (text: string) => string): void {
-  const decoded = decodeText(requireBytes(file));
-  if (!decoded) throw new Error(`${file}: not text in UTF-8; save it in that encoding`);
-  const text = edit(decoded.text);
-  if (text === decoded.text) return;
-  const place = realpathSync(file);
-  const partial = `${place}.${process.pid}`;
-  writeFileSync(partial, decoded.encode(text), { mode: statSync(place).mode });
-  renameSync(partial, place);
+/** Returns true if a file has a salt. Searches its text, so that an invalid file counts too. */
+export function hasSalt(file: string): boolean {
+  const read = readText(file);
+  return 'text' in read && /^encryptionsalt:|"encryptionsalt":/m.test(read.text);
+}
+
+/** Returns true if any environment file of a project has a salt, and so depends on the project's passphrase. */
+export function usesPassphrase(folder: string): boolean {
+  return readdirSync(folder).some((name) => /^Pulumi\..+\.yaml$/.test(name) && hasSalt(path.join(folder, name)));
 }

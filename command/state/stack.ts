@@ -1,68 +1,67 @@
 /** Creates and forgets the Pulumi stack of an environment. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
-import { expandHome } from '../../config/file/paths';
-import { readText } from '../../core/read-text';
-import type { Target } from '../environment';
-import { environmentFile } from '../environment-file';
+import { editFile } from '../edit-file';
+import { environmentFile, hasLocalMachines } from '../environment-file';
 import { ProgramFailure, runProgram } from '../process';
 import type { Project } from '../project';
-import { backendOf, hasOwnBackend, readProjectFile } from '../pulumi/settings';
-import { editFile, saltIn, withoutSalt, withSalt } from './salt';
+import { createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { missingPassphrase, requireState, stackExists, type Stack } from './presence';
+import { saltIn, usesPassphrase, withoutSalt, withSalt } from './salt';
 
-type Stack = Pick<Target, 'project' | 'environment'>;
-
-/** Returns where a file backend keeps an environment's state and locks; undefined for another backend. */
-export function stateFiles({ project, environment }: Stack): { state: string; locks: string } | undefined {
-  const place = /^file:\/\/([^]*)/.exec(backendOf(project.folder))?.[1];
-  if (place === undefined) return undefined;
-  const folder = path.resolve(project.folder, expandHome(place), '.pulumi');
-  const { name = '' } = readProjectFile(project.folder);
-  return {
-    state: path.join(folder, 'stacks', name, `${environment}.json`),
-    locks: path.join(folder, 'locks/organization', name, environment),
-  };
-}
-
-/** Looks at the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
-export function stackExists({ project, environment }: Stack): boolean {
-  const files = stateFiles({ project, environment });
-  if (files) return existsSync(files.state);
-  const { status, stdout, stderr } = project.tryPulumi(['stack', 'ls', '--json']);
-  if (status === 0) {
-    return (JSON.parse(stdout) as { name: string }[]).some(({ name }) => name.split('/').at(-1) === environment);
+/** Creates and selects the stack if it doesn't exist. @throws Error if it exists in another checkout */
+export async function createStack(stack: Stack): Promise<{ isNew: boolean }> {
+  const { project, environment } = stack;
+  requireState(stack);
+  if (stackExists(stack)) {
+    takeSalt(stack);
+    return { isNew: false };
   }
-  console.error(stderr.trimEnd());
-  throw new Error(
-    `can't find out whether environment ${environment} exists, see above\n` +
-      '  fix: check the connection to the Pulumi backend (pulumi whoami --verbose), then run this again',
-  );
+  const lacksPassphrase = hasOwnBackend(project.folder) && !hasPassphrase(project.folder);
+  if (lacksPassphrase && usesPassphrase(project.folder) && !hasLocalMachines(project, environment)) {
+    throw missingPassphrase(
+      `${environment} needs the passphrase of the other environments, which is not in this checkout`,
+    );
+  }
+  await initStack(stack);
+  return { isNew: true };
 }
 
 /**
- * Creates and selects the stack if it doesn't exist. Pulumi adds an encryption salt to the environment file, but would also
- * reformat the whole file. So it works on a copy, from which only the salt is taken over. An interrupted run is completed
- * by the next one.
+ * Creates and selects an empty stack. Pulumi adds an encryption salt to the environment file, but would also reformat the
+ * whole file. So it works on a copy, from which only the salt is taken over.
+ * @param options of `pulumi stack init`
  */
-export async function createStack({ project, environment }: Stack): Promise<{ isNew: boolean }> {
+export async function initStack(stack: Stack, options: readonly string[] = []): Promise<void> {
+  const { project, environment } = stack;
   const file = environmentFile(project, environment);
-  const copy = project.statePath(`new-${environment}`);
-  const isNew = !stackExists({ project, environment });
-  if (isNew) {
-    // A salt without a state belongs to a passphrase that no longer exists.
-    if (hasOwnBackend(project.folder)) editFile(file, withoutSalt);
-    copyProject(project, file, copy);
-    // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
-    const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment];
-    const status = await runProgram('pulumi', args, { env: project.variables, stdio: [0, 2, 2] });
-    if (status !== 0) throw new ProgramFailure(status);
+  const copy = copyOf(stack);
+  if (hasOwnBackend(project.folder)) {
+    // A salt without a state or secrets may belong to a passphrase that no longer exists.
+    editFile(file, withoutSalt);
+    createPassphrase(project.folder);
   }
-  if (!existsSync(copy)) return { isNew };
+  copyProject(project, file, copy);
+  // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
+  const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...options];
+  const status = await runProgram('pulumi', args, { env: project.variables, stdio: [0, 2, 2] });
+  if (status !== 0) throw new ProgramFailure(status);
+  takeSalt(stack);
+}
+
+/** Completes {@link initStack}, also that of an interrupted run. */
+function takeSalt(stack: Stack): void {
+  const { project, environment } = stack;
+  const [file, copy] = [environmentFile(project, environment), copyOf(stack)];
+  if (!existsSync(copy)) return;
   const salt = saltIn(readFileSync(path.join(copy, path.basename(file)), 'utf8'));
   editFile(file, (text) => (salt === undefined || saltIn(text) !== undefined ? text : withSalt(text, salt)));
   rmSync(copy, { recursive: true });
   project.pulumi(['stack', 'select', environment]);
-  return { isNew };
+}
+
+function copyOf({ project, environment }: Stack): string {
+  return project.statePath(`new-${environment}`);
 }
 
 function copyProject({ folder }: Project, environmentPath: string, copy: string): void {
@@ -87,10 +86,6 @@ export function forgetState({ project, environment }: Stack): void {
   if (!hasOwnBackend(project.folder)) return;
   const stacks = project.statePath('.pulumi/stacks');
   const states = existsSync(stacks) ? readdirSync(stacks, { recursive: true, encoding: 'utf8' }) : [];
-  const hasSalt = (name: string): boolean => {
-    const read = readText(environmentFile(project, name));
-    return 'text' in read && /^encryptionsalt:|"encryptionsalt":/m.test(read.text);
-  };
-  if (states.some((name) => /\.json(\.gz|\.zst)?$/.test(name)) || project.environments.some(hasSalt)) return;
+  if (states.some((name) => /\.json(\.gz|\.zst)?$/.test(name)) || usesPassphrase(project.folder)) return;
   rmSync(project.statePath(), { recursive: true, force: true });
 }

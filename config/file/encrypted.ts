@@ -2,18 +2,18 @@ import { backup } from '../../core/settings/backup';
 import type { Properties } from '../../core/settings/definition';
 import type { Problem } from '../../core/problem';
 import { pathText } from '../problems';
+import type { Keys } from './edit';
+import { keysOfSecret, secretSetLine } from './secret-names';
 
 /** Settings of `backup` that may be encrypted, each as a whole or in its parts. */
 const SECRETS_OF_BACKUPS = Object.keys(backup.inputs).filter((name) => (backup.inputs as Properties)[name]?.secret);
 
-type Path = readonly (string | number)[];
-
 /**
- * Lists the places of values encrypted by `pulumi config set --secret --path`. They are read from the file because
+ * Lists the places of values encrypted by `secret set` or `pulumi config set --secret`. They are read from the file because
  * Pulumi passes the program one decrypted object without saying which parts were encrypted.
  * @param value of `swarm:environment`, as it stands in the file
  */
-export function encryptedPaths(value: unknown, path: Path = []): Path[] {
+export function encryptedPaths(value: unknown, path: Keys = []): Keys[] {
   if (typeof value !== 'object' || value === null) return [];
   const entries = Object.entries(value);
   if (entries.length === 1 && typeof (value as { secure?: unknown }).secure === 'string') return [path];
@@ -21,7 +21,7 @@ export function encryptedPaths(value: unknown, path: Path = []): Path[] {
 }
 
 /** Reports encrypted values in places where they would be stored and shown as plain text. */
-export function encryptedProblems(paths: readonly Path[]): Problem[] {
+export function encryptedProblems(paths: readonly Keys[]): Problem[] {
   return paths
     .filter((path) => !canBeSecret(path))
     .map((path) => ({
@@ -31,8 +31,18 @@ export function encryptedProblems(paths: readonly Path[]): Problem[] {
     }));
 }
 
+export function missingSecret(environment: string, keys: Keys): Problem {
+  return { path: pathText(keys), message: `missing\n  fix: ${secretSetLine(environment, keys)}` };
+}
+
+/** Adds the command that sets it to the problem of a missing password or key. */
+export function withSecretFix(environment: string, problem: Problem): Problem {
+  const keys = problem.message === 'missing' ? keysOfSecret(problem.path, undefined) : undefined;
+  return keys && canBeSecret(keys) ? missingSecret(environment, keys) : problem;
+}
+
 /** Returns true if the value at this path is kept secret everywhere, so that it may be encrypted in the file. */
-export function canBeSecret(path: Path): boolean {
+export function canBeSecret(path: Keys): boolean {
   const [section, name, kind] = path;
   if (section === 'stacks') return path.length === 4 && (kind === 'variables' || kind === 'secrets');
   if (section === 'backup') return SECRETS_OF_BACKUPS.includes(String(name));

@@ -2,6 +2,7 @@
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
 import { besideCompose } from '../../core/swarm/compose/files';
+import { neededContents } from '../../core/swarm/compose/objects';
 import { contentsWithProblems, sizeProblem } from '../../core/swarm/compose/objects/sizes';
 import type { ComposeFile } from '../../core/swarm/compose/parse';
 import type { ComposeProblem } from '../../core/swarm/compose/yaml/source';
@@ -38,4 +39,11 @@ export function contentProblems(
       isInline ? [root.at(`${kind}s`).at(key).at('content').problem(problem)] : [],
     ),
   };
+}
+
+/** Lists the places of the secrets whose content neither the compose file nor the environment has. */
+export function missingSecrets({ name, model }: ParsedStack, given: object): string[][] {
+  return neededContents(model)
+    .filter(({ kind, key, file }) => kind === 'secret' && file === undefined && !Object.hasOwn(given, key))
+    .map(({ key }) => ['stacks', name, 'secrets', key]);
 }

@@ -18,7 +18,7 @@ import {
   subnetProblems,
 } from './checks';
 import { exclusiveResources } from './exclusive-resources';
-import { contentProblems } from './contents';
+import { contentProblems, missingSecrets } from './contents';
 import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
@@ -43,6 +43,8 @@ export interface ComposeFindings {
   claims: Record<string, string[]>;
   /** Problems of the environment file. */
   problems: Problem[];
+  /** Places in the environment file of the secrets that compose files need and don't get. */
+  missingSecrets: string[][];
   /** Problems of compose files, one line each with file and line number. */
   composeProblems: string[];
   /** Settings of stacks without effect, with their place in the environment file. */
@@ -133,6 +135,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     networkDependencies: findNetworkDependencies(read),
     claims: exclusiveResources(read),
     problems,
+    missingSecrets: read.flatMap((stack) => missingSecrets(stack, environment.stacks[stack.name]?.secrets ?? {})),
     composeProblems,
     unused: [...unused, ...unknownVolumes(environment, read)],
     warnings: withHidden(warnings, hidden.flat()).map(formatProblem),

@@ -1,4 +1,5 @@
 /** Advice for the refusals of sudo and of sudo-rs, the default of Ubuntu since 25.10. */
+import { subcommandLine } from '../command-line';
 
 /** The first match counts: after a wrong password, both programs also complain that there is no further one. */
 const REFUSALS: [words: RegExp, fix: (user: string) => string][] = [
@@ -16,7 +17,9 @@ const REFUSALS: [words: RegExp, fix: (user: string) => string][] = [
   ],
   [
     /^sudo(-rs)?: .*(password|interactive authentication) is required/m,
-    (user) => `set the sudoPassword of user ${user}, or allow sudo without one (NOPASSWD in /etc/sudoers.d)`,
+    (user) =>
+      `set the sudoPassword of user ${user}, or allow sudo without one (NOPASSWD in /etc/sudoers.d)\n       ` +
+      `for all nodes: ${subcommandLine('secret set <environment> ssh.sudoPassword')}`,
   ],
   [/\bsudo: (command )?not found|Unknown command: sudo/i, () => 'install sudo on the machine, or connect as root'],
 ];

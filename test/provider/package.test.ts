@@ -2,7 +2,7 @@
  * The npm package from an empty folder to a running swarm, on simulated machines. Each test goes on from where the one before
  * has left the folder.
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { type Environment, succeed } from '../support/environment';
@@ -79,6 +79,8 @@ describe('the npm package', () => {
     if (process.env.UPDATE_GOLDEN) writeFileSync(GOLDEN, list);
     expect(list).toBe(readFileSync(GOLDEN, 'utf8'));
     expect(tarball.size).toBeLessThan(2 * MEGABYTE);
+    // `import { z } from 'zod'`, unlike `import * as z`, would bring its translations into each bundle.
+    expect(installation.read('node_modules/pulumi-swarm/dist/library.js').includes('Unbekannter Schl')).toBe(false);
   });
 
   it('has types, with which a program compiles that checks those of its packages as well', async () => {
@@ -121,6 +123,27 @@ describe('the npm package', () => {
       status: 0,
       text: 'home: nothing was changed by hand\n',
     });
+  });
+
+  it('encrypts secrets from standard input and a prompt before the first run, and shows neither', async () => {
+    installation.write('Pulumi.new.yaml', '# mine\nconfig:\n  swarm:environment:\n    machines: { kind: existing }\n');
+    const piped = `printf '007\\n"two"\\n' | node_modules/.bin/pulumi-swarm secret set new ssh.privateKey`;
+    expect(await installation.run('sh', ['-c', piped])).toMatchObject({ status: 0 });
+    const asked = await installation.answer(
+      ['secret', 'set', 'new', 'ssh.password'],
+      'sésame\r',
+      /(ssh.password|more): $/,
+    );
+    expect([asked.status, asked.text]).toEqual([0, expect.not.stringContaining('same')]);
+    expect(installation.read('Pulumi.new.yaml')).toMatch(
+      /^# mine\n[^]*existing \}\n {4}ssh:\n {6}privateKey:\n {8}secure: v1:\S+\n {6}password:\n {8}secure: v1:\S+\nencryptionsalt: \S+\n$/,
+    );
+    expect((await installation.command(['secret', 'show', 'new', 'ssh.privateKey'])).stdout).toBe('007\n"two"\n');
+    expect((await installation.command(['secret', 'show', 'new', 'ssh.password'])).stdout).toBe('sésame\n');
+    expect(await installation.command(['down', 'new'])).toMatchObject({ status: 0 });
+    // The file keeps its salt, and this checkout may create the environment again.
+    expect((await installation.command(['status', 'new'])).text).toContain('new is not deployed');
+    rmSync(path.join(installation.folder, 'Pulumi.new.yaml'));
   });
 
   it('passes the options of a command to the nodes', async () => {

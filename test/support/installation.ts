@@ -96,8 +96,9 @@ export class Installation {
   }
 
   /** Runs the package's command on a terminal, and types `keys` at its question. */
-  async answer(args: readonly string[], keys: string): ReturnType<typeof answering> {
-    return answering(keys, ['node_modules/.bin/pulumi-swarm', ...args], { cwd: this.folder, env: this.variables });
+  async answer(args: readonly string[], keys: string, question?: RegExp): ReturnType<typeof answering> {
+    const options = { cwd: this.folder, env: this.variables };
+    return answering(keys, ['node_modules/.bin/pulumi-swarm', ...args], options, question);
   }
 
   /** Runs a program in the project's folder. */

@@ -16,13 +16,14 @@ export async function answering(
   keys: string,
   words: readonly string[],
   options: SpawnOptionsWithoutStdio,
+  question = QUESTION,
 ): Promise<{ status: number; text: string }> {
   const child = spawn('script', ['--quiet', '--return', '--command', words.map(quote).join(' '), '/dev/null'], options);
   let text = '';
   let questions = 0;
   child.stdout.on('data', (chunk: Buffer) => {
     text += chunk.toString().replaceAll('\r', '');
-    if (!QUESTION.test(text)) return;
+    if (!question.test(text)) return;
     questions++;
     child.stdin.write(keys);
   });

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import * as path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parse } from 'yaml';
 
@@ -10,8 +11,14 @@ interface Step {
   env?: Record<string, string>;
 }
 
+interface Job {
+  env?: Record<string, string>;
+  defaults?: { run: { 'working-directory': string } };
+  steps: Step[];
+}
+
 interface Workflow {
-  jobs: Record<string, { env?: Record<string, string>; steps: Step[] }>;
+  jobs: Record<string, Job>;
 }
 
 export interface StepResult {
@@ -30,11 +37,11 @@ export async function runWorkflow(
   file: string,
   folder: string,
   values: Readonly<Record<string, string>>,
-  variables: Readonly<Record<string, string>> = {},
+  variables: Readonly<NodeJS.ProcessEnv> = {},
 ): Promise<StepResult[]> {
   const { jobs } = parse(readFileSync(file, 'utf8')) as Workflow;
   const results: StepResult[] = [];
-  for (const { env: shared = {}, steps } of Object.values(jobs)) {
+  for (const { env: shared = {}, defaults, steps } of Object.values(jobs)) {
     for (const { run, env = {} } of steps) {
       if (run === undefined) continue;
       const own = Object.entries({ ...shared, ...env }).map(([name, value]): [string, string] => {
@@ -42,7 +49,12 @@ export async function runWorkflow(
         if (given === undefined) throw new RangeError(`${name} has no value here`);
         return [name, given];
       });
-      results.push(await runStep(run, folder, { ...variables, ...Object.fromEntries(own) }));
+      results.push(
+        await runStep(run, path.join(folder, defaults?.run['working-directory'] ?? ''), {
+          ...variables,
+          ...Object.fromEntries(own),
+        }),
+      );
     }
   }
   return results;
@@ -55,7 +67,7 @@ export async function runWorkflow(
 export async function runStep(
   run: string,
   folder: string,
-  variables: Readonly<Record<string, string>>,
+  variables: Readonly<NodeJS.ProcessEnv>,
 ): Promise<StepResult> {
   const child = spawn('bash', ['-eo', 'pipefail', '-c', run], { cwd: folder, env: { ...process.env, ...variables } });
   const ended = once(child, 'close') as Promise<[number | null]>;

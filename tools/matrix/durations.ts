@@ -52,7 +52,9 @@ export const DURATIONS: Durations = {
   'stack-faults': 260,
   stacks: 520,
   storage: 280,
+  tutorial: 1200,
   update: 430,
   'virtualbox-boot': 700,
   volumes: 900,
+  workflows: 240,
 };

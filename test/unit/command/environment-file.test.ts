@@ -20,7 +20,7 @@ describe('the salt', () => {
   });
 
   test('is not added where that would change something else', () => {
-    expect(() => withSalt('- a list\n', SALT)).toThrow('add it yourself');
+    expect(() => withSalt('- a list\n', SALT)).toThrow("can't set encryptionsalt");
   });
 
   test('stays where values are encrypted with it', () => {

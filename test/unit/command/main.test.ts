@@ -1,45 +1,15 @@
 /** What the command `pulumi-swarm` says and writes by itself; test/provider/package.test.ts has it bring up a swarm. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { completionFor } from '../../../command/completion';
-import { createProgram, main } from '../../../command/main';
+import { createProgram } from '../../../command/main';
+import { commandInFolder } from '../../support/command';
 import { readYaml } from '../../support/environment-file';
 import { withSshConfig } from '../../support/ssh-config';
 
-let folder: string;
-let said: string[];
-
-beforeEach(() => {
-  folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'project-')));
-  said = [];
-  jest.spyOn(process, 'cwd').mockReturnValue(folder);
-  const say = (text: unknown): void => void said.push(String(text));
-  jest.spyOn(console, 'log').mockImplementation(say);
-  jest.spyOn(console, 'error').mockImplementation(say);
-  jest.spyOn(process.stderr, 'write').mockImplementation((text) => said.push(String(text)) > 0);
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
-});
-
-/** @returns the exit status */
-async function run(...words: string[]): Promise<unknown> {
-  const before = process.exitCode;
-  process.exitCode = 0;
-  await main(words);
-  const { exitCode } = process;
-  process.exitCode = before;
-  return exitCode;
-}
-
-const write = (file: string, text: string): void => {
-  mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
-  writeFileSync(path.join(folder, file), text);
-};
-const read = (file: string): string => readFileSync(path.join(folder, file), 'utf8');
+const { run, write, read, said, folder } = commandInFolder();
 
 describe('a wrong command line', () => {
   it.each([
@@ -71,7 +41,7 @@ describe('init', () => {
   const sshConfig = withSshConfig();
   const FILES = ['.gitignore', 'Pulumi.home.yaml', 'Pulumi.yaml', 'index.js', 'stacks/web/compose.yaml'];
   const filesThere = (): string[] => {
-    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    const files = readdirSync(folder(), { recursive: true, encoding: 'utf8' });
     return files.filter((file) => /\.\w+$/.test(file) && !file.includes('node_modules')).sort();
   };
 
@@ -113,9 +83,9 @@ describe('init', () => {
     const [, environment = ''] = read('Pulumi.home.yaml').split('swarm:environment:\n');
     const yaml = environment
       .replace(/^ {4}/gm, '')
-      .replace('stacks/web', `${folder}/stacks/web`)
+      .replace('stacks/web', `${folder()}/stacks/web`)
       .replace(/^ *privateKeyFile.*\n/m, '  agentSocketPath: /run/agent\n');
-    expect(readYaml(yaml, folder).stacks).toMatchObject([{ name: 'web' }]);
+    expect(readYaml(yaml, folder()).stacks).toMatchObject([{ name: 'web' }]);
   });
 
   it('leaves alone what is there, and says so', async () => {
@@ -147,7 +117,7 @@ describe('init', () => {
   });
 
   it('refuses a clone, whose program it would hide', async () => {
-    rmSync(path.join(folder, 'node_modules'), { recursive: true });
+    rmSync(path.join(folder(), 'node_modules'), { recursive: true });
     write('package.json', '{"name": "pulumi-swarm", "exports": {"./package.json": "./package.json"}}');
     expect(await run('init', 'home')).toBe(2);
     expect(said.join('\n')).toContain('this folder is a clone of the repository');
@@ -164,7 +134,8 @@ describe('init', () => {
 });
 
 it.each([
-  ['pulumi-swarm', 'st', 'status'],
+  ['pulumi-swarm', 'statu', 'status'],
+  ['pulumi-swarm secret', 'se', 'set'],
   ['pulumi-swarm up', 'h', 'home'],
   ['pulumi-swarm up', '--r', '--refresh'],
 ])('bash completes "%s %s" to %s', (before, word, completed) => {
@@ -172,7 +143,7 @@ it.each([
   const words = [...before.split(' '), word];
   const script = `${completionFor(createProgram(), 'bash')}
     COMP_WORDS=(${words.join(' ')}) COMP_CWORD=${words.length - 1}; _pulumi_swarm; echo "\${COMPREPLY[@]}"`;
-  const { stdout, stderr } = spawnSync('bash', ['-c', script], { cwd: folder, encoding: 'utf8' });
+  const { stdout, stderr } = spawnSync('bash', ['-c', script], { cwd: folder(), encoding: 'utf8' });
   expect([stdout.trim(), stderr]).toEqual([completed, '']);
 });
 

@@ -200,15 +200,22 @@ describe("an environment's file", () => {
     expect(existsSync(join(clone.state, 'new-dev'))).toBe(false);
   });
 
-  test('loses the salt of a passphrase that is gone', () => {
-    clone.write('Pulumi.dev.yaml', `${file}encryptionsalt: v1:old\n`);
-    preview();
-    expect(read('Pulumi.dev.yaml')).toBe(`${file}encryptionsalt: v1:new\n`);
+  test.each([
+    ['preview dev', 'virtualbox'],
+    ['state new dev', 'existing'],
+  ])('gets a new salt from %s if the state of %s machines is gone', (command, kind) => {
+    const text = file.replace('existing', kind);
+    clone.write('Pulumi.dev.yaml', `${text}encryptionsalt: v1:old\n`);
+    expect(clone.command(command).status).toBe(0);
+    expect(read('Pulumi.dev.yaml')).toBe(`${text}encryptionsalt: v1:new\n`);
+    expect(existsSync(join(clone.state, 'passphrase'))).toBe(true);
   });
 
   test('is as it was after the environment is gone, and so is the clone', () => {
     clone.write('Pulumi.dev.yaml', file);
     preview();
+    clone.deploy('dev');
+    clone.pulumi('[ "$2" != rm ] || rm .state/.pulumi/stacks/swarm/dev.json');
     clone.command('down dev');
     expect(read('Pulumi.dev.yaml')).toBe(file);
     expect(existsSync(clone.state)).toBe(false);
@@ -216,9 +223,10 @@ describe("an environment's file", () => {
 
   test('with secrets keeps its salt, and the passphrase stays', () => {
     const secret = `${file}    password:\n      secure: v1:abc\nencryptionsalt: v1:own\n`;
-    clone.write('Pulumi.dev.yaml', secret);
     clone.command('env');
-    clone.command('down dev');
+    clone.write('Pulumi.dev.yaml', secret);
+    clone.deploy('dev');
+    expect(clone.command('down dev').status).toBe(0);
     expect(read('Pulumi.dev.yaml')).toBe(secret);
     expect(existsSync(join(clone.state, 'passphrase'))).toBe(true);
   });

@@ -2,6 +2,7 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
+import { changedAt } from '../../../config/file/edit';
 import { readEnvironment } from '../../../config/read';
 import type { Environment } from '../../../config';
 import { record } from '../../support/record';
@@ -50,10 +51,10 @@ it('so is that of tags that are looked up again', async () => {
 });
 
 it('so is that of WordPress, on boards', async () => {
-  const { images, stacks } = await environmentOf({ ...BOARDS, ...exampleOf('# WordPress', 'wordpress.md') }, [
-    'c2-swarm-00',
-    'c2-swarm-01',
-  ]);
+  const example = changedAt(exampleOf('# WordPress', 'wordpress.md'), ['stacks', 'wordpress', 'secrets'], {
+    'db-password': 'x',
+  });
+  const { images, stacks } = await environmentOf({ ...BOARDS, ...(example as object) }, ['c2-swarm-00', 'c2-swarm-01']);
   expect(images.map(({ name, context }) => [name, context])).toEqual([
     ['wordpress', 'stacks/wordpress/wordpress'],
     ['wordpress-db', 'stacks/wordpress/db'],

@@ -1,12 +1,14 @@
 /** Creates the files that `init` writes. */
 import { isIP } from 'node:net';
-import { PACKAGE, page } from '../core/command-line';
+import { PACKAGE, page } from '../../core/command-line';
 
 export const KINDS = ['existing', 'virtualbox', 'aws'] as const;
 
 export interface ProjectSettings {
   /** Name of the first environment. */
   environment: string;
+  /** URL of a shared state; undefined for the project's folder. */
+  backend?: string;
   /** Whether machines exist or are created. */
   kind: (typeof KINDS)[number];
   /** Addresses or names of existing machines. */
@@ -46,7 +48,7 @@ plugins:
   providers:
     - name: swarm
       path: ${packageFolder}/provider
-`,
+${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(settings.backend)}\n`}`,
     'index.js': isModule
       ? `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`
       : `module.exports = require('${PACKAGE}/program.js');\n`,

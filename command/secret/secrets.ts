@@ -1,0 +1,160 @@
+/** The secrets in an environment's file. Pulumi encrypts them, but doesn't write the file, whose layout it would change. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { changedAt, valueAt, withoutKey, withValue, type Keys } from '../../config/file/edit';
+import { canBeSecret, encryptedPaths } from '../../config/file/encrypted';
+import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
+import { keysOfSecret, nameOfSecret } from '../../config/file/secret-names';
+import { pathText, schemaProblems } from '../../config/problems';
+import { environmentSchema } from '../../config/schema';
+import { subcommandLine } from '../../core/command-line';
+import { requireBytes } from '../../core/read-text';
+import { isRecordOrList } from '../../core/records';
+import { editFile } from '../edit-file';
+import type { Target } from '../environment';
+import { environmentFile, readEnvironment, settingsIn } from '../environment-file';
+import { UsageError } from '../project';
+import { requireState } from '../state/presence';
+import { ENCRYPTION_KEYS } from '../state/salt';
+import { createStack } from '../state/stack';
+
+/** The only key in the file that Pulumi gets. An encrypted value doesn't depend on its key. */
+const VALUE_KEY = 'swarm:value';
+
+export interface ListedSecret {
+  name: string;
+  isEncrypted: boolean;
+}
+
+export class Secrets {
+  constructor(private readonly target: Target) {}
+
+  /** Lists the encrypted values, and the passwords, keys and secrets of stacks that are plain text. */
+  list(): ListedSecret[] {
+    const settings = this.settings;
+    const named = (isEncrypted: boolean) => (keys: Keys) => ({ name: nameOfSecret(keys, settings), isEncrypted });
+    const plain = textPaths(settings).filter(
+      (keys) => canBeSecret(keys) && keys.at(-1) !== 'secure' && (keys[2] === 'secrets' || isPassword(keys)),
+    );
+    return [...encryptedPaths(settings).map(named(true)), ...plain.map(named(false))];
+  }
+
+  /** @param getValue called once the name is known to be right, and the state to be here */
+  async set(
+    name: string,
+    getValue: () => string | Promise<string>,
+    { replaces }: { replaces: boolean },
+  ): Promise<void> {
+    const keys = this.settableKeys(name);
+    if (!replaces && valueAt(this.settings, keys) !== undefined) {
+      const remove = subcommandLine('secret remove', this.target.environment, name);
+      throw new Error(`${name} has a value, which a database or backup may depend on\n  fix: to give it up: ${remove}`);
+    }
+    await createStack(this.target);
+    const value = await getValue();
+    // Pulumi drops one line break at the end.
+    const encrypted = this.configure({}, ['set', '--secret'], `${value}\n`).stored;
+    editFile(this.file, (text) => {
+      const changed = withValue(text, inFile(keys), encrypted);
+      // Checks that Pulumi can still pass the environment on.
+      settingsIn(changed);
+      return changed;
+    });
+  }
+
+  decrypt(name: string): string {
+    const stored = valueAt(this.settings, this.existingKeys(name));
+    if (typeof stored === 'string') return stored;
+    requireState(this.target);
+    const { printed } = this.configure({ [VALUE_KEY]: stored }, ['get', '--json']);
+    return (JSON.parse(printed) as { value: string }).value;
+  }
+
+  remove(name: string): void {
+    const keys = this.existingKeys(name);
+    editFile(this.file, (text) => withoutKey(text, inFile(keys)));
+  }
+
+  private get file(): string {
+    return environmentFile(this.target.project, this.target.environment);
+  }
+
+  private read<T>(parse: (text: string) => T): T {
+    return readEnvironment(this.target.project, this.target.environment, parse);
+  }
+
+  private get settings(): unknown {
+    return environmentIn(this.read(parseEnvironmentFile));
+  }
+
+  private existingKeys(name: string): Keys {
+    const keys = keysOfSecret(name, this.settings);
+    const names = this.list().map((secret) => secret.name);
+    if (keys && names.includes(nameOfSecret(keys, this.settings))) return keys;
+    const fix = names.length > 0 ? `\n  fix: use one of: ${names.join(', ')}` : '';
+    throw new UsageError(`${this.target.environment} has no secret ${name}${fix}`);
+  }
+
+  /** @throws UsageError unless the environment has a place for this secret. Quotes no name that may be a value. */
+  private settableKeys(name: string): Keys {
+    const settings = this.settings;
+    const keys = keysOfSecret(name, settings);
+    if (!keys || !canBeSecret(keys) || keys.join() === 'backup,credentials') {
+      throw new UsageError(
+        'that is not the name of a secret\n  fix: use STACK/SECRET, stacks.STACK.variables.NAME, or a key such as ' +
+          'backup.password, backup.credentials.NAME or ssh.sudoPassword',
+      );
+    }
+    const [section = '', member] = keys;
+    if (['stacks', 'nodes'].includes(String(section)) && valueAt(settings, keys.slice(0, 2)) === undefined) {
+      throw new UsageError(
+        `there is no '${member}' under ${section}\n  fix: add it to ${path.basename(this.file)} first`,
+      );
+    }
+    const places = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
+    const problem = schemaProblems(environmentSchema, changedAt(settings, keys, 'x')).find(
+      ({ path: place, message }) => places.includes(place) && /^(unknown key|must be .*, not )/.test(message),
+    );
+    if (problem) throw new UsageError(`${problem.path}: ${problem.message}`);
+    return keys;
+  }
+
+  /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */
+  private configure(config: object, words: readonly string[], input?: string): { stored: unknown; printed: string } {
+    const { project, environment } = this.target;
+    const encryption = Object.entries(this.read(parseEnvironmentFile)).filter(([key]) => ENCRYPTION_KEYS.includes(key));
+    const folder = mkdtempSync(path.join(tmpdir(), 'secret-'));
+    const file = path.join(folder, path.basename(this.file));
+    try {
+      writeFileSync(file, JSON.stringify({ ...Object.fromEntries(encryption), config }));
+      const printed = project.pulumi(
+        ['config', ...words, VALUE_KEY, '--stack', environment, '--config-file', file],
+        input,
+      );
+      const written = parseEnvironmentFile(requireBytes(file).toString());
+      // Pulumi adds what the file lacks, as after a checkout that has dropped the salt.
+      for (const key of ENCRYPTION_KEYS.filter((one) => one in written && !encryption.some(([has]) => has === one))) {
+        editFile(this.file, (text) => withValue(text, [key], written[key]));
+      }
+      return { stored: valueAt(written, ['config', VALUE_KEY]), printed };
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  }
+}
+
+function inFile(keys: Keys): Keys {
+  return ['config', CONFIG_KEY, ...keys];
+}
+
+function isPassword(keys: Keys): boolean {
+  return keys[2] !== 'variables' && /password$|^privateKey$/i.test(String(keys.at(-1)));
+}
+
+function textPaths(value: unknown, keys: Keys = []): Keys[] {
+  if (!isRecordOrList(value)) return typeof value === 'string' ? [keys] : [];
+  return Object.entries(value).flatMap(([key, child]) =>
+    textPaths(child, [...keys, Array.isArray(value) ? Number(key) : key]),
+  );
+}

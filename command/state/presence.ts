@@ -1,0 +1,95 @@
+/** Finds out whether an environment's state is here, and says how to get it if it is somewhere else. */
+import { existsSync, readFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { expandHome } from '../../config/file/paths';
+import { page, subcommandLine } from '../../core/command-line';
+import type { Target } from '../environment';
+import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
+import { backendOf, hasOwnBackend, hasPassphrase, ownBackend, readProjectFile } from '../pulumi/settings';
+import { hasEncryptedValues, hasSalt } from './salt';
+
+export type Stack = Pick<Target, 'project' | 'environment'>;
+
+/** Returns where a file backend keeps an environment's state and locks; undefined for another backend. */
+export function stateFiles(
+  { project, environment }: Stack,
+  backend = backendOf(project.folder),
+): { state: string; locks: string } | undefined {
+  const place = /^file:\/\/([^]*)/.exec(backend)?.[1];
+  if (place === undefined) return undefined;
+  const folder = path.resolve(project.folder, expandHome(place), '.pulumi');
+  const { name = '' } = readProjectFile(project.folder);
+  return {
+    state: path.join(folder, 'stacks', name, `${environment}.json`),
+    locks: path.join(folder, 'locks/organization', name, environment),
+  };
+}
+
+/** Returns the file that has an environment's state if that is in the project's folder. */
+export function ownStateFile(stack: Stack): string {
+  return stateFiles(stack, ownBackend(stack.project.folder))?.state ?? '';
+}
+
+/** Looks at the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
+export function stackExists({ project, environment }: Stack): boolean {
+  const files = stateFiles({ project, environment });
+  if (files) return existsSync(files.state);
+  const { status, stdout, stderr } = project.tryPulumi(['stack', 'ls', '--json']);
+  if (status === 0) {
+    return (JSON.parse(stdout) as { name: string }[]).some(({ name }) => name.split('/').at(-1) === environment);
+  }
+  console.error(stderr.trimEnd());
+  throw new Error(
+    `can't find out whether environment ${environment} exists, see above\n` +
+      '  fix: check the connection to the Pulumi backend (pulumi whoami --verbose), then run this again',
+  );
+}
+
+/** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
+export function requireState(stack: Stack): void {
+  const { project, environment } = stack;
+  if (!hasSalt(environmentFile(project, environment))) return;
+  // Everybody has their own machines of the lab or of VirtualBox, and so their own state.
+  if (!hasLocalMachines(project, environment)) {
+    if (hasOwnBackend(project.folder)) requireOwnState(stack);
+    else requireMovedState(stack);
+  }
+  requirePassphrase(stack);
+}
+
+/** @throws Error if the environment has encrypted values, in its file or its state, and there is no passphrase */
+export function requirePassphrase(stack: Stack): void {
+  const { project, environment } = stack;
+  if (hasPassphrase(project.folder) || !hasSalt(environmentFile(project, environment))) return;
+  const isUnused = hasOwnBackend(project.folder) && !existsSync(ownStateFile(stack));
+  if (isUnused && !readEnvironment(project, environment, hasEncryptedValues)) return;
+  throw missingPassphrase(`the passphrase of ${environment} is not in this checkout`);
+}
+
+export function missingPassphrase(cause: string): Error {
+  return new Error(
+    `${cause}\n  fix: copy .state/passphrase from a checkout that has it, or set PULUMI_CONFIG_PASSPHRASE: ${page('state.md')}`,
+  );
+}
+
+function requireOwnState(stack: Stack): void {
+  const file = ownStateFile(stack);
+  // `down` leaves the salt of a file with secrets. Pulumi then keeps the deleted state under this name.
+  if (existsSync(file) || existsSync(`${file}.bak`)) return;
+  const { environment } = stack;
+  throw new Error(
+    `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it\n` +
+      `  fix: share it from there, and commit Pulumi.yaml: ${subcommandLine('state move <url>')}\n` +
+      `       or copy that folder here. If it is lost, see ${page('state.md')}`,
+  );
+}
+
+/** Refuses to begin a second state in a backend that was set while the first one is still in the project's folder. */
+function requireMovedState(stack: Stack): void {
+  const file = ownStateFile(stack);
+  if (!existsSync(file) || !readFileSync(file).includes('"swarm:index:') || stackExists(stack)) return;
+  throw new Error(
+    `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend\n` +
+      `  fix: move it there: ${subcommandLine('state move')}`,
+  );
+}

@@ -1,0 +1,44 @@
+/** The subcommands that decide where a state is (docs/state.md). */
+import type { Command } from 'commander';
+import { page, subcommandLine } from '../../core/command-line';
+import { environmentCommand, targetOf } from '../environment';
+import { readEnvironment, settingsIn } from '../environment-file';
+import { Project, UsageError } from '../project';
+import { backendOf, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { BACKEND_HELP, backendNeeds, backendUrl } from './backend-url';
+import { moveStates } from './move';
+import { requirePassphrase, stackExists } from './presence';
+import { initStack } from './stack';
+
+export function addState(program: Command): void {
+  const state = program.command('state').description('share the state with a team, or begin again after its loss');
+  state
+    .command('move')
+    .description('move the states of all environments from the folder .state to a shared backend')
+    .argument('[url]', `${BACKEND_HELP}; default: the backend that is set`)
+    .action(async (url: string | undefined) => {
+      const project = Project.find();
+      const backend = destinationOf(project, url);
+      await moveStates(project, backend);
+      console.log(`Pulumi.yaml names the backend: commit it.\n${backendNeeds(backend, hasPassphrase(project.folder))}`);
+    });
+  environmentCommand(state, 'new', 'begin an empty state in place of a lost one').action(
+    async (name: string | undefined) => {
+      const target = targetOf(name);
+      const { project, environment } = target;
+      readEnvironment(project, environment, settingsIn);
+      if (stackExists(target)) throw new Error(`${environment} has a state already`);
+      requirePassphrase(target);
+      await initStack(target);
+      console.log(`${environment} has an empty state. To take its swarm over: ${subcommandLine('up', environment)}`);
+    },
+  );
+}
+
+function destinationOf({ folder }: Project, url: string | undefined): string {
+  if (hasOwnBackend(folder)) return backendUrl(url ?? '');
+  if (url === undefined || backendUrl(url) === backendOf(folder)) return backendUrl(backendOf(folder));
+  throw new UsageError(
+    `the project uses a shared backend already, and this only moves states out of .state\n  fix: see ${page('state.md')}`,
+  );
+}

@@ -1,0 +1,158 @@
+/** Sets and removes keys in the text of a YAML file. Comments, layout and all other lines stay as they are. */
+import { isDeepStrictEqual } from 'node:util';
+import { isCollection, isMap, isNode, isPair, isScalar, isSeq, stringify, type Pair, type YAMLMap } from 'yaml';
+import { isRecord, isRecordOrList, ownValue } from '../../core/records';
+import { parseEnvironmentDocument, parseEnvironmentFile } from './environment-file';
+
+/** Keys of mappings and indices of lists. */
+export type Keys = readonly (string | number)[];
+
+/** Returns the value at these keys; undefined if there is none. */
+export function valueAt(value: unknown, keys: Keys): unknown {
+  return keys.reduce<unknown>((at, key) => (isRecordOrList(at) ? ownValue(at, key) : undefined), value);
+}
+
+/**
+ * Sets a key, and creates the mappings above it.
+ * @throws RangeError if that would change anything else, as it does inside of an anchor that is used elsewhere
+ */
+export function withValue(text: string, keys: Keys, value: unknown): string {
+  const { document, value: before } = parseEnvironmentDocument(text);
+  const wanted = changedAt(before, keys, value);
+  const ways = document ? waysToSet(text, document.contents, keys, value) : [appended(text, text.length, 0, wanted)];
+  return firstThatHolds(ways, wanted, `set ${keys.join('.')}`);
+}
+
+/**
+ * Removes a key, and the mappings above it that have no other key.
+ * @throws RangeError if that would change anything else
+ */
+export function withoutKey(text: string, keys: Keys): string {
+  const { document, value: before } = parseEnvironmentDocument(text);
+  if (valueAt(before, keys) === undefined) return text;
+  const above = keys.slice(0, -1);
+  const isOnlyKey = Object.keys(valueAt(before, above) as object).length === 1;
+  if (isOnlyKey && typeof above.at(-1) === 'string') return withoutKey(text, above);
+  const { map, rest } = deepestMap(document?.contents, keys);
+  const pair = rest.length === 1 ? pairIn(map, rest[0]) : undefined;
+  const ways = map && pair ? [removed(text, map, pair)] : [];
+  return firstThatHolds(ways, changedAt(before, keys, undefined), `remove ${keys.join('.')}`);
+}
+
+function firstThatHolds(ways: readonly string[], wanted: unknown, task: string): string {
+  const found = ways.find((way) => {
+    try {
+      // As JSON, because the parser's objects and those of `changedAt` have different prototypes.
+      return isDeepStrictEqual(...([parseEnvironmentFile(way), wanted].map(asJson) as [unknown, unknown]));
+    } catch {
+      return false;
+    }
+  });
+  if (found !== undefined) return found;
+  throw new RangeError(`can't ${task} without changing other values, such as those that share an anchor with it`);
+}
+
+function asJson(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value));
+}
+
+/** Returns a copy with another value at these keys. */
+export function changedAt(at: unknown, [key, ...rest]: Keys, value: unknown): unknown {
+  if (key === undefined) return value;
+  const inner = changedAt(valueAt(at, [key]), rest, value);
+  if (Array.isArray(at)) return at.map((item: unknown, index) => (index === key ? inner : item));
+  return { ...(isRecord(at) && at), [key]: inner };
+}
+
+/** Follows the keys as far as the text has mappings for them. @returns `rest`: the keys from that mapping on */
+function deepestMap(root: unknown, keys: Keys): { map?: YAMLMap; rest: Keys } {
+  let found: { map?: YAMLMap; rest: Keys } = { rest: keys };
+  let node = root;
+  for (const [index, key] of keys.entries()) {
+    if (isMap(node)) found = { map: node, rest: keys.slice(index) };
+    node = isSeq(node) ? node.items[Number(key)] : pairIn(node, key)?.value;
+  }
+  return found;
+}
+
+function pairIn(map: unknown, wanted: string | number | undefined): Pair | undefined {
+  return isMap(map) ? map.items.find(({ key }) => isScalar(key) && String(key.value) === wanted) : undefined;
+}
+
+function waysToSet(text: string, root: unknown, keys: Keys, value: unknown): string[] {
+  const { map, rest } = deepestMap(root, keys);
+  if (!map) return [];
+  const entry = changedAt(undefined, rest, value);
+  const column = columnOf(text, startOf(map.items[0] ?? map));
+  const written = map.flow ? inFlowStyle(entry) : inBlockStyle(text, column, entry);
+  const existing = pairIn(map, rest[0]);
+  if (existing) return [spliced(text, startOf(existing), endOf(text, existing), written)];
+  const [first, last] = [map.items[0], map.items.at(-1)];
+  if (!first || !last) return [spliced(text, startOf(map) + 1, startOf(map) + 1, ` ${written} `)];
+  const end = endOf(text, last);
+  if (map.flow) return [spliced(text, end, end, `, ${written}`)];
+  return [
+    appended(text, endOfLine(text, end), column, entry),
+    // A line break after a multi-line text at the end of the file would become part of that text.
+    spliced(text, startOf(first), startOf(first), `${written}${newlineOf(text)}${' '.repeat(column)}`),
+  ];
+}
+
+/** @param at beginning of a line, or the end of the text */
+function appended(text: string, at: number, column: number, entry: unknown): string {
+  const newline = newlineOf(text);
+  const before = at === 0 || text[at - 1] === '\n' ? '' : newline;
+  return spliced(text, at, at, `${before}${' '.repeat(column)}${inBlockStyle(text, column, entry)}${newline}`);
+}
+
+function removed(text: string, map: YAMLMap, pair: Pair): string {
+  const index = map.items.indexOf(pair);
+  const [previous, next] = [map.items[index - 1], map.items[index + 1]];
+  const [start, end] = [startOf(pair), endOf(text, pair)];
+  const lineStart = start - columnOf(text, start);
+  if (!map.flow && text.slice(lineStart, start).trim() === '') return spliced(text, lineStart, endOfLine(text, end));
+  if (previous) return spliced(text, endOf(text, previous), end);
+  return spliced(text, start, next ? startOf(next) : end, next || map.flow ? '' : '{}');
+}
+
+function inBlockStyle(text: string, column: number, entry: unknown): string {
+  const lines = stringify(entry, { lineWidth: 0, singleQuote: true, blockQuote: false, version: '1.1' }).trimEnd();
+  return lines.replaceAll('\n', `${newlineOf(text)}${' '.repeat(column)}`);
+}
+
+/** Returns JSON without the outer braces, so that a file in JSON stays one. */
+function inFlowStyle(entry: unknown): string {
+  return JSON.stringify(entry, undefined, 1).replaceAll(/\n */g, ' ').slice(2, -2);
+}
+
+function startOf(item: unknown): number {
+  if (isPair(item)) return startOf(item.key);
+  return isNode(item) ? (item.range?.[0] ?? 0) : 0;
+}
+
+/** Returns the end of an item's last value, before the comments and line breaks that follow it. */
+function endOf(text: string, item: unknown): number {
+  if (isPair(item)) return endOf(text, item.value ?? item.key);
+  if (isCollection(item) && !item.flow) return endOf(text, item.items.at(-1));
+  let end = isNode(item) ? (item.range?.[1] ?? 0) : 0;
+  while (/\s/.test(text[end - 1] ?? '')) end--;
+  return end;
+}
+
+/** Returns the offset after the line break that follows `at`. */
+function endOfLine(text: string, at: number): number {
+  const end = text.indexOf('\n', at);
+  return end === -1 ? text.length : end + 1;
+}
+
+function columnOf(text: string, at: number): number {
+  return at === 0 ? 0 : at - text.lastIndexOf('\n', at - 1) - 1;
+}
+
+function newlineOf(text: string): string {
+  return text.includes('\r\n') ? '\r\n' : '\n';
+}
+
+function spliced(text: string, start: number, end: number, inserted = ''): string {
+  return text.slice(0, start) + inserted + text.slice(end);
+}

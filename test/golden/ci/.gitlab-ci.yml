@@ -1,0 +1,56 @@
+# Comments on each merge request what it changes in the swarm: docs/pull-requests.md
+.swarm:
+  image: node:22
+  variables:
+    GIT_DEPTH: '0'
+    PROJECT_FOLDER: "my cluster"
+  before_script:
+    - cd "$PROJECT_FOLDER"
+    - npm ci
+
+swarm review:
+  extends: .swarm
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  interruptible: true
+  script:
+    - |
+      [ -n "${PULUMI_CONFIG_PASSPHRASE:-}${PULUMI_ACCESS_TOKEN:-}" ] || set -- --without-state
+      OUTPUT=review.md npx pulumi-swarm review "$CI_MERGE_REQUEST_DIFF_BASE_SHA" "$@"
+  after_script:
+    - |
+      cd "$PROJECT_FOLDER"
+      cat review.md
+      [ -z "${GITLAB_TOKEN:-}" ] || npx pulumi-swarm comment review.md
+
+# For machines in a private network, add the tag of a runner there.
+.swarm machines:
+  extends: .swarm
+  parallel:
+    matrix:
+      - ENVIRONMENT: ['production']
+  # A running job is never cancelled, as it may be changing managers.
+  resource_group: swarm-$ENVIRONMENT
+
+swarm deploy:
+  extends: .swarm machines
+  stage: deploy
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: manual
+      allow_failure: true
+  environment: $ENVIRONMENT
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      npx pulumi-swarm up "$ENVIRONMENT" --yes
+
+# Runs in a scheduled pipeline, and reports manual changes in one issue.
+swarm drift:
+  extends: .swarm machines
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      npx pulumi-swarm drift "$ENVIRONMENT"

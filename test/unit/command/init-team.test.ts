@@ -1,0 +1,81 @@
+/** What `init` writes for a team; test/matrix/tutorial.test.ts and workflows.test.ts run it. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { parse } from 'yaml';
+import { CI_SYSTEMS, workflowFiles } from '../../../command/init/workflows';
+import { commandInFolder } from '../../support/command';
+import { projectRoot } from '../../support/plugin';
+
+const { run, write, read, said, folder } = commandInFolder();
+const init = (...options: string[]): Promise<unknown> =>
+  run('init', 'home', '--managers', '192.0.2.1', '--user', 'ada', ...options);
+const has = (file: string): boolean => existsSync(path.join(folder(), file));
+
+beforeEach(() => {
+  write('node_modules/pulumi-swarm/package.json', '{}');
+  const others = Object.entries(process.env).filter(([name]) => !name.startsWith('PULUMI_'));
+  jest.replaceProperty(process, 'env', Object.fromEntries(others));
+});
+
+it('--state with a bucket names it in Pulumi.yaml, and makes a private passphrase', async () => {
+  expect(await init('--state', 's3://states?region=eu-central-1')).toBe(0);
+  expect(parse(read('Pulumi.yaml'))).toHaveProperty('backend.url', 's3://states?region=eu-central-1');
+  expect(statSync(path.join(folder(), '.state/passphrase')).mode & 0o077).toBe(0);
+});
+
+it('--state cloud names Pulumi Cloud, and makes no passphrase', async () => {
+  await init('--state', 'cloud');
+  expect([parse(read('Pulumi.yaml')), has('.state')]).toMatchObject([
+    { backend: { url: 'https://api.pulumi.com' } },
+    false,
+  ]);
+});
+
+it.each(['my-bucket', 'postgres://ada:hunter2@db/states'])(
+  '--state %s is refused without being quoted',
+  async (url) => {
+    expect([await init('--state', url), has('Pulumi.yaml')]).toEqual([2, false]);
+    expect(said.join()).not.toContain(url);
+  },
+);
+
+it('--state in an existing project points to state move', async () => {
+  await init();
+  expect([await init('--state', 's3://states'), said.at(-1)]).toEqual([2, expect.stringContaining('state move <url>')]);
+});
+
+it('--ci in an existing project writes only the workflows, at the top of its repository', async () => {
+  await init();
+  execFileSync('git', ['init', '--quiet', '..'], { cwd: folder() });
+  expect(await run('init', '--ci', 'github')).toBe(0);
+  expect(read('../.github/workflows/swarm-review.yml')).toContain('working-directory: "project"');
+  expect([has('../.github/workflows/swarm-deploy.yml'), has('Pulumi.production.yaml')]).toEqual([false, false]);
+  expect(said.at(-1)).toContain('need a shared state');
+});
+
+it('--ci fails if a file with other jobs is in the way, and keeps it', async () => {
+  write('.gitlab-ci.yml', 'mine');
+  expect([await init('--ci', 'gitlab'), read('.gitlab-ci.yml')]).toEqual([1, 'mine']);
+});
+
+it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the linter checks', (system) => {
+  const settings = { folder: 'my cluster', backend: 's3://states', environments: ['production'], usesAws: false };
+  for (const [file, text] of Object.entries(workflowFiles(system, settings))) {
+    const golden = path.join(projectRoot, 'test/golden/ci', path.basename(file));
+    if (process.env.UPDATE_GOLDEN) {
+      mkdirSync(path.dirname(golden), { recursive: true });
+      writeFileSync(golden, text);
+    }
+    expect(text).toBe(readFileSync(golden, 'utf8'));
+  }
+});
+
+it('copies a tarball from outside into the project, and makes npm use the copy', async () => {
+  const uses = (tarball: string): string => JSON.stringify({ dependencies: { 'pulumi-swarm': `file:${tarball}` } });
+  write('../swarm.tgz', 'packed');
+  for (const file of ['package.json', 'package-lock.json']) write(file, uses('../swarm.tgz'));
+  await init();
+  const inside = uses('vendor/swarm.tgz');
+  expect(['vendor/swarm.tgz', 'package.json', 'package-lock.json'].map(read)).toEqual(['packed', inside, inside]);
+});

@@ -1,0 +1,65 @@
+/** Every command line that a message or a page of the manual shows is accepted by the command's parser. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import * as path from 'node:path';
+import type { Command } from 'commander';
+import { createProgram } from '../../../command/main';
+import { separateRemoteCommand } from '../../../command/remote-command';
+import { commandLinesIn, textsIn } from '../../support/printed-commands';
+import { projectRoot } from '../../support/plugin';
+
+const SOURCES = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
+
+function filesOf(...patterns: string[]): [string, string][] {
+  const listed = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...patterns], {
+    cwd: projectRoot,
+  });
+  const files = listed.toString().trim().split('\n');
+  return files.map((file) => [file, readFileSync(path.join(projectRoot, file), 'utf8')]);
+}
+
+/** Returns the parser's objection; undefined if it would run the command. */
+function objection(words: readonly string[], mayBeIncomplete: boolean): string | undefined {
+  const program = createProgram();
+  const silence = (command: Command): void => {
+    command.configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
+    if (command.commands.length === 0 || command.registeredArguments.length > 0) command.action(() => undefined);
+    command.commands.forEach(silence);
+  };
+  silence(program);
+  try {
+    program.parse(separateRemoteCommand(words), { from: 'user' });
+    return undefined;
+  } catch (error) {
+    const { code, exitCode, message } = error as Error & { code?: string; exitCode?: number };
+    const isIncomplete = /missingArgument|MissingArgument|missingMandatory|\.help$/.test(code ?? '');
+    return exitCode === 0 || (mayBeIncomplete && isIncomplete) ? undefined : message;
+  }
+}
+
+function refused(file: string, text: string): string[] {
+  return commandLinesIn(text).flatMap(({ words, isName }) => {
+    const message = objection(words, isName);
+    return message === undefined ? [] : [`${file}: ${words.join(' ')}: ${message}`];
+  });
+}
+
+it('the parser accepts the command lines in all messages', () => {
+  // Workflows are scripts, which test/matrix/workflows.test.ts runs.
+  const sources = filesOf(...SOURCES.map((folder) => `${folder}/*.ts`), ':!command/init/workflows.ts');
+  // That file builds the lines of all subcommands from its parameters; its callers count.
+  const texts = textsIn(sources).filter(({ file }) => file !== 'core/command-line.ts');
+  const lines = texts.flatMap(({ text }) => commandLinesIn(text).map(({ words }) => words.join(' ')));
+  expect(lines).toEqual(
+    expect.arrayContaining(['run x docker swarm leave --force', 'restore x --volume x --node x', 'secret set x x']),
+  );
+  expect(texts.flatMap(({ file, text }) => refused(file, text))).toEqual([]);
+});
+
+it('the parser accepts the command lines in the manual', () => {
+  expect(filesOf('*.md').flatMap(([file, text]) => refused(file, text))).toEqual([]);
+});
+
+it.each(['up home --force', 'secret set home', 'volume move home data'])('the check refuses %s', (line) => {
+  expect(refused('message', `fix: npx pulumi-swarm ${line}`)).toHaveLength(1);
+});
