@@ -1,0 +1,153 @@
+/**
+ * The commands of docs/tutorial.md as they stand, with the packed package, by a user who isn't root, on empty machines with a
+ * sudo login. The lab's registry stands in for Docker Hub, rclone for S3, and a bare repository for GitHub.
+ */
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import * as path from 'node:path';
+import { packGo, provideBaseImages } from '../support/base-images';
+import { LabMachines } from '../support/existing';
+import { Installation } from '../support/installation';
+import { lab, labCache } from '../support/lab';
+import { projectRoot } from '../support/plugin';
+import { exported, Reader, STEPS, type Block } from '../support/tutorial';
+
+// The first run builds Pulumi.
+jest.setTimeout(60 * 60_000);
+
+const [LAB, SUBNET, PASSWORD] = ['tutorial', '10.131.0', 'open sesame'];
+const NUMBERS = [1, 2, 3];
+const S3 = `${SUBNET}.1:9000`;
+
+/** Images of the lab, with the names and tags that they have on Docker Hub. */
+const PUBLIC_IMAGES = { nginx: '1.29-alpine', wordpress: '6-php8.4-apache', mariadb: '11' };
+
+const prepareMachine = (publicKey: string): string => `set -e
+  apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
+  useradd --create-home --shell /bin/bash --groups sudo deploy
+  echo 'deploy:${PASSWORD}' | chpasswd --crypt-method SHA256 --sha-rounds 1000
+  install -d -o deploy /home/deploy/.ssh && echo '${publicKey}' >/home/deploy/.ssh/authorized_keys
+  mkdir -p /etc/systemd/system/docker.service.d
+  printf '%s\\n' [Service] 'Environment="DOCKER_OPTS=--registry-mirror=http://registry.lab:5000 --insecure-registry=registry.lab:5000"' \\
+    >/etc/systemd/system/docker.service.d/mirror.conf`;
+
+const machines = new LabMachines(LAB, SUBNET, '22', 1024);
+const installation = new Installation();
+/** In /tmp, as the user needs access; TMPDIR may be private. */
+const folder = mkdtempSync('/tmp/user-');
+const toolsOf = (script: string): string =>
+  execFileSync(path.join(projectRoot, 'tools', script), { encoding: 'utf8', stdio: 'pipe' }).trim();
+const step = (number: number): Block[] => STEPS[number] ?? [];
+let reader: Reader;
+let s3: ChildProcess;
+
+function publishImages(): void {
+  const repositories = path.join(labCache, 'labs', LAB, 'registry/storage/docker/registry/v2/repositories');
+  for (const [name, tag] of Object.entries(PUBLIC_IMAGES)) {
+    const copy = path.join(repositories, 'library', name);
+    cpSync(path.join(repositories, 'swarm', name), copy, { recursive: true });
+    cpSync(path.join(copy, '_manifests/tags/1'), path.join(copy, '_manifests/tags', tag), { recursive: true });
+  }
+}
+
+beforeAll(async () => {
+  reader = new Reader(folder, toolsOf('newest-versions'), LAB);
+  await lab(['prepare'], {});
+  await machines.start();
+  publishImages();
+  for (const bucket of ['backups', 'state']) mkdirSync(path.join(folder, 's3', bucket), { recursive: true });
+  const serve = ['serve', 's3', '--addr', S3, '--auth-key', 'dummy,dummy-secret', path.join(folder, 's3')];
+  const rclone = path.join(toolsOf('backup-programs'), 'new/bin/rclone');
+  s3 = spawn('nsenter', [`--net=/run/netns/lab-${LAB}`, rclone, ...serve], { stdio: 'ignore' });
+  const [{ file }] = await Promise.all([installation.pack(), machines.boot(...NUMBERS)]);
+  const known = NUMBERS.map((number) => `${machines.get(number).address} ${machines.get(number).hostKey}`);
+  await reader.run(
+    `ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519 && cat >~/.ssh/known_hosts
+    git config --global user.name Bob && git config --global user.email bob@localhost
+    git init --quiet --bare --initial-branch main ~/origin.git`,
+    `${known.join('\n')}\n`,
+  );
+  cpSync(file, path.join(reader.home, 'pulumi-swarm.tgz'));
+  const publicKey = readFileSync(path.join(reader.home, '.ssh/id_ed25519.pub'), 'utf8').trim();
+  await Promise.all(NUMBERS.map((number) => machines.run(number, prepareMachine(publicKey))));
+  const values = {
+    PACKAGE: path.join(reader.home, 'pulumi-swarm.tgz'),
+    ...Object.fromEntries(NUMBERS.map((number) => [`SERVER${number}`, machines.get(number).address])),
+    LOGIN: 'deploy',
+    BACKUPS: `s3:http://${S3}/backups`,
+    STATE: `s3://state?endpoint=http://${S3}&s3ForcePathStyle=true&region=us-east-1`,
+    REPOSITORY: path.join(reader.home, 'origin.git'),
+    AWS_ACCESS_KEY_ID: 'dummy',
+    AWS_SECRET_ACCESS_KEY: 'dummy-secret',
+  };
+  expect(step(0)[0]?.text.match(/\b[A-Z][A-Z_\d]+(?==)/g)).toEqual(Object.keys(values));
+  reader.values = exported({ ...values, AWS_EC2_METADATA_DISABLED: 'true', npm_config_audit: 'false' });
+});
+
+afterAll(async () => {
+  s3.kill();
+  await machines.end();
+  installation.remove();
+  rmSync(folder, { recursive: true });
+});
+
+it('step 1 makes a swarm of three managers that serves the example', async () => {
+  expect(await reader.follow(step(1), PASSWORD)).toMatch(/Environment production: 3 nodes, 1 service[^]*<html/i);
+});
+
+it('step 2 runs WordPress, whose database has the generated password', async () => {
+  expect(await reader.follow(step(2))).toMatch(/WordPress &rsaquo; Installation[^]*healthy[^]*\bibdata1\b/);
+});
+
+it('step 3 makes a verified backup, and leaves no secret in the file', async () => {
+  const printed = await reader.follow(step(3));
+  expect(printed).toMatch(/wordpress_database.*restored and compared[^]*\n[\da-f]{48}\n$/);
+  const file = readFileSync(path.join(reader.place, 'Pulumi.production.yaml'), 'utf8');
+  for (const secret of [PASSWORD, 'dummy', printed.slice(-49, -1)]) expect(file).not.toContain(secret);
+});
+
+it('step 4 shows the visualizer through a tunnel, and at no node', async () => {
+  const go = await packGo('amd64');
+  await Promise.all(NUMBERS.map((number) => provideBaseImages(machines, number, go)));
+  await reader.follow(step(4).slice(0, -1));
+  const tunnel = reader.start(step(4).at(-1)?.text ?? '');
+  try {
+    const get = 'curl --silent --fail --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:8080';
+    expect(await reader.run(`${get}/ && ${get}/alarms`)).toMatch(/<html[^]*\nok\n$/);
+    await expect(reader.run('curl --silent --max-time 5 "http://$SERVER1:8080/"')).rejects.toThrow('exit status 7');
+  } finally {
+    process.kill(-Number(tunnel.pid), 'SIGINT');
+    await once(tunnel, 'close');
+  }
+});
+
+it('before step 5, another checkout says where the state is, and makes neither state nor passphrase', async () => {
+  const copy = 'mkdir ~/early && cp Pulumi.* index.js package.json ~/early && ln -s "$PWD/node_modules" ~/early/';
+  await expect(reader.run(`${copy} && cd ~/early && npx pulumi-swarm up`)).rejects.toThrow(
+    /the state of production is not in this checkout.*\n.*npx pulumi-swarm state move/,
+  );
+  expect(existsSync(path.join(reader.home, 'early/.state'))).toBe(false);
+});
+
+it('step 5 moves the state to S3, and a second checkout works with it', async () => {
+  await reader.follow(step(5).slice(0, 1));
+  // A teammate has neither the first user's host keys and tarball, nor the same umask.
+  await reader.run(': >~/.ssh/known_hosts && rm "$PACKAGE"');
+  reader.values += '\numask 002';
+  await reader.follow(step(5).slice(1, 2));
+  await expect(reader.run('npx pulumi-swarm status')).rejects.toThrow(
+    'passphrase of production is not in this checkout',
+  );
+  expect(await reader.follow(step(5).slice(2))).toContain('healthy');
+  await reader.run('npx pulumi-swarm preview -- --expect-no-changes');
+});
+
+it('step 6 reviews a change, deploys it from the second checkout, and finds no drift', async () => {
+  expect(await reader.follow(step(6))).toMatch(/replicas: 2 => 3[^]*production: nothing was changed by hand/);
+  expect(await machines.services(1)).toContain('web_web 3/3');
+});
+
+it('the page has no further step', () => {
+  expect(STEPS).toHaveLength(7);
+});
