@@ -15,6 +15,7 @@ import { type EngineChange } from './engine-change';
 import { lostMemberError, foreignMemberError } from './membership-errors';
 import { restoreManagers } from './restore-managers';
 import { type RollingUpdate } from './rolling-update';
+import { isStuck, restartStuckEngine } from './stuck';
 
 /** A machine's node in the swarm. */
 interface Membership {
@@ -132,7 +133,11 @@ export class EngineUpdater {
       return readUnlockKey({ api, swarm }, context);
     });
     await change.change();
-    const isBack = await this.isBack(change, nodeId, key, context);
+    let isBack = await this.isBack(change, nodeId, key, context);
+    if (isBack && (await isStuck(onManager, nodeId, machine.name, limits.readySeconds, context))) {
+      await restartStuckEngine(await this.access.connect(machine, context), limits.engineSeconds, context);
+      isBack = await this.isBack(change, nodeId, key, context);
+    }
     if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
     if (isBack) await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
   }

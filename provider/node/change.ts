@@ -4,7 +4,7 @@ import { StepError } from '../../core/errors';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { missingManagers, planUpdate } from '../../core/swarm/membership/plan';
 import { waitForEngine } from '../engine/wait-for-engine';
-import { applyDaemonFile } from '../engine/daemon';
+import { restartStuckEngine, STUCK_AFTER } from '../engine/stuck';
 import { type Existing, type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type ConnectedMachine } from '../shared/access';
 import { identityDiff } from '../shared/inputs';
@@ -91,7 +91,7 @@ async function isStillMember(
   const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
   const isReadyWithin = (seconds: number): Promise<unknown> =>
     waitReady(onManager, nodeId, inputs.name, context, seconds);
-  await isReadyWithin(readySeconds / 3).catch(async () => {
+  await isReadyWithin(readySeconds * STUCK_AFTER).catch(async () => {
     context.signal.throwIfAborted();
     await restartIfStuck(access, machine, nodeId, inputs, context);
     await isReadyWithin(readySeconds);
@@ -102,7 +102,7 @@ async function isStillMember(
 /** Restarts the engine of a node that answers but is Down in the swarm. Managers are restarted one at a time. */
 async function restartIfStuck(
   access: Access,
-  { name, ssh }: ConnectedMachine,
+  machine: ConnectedMachine,
   nodeId: string,
   inputs: NodeInputs,
   context: OperationContext,
@@ -110,8 +110,7 @@ async function restartIfStuck(
   const { engineSeconds } = withDefaultLimits(inputs.limits);
   const restart = async (): Promise<void> => {
     if (!mayRestart(await listManagersAndNode(access, nodeId, inputs, context), nodeId)) return;
-    context.warn(`${name}: the engine answers, but the node is Down in the swarm: restarting Docker`);
-    await applyDaemonFile(ssh, 'restart', undefined, engineSeconds, context);
+    await restartStuckEngine(machine, engineSeconds, context);
     await waitForEngine(access, inputs, engineSeconds, context);
   };
   await (inputs.role === 'manager' ? changeManagersAlone(access, inputs, context, restart) : restart());

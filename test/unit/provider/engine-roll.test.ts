@@ -18,6 +18,17 @@ describe('a change of an engine', () => {
     expect(swarm.specOf('node2').Labels).toEqual({});
   });
 
+  it('restarts Docker once more if the node stays Down although its engine is back', async () => {
+    const swarm = new FakeSwarm([manager('node1'), worker('node2')], 'node1', 'node2');
+    const change = (): Promise<void> => {
+      swarm.setState('node2', 'down');
+      return Promise.resolve();
+    };
+    await swarm.change('node2', { change }, { readySeconds: 1 });
+    expect(swarm.steps).toEqual(['prepare', 'node2 drain', 'node2 restarted', 'node2 active']);
+    expect(swarm.warnings).toEqual([expect.stringContaining('the node is Down in the swarm')]);
+  });
+
   it('is simply made where the engine is in no swarm', async () => {
     const swarm = new FakeSwarm([manager('node1')]);
     swarm.state = 'inactive';

@@ -73,6 +73,10 @@ export class FakeSwarm {
     if (settled.status === 'rejected') throw settled.reason;
   }
 
+  setState(name: string, state: ApiNode['Status']['State']): void {
+    this.find(`id-${name}`).Status.State = state;
+  }
+
   specOf(name: string): NodeSpec {
     return this.find(`id-${name}`).Spec;
   }
@@ -100,7 +104,13 @@ export class FakeSwarm {
   }
 
   private connect({ name }: { name: string }): Promise<unknown> {
-    return Promise.resolve({ name, api: this.api(`id-${name}`) });
+    // The only command is a restart of Docker, after which the node registers again.
+    const exec = () => {
+      this.steps.push(`${name} restarted`);
+      this.setState(name, 'ready');
+      return Promise.resolve({ code: 0 });
+    };
+    return Promise.resolve({ name, api: this.api(`id-${name}`), ssh: { exec } });
   }
 
   private api(own: string): EngineApi {
