@@ -7,8 +7,7 @@
 # closed; nothing is changed until all are open.
 #
 # Nobody logs in as root: a user of their own becomes root by sudo. Where sudo asks for a password, give it by
-#   eval "$(make env)"
-#   pulumi config set --stack production --secret --path 'swarm:environment.ssh.sudoPassword'
+#   npx pulumi-swarm secret set production ssh.sudoPassword
 #
 # Each machine has one address, so it need not be said here: it is chosen on the machine, and fixed from then on.
 config:

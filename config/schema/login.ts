@@ -27,7 +27,7 @@ const login = (shared: Before = '') => ({
     .meta({
       description:
         'The private key itself, in OpenSSH or PEM format, in place of `privateKeyFile`. Encrypt it with ' +
-        `\`pulumi config set --secret --path\`. Default: ${shared}none.`,
+        `\`pulumi-swarm secret set\`. Default: ${shared}none.`,
     }),
   privateKeyPassword: input(text)
     .optional()
@@ -48,7 +48,7 @@ const privileges = (shared: Before = '') => ({
     .optional()
     .meta({
       description:
-        'Password that sudo asks for. Encrypt it with `pulumi config set --secret --path`. ' +
+        'Password that sudo asks for. Encrypt it with `pulumi-swarm secret set`. ' +
         (shared && 'For a node with its own `user`, the one under `ssh` is not used. ') +
         `Default: ${shared}sudo asks for none (NOPASSWD).`,
     }),

@@ -15,7 +15,7 @@ const registry = z.strictObject({
     .optional()
     .meta({
       description:
-        'Password or access token. Encrypt it with `pulumi config set --secret --path`. Only stacks with images from this ' +
+        'Password or access token. Encrypt it with `pulumi-swarm secret set`. Only stacks with images from this ' +
         'registry get it.',
     }),
   certificateAuthority: text.optional().meta({

@@ -29,15 +29,9 @@ the YAML language server, \`init\` makes this the first line of the file:
 
 ## Secrets
 
-Passwords and other secrets are stored encrypted. This command asks for the value and writes it to the file as \`secure: …\`:
-
-\`\`\`
-eval "$(npx pulumi-swarm env)"
-pulumi config set --stack <name> --secret --path 'swarm:environment.ssh.password'
-\`\`\`
-
-Before the first run of an environment, it also asks whether to create the stack: press Enter. In a script, run
-\`pulumi stack init <name>\` first.
+Passwords, keys, and the secrets and variables of stacks can stand in the file encrypted, as \`secure: …\`.
+[\`pulumi-swarm secret set\`](package.md#secrets) writes them; with plain Pulumi, that is
+\`pulumi config set --secret --path 'swarm:environment.ssh.password'\`.
 `;
 
 /** Returns the text of each generated file, by path. */

@@ -1,4 +1,4 @@
-/** The compose files that add alarm receivers to the stack `home`. */
+/** The compose files that add alarm receivers to the visualizer. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
@@ -7,11 +7,11 @@ import { loadComposeFiles } from '../../../core/swarm/compose/files';
 import { parseCompose } from '../../../core/swarm/compose/parse';
 
 interface Example {
-  stacks: { home: { compose: string[]; variables: Record<string, string> } };
+  stacks: { visualizer: { compose: string[]; variables: Record<string, string> } };
 }
 
 const guide = fs.readFileSync(path.resolve('stacks/home/visualizer/README.md'), 'utf8');
-const { home } = (parse(/```yaml\n([^]*?)```/.exec(guide)?.[1] ?? '') as Example).stacks;
+const { visualizer: example } = (parse(/```yaml\n([^]*?)```/.exec(guide)?.[1] ?? '') as Example).stacks;
 const nodes = 'stacks/home/alarms/nodes.yaml';
 const IMAGES = { HTTPD_IMAGE: 'httpd:1', VISUALIZER_IMAGE: 'visualizer:1' };
 
@@ -25,7 +25,9 @@ function visualizerOf(compose: string[], variables: Record<string, string> = {})
 }
 
 it('all receivers are configured by the example in the README', () => {
-  const { service, secrets } = visualizerOf(home.compose, home.variables);
+  // `add` copies the receivers from the stack home.
+  const compose = example.compose.map((file) => file.replace('visualizer/alarms', 'home/alarms'));
+  const { service, secrets } = visualizerOf(compose, example.variables);
   expect(secrets).toEqual(['ntfy-url', 'smtp-password', 'webhook-url']);
   expect(service?.secrets.map(({ target }) => target)).toEqual(secrets);
   expect(service?.environment).toMatchObject({

@@ -31,26 +31,26 @@ async function environmentOf(example: object, names = ['node1', 'node2']): Promi
   return result;
 }
 
-it('the example of the guide to stacks is one that can be used as it is', async () => {
+it('the first example of stacks.md is a valid environment with its overrides and port', async () => {
   const { stacks, nodes } = await environmentOf(exampleOf('# Stacks'));
   expect(stacks).toMatchObject([
-    { name: 'home', compose: 'stacks/home', overrides: { httpd: { replicas: 5 } }, serviceImages: {} },
+    { name: 'web', compose: 'stacks/web', overrides: { web: { replicas: 5 } }, serviceImages: {} },
   ]);
-  expect(nodes[0]?.machine).toMatchObject({ ports: [80, 8080] });
+  expect(nodes[0]?.machine).toMatchObject({ ports: [80] });
 });
 
-it('so is that of the stacks that ship', async () => {
-  const { stacks, nodes } = await environmentOf(exampleOf('## Stacks that ship'));
+it('the example of stacks/README.md is a valid environment with three stacks', async () => {
+  const { stacks, nodes } = await environmentOf(exampleOf('## On the lab', '../stacks/README.md'));
   expect(stacks.map(({ name }) => name)).toEqual(['dataapp', 'infinite', 'redis']);
   expect(nodes[0]?.machine).toMatchObject({ ports: [4000] });
 });
 
-it('so is that of tags that are looked up again', async () => {
+it('the example of pull in deployments.md is a valid environment', async () => {
   const { stacks } = await environmentOf(exampleOf('## Update images', 'deployments.md'));
   expect(stacks).toMatchObject([{ name: 'dataapp', pull: '2026-11-21' }]);
 });
 
-it('so is that of WordPress, on boards', async () => {
+it('the example of wordpress.md is a valid environment with two images and two stacks', async () => {
   const example = changedAt(exampleOf('# WordPress', 'wordpress.md'), ['stacks', 'wordpress', 'secrets'], {
     'db-password': 'x',
   });
