@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Option, type Command } from 'commander';
-import { PACKAGE, subcommandLine } from '../../core/command-line';
+import { commandLine, PACKAGE, subcommandLine } from '../../core/command-line';
 import { requireBytes } from '../../core/read-text';
 import { configuredUsers, hasOpenSsh } from '../local-ssh';
 import { writeAndList } from '../new-files';
@@ -165,7 +165,8 @@ function packageIn(folder: string): string {
   }
   if (found === folder) {
     throw new UsageError(
-      'this folder is a clone of the repository, which is already a project\n  fix: write Pulumi.<name>.yaml, then run: make up ENV=<name>',
+      'this folder is a clone of the repository, which is already a project\n' +
+        `  fix: write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
     );
   }
   const usual = path.join('node_modules', PACKAGE);

@@ -1,0 +1,80 @@
+/** The manual and the messages are for users of the npm package, who have no Makefile. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import * as path from 'node:path';
+
+const root = path.join(__dirname, '../..');
+const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
+const tracked = (...patterns: string[]): string[] =>
+  execFileSync('git', ['ls-files', ...patterns], { cwd: root, encoding: 'utf8' })
+    .trimEnd()
+    .split('\n');
+
+/** Pages for those who have a clone. */
+const FOR_CLONES = /^((lab|setup|stacks|tools|test\/released)\/)?README\.md$|^docs\/development\.md$/;
+const PRODUCT = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
+const pages = tracked('*.md', ':!test/golden');
+
+/** Matches a target of the Makefile, or one of its variables as it is given to `make`. */
+function makePattern(): RegExp {
+  const makefile = read('Makefile');
+  const targets = /^\.PHONY: (.*)/m.exec(makefile)?.[1]?.split(' ') ?? [];
+  const variables = [...makefile.matchAll(/^([A-Z]+) =/gm)].map(([, name = '']) => name);
+  return new RegExp(`\\bmake (${targets.join('|')})\\b|\`make\`|(?<![\\w$-])(${variables.join('|')})=`);
+}
+
+/** Returns the anchors that GitHub gives to the headings of a page. */
+function anchorsOf(page: string): string[] {
+  const headings = read(page)
+    .replaceAll(/^```[^]*?^```/gm, '')
+    .matchAll(/^#+ (.*)/gm);
+  return [...headings].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+describe('`make`, which only a clone has,', () => {
+  const make = makePattern();
+
+  it.each([
+    ['run `make up` again', true],
+    ['scripts agree with `YES=1`', true],
+    ['make sure that SWARM_DEBUG=1 is set', false],
+  ])('is looked for in %j with the result %s', (text, isFound) => {
+    expect(make.test(text)).toBe(isFound);
+  });
+
+  it('is named on no page for users, nor in the schema for editors', () => {
+    const files = [...pages.filter((page) => !FOR_CLONES.test(page)), 'docs/environment.schema.json'];
+    const lines = files.flatMap((file) =>
+      read(file)
+        .split('\n')
+        .map((line) => `${file}: ${line}`),
+    );
+    expect(lines.filter((line) => make.test(line))).toEqual([]);
+  });
+
+  it('is named in no message, except where isPackaged() chooses another text for the package', () => {
+    const statements = tracked(...PRODUCT.map((folder) => `${folder}/*.ts`)).flatMap((file) =>
+      read(file)
+        .replaceAll(/^\s*(\/\*\*[^]*?\*\/|\/\/.*)/gm, '')
+        .split(';\n')
+        .map((statement) => `${file}: ${statement.trim()}`),
+    );
+    expect(statements.filter((statement) => make.test(statement) && !statement.includes('isPackaged()'))).toEqual([]);
+  });
+});
+
+it('every link between pages leads to a file, and to a heading that it has', () => {
+  const broken = pages.flatMap((page) =>
+    [...read(page).matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].flatMap(([link, file, anchor]) => {
+      const target = file ? path.join(path.dirname(page), file) : page;
+      const isThere = existsSync(path.join(root, target)) && (!anchor || anchorsOf(target).includes(anchor));
+      return isThere ? [] : [`${page}: ${link}`];
+    }),
+  );
+  expect(broken).toEqual([]);
+});
