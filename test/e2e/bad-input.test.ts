@@ -16,7 +16,7 @@ describe('before anything exists', () => {
     environment.forget();
   });
 
-  it('previews what would be made, without a machine to ask', async () => {
+  it('previews what would be created, without contact to a machine', async () => {
     const outcome = succeed(await environment.preview());
     expect(outcome.changes.create).toBeGreaterThan(30);
     expect(await lab(['status'], LAB)).not.toContain('node1');

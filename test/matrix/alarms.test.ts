@@ -60,7 +60,7 @@ describe('a swarm whose nodes report on themselves', () => {
     environment.forget();
   });
 
-  it('has numbers of each node for Prometheus, and no alarm', async () => {
+  it('has metrics of each node for Prometheus, and no alarm', async () => {
     const metrics = (): Promise<string> => fetchText(`http://${machines.get(1).forward}:8080/metrics`);
     expect(await until(/disk_free_bytes\{node="node1"[^]*disk_free_bytes\{node="node2"/, metrics)).toEqual([]);
     const text = await metrics();
@@ -72,7 +72,7 @@ describe('a swarm whose nodes report on themselves', () => {
     expect(await alarms()).toBe('ok\n');
   });
 
-  it('tells of a full disk and a failed backup, and when there is room again', async () => {
+  it('raises alarms for a full disk and a failed backup, and reports when the disk has room again', async () => {
     const filler = '$(($(df --output=avail --block-size=1 / | tail -n 1) * 19 / 20)) /filler';
     await machines.run(2, `fallocate --length ${filler}; systemctl start swarm-backup || true`);
     expect(await until(/node node2: the disk at \/ is nearly full: /, alarms)).toEqual([]);

@@ -61,13 +61,13 @@ async function expectCloudInitToHaveWorked(): Promise<void> {
   for (const { name } of NODES) expect(text).toContain(`swarm ${name} docker status: done`);
 }
 
-it('comes up with the pinned host keys, installs Docker without package lists, and answers', async () => {
+it('a swarm on AWS with real cloud-init comes up with the pinned host keys, installs Docker without package lists, and answers', async () => {
   await environment.command('up');
   await expectAnswersAtPublicAddresses();
   await expectCloudInitToHaveWorked();
 });
 
-it('answers at the new addresses after off and on, with the same keys and names', async () => {
+it('a swarm on AWS answers at the new addresses after off and on, with the same keys and names', async () => {
   const before = environment.account.instance('worker1').publicAddress;
   await environment.command('off');
   await environment.command('on');
@@ -76,7 +76,7 @@ it('answers at the new addresses after off and on, with the same keys and names'
   await expectCloudInitToHaveWorked();
 });
 
-it('leaves nothing in the account after down', async () => {
+it('down leaves nothing in the AWS account', async () => {
   await environment.command('down');
   expect(await environment.account.inventory()).toEqual(emptyAccount);
 });

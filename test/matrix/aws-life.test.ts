@@ -57,14 +57,14 @@ async function balancedInstances(): Promise<string[][]> {
   );
 }
 
-it('refuses the example in sshFrom, and creates nothing', async () => {
+it('up refuses the example in sshFrom, and creates nothing', async () => {
   environment.configure(shippedSettings('203.0.113.7'));
   const { status, text, calls } = await environment.attempt(['setup/command', 'up', environment.name]);
   expect(text).toContain('machines.sshFrom: 203.0.113.7/32 is an example');
   expect([status === 0, calls]).toEqual([false, []]);
 });
 
-it('creates five instances that form a swarm and run the stack', async () => {
+it('up creates five instances that form a swarm and run the stack', async () => {
   environment.configure(shipped);
   const { text } = await environment.command('up');
   expectSwarmOf(NAMES);
@@ -72,12 +72,12 @@ it('creates five instances that form a swarm and run the stack', async () => {
   expect(text).toContain(`http://${environment.account.instance('worker2').publicAddress}/`);
 });
 
-it('changes nothing in a second run, also after a refresh', async () => {
+it('a second up changes nothing, also after a refresh', async () => {
   const { changes, calls } = await environment.command('up', '--refresh');
   expect({ changes, calls }).toEqual({ changes: [], calls: [] });
 });
 
-it('adds a load balancer, shared files and a worker with a newer image, and keeps the other instances', async () => {
+it('up adds a load balancer, shared files and a worker with a newer image, and keeps the other instances', async () => {
   const before = ids();
   const newerImage = await environment.account.publishImage();
   environment.configure({ ...grown, nodes: [...shipped.nodes, { name: 'worker3', role: 'worker' }] });
@@ -89,7 +89,7 @@ it('adds a load balancer, shared files and a worker with a newer image, and keep
   expect(machine('manager1').settings['nfs.mounts']).toMatch(/fs-\w+\.efs\..*\/mnt\/share/);
 });
 
-it('takes a worker out of the load balancer, then out of the swarm, and then terminates it', async () => {
+it('up takes a removed worker out of the load balancer, then out of the swarm, and then terminates it', async () => {
   const { membership } = machine('worker3');
   const seen: string[] = [];
   environment.account.onCall = (call) => {
@@ -108,7 +108,7 @@ it('takes a worker out of the load balancer, then out of the swarm, and then ter
 });
 
 it.each(['worker2', 'manager1'])(
-  'replaces the terminated %s by a machine that is set up like the others',
+  'up replaces the terminated %s by a machine that is set up like the others',
   async (name) => {
     await environment.account.call('ec2', 'terminate_instances', {
       InstanceIds: [environment.account.instance(name).id],
@@ -123,7 +123,7 @@ it.each(['worker2', 'manager1'])(
   },
 );
 
-it('goes on without a stopped manager and says that it is stopped; on brings it back', async () => {
+it('up continues without a stopped manager and says that it is stopped; on brings it back', async () => {
   const { id } = environment.account.instance('manager1');
   await environment.account.call('ec2', 'stop_instances', { InstanceIds: [id] });
   const nodes = grown.nodes.map((node) => (node.name === 'worker1' ? { ...node, labels: { zone: 'x' } } : node));
@@ -137,7 +137,7 @@ it('goes on without a stopped manager and says that it is stopped; on brings it 
   expectSwarmOf(NAMES);
 });
 
-it('switches off and at once on again, with the same instances at other addresses', async () => {
+it('off and at once on keep the same instances, at other addresses', async () => {
   const before = environment.account.existing;
   const joins = simulation.record.of('join');
   await environment.command('off');
@@ -150,7 +150,7 @@ it('switches off and at once on again, with the same instances at other addresse
   expect(text).toContain(`ssh://swarm@${environment.account.instance('manager1').publicAddress}`);
 });
 
-it('leaves nothing in the account after down', async () => {
+it('down leaves nothing in the AWS account', async () => {
   await environment.command('down');
   expect(await environment.account.inventory()).toEqual(emptyAccount);
 });

@@ -42,7 +42,7 @@ beforeAll(async () => {
 });
 afterAll(() => environment.close());
 
-it('opens with nothing changed in the account, on the machines or in the swarm', async () => {
+it('a released state on AWS opens with nothing changed in the account, on the machines or in the swarm', async () => {
   const done = (): unknown =>
     structuredClone([simulation.record.steps, simulation.machines.map((one) => one.partsSetUp)]);
   const before = done();
@@ -55,7 +55,7 @@ it('opens with nothing changed in the account, on the machines or in the swarm',
   expect(done()).toEqual(before);
 });
 
-it('is deleted with all instances stopped, without waiting for a manager', async () => {
+it('a released state on AWS is deleted with all instances stopped, without waiting for a manager', async () => {
   const InstanceIds = environment.account.existing.map(({ id }) => id);
   await environment.account.call('ec2', 'stop_instances', { InstanceIds });
   const { text } = await environment.command('down');

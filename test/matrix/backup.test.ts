@@ -70,7 +70,7 @@ describe('a swarm that is backed up and lost', () => {
     environment.forget();
   });
 
-  it('saves what the database has, the state of the swarm and the project, and proves it on other nodes', async () => {
+  it('saves the database, the state of the swarm and the project, and verifies them on other nodes', async () => {
     const page = '$(docker ps -qf name=shop_page | head -n 1)';
     const set = `docker exec ${page} sh -c 'printf "SET greeting hello\\r\\nQUIT\\r\\n" | nc database 6379'`;
     const node = (await on('node1', "docker service ps -f desired-state=running --format '{{.Node}}' shop_page")).split(
@@ -108,7 +108,7 @@ describe('a swarm that is backed up and lost', () => {
     expect(text).toMatch(/^node4 +volume shop_data: failed: the storage has \d+ MB free, but 50 MB are needed/m);
   });
 
-  it('is there again on other machines, with its data', async () => {
+  it('is restored on other machines, with its data', async () => {
     await Promise.all(NAMES.map((name, index) => lab(['machine', 'down'], settings(name, 11 + index))));
     shell.renew();
     machines = await boot(31);
@@ -131,7 +131,7 @@ describe('a swarm that is backed up and lost', () => {
     expect(succeed(await environment.up({ refresh: true })).changes).toEqual({ same: expect.any(Number) as number });
   });
 
-  it('gives back what was made by hand, by the steps of the manual', async () => {
+  it('gives access to objects that were made by hand, by the steps of the manual', async () => {
     const manual = readFileSync(path.join(projectRoot, 'docs/backups.md'), 'utf8');
     const [, steps = ''] = /## Services made by hand[^]*?```\n([^]*?)```/.exec(manual) ?? [];
     await on('node5', `set -e\n${steps.replace('<address>', `${LAB.LAB_SUBNET}.35`)}`);

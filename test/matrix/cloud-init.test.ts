@@ -12,20 +12,20 @@ describeWithVirtualBox('cloud-init', (computer) => {
   };
   const keyPair = async () => (await new KeyPairResource().create({ comment: 'node1' })).outputs;
 
-  it('takes what a machine on AWS boots with', async () => {
+  it('accepts the user data of a machine on AWS', async () => {
     expect(check(aws.userData(await keyPair()))).toContain('Valid schema');
   });
 
-  it.each(['root', 'ada'])('takes what a machine on VirtualBox boots with that lets %s in', async (user) => {
+  it.each(['root', 'ada'])('accepts the user data of a machine on VirtualBox with the login %s', async (user) => {
     const [hostKey, { publicKey: loginKey }] = [await keyPair(), await keyPair()];
     expect(check(virtualbox.userData({ user, loginKey, hostKey }))).toContain('Valid schema');
   });
 
-  it('takes the network of a machine on VirtualBox', () => {
+  it('accepts the network settings of a machine on VirtualBox', () => {
     expect(check(virtualbox.networkConfig('192.168.56.11'), 'network-config')).toContain('Valid schema');
   });
 
-  it('would refuse a word that it does not know', async () => {
+  it('refuses an unknown key, so that the other checks mean something', async () => {
     const misspelt = aws.userData(await keyPair()).replace('ssh_deletekeys', 'ssh_delete_keys');
     expect(() => check(misspelt)).toThrow(/ssh_delete_keys/);
   });

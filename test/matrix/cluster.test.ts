@@ -115,7 +115,7 @@ describe('the swarm of an environment', () => {
     expect(await environment.outputs()).toMatchObject({ access: { unlockKey: key } });
   });
 
-  it('takes other settings in place, with new join tokens and a new unlock key where that is asked for', async () => {
+  it('changes its settings in place, with new join tokens and a new unlock key on request', async () => {
     const before = await secrets();
     change({ certificateExpiryHours: 8760, taskHistoryLimit: 0, rotateJoinTokens: '2026-11', rotateUnlockKey: '1' });
     const preview = succeed(await environment.preview());
@@ -163,7 +163,7 @@ describe('the swarm of an environment', () => {
     expect(await one(1, "docker node ls --format '{{.Availability}}' | sort -u")).toBe('Active');
   });
 
-  it('is given back by `make up` the one manager that was stopped', async () => {
+  it('gets its one stopped manager back by `make up`', async () => {
     await one(3, 'systemctl start docker');
     expect(await states()).toEqual(['active', 'active', 'locked']);
     environment.configure(config());
@@ -193,7 +193,7 @@ describe('the swarm of an environment', () => {
     expect(await members()).toEqual(ALL);
   });
 
-  it('ends with its environment', async () => {
+  it('ends when its environment is deleted', async () => {
     succeed(await environment.destroy());
     expect(await states()).toEqual(['inactive', 'inactive', 'inactive']);
   });

@@ -105,17 +105,17 @@ describe('what docker compose reads', () => {
     expect(ours).toEqual(theirs);
   };
 
-  it('is what has been recorded', () => {
+  it('equals the recorded answers', () => {
     const verdicts = mapValues(APPLICATIONS, (one) => askDockerCompose(program, one));
     if (process.env.UPDATE_GOLDEN) recordVerdicts(verdicts);
     expect(verdicts).toEqual(recordedVerdicts());
   });
 
-  it('is what we read of random applications', () => {
+  it('equals what we read, for random applications', () => {
     fc.assert(fc.property(application, compare), { seed: 1, numRuns: 150, endOnFailure: true });
   });
 
-  it('is what we read of random .env files', () => {
+  it('equals what we read, for random .env files', () => {
     fc.assert(
       fc.property(
         dotenv.map((lines) => showing(lines.join(''))),

@@ -166,7 +166,7 @@ describe('a new swarm with Docker 29', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('is taken apart', async () => {
+  it('is removed by a destroy', async () => {
     succeed(await environment.destroy());
     expect(await onBoth("docker info --format '{{.Swarm.LocalNodeState}}'")).toEqual(['inactive', 'inactive']);
   });

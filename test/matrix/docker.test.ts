@@ -55,7 +55,7 @@ describe('a swarm with a private registry and a repository of its own', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('says which registry wants a login, and where to give it', async () => {
+  it('says which registry needs a login, and where to set it', async () => {
     const { succeeded, text } = await environment.up();
     expect(succeeded).toBe(false);
     expect(text).toMatch(
@@ -63,7 +63,7 @@ describe('a swarm with a private registry and a repository of its own', () => {
     );
   });
 
-  it('pulls once the login is given, and leaves it nowhere', async () => {
+  it('pulls once the login is set, and stores it on no node', async () => {
     await configure();
     const { text } = succeed(await environment.up());
     expect(await fetchText(`http://127.${SUBNET.slice(3)}.11:8080/`)).toContain('<html');
@@ -107,7 +107,7 @@ describe('a swarm with a private registry and a repository of its own', () => {
     expect(await fetchText(`http://127.${SUBNET.slice(3)}.11:8080/`)).toContain('<html');
   });
 
-  it('sees when somebody lets the version go, and holds it again; nothing else changes when run again', async () => {
+  it('finds a released hold of the version and sets it again; another run changes nothing', async () => {
     expect(succeed(await environment.preview()).operations).toEqual([]);
     await on('apt-mark unhold docker-ce');
     const { operations, text } = succeed(await environment.up({ refresh: true }));
@@ -116,13 +116,13 @@ describe('a swarm with a private registry and a repository of its own', () => {
     expect(await on('apt-mark showhold')).toContain('docker-ce');
   });
 
-  it('lets the packages go once the version is taken out of the file', async () => {
+  it('releases the holds once the version is taken out of the file', async () => {
     await configure(source());
     expect(succeed(await environment.up()).operations).toEqual(['update Engine node1']);
     expect(await on('apt-mark showhold')).toBe('');
   });
 
-  it('comes back from a folder on the machine, with no repository anywhere, after somebody has removed Docker', async () => {
+  it('installs Docker again from a folder on the machine, without any repository, after somebody has removed it', async () => {
     const files = 'Packages,Release,Release.gpg,containerd.io.deb,docker-ce-cli.deb,docker-ce.deb';
     await on(`mkdir /srv/offline && cd /srv/offline && curl -fsS --remote-name-all '${mirror}/{${files}}'`);
     await on('apt-get remove -qq -y --allow-change-held-packages docker-ce && apt-get clean');

@@ -71,7 +71,7 @@ describe('the engines of a running swarm', () => {
     expect(await dockerds()).toEqual(before);
   });
 
-  it('are put right where somebody has edited daemon.json or stopped Docker, which a refresh sees', async () => {
+  it('are repaired after a refresh has found an edited daemon.json or a stopped Docker', async () => {
     const before = await on('node5', 'pidof dockerd');
     await on('node5', `sed -i '1s/{/{"max-concurrent-downloads": 7,/' /etc/docker/daemon.json`);
     await on('node4', 'systemctl stop docker.socket docker');
@@ -101,7 +101,7 @@ describe('the engines of a running swarm', () => {
     await onEach('timeout 180 sh -c "until curl -fs --max-time 5 http://127.0.0.1/ >/dev/null; do sleep 0.5; done"');
   });
 
-  describe('brought to another version', () => {
+  describe('upgraded to another version', () => {
     let load: Load;
     let first: Outcome;
 
@@ -146,7 +146,7 @@ describe('the engines of a running swarm', () => {
       expect(managers.pop()).toBe(leader);
     });
 
-    it('all have it then, and every node has its availability back', async () => {
+    it('all have the new version at the end, and every node has its availability back', async () => {
       expect(await versions()).toEqual(NAMES.map(() => NEW));
       expect(await availabilities()).toEqual(allActive);
       const labels = await on('node1', "docker node inspect $(docker node ls -q) --format '{{json .Spec.Labels}}'");
@@ -163,7 +163,7 @@ describe('the engines of a running swarm', () => {
     });
   });
 
-  it('restart one after the other for a key that takes a restart; one that somebody has downgraded comes back besides', async () => {
+  it('restart one at a time for a key that needs a restart, and one that was downgraded by hand is upgraded again', async () => {
     const before = await dockerds();
     const old = 'docker.io/trixie docker-cli/trixie';
     await on('node5', `apt-get install -qq -y --allow-downgrades --allow-change-held-packages ${old}`);
@@ -177,7 +177,7 @@ describe('the engines of a running swarm', () => {
     expect(await availabilities()).toEqual(allActive);
   });
 
-  it('change no more when run again', async () => {
+  it('change nothing when run again', async () => {
     const outcome = succeed(await environment.up());
     expect(outcome.operations).toEqual([]);
   });

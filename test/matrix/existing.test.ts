@@ -20,7 +20,7 @@ alice:${PASSWORD}
 END
   cp -r /root/.ssh /home/alice && chown -R alice /home/alice/.ssh`;
 
-describe('machines that are there already', () => {
+describe('existing machines', () => {
   const machines = new LabMachines('existing', '10.79.0', '22');
   let environment: Environment;
 
@@ -83,7 +83,7 @@ describe('machines that are there already', () => {
     expect(outcome.text).not.toContain('swarm:index:Host ');
   });
 
-  it('become a swarm at the addresses that are chosen on them, and the password is seen by nobody', async () => {
+  it('become a swarm at their detected addresses, and the password is shown nowhere', async () => {
     await configure(PASSWORD);
     const up = environment.up();
     expect(await watchProcesses(up)).toEqual([]);
@@ -101,7 +101,7 @@ describe('machines that are there already', () => {
     expect(succeed(await environment.up()).operations).toEqual([]);
   });
 
-  it('stay as they are when the environment goes; the swarm is left', async () => {
+  it('leave the swarm when the environment is deleted, and otherwise stay as they are', async () => {
     succeed(await environment.destroy());
     for (const number of [1, 2]) {
       expect(await machines.run(number, "docker info --format '{{.Swarm.LocalNodeState}}'; hostname")).toEqual([

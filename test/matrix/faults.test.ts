@@ -103,7 +103,7 @@ describe('an environment of existing machines', () => {
     });
   });
 
-  it('is set up as a whole once the faults are mended, after a Ctrl-C in the middle as well', async () => {
+  it('is set up completely once the faults are fixed, also after a Ctrl-C in the middle', async () => {
     await shell.run(full, "rm /filler; date -s '+2 minutes'");
     await shell.run(good, BLOCK.replace('-A', '-D'));
     environment.configure(config([node(good, 'manager'), node(strange), node(full)]));

@@ -46,12 +46,12 @@ describe('the hosts of an environment', () => {
     environment.forget();
   });
 
-  it('are made ready by one run', async () => {
+  it('are set up by one run', async () => {
     const { operations } = succeed(await environment.up());
     expect(operations).toContain('create StaticAddress node1');
   });
 
-  it('have the address for good that is theirs', async () => {
+  it('have their fixed address in their permanent network settings', async () => {
     expect(await machines.run(1, 'grep -h Address= /etc/systemd/network/*')).toEqual(['Address=10.86.0.11/24']);
   });
 
@@ -60,19 +60,19 @@ describe('the hosts of an environment', () => {
     expect(await machines.run(2, 'getent hosts node1')).toEqual([expect.stringMatching(/^10\.86\.0\.11 +node1$/)]);
   });
 
-  it('have the packages of all, and one has its own besides', async () => {
+  it('have the shared packages, and one has its own in addition', async () => {
     for (const number of [1, 2]) expect(await machines.run(number, 'dig -v 2>&1')).toHaveLength(1);
     expect(await machines.run(2, 'command -v gpg')).toEqual(['/usr/bin/gpg']);
     expect(await machines.run(1, 'command -v gpg || echo none')).toEqual(['none']);
   });
 
-  it.each(['root', 'odroid'])('let %s in from each to each without a password or a question', async (user) => {
+  it.each(['root', 'odroid'])('let %s log in from each to each without a password or a question', async (user) => {
     expect(await ssh(1, user, 'node2')).toEqual([user, 'node2']);
     expect(await ssh(2, user, '10.86.0.11')).toEqual([user, 'node1']);
     expect(await ssh(1, user, 'node1')).toEqual([user, 'node1']);
   });
 
-  it('know at which port each of them is reached', async () => {
+  it('know each other’s SSH ports', async () => {
     expect(await machines.run(1, 'ssh -G node2 | grep "^port "')).toEqual(['port 2222']);
     expect(await machines.run(2, 'ssh -G node1 | grep "^port "')).toEqual(['port 22']);
   });
@@ -89,7 +89,7 @@ describe('the hosts of an environment', () => {
     expect(outcome.operations).toEqual([]);
   });
 
-  it('have their private keys nowhere in plain sight', async () => {
+  it('show their private keys nowhere in plain text', async () => {
     const [key] = await machines.run(1, 'sed -n 2p /root/.ssh/id_ed25519_swarm');
     const state = environment.stateFiles();
     expect([state.includes('node2'), state.includes(key ?? ''), state.includes('PRIVATE KEY')]).toEqual([
@@ -137,7 +137,7 @@ describe('the hosts of an environment', () => {
 
     afterAll(() => access.close());
 
-    it('as a living manager, it is refused that, and goes on', async () => {
+    it('it is refused for a running manager, which keeps working', async () => {
       await expect(addresses.create(inputs('10.86.0.31'), context)).rejects.toThrow(
         /it is a running manager at 10\.86\.0\.11, and the other managers would not learn about 10\.86\.0\.31/,
       );
@@ -145,26 +145,26 @@ describe('the hosts of an environment', () => {
       await machines.run(1, 'docker swarm leave --force');
     });
 
-    it('at which it is not reached, it takes its old one back', async () => {
+    it('the machine takes its old address back if it isn’t reached at the new one', async () => {
       await expect(addresses.create(inputs('10.87.0.31'), context)).rejects.toThrow(
         /^node1: setting the address 10\.87\.0\.31 failed: it could not be reached at 10\.87\.0\.31 within 10 s .*; it has restored its old settings and answers at 10\.86\.0\.11\n {2}fix: /,
       );
       expect(await machines.run(1, 'hostname')).toEqual(['node1']);
     });
 
-    it('of another machine, it keeps its own', async () => {
+    it('the machine keeps its own address if the new one belongs to another machine', async () => {
       await expect(addresses.create(inputs('10.86.0.1'), context)).rejects.toThrow(
         /another machine has the address 10\.86\.0\.1 already\n {2}fix: nothing was changed/,
       );
     });
 
-    it('it is reached there, and has it for good', async () => {
+    it('the machine is reached at the new address, and keeps it permanently', async () => {
       const { outputs } = await addresses.create(inputs('10.86.0.31'), context);
       expect(outputs).toEqual({ name: 'node1', address: '10.86.0.31' });
       expect(await network(await reached())).toEqual(FIXED);
     });
 
-    it('it has it after a restart too, and nothing of a trial that the restart has ended', async () => {
+    it('the machine has the address after a restart too, and no leftovers of a trial that the restart has ended', async () => {
       const ssh = await reached();
       const bootId = 'cat /proc/sys/kernel/random/boot_id';
       const before = await ssh.run('looking', bootId);

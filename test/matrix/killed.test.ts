@@ -13,7 +13,7 @@ const worker: SimulatedNode = { role: 'worker', labels: { zone: 'b' } };
 const formed = { n1: manager, n2: manager, n3: manager, n4: worker, n5: worker };
 const changed = { n2: manager, n3: manager, n4: manager, n6: worker };
 
-describe('what a run has not brought to its end, as its provider was killed', () => {
+describe('work that a run left unfinished when its provider was killed', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
   let environment: Environment;
 
@@ -56,7 +56,7 @@ describe('what a run has not brought to its end, as its provider was killed', ()
       { engine: { version: '28.5.2' } },
       [{ request: 'exec install', when: 'after' }],
     ],
-  ])('is done by the next one: %s', async (_what, nodes, more, moments) => {
+  ])('is completed by the next run: %s', async (_what, nodes, more, moments) => {
     configure(nodes, more);
     for (const moment of moments) {
       simulation.faults.add({ ...moment, happens: () => void endProviderOf(process.pid) });

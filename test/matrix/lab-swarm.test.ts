@@ -63,12 +63,12 @@ describe('the formed swarm', () => {
       await machines.run(number, 'curl -fsS --retry 5 --retry-connrefused http://127.0.0.1:8080/');
   });
 
-  it('runs on machines where a program goes on with its own registers after a signal', async () => {
+  it('runs on machines where a program keeps its registers after a signal', async () => {
     const unpack = `echo ${signalsProgram()} | base64 -d | gunzip >/tmp/signals && chmod +x /tmp/signals`;
     expect(['0', 'no AVX-512']).toContain((await machines.run(4, `${unpack} && /tmp/signals`)).join());
   });
 
-  it('takes another machine, with Docker and in no swarm', async () => {
+  it('accepts a further machine that has Docker and is in no swarm', async () => {
     await machines.boot(6);
     expect(await machines.run(6, "docker info --format '{{.Swarm.LocalNodeState}}'")).toEqual(['inactive']);
     const [token = ''] = await machines.run(1, 'docker swarm join-token -q worker');

@@ -67,7 +67,7 @@ describe('lab machine up', () => {
     ['MACHINE_PORTS', '22,80'],
     ['LAB', 'Foo'],
     ['MACHINE_MEMORY', '100'],
-  ])('refuses %s=%s with one fix, before it makes anything', async (name, value) => {
+  ])('refuses %s=%s with one fix, before it creates anything', async (name, value) => {
     const message = await error(up({ [name]: value }));
     expect(message).toContain(value);
     expect(message.match(/^ {2}fix: .+$/gm)).toEqual([expect.stringContaining(name)]);
@@ -95,7 +95,7 @@ describe('a machine of the lab', () => {
     expect(bootSeconds).toBeLessThan(BOOT_SECONDS);
   });
 
-  it('lets in with the host key that was printed, and with no other', async () => {
+  it('has the host key that was printed, and no other', async () => {
     expect((await inMachine(machine, 'hostname')).trim()).toBe('m1');
     const anotherKey = readFileSync(`${labKeyFile}.pub`, 'utf8').split(' ').slice(0, 2).join(' ');
     expect(await error(inMachine({ ...machine, hostKey: anotherKey }, 'hostname'))).toMatch(/host key/);
@@ -108,7 +108,7 @@ describe('a machine of the lab', () => {
     expect(running()).toEqual(before);
   });
 
-  it('gets other forwards while it runs', async () => {
+  it('can get other port forwards while it runs', async () => {
     const before = kernels();
     expect(await lab(['status'], LAB)).toMatch(/m1 .*forwarded ports 22 80 *$/m);
     await up({ MACHINE_PORTS: '22 9000' });
@@ -116,7 +116,7 @@ describe('a machine of the lab', () => {
     expect(kernels()).toEqual(before);
   });
 
-  it('gets no port that is taken; who has it is named', async () => {
+  it('is refused a port that is taken, with the name of its user', async () => {
     const taker = createServer().listen(8099, machine.forward);
     await once(taker, 'listening');
     try {
@@ -137,7 +137,7 @@ describe('a machine of the lab', () => {
     expect(await inMachine(machine, attempt)).toMatch(/unreachable/i);
   });
 
-  it('can install two versions of Docker without a network, and takes the older unless told otherwise', async () => {
+  it('can install two versions of Docker without a network, and takes the older by default', async () => {
     const versions = await inMachine(machine, "apt-cache madison docker.io | awk '{ print $3 }'");
     const [newer = '', older = '', ...others] = versions.trim().split('\n'); // apt's order
     expect(others).toEqual([]);
@@ -153,7 +153,7 @@ describe('a machine of the lab', () => {
     expect(await planned(...asked)).toBe(`${asked.join('\n')}\n`);
   });
 
-  it('says nothing while it is cut off the network, and goes on once that is mended', async () => {
+  it('doesn’t answer while it is disconnected, and answers again once it is connected', async () => {
     const before = kernels();
     expect(await greeting(machine)).toMatch(/^SSH-/);
     const ticks = inMachine(machine, 'for tick in 1 2 3 4; do sleep 1; echo $tick; done | tail -n 1');
@@ -217,7 +217,7 @@ describe('a machine of the lab', () => {
 });
 
 describe('lab down', () => {
-  it('leaves nothing, and has nothing against a lab that is down', async () => {
+  it('leaves nothing, and succeeds for a lab that is down already', async () => {
     expect(running()).not.toEqual([]);
     for (const time of ['first', 'second']) {
       await lab(['down'], LAB);

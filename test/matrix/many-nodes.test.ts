@@ -135,7 +135,7 @@ describe('a swarm of five managers and six workers', () => {
     expect(await stepsOf(nothing)).toEqual([]);
   });
 
-  it('has an engine restarted that answers while the managers see its node Down', async () => {
+  it('restarts an engine that answers while the managers see its node Down', async () => {
     const worker = simulation.machine('n8');
     worker.setEngine('deaf');
     await sleep(2 * simulation.pace.down);

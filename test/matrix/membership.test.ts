@@ -45,7 +45,7 @@ describe('the nodes of a swarm', () => {
     await swarm.expectMembers(3);
   });
 
-  it('swap roles in one run, who takes over coming in before who steps down goes', async () => {
+  it('swap roles in one run, with the promotion before the demotion', async () => {
     const watch = swarm.watchManagers(3);
     await swarm.up({ 1: 'manager', 2: 'manager', 3: 'manager', 4: 'worker', 5: 'worker' });
     const fewest = await watch.stop();
@@ -53,7 +53,7 @@ describe('the nodes of a swarm', () => {
     expect(fewest).toBeGreaterThanOrEqual(3);
   });
 
-  it('refuse another advertise address for a living manager in the preview, with the way that works', async () => {
+  it('refuse another advertise address for a running manager in the preview, with the steps that work', async () => {
     swarm.environment.configure(swarm.config({ 2: { address: '10.82.0.99' } }));
     const outcome = await swarm.environment.preview();
     expect(outcome.succeeded).toBe(false);
@@ -84,7 +84,7 @@ describe('the nodes of a swarm', () => {
       expect(await swarm.labelsOf(2, 5)).toEqual({ zone: 'c' });
     });
 
-    it('labels and scaling go on as ever, after a refresh that has found it dead', async () => {
+    it('labels and scaling still work, after a refresh that has found it dead', async () => {
       swarm.labels = { 4: { zone: 'd' }, 5: { zone: 'c' } };
       swarm.replicas = 3;
       const roles = { 1: 'manager', 2: 'manager', 3: 'manager', 4: 'worker', 5: 'worker' } as const;
@@ -97,7 +97,7 @@ describe('the nodes of a swarm', () => {
       expect(await swarm.labelsOf(2, 4)).toEqual({ zone: 'd' });
     });
 
-    it('another takes its place: it joins, then the dead one’s entry goes', async () => {
+    it('a new manager joins, and then the dead one’s entry is removed', async () => {
       await machines.boot(6);
       const { done } = await swarm.up({ 2: 'manager', 3: 'manager', 4: 'worker', 5: 'worker', 6: 'manager' });
       const replaced = done.filter((operation) => / Node node[16]$/.test(operation));
@@ -107,7 +107,7 @@ describe('the nodes of a swarm', () => {
     });
   });
 
-  it('take in a machine made anew with the same name and address: one entry, its labels back', async () => {
+  it('accept a reinstalled machine with the same name and address, as one entry with its labels', async () => {
     const before = await swarm.nodeId(2, 5);
     await machines.recreate(5);
     const outcome = await swarm.up();
@@ -118,7 +118,7 @@ describe('the nodes of a swarm', () => {
     expect((await swarm.environment.up()).operations).toEqual([]);
   });
 
-  it('show what was done to them by hand, and are put right: drained, demoted, relabelled, removed, Down', async () => {
+  it('show drift and are repaired when drained, demoted, relabelled, removed or Down', async () => {
     await machines.run(2, 'docker node update --availability drain --label-add rack=7 --label-add zone=x node4');
     await machines.run(2, 'docker node rm --force node5 && docker node demote node6');
     await machines.run(6, 'until docker swarm leave; do sleep 0.5; done');
@@ -131,7 +131,7 @@ describe('the nodes of a swarm', () => {
     expect([await swarm.labelsOf(2, 4), await swarm.labelsOf(2, 5)]).toEqual([{ zone: 'd' }, { zone: 'c' }]);
   });
 
-  it('keep labels set by hand, and managers spare of tasks, where the environment says so', async () => {
+  it('keep labels set by hand, and keep tasks off managers, if the environment says so', async () => {
     await machines.run(2, 'docker node update --label-add rack=7 node4');
     swarm.membership = { otherLabels: 'keep', drainManagers: true };
     await swarm.up(swarm.wanted, { refresh: true });
@@ -142,7 +142,7 @@ describe('the nodes of a swarm', () => {
     await swarm.expectMembers(2);
   });
 
-  it('leave as they should when they are taken out of the file: drained, gone from the list, out of the swarm', async () => {
+  it('are drained, removed from the list and leave the swarm when they are taken out of the file', async () => {
     await swarm.up({ 2: 'manager', 3: 'manager', 5: 'worker', 6: 'manager' });
     await swarm.expectMembers(2);
     expect(await machines.run(4, "docker info --format '{{.Swarm.LocalNodeState}}'")).toEqual(['inactive']);
@@ -174,7 +174,7 @@ describe('the nodes of a swarm', () => {
     expect((await swarm.environment.up()).operations).toEqual([]);
   });
 
-  it('end the swarm with the last of them', async () => {
+  it('end the swarm when the last of them is removed', async () => {
     succeed(await swarm.environment.destroy());
     for (const number of [2, 3, 5, 6]) {
       expect(await machines.run(number, "docker info --format '{{.Swarm.LocalNodeState}}'")).toEqual(['inactive']);

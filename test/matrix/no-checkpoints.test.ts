@@ -42,7 +42,7 @@ describe('a run without checkpoints that is killed', () => {
     environment = await createEnvironment('e2e-no-checkpoints', {});
   });
 
-  it('keeps what it has created from being left behind', async () => {
+  it('refuses commands that would leave behind what it has created', async () => {
     configure({ n1: 'manager', n2: 'worker' });
     await killAt({ request: 'exec install' });
     await killAt({ request: 'POST /swarm/init' });

@@ -52,7 +52,7 @@ describe('a swarm that is switched off and on', () => {
     expect(await lasting(async () => (await lab(['status'], LAB)).match(/up, node\d/g) ?? [])).toEqual([]);
   });
 
-  it('has all services back after it, with the data of the store, which could save it before its end', async () => {
+  it('has all services back afterwards, with the data that the store saved when it was stopped', async () => {
     shell.renew();
     const begin = Date.now();
     await environment.make('on');

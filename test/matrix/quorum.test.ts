@@ -46,7 +46,7 @@ describe('a swarm that has lost quorum', () => {
     environment.forget();
   });
 
-  it('is left as it is, with the arithmetic and the way to go on', async () => {
+  it('is left unchanged, and the error has the arithmetic and the steps to recover', async () => {
     environment.configure(config(3));
     const outcome = await environment.up();
     expect(outcome.succeeded).toBe(false);
@@ -72,11 +72,11 @@ describe('a swarm that has lost quorum', () => {
     expect(await fetchText(`http://${machines.get(3).forward}:8080/`)).not.toBe('');
   });
 
-  it('is as any other from then on', async () => {
+  it('works like any other swarm after the recovery', async () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('is made again from its file when no machine knows it any more', async () => {
+  it('is formed again from its file when no machine is in it any more', async () => {
     await machines.run(3, 'docker swarm leave --force');
     succeed(await environment.up({ refresh: true }));
     expect(await identity()).not.toMatchObject({ ID: (before as { ID: string }).ID });

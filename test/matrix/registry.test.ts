@@ -77,13 +77,13 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     fs.rmSync(context, { recursive: true });
   });
 
-  it('comes up in one run, each after what it needs', async () => {
+  it('come up in one run, each after its dependencies', async () => {
     const { done } = succeed(await environment.up());
     const made = ['Stack registry', 'Image web-amd64', 'Command web', 'Stack web'].map((one) => `create ${one}`);
     expect(done.filter((one) => made.includes(one))).toEqual(made);
   });
 
-  it('has the registry where it may run, its data on a folder that machines share, and answering at every node', async () => {
+  it('run the registry on an allowed node, with its data on a shared folder, answering at every node', async () => {
     const [task = ''] = await machines.run(1, "docker stack ps registry --format '{{.Node}} {{.CurrentState}}'");
     expect(task).toMatch(/^node2 Running/);
     for (const number of [1, 2]) {
@@ -96,7 +96,7 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     ]);
   });
 
-  it('runs the image on both machines, by the digest of all its platforms', async () => {
+  it('run the image on both machines, by the digest of all its platforms', async () => {
     const tasks = await running();
     expect(tasks.map((task) => task.split(' ')[1]).sort()).toEqual(['node1', 'node2']);
     const [service = ''] = await machines.run(
@@ -115,7 +115,7 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     expect(await fetchText(`http://${machines.get(1).forward}:8080/`)).toContain('It works');
   });
 
-  it('runs a service with build by the digest of what is built for it, and one with a name by that', async () => {
+  it('run a service with build by the digest of its build, and one with an image name by that name', async () => {
     const specificationOf = async (service: string): Promise<{ Image: string; Env?: string[] }> => {
       const format = '{{json .Spec.TaskTemplate.ContainerSpec}}';
       const [line = ''] = await machines.run(1, `docker service inspect web_${service} --format '${format}'`);
@@ -133,7 +133,7 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     expect((await specificationOf('tool')).Image).toContain(digest);
   });
 
-  it('runs WordPress, whose pages are seen in a browser once it is set up there', async () => {
+  it('run WordPress, whose pages a browser shows once it is set up', async () => {
     await site.install('Five boards and a swarm');
     await site.publish('The first winter');
     expect(await site.read()).toEqual({
@@ -145,14 +145,14 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     expect(await site.uploadLimit()).toBe('64 MB');
   });
 
-  it('keeps the database and the pictures of WordPress on the NFS server, whichever node they are written from', async () => {
+  it('keep the database and the pictures of WordPress on the NFS server, whichever node writes them', async () => {
     expect(await wordpressTasks()).toEqual(['wordpress_db on node2', 'wordpress_wordpress on node1']);
     const tables = await machines.run(1, 'ls /srv/docker/wordpress/database/wordpress');
     expect(tables).toContain('wp_posts.ibd');
     expect(await machines.run(1, 'find /srv/docker/wordpress/uploads -name picture.png')).toHaveLength(1);
   });
 
-  it('has started the service that another one depends on before that one', async () => {
+  it('start a service before the one that depends on it', async () => {
     const [created = ''] = await machines.run(1, "docker service inspect web_web --format '{{json .CreatedAt}}'");
     const [backend = ''] = await machines.run(
       1,
@@ -163,17 +163,17 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     expect(Date.parse(JSON.parse(created) as string)).toBeGreaterThan(Date.parse(JSON.parse(since) as string));
   });
 
-  it('leaves no key behind on this computer', () => {
+  it('leave no key behind on this computer', () => {
     const folder = path.join(projectRoot, '.state/ssh/e2e-registry');
     const left = fs.readdirSync(folder, { recursive: true }).filter((name) => /key|known_hosts/.test(String(name)));
     expect(left).toEqual([]);
   });
 
-  it('changes nothing when run again', async () => {
+  it('change nothing when run again', async () => {
     expect(succeed(await environment.up()).operations).toEqual([]);
   });
 
-  it('builds anew when a file of the image changes, and shows before what that will change', async () => {
+  it('build again when a file of the image changes, and preview what that will change', async () => {
     const [before = ''] = await running();
     fs.writeFileSync(path.join(context, 'www/index.html'), 'It works better');
     const built = ['Image web-amd64', 'Image web-arm64', 'Command web', 'Image web.backend', 'Image web.tool-amd64'];
@@ -184,7 +184,7 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     expect(await fetchText(`http://${machines.get(2).forward}:8080/`)).toBe('It works better');
   });
 
-  it('moves the database of WordPress to another node, where it finds what was written', async () => {
+  it('let the database of WordPress move to another node with its data', async () => {
     environment.configure(settings('node1'));
     expect(succeed(await environment.up()).operations).toEqual(['update Stack wordpress']);
     expect(await wordpressTasks()).toEqual(['wordpress_db on node1', 'wordpress_wordpress on node1']);
@@ -193,12 +193,12 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     expect(await site.read()).toEqual({ title: 'Five boards and a swarm', posts, pictures: [1, 1] });
   });
 
-  it('keeps whoever is logged in to WordPress so when its container is another', async () => {
+  it('keep users logged in to WordPress when its container is replaced', async () => {
     await machines.run(1, 'docker service update --force --quiet wordpress_wordpress');
     expect(await site.uploadLimit()).toBe('64 MB');
   });
 
-  it('goes in the other order', async () => {
+  it('are removed in the reverse order', async () => {
     const { done } = succeed(await environment.destroy());
     const stacks = done.filter((one) => /^delete Stack (web|registry)$/.test(one));
     expect(stacks).toEqual(['delete Stack web', 'delete Stack registry']);

@@ -66,7 +66,7 @@ describe('stacks on a running swarm', () => {
     second.forget();
   });
 
-  it('have said how far they were, service by service and node by node', () => {
+  it('report their progress by service and node', () => {
     expect(said).toContainEqual(
       expect.stringMatching(/^\w+: waiting for its services: \w+_app [01]\/[12] running, \d \w+ on node\d/),
     );
@@ -94,7 +94,7 @@ describe('stacks on a running swarm', () => {
       expect(line).toMatch(message);
     });
 
-    it.each(FAILURES)('%s: names %s, and what helps', (stack, _fault, message) => {
+    it.each(FAILURES)('%s: names %s, and the fix', (stack, _fault, message) => {
       const lines = outcome.text.split('\n');
       const at = lines.findIndex((line) => line.includes(`stack ${stack}: waiting for its services failed: `));
       expect(lines[at]).toMatch(message);
@@ -121,7 +121,7 @@ describe('stacks on a running swarm', () => {
       expect(specs.join('\n')).not.toMatch(/nothing:1|silent:1|nowhere|can not go on/);
     });
 
-    it('makes a stack anew right after its removal, as its network is gone by then', () => {
+    it('creates a stack again right after its removal, as its network is gone by then', () => {
       const steps = outcome.done.filter((one) => one.endsWith('Stack again')).map((one) => one.split(' ')[0]);
       expect(steps).toEqual(['delete-replaced', 'replace', 'create-replacement']);
     });
@@ -136,7 +136,7 @@ describe('stacks on a running swarm', () => {
   });
 
   describe('that two people deploy at once', () => {
-    it('go on once the faults are mended; a second run in one state is refused, one with its own adopts the swarm', async () => {
+    it('are deployed once the faults are fixed; a second run in one state is refused, one with its own adopts the swarm', async () => {
       environment.configure(config({ ...stacks.web('first', 'two'), ...stacks.others('good') }));
       const runs = [up(), environment.up()];
       const adopted = await second.up();
@@ -147,7 +147,7 @@ describe('stacks on a running swarm', () => {
       expect(await services()).toContain('back_app 2/2');
     });
 
-    it('tell the one whose change is overtaken, and serve what the other wants', async () => {
+    it('fail the run whose change is overwritten, and run what the other run wants', async () => {
       environment.configure(config({ ...stacks.web('one', 'three'), ...stacks.others('good') }));
       second.configure(config(stacks.web('other', 'four')));
       const runs = { one: up(), other: second.up() };
@@ -205,7 +205,7 @@ describe('stacks on a running swarm', () => {
       expect(count.failures.filter(({ begun }) => begun - at > NOTICED_MS || begun < at)).toEqual([]);
     });
 
-    it('are as they should be', async () => {
+    it('end up as their files say', async () => {
       expect(succeed(await environment.up()).operations).toEqual([]);
     });
   });

@@ -45,12 +45,12 @@ describe('stacks that ship', () => {
       expect(tasks.map(({ id }) => id)).not.toContain(killed);
     });
 
-    it('came with jobs, which have run twice and on each node', async () => {
+    it('has jobs that have run twice, and on each node', async () => {
       expect(await trial.completed('modes_twice')).toHaveLength(2);
       expect(await trial.completed('modes_each')).toEqual(['node1', 'node2']);
     });
 
-    it('goes on elsewhere with all five when the worker is removed', async () => {
+    it('keeps all five replicas on other nodes when the worker is removed', async () => {
       trial.nodes = [machines.node(1, 'manager')];
       await trial.up();
       const tasks = await trial.runningAgain('dataapp_dataservice', 5);
@@ -69,7 +69,7 @@ describe('stacks that ship', () => {
       expect(await trial.running('dataapp_dataservice')).toEqual(before);
     });
 
-    it('is spread over them when that is asked for; a changed service runs on each node, beside a job that was done before', async () => {
+    it('is rebalanced over the new workers on request; a changed service runs on each node, beside a completed job', async () => {
       await trial.up({ dataapp: { ...dataapp(5), rebalance: 'two workers more' }, modes: modes('second') });
       expect(nodesOf(await trial.running('modes_agent'))).toEqual(['node1', 'node2', 'node3']);
       const after = await trial.running('dataapp_dataservice');
@@ -78,7 +78,7 @@ describe('stacks that ship', () => {
       expect(await trial.answers(trial.url(2, 4000), 5)).toHaveLength(5);
     });
 
-    it('uses them when it is scaled to ten', async () => {
+    it('uses the new workers when it is scaled to ten', async () => {
       const before = await trial.running('dataapp_dataservice');
       await trial.up({ dataapp: dataapp(10), infinite: infinite(2), modes: undefined, redis: redis('7', 1) });
       const after = await trial.running('dataapp_dataservice');
@@ -108,7 +108,7 @@ describe('stacks that ship', () => {
   });
 
   describe('redis', () => {
-    it('is scaled to eleven, infinite back to one; the first goes on, though its tag stands for another image by now', async () => {
+    it('is scaled to eleven and infinite back to one; its first task keeps running, though the tag has another image by now', async () => {
       const [first] = await trial.running('redis_redis');
       await machines.run(1, pushImage('redis:7', 'redis:7', 'LABEL pushed=again'));
       await trial.up({
@@ -133,7 +133,7 @@ describe('stacks that ship', () => {
       expect(Math.min(...pauses)).toBeGreaterThan(900);
     });
 
-    it('goes back when the next version doesn’t start: who has not tried it was never stopped', async () => {
+    it('is rolled back when the next version doesn’t start, and replicas that weren’t updated never stop', async () => {
       const tag = image('redis:9');
       await machines.run(1, pushImage('redis:9', 'redis:8', 'CMD ["redis-server", "--no-such-setting", "yes"]'));
       const before = await trial.running('redis_redis');

@@ -109,7 +109,7 @@ describe('hosts that share folders behind a firewall', () => {
     expect(await fetchText(`http://${machines.get(2).forward}:8080/`)).toContain('httpd');
   });
 
-  it('show what was changed by hand, and nothing else, and have it put right', async () => {
+  it('show manual changes, and nothing else, as drift, and are repaired', async () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
     const firewall = 'nft delete table inet pulumi_swarm || iptables -D INPUT -j PULUMI-SWARM';
     await machines.run(2, `sysctl -qw vm.max_map_count=65530; { ${firewall}; } 2>/dev/null`);
@@ -136,7 +136,7 @@ describe('hosts that share folders behind a firewall', () => {
     expect(await machines.run(1, "ip -s xfrm state | grep -c '[1-9][0-9]*(packets)'")).not.toEqual(['0']);
   });
 
-  it('are the same after a power cut, whoever is back first', async () => {
+  it('work as before after a power cut, whichever is back first', async () => {
     await Promise.all([machines.off(1), machines.off(2)]);
     await machines.boot(2);
     expect(await machines.run(2, 'findmnt --noheadings --output FSTYPE /mnt/share')).toEqual(['autofs']);
@@ -156,7 +156,7 @@ describe('hosts that share folders behind a firewall', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('share and guard no more when that is taken out of the file, and lose no data', async () => {
+  it('lose shares and firewall when these are taken out of the file, and lose no data', async () => {
     environment.configure(config({ hosts: { dockerDisk: DOCKER_DISK } }));
     succeed(await environment.up());
     expect(

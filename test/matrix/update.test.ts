@@ -47,7 +47,7 @@ describe('the operating systems of a running swarm', () => {
     environment.forget();
   });
 
-  it('are only looked at by a check', async () => {
+  it('are not changed by update --check', async () => {
     const text = await environment.make('update', 'CHECK=1');
     expect(text).toMatch(/^node1 +1 package +no reboot$/m);
     expect(text).toMatch(/^node2 +up to date$/m);
@@ -91,7 +91,7 @@ describe('the operating systems of a running swarm', () => {
     expect(await availabilities()).toEqual(ALL.map((number) => `node${number} Ready Active`));
   });
 
-  it('have nothing to do after that', async () => {
+  it('have no updates left after that', async () => {
     expect(await environment.make('update')).toContain('0 of 5 nodes updated');
   });
 });

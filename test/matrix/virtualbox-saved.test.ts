@@ -21,24 +21,24 @@ describeWithVirtualBox('a machine on VirtualBox whose state is saved', (computer
     expect(await computer.facts(name)).toMatchObject({ VMState: 'saved' });
   });
 
-  it('goes on from there', async () => {
+  it('a machine with a saved state is resumed from it', async () => {
     const { UUID } = await computer.facts(name);
     expect(await computer.up(machine)).toEqual({ status: 0, stdout: `${UUID}\n`, stderr: 'vm-worker1: starting\n' });
     expect(await computer.facts(name)).toMatchObject({ VMState: 'running' });
   });
 
-  it('is changed no more than one that runs, which it does from then on', async () => {
+  it('a machine with a saved state is refused a change like a running one, and runs from then on', async () => {
     const { status, stderr } = await computer.up(machine, { MACHINE_MEMORY: '2048' });
     expect([status, stderr]).toEqual([3, expect.stringContaining('change the machine: it has 1024 MiB of memory')]);
     expect(await computer.facts(name)).toMatchObject({ memory: '1024', VMState: 'running' });
   });
 
-  it('needs no shutting down, and is started with those that are off', async () => {
+  it('a machine with a saved state needs no shutdown, and is started with those that are off', async () => {
     const outcome = await computer.run('"$VM" stop && "$VM" start');
     expect(outcome).toEqual({ status: 0, stdout: '', stderr: `${name}: starting\n` });
   });
 
-  it('is removed', async () => {
+  it('a machine with a saved state can be removed', async () => {
     expect(await computer.down(machine)).toEqual({ status: 0, stdout: '', stderr: '' });
     expect(await computer.ask('VBoxManage -q list vms')).toBe('');
     expect(computer.files.filter((file) => file.includes('worker1'))).toEqual([]);

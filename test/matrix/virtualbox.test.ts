@@ -16,7 +16,7 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
   });
 
   describe('a machine', () => {
-    it('is made whole, and only its start is refused without the driver (the real answer)', async () => {
+    it('is defined completely, and only its start is refused without the driver (the real answer)', async () => {
       await computer.group('up');
       const both = `
         printf '%s' "$USER_DATA" | "$VM" machine up 2>/mnt/first & first=$!
@@ -132,7 +132,7 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
       await computer.ask('VBoxManage -q unregistervm swarm-vm-worker2 --delete');
     });
 
-    it('is made anew where an interruption has left half of one', async () => {
+    it('is created again if an interruption has left it half-made', async () => {
       const third = await machineSettings('vm-worker2', '192.168.56.13');
       await computer.ask('VBoxManage -q createvm --name swarm-vm-worker2 --groups /swarm --register');
       fs.writeFileSync(computer.at('host-key'), `192.168.56.13 ${third.settings.MACHINE_HOST_KEY ?? ''}\n`);
@@ -151,7 +151,7 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
       ]);
     });
 
-    it('is listed also where VirtualBox has one whose files are away', async () => {
+    it('is listed even if VirtualBox has another one whose files are missing', async () => {
       await computer.ask('VBoxManage -q createvm --name away --register');
       fs.renameSync(computer.at('vms/away/away.vbox'), computer.at('away.vbox'));
       const { status, stdout, stderr } = await computer.run('"$VM" list');
@@ -181,7 +181,7 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
       });
     });
 
-    it('is removed with its disks, and once it is gone that is no error', async () => {
+    it('is removed with its disks, and removing it again is no error', async () => {
       for (let time = 0; time < 2; time++) {
         expect(await computer.down(manager)).toMatchObject({ status: 0 });
       }
@@ -202,8 +202,8 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
     });
   });
 
-  describe('removing what machines share', () => {
-    it('is refused while a machine is there that has been up', async () => {
+  describe('removing the network and disk that machines share', () => {
+    it('is refused while a machine exists that has been started', async () => {
       const { status, stderr } = await computer.group('down');
       expect(status).toBe(3);
       expect(stderr).toContain(
@@ -212,7 +212,7 @@ describeWithVirtualBox('machines on VirtualBox', (computer) => {
       expect(await computer.facts('swarm-vm-worker2')).toMatchObject({ VMState: 'running' });
     });
 
-    it('leaves nothing of them, also not of a machine that was never up', async () => {
+    it('leaves nothing, also of a machine that was never started', async () => {
       await computer.down(await machineSettings('vm-worker2', '192.168.56.13'));
       expect(await computer.ask('VBoxManage -q list vms')).toContain('swarm-vm-worker1');
       expect(await computer.group('down')).toMatchObject({ status: 0 });

@@ -62,7 +62,7 @@ describe('a database with a local volume', () => {
     await database.stop();
   });
 
-  it('goes through an update with a reboot, which is killed once', async () => {
+  it('keeps its data through an update with a reboot, which is killed once', async () => {
     await machines.run(2, ': >/run/reboot-required');
     expect(await environment.cutOff('update', /node2 +waiting for its tasks/, 'SIGKILL')).toContain('shop_db pauses');
     expect(await environment.make('update')).toContain('1 of them rebooted; 0 failed');
@@ -70,13 +70,13 @@ describe('a database with a local volume', () => {
     expect([await place(), await pins()]).toEqual([['node2'], []]);
   });
 
-  it('goes through an upgrade of Docker', async () => {
+  it('keeps its data through an upgrade of Docker', async () => {
     const { text } = succeed(await up({ engine: { ...(config.engine as object), version: '28.5.2' } }));
     expect(text).toContain('shop_db pauses until this node is back');
     expect([await place(), await pins()]).toEqual([['node2'], []]);
   });
 
-  it('goes through off and on, as does a service that was made by hand', async () => {
+  it('keeps its data through off and on, as does a service that was made by hand', async () => {
     const image = '--no-resolve-image registry.lab:5000/swarm/httpd:1';
     await machines.run(1, `docker service create --quiet --name notes --mount source=notes,target=/notes ${image}`);
     expect(await environment.make('off')).toMatch(/shop_db +stays on node2/);

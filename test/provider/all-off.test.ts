@@ -19,7 +19,7 @@ describe('an environment whose machines are all off', () => {
     succeed(await environment.up());
   });
 
-  it('has a refresh end soon, in one line, and the next one bring all back', async () => {
+  it('fails a refresh quickly with one line, and recovers fully in the next one', async () => {
     for (const machine of simulation.machines) machine.setPower('off');
     const { succeeded, text } = await environment.up({ refresh: true });
     expect(succeeded).toBe(false);

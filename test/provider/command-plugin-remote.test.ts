@@ -55,7 +55,7 @@ describe("the project's own plugin command on another machine", () => {
     expect([...secretPaths]).toEqual(['connection']);
   });
 
-  it('keeps a connection as the official plugin does, so that neither finds a change after the other', async () => {
+  it('stores a connection as the official plugin does, so that switching between them shows no change', async () => {
     const login = { host: 'm1', privateKey: 'key' };
     const proxy = { host: 'jump', port: 2222, password: 'word' };
     const news = { connection: { ...login, user: 'me', proxy }, create: 'true' };
@@ -70,7 +70,7 @@ describe("the project's own plugin command on another machine", () => {
     expect([...inputs.secretPaths].sort()).toEqual(secrets);
   });
 
-  it('takes a connection whose host is yet to be known', async () => {
+  it('accepts a connection that is unknown in a preview', async () => {
     const { inputs, failures } = await plugin.check(REMOTE, { connection: UNKNOWN, create: 'true' });
     expect([failures, inputs.value]).toEqual([[], { connection: UNKNOWN, create: 'true' }]);
   });
@@ -80,7 +80,7 @@ describe("the project's own plugin command on another machine", () => {
     await expect(create(inputs)).rejects.toThrow(`127.0.0.1: the SSH agent at ${folder}/agent doesn't answer (`);
   });
 
-  it('shows lines, fails, updates and deletes as on this computer', async () => {
+  it('shows lines, fails, updates and deletes as for a local command', async () => {
     const old = await create({
       connection: connection(),
       create: 'echo first',
@@ -96,7 +96,7 @@ describe("the project's own plugin command on another machine", () => {
     );
   });
 
-  it('connects anew to a machine that was restarted in between', async () => {
+  it('reconnects to a machine that was restarted in between', async () => {
     await create({ connection: connection(), create: 'true' });
     server.cut();
     expect((await create({ connection: connection(), create: 'echo up' })).outputs).toMatchObject({
@@ -116,7 +116,7 @@ describe("the project's own plugin command on another machine", () => {
     expect((await create(inputs)).outputs).toMatchObject({ stdout: 'hello' });
   });
 
-  it('tries as often as it is told, and says so', async () => {
+  it('tries to connect as often as configured, and reports it', async () => {
     const unreachable = connection({ dialErrorLimit: 2 });
     await server.stop();
     await expect(create({ connection: unreachable, create: 'true' })).rejects.toThrow('refuses connections (2 tries)');

@@ -78,7 +78,7 @@ describe("the project's own plugin command", () => {
       );
     });
 
-    it('runs update when an input has changed, with the output of the run before at hand', async () => {
+    it('runs update when an input has changed, and passes it the previous output', async () => {
       const old = await create(LOCAL, { create: 'echo first; echo warning >&2' });
       const update = 'echo "$PULUMI_COMMAND_STDOUT+$PULUMI_COMMAND_STDERR"';
       expect(await plugin.update(LOCAL, old, { ...old.inputs, update })).toMatchObject({
@@ -94,7 +94,7 @@ describe("the project's own plugin command", () => {
       expect(value).toMatchObject({ stdout: '2', environment: { A: '2' } });
     });
 
-    it('runs delete, if there is one, with the output of the run before at hand', async () => {
+    it('runs delete, if there is one, and passes it the previous output', async () => {
       const file = join(folder, 'deleted');
       const old = await create(LOCAL, { create: 'echo made', delete: `echo "$PULUMI_COMMAND_STDOUT" > ${file}` });
       await plugin.delete(LOCAL, old);
@@ -104,14 +104,14 @@ describe("the project's own plugin command", () => {
   });
 
   describe('in a preview', () => {
-    it('runs nothing, and knows nothing of the output of a new command', async () => {
+    it('runs nothing, and leaves the output of a new command unknown', async () => {
       const inputs = { create: `touch ${folder}/made` };
       const { value } = await plugin.create(LOCAL, inputs, { preview: true });
       expect(value).toEqual({ ...inputs, stdout: UNKNOWN, stderr: UNKNOWN });
       expect(existsSync(join(folder, 'made'))).toBe(false);
     });
 
-    it('knows nothing of the output of a command whose inputs change', async () => {
+    it('leaves the output of a command unknown if its inputs change', async () => {
       const old = await create(LOCAL, { create: 'echo 1' });
       const { value } = await plugin.update(LOCAL, old, { create: 'echo 2' }, { preview: true });
       expect(value).toEqual({ create: 'echo 2', stdout: UNKNOWN, stderr: UNKNOWN });
@@ -123,14 +123,14 @@ describe("the project's own plugin command", () => {
       expect(await plugin.diff(LOCAL, old, same)).toMatchObject({ changes: {} });
     });
 
-    it('replaces for changed triggers and updates for everything else, what is not known yet included', async () => {
+    it('replaces for changed triggers, and updates for all other changes, including unknown values', async () => {
       const old = await create(LOCAL, { create: 'echo 1', delete: 'true', stdin: '', triggers: [1] });
       const changed = { create: 'echo 1', stdin: UNKNOWN, environment: {}, triggers: [2] } as const;
       const { changes } = await plugin.diff(LOCAL, old, { ...changed, triggers: [2] });
       expect(changes).toEqual({ delete: 'DELETE', stdin: 'UPDATE', environment: 'ADD', triggers: 'UPDATE_REPLACE' });
     });
 
-    it('refuses by name what only the official plugin does', async () => {
+    it('refuses features that only the official plugin has, by name', async () => {
       const { failures } = await plugin.check(LOCAL, { create: 'true', assetPaths: ['*'], logging: 'loud' });
       expect(failures).toEqual([
         expect.stringMatching(/^assetPaths: not supported by .*install the official one: pulumi plugin install/),
@@ -144,7 +144,7 @@ describe("the project's own plugin command", () => {
       await expect(invoked).rejects.toThrow(/^command:local:run: not supported by /);
     });
 
-    it('refuses a connection that can not be one', async () => {
+    it('refuses an invalid connection', async () => {
       const check = async (connection: PropertyMap): Promise<string[]> =>
         (await plugin.check(REMOTE, { create: 'true', connection })).failures;
       expect(await check({ host: 'h', hostkey: 'x', hostKey: 'nonsense' })).toEqual([

@@ -22,7 +22,7 @@ function settingsOf(environment: string): object {
   return config['swarm:environment'];
 }
 
-describe('an environment of machines that nobody has met', () => {
+describe('an environment of machines without recorded host keys', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
   let environment: Environment;
   /** What the preview has said of another host key. */
@@ -58,7 +58,7 @@ describe('an environment of machines that nobody has met', () => {
     expect(lan.accepted).toBe(0);
   });
 
-  it('tells what is wrong with each in one table, also where one is silent and another has two addresses', async () => {
+  it('reports the problems of all in one table, also if one is unreachable and another has two addresses', async () => {
     const [n1, n2, n3] = simulation.machines;
     n1?.addresses.push('10.99.0.1');
     n2?.setPower('off');
@@ -86,7 +86,7 @@ describe('an environment of machines that nobody has met', () => {
     expect(simulation.swarm.members).toHaveLength(3);
   });
 
-  it('knows them from then on, and changes nothing, though a machine has got another address besides', async () => {
+  it('changes nothing in the next run, though a machine has got a further address', async () => {
     const { accepted } = lan;
     expect(changesOf(succeed(await environment.preview()))).toEqual([]);
     expect(lan.accepted).toBe(accepted);
@@ -94,7 +94,7 @@ describe('an environment of machines that nobody has met', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('tells of another host key, keeps the recorded one, and connects to nobody who shows it', async () => {
+  it('reports another host key, keeps the recorded one, and refuses to connect', async () => {
     const before = fingerprintOf(machine('n3'));
     await lan.reinstall('n3');
     warning = succeed(await environment.preview({ refresh: true })).text;
@@ -109,13 +109,13 @@ describe('an environment of machines that nobody has met', () => {
     );
   });
 
-  it('takes the other host key when somebody asks for it', async () => {
+  it('records the other host key on request', async () => {
     const urn = /pulumi up --replace '([^']+)'/.exec(warning)?.[1] ?? 'none';
     const accepted = succeed(await environment.up({ replace: [urn] }));
     expect(accepted.text).toContain(recordedKeyOf('n3'));
   });
 
-  it('takes it from the environment file as well', async () => {
+  it('takes a new host key from the environment file as well', async () => {
     await lan.reinstall('n2');
     environment.configure(config({ n2: { hostKey: machine('n2').hostKey } }));
     expect(changesOf(succeed(await environment.up()))).toEqual(expect.arrayContaining(['delete HostKey n2']));
@@ -124,7 +124,7 @@ describe('an environment of machines that nobody has met', () => {
   });
 });
 
-it('an environment whose machines VirtualBox makes is previewed without it', async () => {
+it('an environment on VirtualBox is previewed without VirtualBox being installed', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'no-virtualbox-'));
   writeFileSync(path.join(folder, 'VBoxManage'), `#!/bin/sh\ntouch ${folder}/asked\n`, { mode: 0o755 });
   const PATH = `${folder}:${process.env.PATH ?? ''}`;

@@ -38,7 +38,7 @@ describe('the hosts of an environment', () => {
     environment = await createEnvironment('e2e-hosts', simulatedEnvironment(lan.machines, key.path, nodes));
   });
 
-  it('are made ready part by part, over one connection to each machine', async () => {
+  it('are set up part by part, over one connection to each machine', async () => {
     const outcome = succeed(await up());
     expect(outcome.operations).toEqual(expect.arrayContaining(['create Host n1', 'create Host n1-members']));
     expect(outcome.operations.join()).not.toContain('Command');
@@ -49,7 +49,7 @@ describe('the hosts of an environment', () => {
     expect(lan.accepted).toBeLessThanOrEqual(3 * 2);
   });
 
-  it('show what is to change, and what was changed by hand, by its name, and then only those parts are set up', async () => {
+  it('show changes and drift by name, and only those parts are set up then', async () => {
     hosts = { ...hosts, sysctl: { 'vm.max_map_count': 262144, 'vm.swappiness': 10 } };
     configure();
     const { settings } = simulation.machine('n2');
@@ -76,7 +76,7 @@ describe('the hosts of an environment', () => {
     expect(outcome && changesOf(outcome)).toEqual([]);
   });
 
-  it('can be changed alone with --target, also in what takes the addresses of the others', async () => {
+  it('can be changed alone with --target, also in parts that need the addresses of the others', async () => {
     hosts = { ...hosts, firewall: { allow: [{ port: 8080 }] } };
     configure();
     const targets = [
@@ -87,7 +87,7 @@ describe('the hosts of an environment', () => {
     expect(await setUpDuring(async () => succeed(await up()))).toEqual({ n2: ['firewall'], n3: ['firewall'] });
   });
 
-  it('are told of one that comes, but for a dead one, which keeps nobody waiting and is told later', async () => {
+  it('are updated for a new host, except a dead one, which blocks nothing and is updated later', async () => {
     simulation.machine('n3').setPower('off');
     nodes.set('n4', { role: 'worker' });
     let outcome: Outcome | undefined;
@@ -102,7 +102,7 @@ describe('the hosts of an environment', () => {
     expect(await setUpDuring(async () => succeed(await up()))).toEqual({ n3: ['entries', 'firewall'] });
   });
 
-  it('say on which machine what has failed, why, and what to do; the next run does the rest', async () => {
+  it('report a failure with machine, cause and fix; the next run does the rest', async () => {
     hosts = { ...hosts, sysctl: { 'vm.flux': 1 } };
     const words =
       'n2: set the kernel parameters of hosts.sysctl failed: the kernel has no parameter vm.flux\n  fix: correct it';

@@ -32,12 +32,12 @@ describe('where plugins can be fetched', () => {
     fs.rmSync(folder, { recursive: true });
   });
 
-  it('fetches none that an environment has no resource of, that for AWS least of all', async () => {
+  it('Pulumi fetches no plugin that the environment has no resource of, such as that for AWS', async () => {
     await pulumi({}, 'preview');
     expect(asked).toEqual([]);
   });
 
-  it('fetches the one that an environment has a resource of', async () => {
+  it('Pulumi fetches a plugin that the environment has a resource of', async () => {
     await expect(pulumi({ PROGRAM_RESOURCE: 'aws:ec2/vpc:Vpc' }, 'preview')).rejects.toThrow();
     expect(asked).toEqual(['aws']);
   });

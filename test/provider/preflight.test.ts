@@ -7,7 +7,7 @@ import { type Outcome } from '../support/outcome';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
-describe('before a swarm of five is set up', () => {
+describe('the preflight of a swarm of five', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
   const nodes = new Map<string, SimulatedNode>();
   let environment: Environment;
@@ -27,7 +27,7 @@ describe('before a swarm of five is set up', () => {
     environment = await createEnvironment('e2e-preflight', simulatedEnvironment(lan.machines, key.path, nodes));
   });
 
-  it('names all that stands against it in one table, and nothing is changed on any machine', async () => {
+  it('lists all problems in one table, and changes no machine', async () => {
     simulation.machine('n2').clockAheadSeconds = -123;
     simulation.machine('n3').setPower('off');
     for (const name of ['n1', 'n2', 'n5']) simulation.machine(name).reachesNot.add('10.64.1.4 udp/4789');
@@ -47,7 +47,7 @@ describe('before a swarm of five is set up', () => {
     );
   });
 
-  it('goes on once all are fit', async () => {
+  it('passes once all problems are fixed', async () => {
     simulation.machine('n2').clockAheadSeconds = 0;
     simulation.machine('n3').setPower('on');
     for (const { reachesNot } of simulation.machines) reachesNot.clear();
@@ -56,7 +56,7 @@ describe('before a swarm of five is set up', () => {
     expect(simulation.swarm.members).toHaveLength(5);
   });
 
-  it('looks at a machine that is added, whatever has become of the others', async () => {
+  it('checks a machine that is added, whatever the state of the others', async () => {
     simulation.machine('n5').setPower('off');
     simulation.machine('n4').clockAheadSeconds = 300;
     nodes.set('n6', { role: 'worker' });
@@ -67,7 +67,7 @@ describe('before a swarm of five is set up', () => {
     simulation.machine('n4').clockAheadSeconds = 0;
   });
 
-  it('looks at a machine that was set up anew, and refuses it as it would a new one', async () => {
+  it('checks a reinstalled machine, and refuses it as it would a new one', async () => {
     simulation.machine('n6').reimage();
     simulation.machine('n6').clockAheadSeconds = 60;
     const machine = lan.machines.find(({ name }) => name === 'n6');
@@ -82,7 +82,7 @@ describe('before a swarm of five is set up', () => {
     simulation.machine('n6').clockAheadSeconds = 0;
   });
 
-  it('looks at nothing when a machine is only taken out', async () => {
+  it('checks nothing when a machine is only removed', async () => {
     nodes.delete('n6');
     const looks = lan.accepted;
     const outcome = succeed(await up());
@@ -98,7 +98,7 @@ describe('before a swarm of five is set up', () => {
     expect(simulation.machine('n2').settings).toMatchObject({ 'sysctl.net.ipv4.tcp_mtu_probing': '2' });
   });
 
-  it('leaves a refresh of a machine that does not answer as it was', async () => {
+  it('is not changed by a refresh in which a machine doesn’t answer', async () => {
     simulation.machine('n5').setPower('off');
     const outcome = succeed(await environment.preview({ refresh: true }));
     expect(preflights(outcome).filter((line) => !line.startsWith('refresh'))).toEqual([]);

@@ -21,7 +21,7 @@ describe('a swarm that has lost two of three managers, which its file still name
     delete process.env.SWARM_ALLOW_QUORUM_LOSS;
   });
 
-  it('goes on from the third when the user says so, though nothing else has changed', async () => {
+  it('is recovered from the third when the user allows it, though nothing else has changed', async () => {
     process.env.SWARM_ALLOW_QUORUM_LOSS = environment.name;
     const outcome = succeed(await environment.up());
     expect(changesOf(outcome)).toEqual(['update Cluster e2e-quorum-lost']);

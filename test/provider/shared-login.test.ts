@@ -28,7 +28,7 @@ const withLogin = (owner: Connected, login: object): object => ({
 const SHARED = 'swarm:index:Environment$pulumi:providers:swarm::swarm';
 const BY_PULUMI = 'pulumi:providers:swarm::default';
 
-describe('nodes that are logged in to with one key', () => {
+describe('nodes that share one SSH key', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
   let environment: Environment;
 
@@ -51,7 +51,7 @@ describe('nodes that are logged in to with one key', () => {
     environment = await createEnvironment('e2e-shared-login', config());
   });
 
-  it('have no key in the state but that of the provider', async () => {
+  it('store the key only in the provider’s configuration', async () => {
     succeed(await environment.up());
     const { resources } = (await exported()).deployment;
     const withKey = (type: string): number =>
@@ -61,7 +61,7 @@ describe('nodes that are logged in to with one key', () => {
       expect([type, withKey(`swarm:index:${type}`)]).toEqual([type, 0]);
   });
 
-  it('are not touched where an earlier version gave each its key, and had the provider that Pulumi makes', async () => {
+  it('are not changed if an earlier version stored the key in each and used the default provider', async () => {
     const state = await exported();
     const provider = state.deployment.resources.find(({ urn }) => urn.endsWith(SHARED));
     const login = provider?.inputs?.login as object;
@@ -84,7 +84,7 @@ describe('nodes that are logged in to with one key', () => {
     expect(members()).toHaveLength(2);
   });
 
-  it('can be imported by their ids, as a provider of Pulumi’s own does it', async () => {
+  it('can be imported by their ids with Pulumi’s default provider', async () => {
     const parent = 'parent';
     const nodes = simulation.swarm.members.map(({ hostname, id }) => {
       return { type: 'swarm:index:Node', name: hostname, id, parent };
@@ -99,7 +99,7 @@ describe('nodes that are logged in to with one key', () => {
     expect(changesOf(succeed(await environment.up()))).toEqual([]);
   });
 
-  it('leave the swarm when all is destroyed, by what the state alone says', async () => {
+  it('leave the swarm in a destroy, which uses only the state', async () => {
     succeed(await environment.destroy());
     expect(simulation.record.violations).toEqual([]);
     expect(simulation.machines.map(({ membership }) => membership)).toEqual([undefined, undefined]);

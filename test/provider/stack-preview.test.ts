@@ -59,7 +59,7 @@ describe('a preview of a stack', () => {
     expect(await previewed()).toEqual(['creates services db, web; network default; config page']);
   });
 
-  it('keeps what is secret out of the state, and nothing else', async () => {
+  it('keeps secrets out of the plain state, and marks nothing else as secret', async () => {
     const { text } = succeed(await environment.up());
     expect(text).not.toContain(PASSWORD);
     const state = environment.stateFiles();
@@ -68,7 +68,7 @@ describe('a preview of a stack', () => {
     expect(simulation.swarm.workload.list()).toHaveLength(4);
   });
 
-  it('says each key that changes, and what becomes of the tasks', async () => {
+  it('names each key that changes, and the effect on tasks', async () => {
     write('compose.yaml', compose(5, '    user: "1000"\n  cache: { image: cache }'));
     write('page.html', 'green');
     expect(await previewed()).toEqual([
@@ -79,7 +79,7 @@ describe('a preview of a stack', () => {
     ]);
   });
 
-  it('says which secret value changes, and none of it', async () => {
+  it('names a secret value that changes, without showing it', async () => {
     write('compose.yaml', compose(3));
     write('page.html', 'blue');
     await environment.encrypt('stacks.home.variables.PASSWORD', `${PASSWORD}!`);
@@ -90,7 +90,7 @@ describe('a preview of a stack', () => {
     await environment.encrypt('stacks.home.variables.PASSWORD', PASSWORD);
   });
 
-  it('says nothing where nothing changes but the order, and the files that the services are in', async () => {
+  it('is empty if only the order changes, or the files that services are in', async () => {
     mkdirSync(path.join(folder, 'parts'));
     const moved = compose(1)
       .replace('configs: [page]', 'configs: [{ source: page }]')
@@ -100,7 +100,7 @@ describe('a preview of a stack', () => {
     expect(succeed(await environment.preview()).operations).toEqual([]);
   });
 
-  it('says what was changed by hand, and is put right', async () => {
+  it('shows drift, which up then repairs', async () => {
     const { workload } = simulation.swarm;
     const web = [...workload.services.values()].find(({ Spec }) => Spec.Name === 'home_web');
     if (!web) throw new Error('there is no service web');
@@ -127,7 +127,7 @@ describe('a preview of a stack', () => {
     });
   });
 
-  it('shows no secret in what has failed, nor in the state after it', async () => {
+  it('shows no secret in an error, nor in the state after it', async () => {
     const constraints = '    deploy: { placement: { constraints: ["node.id == ${PASSWORD}${TOKEN}"] } }\n';
     write('compose.yaml', compose(3).replace('    environment', `${constraints}    environment`));
     const { succeeded, text } = await environment.up();

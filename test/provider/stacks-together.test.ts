@@ -8,7 +8,7 @@ import { simulatedEnvironment } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { Refusal } from '../support/simulation/refusal';
 
-describe('what one stack has', () => {
+describe('a port or network that one stack has', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
   const folder = mkdtempSync(path.join(tmpdir(), 'stacks-'));
   let environment: Environment;
@@ -67,7 +67,7 @@ describe('what one stack has', () => {
     expect(running()).toEqual(['proxy_on-8080']);
   });
 
-  it('comes back with it when the other one fails and is taken out again', async () => {
+  it('returns with its stack when the replacement fails and is removed again', async () => {
     simulation.swarm.workload.brokenImages.add('broken:1');
     const failed = await up({ shop: stack('shop', [8080], { image: 'broken:1' }) });
     expect(failed.succeeded).toBe(false);
@@ -76,7 +76,7 @@ describe('what one stack has', () => {
     expect(running()).toEqual(['proxy_on-8080']);
   });
 
-  it('stays with it while the one that replaces it is passed over, as one that it depends on has failed', async () => {
+  it('stays with its stack while the replacement is skipped because a dependency has failed', async () => {
     const next = { shop: { ...stack('shop', [8080]), dependsOn: ['data'] } };
     const failed = await up({ ...next, data: stack('data', [8090], { image: 'broken:1' }) });
     expect(failed.succeeded).toBe(false);
@@ -85,7 +85,7 @@ describe('what one stack has', () => {
     expect(running()).toEqual(['data_on-8090', 'shop_on-8080']);
   });
 
-  it('ends the run when that can not be removed, and goes on with the next one, where others wait for a network too', async () => {
+  it('fails the run if its stack can’t be removed, and passes on in the next run, also if others wait for a network', async () => {
     simulation.faults.add({ request: /^DELETE .services.\w+$/, refusal: new Refusal(400, 'it is busy') });
     const next = { proxy: stack('proxy', [8080], { network: 'front' }) };
     // `app` uses the network that `edge` makes.
@@ -101,14 +101,14 @@ describe('what one stack has', () => {
     expect(running()).toEqual(['app_on-8095', 'edge_on-8091', 'edge_on-8092', 'proxy_on-8080']);
   });
 
-  it('goes to another while it stays, on another port, and to several that it is split into', async () => {
+  it('passes to another stack while its own moves to another port, and to several that its stack is split into', async () => {
     const parts = { one: stack('one', [8091]), two: stack('two', [8092]), three: stack('three', [8095]) };
     succeed(await up({ proxy: stack('proxy', [8081]), web: stack('web', [8080]), ...parts }));
     expect(running()).toEqual(['one_on-8091', 'proxy_on-8081', 'three_on-8095', 'two_on-8092', 'web_on-8080']);
     expect(networks()).not.toContain('edge');
   });
 
-  it('does not go to one that the stack which has it depends on, as the preview says', async () => {
+  it('does not pass to a stack that its owner depends on, as the preview says', async () => {
     const before = running();
     environment.configure(
       settings({
@@ -123,7 +123,7 @@ describe('what one stack has', () => {
     expect(running()).toEqual(before);
   });
 
-  it('is waited for no longer when the stack that has it is passed over, as one that it depends on has failed', async () => {
+  it('is no longer waited for when its owner is skipped because a dependency has failed', async () => {
     const { succeeded, text } = await up({
       one: { ...stack('one', [8093]), dependsOn: ['two'] },
       two: stack('two', [8092], { image: 'broken:1' }),

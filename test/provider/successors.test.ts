@@ -26,7 +26,7 @@ describe('nodes that are to be replaced by others', () => {
     succeed(await environment.up());
   });
 
-  it('stay while one of those has failed to come, and go in the run in which it comes', async () => {
+  it('stay while a successor has failed to join, and leave in the run in which it joins', async () => {
     simulation.faults.add({ machine: 'n5', request: 'exec install', refusal: new Refusal(500, 'no space left') });
     configure({ n4: manager, n5: manager, n6: manager });
     const failed = await environment.up();
@@ -40,7 +40,7 @@ describe('nodes that are to be replaced by others', () => {
     expect(simulation.record.violations).toEqual([]);
   });
 
-  it('go although a machine that stays can’t be told of it', async () => {
+  it('leave although a remaining host can’t be updated', async () => {
     const hosts = { hosts: { entries: true } };
     configure({ n1: worker, n2: worker, n4: manager, n5: manager, n6: manager }, hosts);
     succeed(await environment.up());
@@ -77,7 +77,7 @@ describe('nodes that are to be replaced by others', () => {
     expect(simulation.record.violations).toEqual([]);
   });
 
-  it('all go when the swarm is made anew, in whatever order Pulumi removes them', async () => {
+  it('all leave when the swarm is formed again, in whatever order Pulumi deletes them', async () => {
     const labelled: SimulatedNode = { ...manager, labels: { zone: 'a' } };
     const nodes = { n2: worker, n4: labelled, n5: labelled, n6: labelled };
     // What was changed last, Pulumi removes first: here the managers.
@@ -90,7 +90,7 @@ describe('nodes that are to be replaced by others', () => {
     expect(members()).toEqual(['n1', ...Object.keys(nodes)]);
   });
 
-  describe('while something is in the way of a swarm made anew', () => {
+  describe('while a node fails when the swarm is formed again', () => {
     const nodes = { n1: worker, n2: worker, n4: manager, n5: manager, n6: manager };
     /** Has the engine of one machine fail in the run that makes the swarm anew. */
     const remake = async (subnetSize: number, failing: string): Promise<Outcome> => {
@@ -103,7 +103,7 @@ describe('nodes that are to be replaced by others', () => {
       return environment.up();
     };
 
-    it('all stay, if that is a manager', async () => {
+    it('all stay in the old swarm, if that node is a manager', async () => {
       const before = simulation.swarm.id;
       expect((await remake(26, 'n5')).succeeded).toBe(false);
       expect([simulation.swarm.id, members()]).toEqual([before, Object.keys(nodes)]);
@@ -112,7 +112,7 @@ describe('nodes that are to be replaced by others', () => {
       expect(members()).toEqual(Object.keys(nodes));
     });
 
-    it('a worker that was off follows when it is back, though it is still in the old one', async () => {
+    it('a worker that was off joins the new swarm when it is back, though it is still in the old one', async () => {
       simulation.machine('n1').setPower('off');
       configure(nodes, { cluster: { protect: false, subnetSize: 28 } });
       expect((await environment.up()).succeeded).toBe(false);
@@ -121,7 +121,7 @@ describe('nodes that are to be replaced by others', () => {
       expect(members()).toEqual(Object.keys(nodes));
     });
 
-    it('a worker follows in the next run', async () => {
+    it('a worker that has failed joins the new swarm in the next run', async () => {
       const before = simulation.swarm.id;
       expect((await remake(27, 'n1')).succeeded).toBe(false);
       expect(simulation.swarm.id).not.toBe(before);

@@ -4,14 +4,14 @@ import { Plugin } from '../support/plugin';
 import { until } from '../unit/ssh/server';
 import { connection, manager, node } from '../support/swarm-inputs';
 
-describe('the provider swarm, of a change,', () => {
+describe('the diff of the provider swarm', () => {
   let plugin: Plugin;
   beforeAll(async () => {
     plugin = await Plugin.start('provider/pulumi-resource-swarm');
   });
   afterAll(() => plugin.stop());
 
-  it('refuses another advertise address for a living manager, with the way that works', async () => {
+  it('refuses another advertise address for a running manager, with the steps that work', async () => {
     const outputs = { ...node, nodeId: 'id', state: 'ready' };
     const diff = plugin.diff('swarm:index:Node', { inputs: node, outputs }, { ...node, address: '10.0.0.9' });
     await expect(diff).rejects.toThrow(
@@ -19,14 +19,14 @@ describe('the provider swarm, of a change,', () => {
     );
   });
 
-  it('takes another address for another machine where the environment makes them', async () => {
+  it('accepts another address for a new machine if the environment creates the machines', async () => {
     const outputs = { ...node, nodeId: 'id', state: 'ready' };
     const news = { ...node, isMade: true, address: '10.0.0.9' };
     const { changes } = await plugin.diff('swarm:index:Node', { inputs: node, outputs }, news);
     expect(changes.address).toBe('UPDATE_REPLACE');
   });
 
-  describe('names what changes', () => {
+  describe('names these changes:', () => {
     const outputs = {
       ...{ clusterId: 'cluster', name: 'node1', address: '10.0.0.1', role: 'manager', labels: { zone: 'a' } },
       ...{ availability: 'active', nodeId: 'id', state: 'ready', hostname: 'node1', engineVersion: '26' },
@@ -54,13 +54,13 @@ describe('the provider swarm, of a change,', () => {
       expect(changes).toEqual({ availability: 'UPDATE' });
     });
 
-    it('an advertise address, which only a new node can have', async () => {
+    it('an advertise address, which replaces the node', async () => {
       const worker = { inputs: { ...node, role: 'worker' }, outputs: { ...outputs, role: 'worker' } };
       const news = { ...worker.inputs, address: '10.0.0.9' };
       expect((await plugin.diff('swarm:index:Node', worker, news)).changes).toEqual({ address: 'UPDATE_REPLACE' });
     });
 
-    it('another host key: the machine may have been made anew', async () => {
+    it('another host key, as the machine may have been reinstalled', async () => {
       const news = { ...node, connection: { ...connection('node1'), hostKey: 'ssh-ed25519 AAAAother' } };
       const { changes } = await plugin.diff('swarm:index:Node', { inputs: node, outputs }, news);
       expect(changes).toEqual({ 'connection.hostKey': 'UPDATE' });
@@ -73,7 +73,7 @@ describe('the provider swarm, of a change,', () => {
       });
     });
 
-    describe('of an engine', () => {
+    describe('of an engine,', () => {
       const engine: PropertyMap = { name: 'node1', connection: connection('node1'), daemon: { debug: true } };
       const found: PropertyMap = {
         ...{ name: 'node1', packages: ['docker.io', 'docker-cli'], installedVersion: '26.1.5+dfsg1-9' },
@@ -93,16 +93,16 @@ describe('the provider swarm, of a change,', () => {
         expect(await changes(upgraded, pinned)).toEqual({ version: 'UPDATE' });
       });
 
-      it('that it did not answer', async () => {
+      it('that its machine did not answer', async () => {
         expect(await changes({ answers: false }, engine)).toEqual({ answers: 'UPDATE' });
       });
 
-      it('the host key, which tells of a new system on the machine', async () => {
+      it('another host key, which means a new system on the machine', async () => {
         const news = { ...engine, connection: { ...(engine.connection as PropertyMap), hostKey: 'ssh-ed25519 BBBB' } };
         expect(await changes({}, news)).toEqual({ 'connection.hostKey': 'UPDATE' });
       });
 
-      it('and warns once of a version that is bad for swarms, pinned or installed', async () => {
+      it('the version, with one warning if the pinned or installed one has known faults', async () => {
         await changes({ installedVersion: '5:28.2.2-1~debian.12~bookworm' }, engine);
         await plugin.check('swarm:index:Engine', { ...engine, version: '28.2.2' });
         const warnings = () => plugin.lines.filter(({ message }) => message.startsWith('with Docker 28.2, DNS '));
@@ -110,7 +110,7 @@ describe('the provider swarm, of a change,', () => {
         expect(warnings()).toHaveLength(1);
       });
 
-      it('and warns of an installed version that its pin only begins, but not of one that is replaced', async () => {
+      it('the version, with a warning for a faulty installed one that matches the pin, but not for one that is replaced', async () => {
         await plugin.check('swarm:index:Preflight', {
           machines: [1, 2].map((number) => ({ ...manager(number), role: 'worker' })),
         });
@@ -121,13 +121,13 @@ describe('the provider swarm, of a change,', () => {
         expect(warnings().map(({ message }) => message.split(',')[0])).toEqual(['with Docker 29.2']);
       });
 
-      it('nothing, when only a limit has', async () => {
+      it('nothing, when only a time limit changes', async () => {
         expect(await changes({}, { ...engine, limits: { drainSeconds: 600 } })).toEqual({});
       });
     });
   });
 
-  describe('of the machines that preflight looks at, names', () => {
+  describe('names these changes of the preflight’s machines:', () => {
     const machine = (number: number, more: PropertyMap = {}): PropertyMap => ({
       ...manager(number),
       role: 'worker',
@@ -159,7 +159,7 @@ describe('the provider swarm, of a change,', () => {
       expect(await changesTo([machine(1), machine(3)])).toEqual({ 'machines[1]': 'UPDATE' });
     });
 
-    it('another host key, which tells of a new system on the machine; none that is not known yet', async () => {
+    it('another host key, which means a new system on the machine, but not an unknown one', async () => {
       const { connection } = machine(2);
       const other = { connection: { ...(connection as PropertyMap), hostKey: 'ssh-ed25519 BBBB' } };
       expect(await changesTo([machine(1), machine(2, other)])).toEqual({ 'machines[1].connection.hostKey': 'UPDATE' });
@@ -167,18 +167,18 @@ describe('the provider swarm, of a change,', () => {
       expect(await changesTo([machine(1), machine(2, unknown)])).toEqual({});
     });
 
-    it('another address, and the way from worker to manager', async () => {
+    it('another address, and a promotion from worker to manager', async () => {
       const changed = [machine(1, { address: '10.0.0.9' }), machine(2, { role: 'manager' })];
       expect(await changesTo(changed)).toEqual({ 'machines[0].address': 'UPDATE', 'machines[1].role': 'UPDATE' });
     });
 
-    it('what they have to be fit for', async () => {
+    it('the requirements for the machines', async () => {
       expect(await changesTo(two, { encryptedNetworks: true })).toEqual({ encryptedNetworks: 'UPDATE' });
       expect(await changesTo(two, { dataPathPort: 4789 })).toEqual({});
     });
   });
 
-  describe('names what changes of the swarm', () => {
+  describe('for the cluster', () => {
     const cluster: PropertyMap = { name: 'dev', managers: [manager(1)] };
     const spec = {
       ...{ autolock: false, taskHistoryLimit: 5, heartbeatPeriodSeconds: 5 },
@@ -191,29 +191,29 @@ describe('the provider swarm, of a change,', () => {
       return (await plugin.diff('swarm:index:Cluster', found, { ...cluster, ...news })).changes;
     };
 
-    it('settings, by their keys', async () => {
+    it('names changed settings by their keys', async () => {
       expect(await changesTo({ spec: { taskHistoryLimit: 3 } })).toEqual({ 'spec.taskHistoryLimit': 'UPDATE' });
       expect(await changesTo({ rotateJoinTokens: '2026-11' })).toEqual({ rotateJoinTokens: 'ADD' });
     });
 
-    it('managers that come and go, by their names, and nothing of how they are reached', async () => {
+    it('names added and removed managers, but no changes of their connections', async () => {
       const news = { managers: [{ ...manager(1), connection: connection('elsewhere') }, manager(2), manager(3)] };
       expect(await changesTo(news)).toEqual({ 'managerAddresses.node2': 'ADD', 'managerAddresses.node3': 'ADD' });
       const { inputs } = await plugin.check('swarm:index:Cluster', { ...cluster, ...news });
       expect(inputs.value.managerAddresses).toEqual({ node1: '10.0.0.1', node2: '10.0.0.2', node3: '10.0.0.3' });
     });
 
-    it('managers that were found locked', async () => {
+    it('names managers that were found locked', async () => {
       expect(await changesTo({}, { locked: ['node1'] })).toEqual({ locked: 'DELETE' });
     });
 
-    it('no address pool that the swarm has already, nor one that nobody has asked for', async () => {
+    it('ignores an address pool that the swarm has already, and one that isn’t declared', async () => {
       const pools = ['10.30.0.0/16'];
       expect(await changesTo({ defaultAddressPools: pools }, { defaultAddressPools: pools })).toEqual({});
       expect(await changesTo({}, { defaultAddressPools: pools })).toEqual({});
     });
 
-    it('refuses what rebuilds the swarm, unless that is allowed: then it warns', async () => {
+    it('refuses a change that rebuilds the swarm, or warns if that is allowed', async () => {
       const news = { defaultAddressPools: ['10.20.0.0/16'] };
       await expect(changesTo(news)).rejects.toThrow(
         /^dev: changing defaultAddressPools of the swarm failed: this replaces the swarm: all nodes leave .*\n\s+fix: .*`protect: false`/,
@@ -226,7 +226,7 @@ describe('the provider swarm, of a change,', () => {
       await until(() => plugin.lines.some(({ message }) => message.startsWith(warning)));
     });
 
-    it('the unlock key as what it is: secret, and unknown until there is one', async () => {
+    it('shows the unlock key as secret, and unknown until there is one', async () => {
       const { value, secretPaths } = await plugin.create(
         'swarm:index:Cluster',
         { ...cluster, spec: { autolock: true } },

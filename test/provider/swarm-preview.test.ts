@@ -38,7 +38,7 @@ describe('the provider swarm in a preview', () => {
       ]);
     });
 
-    it('two nodes with one name, though each is right by itself', async () => {
+    it('two nodes with one name, though each is valid by itself', async () => {
       expect(await check('Node', { ...node, name: 'twin', address: '10.0.9.1' }, 'first')).toEqual([]);
       const failures = await check('Node', { ...node, name: 'twin', address: '10.0.9.2' }, 'second');
       expect(failures).toEqual(['name: twin is already the name of the node first']);
@@ -59,7 +59,7 @@ describe('the provider swarm in a preview', () => {
       expect(failures).toEqual([expect.stringMatching(/connection\.hostKey.*ssh-keyscan/)]);
     });
 
-    it('a limit that doesn’t exist, or is none', async () => {
+    it('a limit that doesn’t exist, or has an invalid value', async () => {
       const engine = { name: 'node1', connection: connection('node1') };
       const failures = await check('Engine', { ...engine, limits: { drainSeconds: 0, restSeconds: 5 } });
       expect(failures).toEqual([
@@ -69,13 +69,13 @@ describe('the provider swarm in a preview', () => {
     });
   });
 
-  it('has nothing against inputs that lack what a resource before them was to give, which has failed', async () => {
+  it('accepts inputs that lack the outputs of an earlier resource that has failed', async () => {
     const unsettled = { name: 'unsettled', connection: connection('10.0.0.1') };
     expect(await check('Node', { ...unsettled, role: 'worker', managers: [unsettled] }, 'unsettled')).toEqual([]);
     expect(await check('Cluster', { name: 'dev', managers: [unsettled] })).toEqual([]);
   });
 
-  it('never repeats a secret in what it refuses', async () => {
+  it('never quotes a secret in a refusal', async () => {
     const failures = await check('Engine', { name: 'node1', connection: { host: '', privateKey: 'the private key' } });
     expect(failures.length).toBeGreaterThan(0);
     expect(failures.join()).not.toContain('the private key');

@@ -3,7 +3,7 @@ import { UNKNOWN, type PropertyMap } from '../../provider/protocol/values';
 import { Plugin } from '../support/plugin';
 import { COMPOSE, stack } from '../support/swarm-inputs';
 
-describe('the provider swarm, of a change of a stack, names', () => {
+describe('the diff of a stack names', () => {
   let plugin: Plugin;
   beforeAll(async () => {
     plugin = await Plugin.start('provider/pulumi-resource-swarm');
@@ -23,7 +23,7 @@ describe('the provider swarm, of a change of a stack, names', () => {
     expect(commented.changes).toEqual({});
   });
 
-  it('what other files and overrides make of a service, and nothing where they say the same', async () => {
+  it('the effect of other files and overrides on a service, and nothing if they change nothing', async () => {
     const checked = async (more: PropertyMap) =>
       (await plugin.check('swarm:index:Stack', { ...stack, ...more })).inputs.value;
     const old = {
@@ -42,7 +42,7 @@ describe('the provider swarm, of a change of a stack, names', () => {
     expect(await changes({ ...layer(5), ...override(3) })).toEqual({});
   });
 
-  it('what was changed by hand, as what it will be', async () => {
+  it('drift, with the change that repairs it', async () => {
     const { inputs } = await plugin.check('swarm:index:Stack', stack);
     const deployed = { web: { replicas: 3, user: 'a' }, gone: {} };
     const observed = { web: { replicas: 5, tty: 'true' }, extra: {} };
@@ -53,13 +53,13 @@ describe('the provider swarm, of a change of a stack, names', () => {
     });
   });
 
-  it('its last deployment, where that came to no end', async () => {
+  it('its last deployment, if that was interrupted', async () => {
     const { inputs } = await plugin.check('swarm:index:Stack', stack);
     const old = { inputs: inputs.value, outputs: { clusterId: 'cluster', name: 'home', deployed: {}, observed: {} } };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({ deployed: 'UPDATE' });
   });
 
-  it('in lines, when it is previewed', async () => {
+  it('its changes in lines of text during a preview', async () => {
     const checked = async (more: PropertyMap) =>
       (await plugin.check('swarm:index:Stack', { ...stack, ...more })).inputs.value;
     const outputs = {

@@ -4,7 +4,7 @@ import { Plugin } from '../support/plugin';
 import { until } from '../unit/ssh/server';
 import { COMPOSE, stack } from '../support/swarm-inputs';
 
-describe('the provider swarm, of a stack in a preview,', () => {
+describe('the check of a stack in a preview', () => {
   let plugin: Plugin;
   beforeAll(async () => {
     plugin = await Plugin.start('provider/pulumi-resource-swarm');
@@ -22,20 +22,20 @@ describe('the provider swarm, of a stack in a preview,', () => {
       ]);
     });
 
-    it('a problem of a file that is laid over another, with its own line', async () => {
+    it('a problem of a layered file, with its own line', async () => {
       const layers = [{ compose: 'services:\n  web:\n    init: maybe\n', file: 'stacks/home/more.yaml' }];
       expect(await check({ layers })).toEqual([
         expect.stringMatching(/^stacks\/home\/more\.yaml:3: services\.web\.init: /),
       ]);
     });
 
-    it('overrides of a service that there is not', async () => {
+    it('overrides of a service that doesn’t exist', async () => {
       expect(await check({ overrides: { wbe: { replicas: 2 } } })).toEqual([
         'overrides.wbe: there is no service wbe (did you mean "web"?)',
       ]);
     });
 
-    it('a problem of what was never a file, without a line', async () => {
+    it('a problem of a stack that is given as an object, without a line', async () => {
       const compose = JSON.stringify({ services: { web: { image: 'x', secrets: ['s'] } }, secrets: { s: {} } });
       expect(await check({ compose, file: '' })).toEqual([
         'secrets.s: its content is missing; add it under secrets of the stack',
@@ -85,7 +85,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
     });
   });
 
-  describe('of which something is not known yet,', () => {
+  describe('with unknown values', () => {
     const checked = (more: PropertyMap) => plugin.check('swarm:index:Stack', { ...stack, ...more });
 
     it('knows all the rest while an image is still to be built', async () => {
@@ -99,7 +99,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
       }
     });
 
-    it('takes a number that is not known for a number', async () => {
+    it('accepts an unknown value where a number is expected', async () => {
       const compose = COMPOSE.replace('replicas: 3', 'replicas: "${N}"');
       const { inputs, failures } = await checked({ compose, variables: { IMAGE: 'httpd:1', N: UNKNOWN } });
       expect(failures).toEqual([]);
@@ -108,7 +108,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
       });
     });
 
-    it('still finds what is wrong with the rest', async () => {
+    it('still finds problems in the known values', async () => {
       const compose = `${COMPOSE}    container_name: www\n    configs: [page]\n`;
       const { failures } = await checked({ compose, variables: { IMAGE: UNKNOWN } });
       expect(failures).toEqual([
@@ -117,7 +117,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
       ]);
     });
 
-    it('knows all but the environment while a file of variables is not', async () => {
+    it('knows all but the environment while an env file is unknown', async () => {
       const compose = `${COMPOSE}    env_file: web.env\n`;
       for (const envFiles of [UNKNOWN, { 'web.env': UNKNOWN }] as const) {
         const { inputs, failures } = await checked({ compose, envFiles });
@@ -160,13 +160,13 @@ describe('the provider swarm, of a stack in a preview,', () => {
       return [...inputs.secretPaths].filter((path) => path !== login && !secret.includes(path)).sort();
     };
 
-    it('all of it, where the file itself is secret', async () => {
+    it('the whole stack, if the compose file itself is secret', async () => {
       const layers = [{ compose: 'x-note: none', file: 'more.yaml' }];
       expect(await secretsOf({ layers }, 'layers[0].compose')).toEqual(['model']);
       expect(await secretsOf({}, 'compose')).toEqual(['model']);
     });
 
-    it('what a secret variable, override or part of an object shows in, and nothing else', async () => {
+    it('the values that contain a secret variable, override or part of an object, and nothing else', async () => {
       const compose = `${COMPOSE}    environment: [A=1, "B=\${WORD}"]\n    command: run \${WORD}\n`;
       const variables = { IMAGE: 'httpd:1', WORD: 'hunter2' };
       expect(await secretsOf({ compose, variables }, 'variables.WORD')).toEqual([
@@ -183,7 +183,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
       ]);
     });
 
-    it('what a service takes from a file of variables, and nothing else', async () => {
+    it('the values that a service takes from an env file, and nothing else', async () => {
       const compose = `${COMPOSE}    env_file: web.env\n    environment: {OWN: a}\n`;
       const named = { ...stack, compose, envFiles: { 'web.env': 'PASSWORD=hunter2\nOWN=b' } };
       const { inputs, failures } = await plugin.check('swarm:index:Stack', named, new Set([login, 'envFiles']));
@@ -199,7 +199,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
       expect([...secretPaths]).toEqual(['nameKey']);
     });
 
-    it('where it shows in the outputs', async () => {
+    it('the outputs that contain a secret', async () => {
       const { inputs } = await plugin.check('swarm:index:Stack', stack, new Set(['variables.IMAGE']));
       const { secretPaths, value } = await plugin.create('swarm:index:Stack', inputs.value, {
         preview: true,
@@ -209,7 +209,7 @@ describe('the provider swarm, of a stack in a preview,', () => {
       expect(value.services).toMatchObject({ web: { replicas: 3 } });
     });
 
-    it('its values in what it refuses and warns of', async () => {
+    it('secret values in its errors and warnings', async () => {
       const compose = `${COMPOSE}    volumes: ["\${WORD}:/data:cached", "/a:\${WORD}"]\n`;
       const inputs = { ...stack, compose, variables: { IMAGE: 'httpd:1', WORD: 'hunter2' } };
       const { failures } = await plugin.check('swarm:index:Stack', inputs, new Set(['variables.WORD']));

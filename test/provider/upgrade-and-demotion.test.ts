@@ -27,7 +27,7 @@ describe('three managers', () => {
     succeed(await environment.up());
   });
 
-  it('are three again before the engine of one is restarted, where somebody has demoted another', async () => {
+  it('are restored before the engine of one is restarted, if somebody has demoted another', async () => {
     const [, n2, n3] = simulation.machines;
     const demoted = n3?.membership?.member;
     if (!n2 || !demoted) throw new Error('n3 is no member');
@@ -41,7 +41,7 @@ describe('three managers', () => {
     expect(simulation.record.violations).toEqual([]);
   });
 
-  it('have quorum whenever one of their engines is down, upgraded while two of them become workers', async () => {
+  it('keep quorum through an upgrade during which two of them become workers', async () => {
     const restarts = new Map<string, boolean>();
     const restart = async (machine: SimulatedMachine): Promise<void> => {
       if (machine.installed !== VERSION || restarts.has(machine.name)) return;

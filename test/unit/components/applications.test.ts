@@ -72,7 +72,7 @@ function run(
 }
 
 describe('a registry, images that are pushed to it, and a stack that runs them', () => {
-  it('are made in this order', async () => {
+  it('are created in this order', async () => {
     const recording = await run({});
     expect(recording.get('Stack registry').dependsOn).toEqual(['Claim port 5000/tcp', 'Stack swarm']);
     for (const image of ['httpd', 'visualizer']) {
@@ -88,7 +88,7 @@ describe('a registry, images that are pushed to it, and a stack that runs them',
     });
   });
 
-  it('have their ports when nothing else is left to wait for', async () => {
+  it('claim a stack’s ports only after everything else that the stack waits for', async () => {
     const recording = await run({});
     const { inputs, dependsOn } = recording.get('Claim port 8080/tcp');
     expect(inputs).toEqual({ name: 'port 8080/tcp', stack: 'home', stacks: { home: ['registry'], registry: [] } });
@@ -115,7 +115,7 @@ describe('a registry, images that are pushed to it, and a stack that runs them',
     });
   });
 
-  it('are all shown in a preview, though what is pushed is not known yet', async () => {
+  it('are all shown in a preview, though the pushed images are not known yet', async () => {
     const preview = await run({ preview: true });
     expect(preview.ids).toEqual((await run({})).ids);
     expect(preview.get('Stack home').inputs.variables).toEqual({ HTTPD_IMAGE: UNKNOWN, VISUALIZER_IMAGE: UNKNOWN });
@@ -132,7 +132,7 @@ describe('a service that runs an image by its name', () => {
     ),
   });
 
-  it('runs what was pushed, besides what else is said of it', async () => {
+  it('runs the pushed image, and keeps its other overrides', async () => {
     const { inputs, valuesFrom } = (await run({}, byService)).get('Stack home');
     expect(valuesFrom.overrides).toEqual(['index/image:Image httpd']);
     expect(inputs.overrides).toEqual({
@@ -150,7 +150,7 @@ describe('a service that runs an image by its name', () => {
   });
 });
 
-describe('a stack that is spread anew', () => {
+describe('the rebalance triggers of a stack', () => {
   const reasonsWhere = async (rebalance: string | undefined, options: RecordOptions = {}): Promise<unknown> => {
     const change = ({ stacks, ...rest }: Declared): Declared => ({
       ...rest,
@@ -159,7 +159,7 @@ describe('a stack that is spread anew', () => {
     return (await run(options, change)).get('Stack home').inputs.rebalance;
   };
 
-  it('is so for what was asked, or for each node that takes tasks, and else never', async () => {
+  it('are the given text, or the active nodes for whenNodesJoin, and otherwise absent', async () => {
     expect(await reasonsWhere(undefined)).toBeUndefined();
     expect(await reasonsWhere('2026-11-21')).toEqual({ asked: '2026-11-21' });
     expect(await reasonsWhere('whenNodesJoin')).toEqual({ [BOARD]: 'its-id', other: 'id-2' });

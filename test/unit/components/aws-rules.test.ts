@@ -3,7 +3,7 @@ import { architectureOf, imageParameter, IMAGES } from '../../../components/mach
 import { subnetOf } from '../../../components/machines/aws/vpc';
 import { overlap, parseNetwork } from '../../../core/ip-addresses';
 
-describe('an instance type', () => {
+describe('an AWS instance type', () => {
   it.each([
     't4g.small',
     'm7g.large',
@@ -36,7 +36,7 @@ describe('an instance type', () => {
   });
 });
 
-describe('subnets', () => {
+describe('the subnets of a VPC', () => {
   it('are the same whichever other zones there are', () => {
     expect(['a', 'c', 'h'].map((zone) => subnetOf('10.200.0.0/16', zone))).toEqual([
       '10.200.0.0/19',
@@ -45,7 +45,7 @@ describe('subnets', () => {
     ]);
   });
 
-  it('are in their VPC and have no address in common', () => {
+  it('are inside their VPC and don’t overlap', () => {
     const zone = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h');
     fc.assert(
       fc.property(fc.integer({ min: 16, max: 25 }), zone, zone, (prefix, one, other) => {
@@ -57,7 +57,7 @@ describe('subnets', () => {
     );
   });
 
-  it('are not cut from what is no network', () => {
+  it('can’t be derived from a text that is not a network', () => {
     expect(() => subnetOf('10.200.0.0', 'a')).toThrow('10.200.0.0 is not an IPv4 network');
   });
 });

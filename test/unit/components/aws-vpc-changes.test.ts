@@ -35,10 +35,10 @@ async function refusalOf(...of: Parameters<typeof run>): Promise<FailedRun> {
 /** All that a VPC is of no use without, and all that is in it. */
 const OF_VPC = /^(ec2\.(?!Vpc |KeyPair )|lb\.|vpc\.)/;
 
-describe('taking a zone out', () => {
+describe('removing an availability zone', () => {
   const twoZones = { ...machines, zones: ['a', 'b'], loadBalancer: true };
 
-  it('is refused in one line while a machine that stays is in it, and nothing is touched', async () => {
+  it('is refused in one line while a remaining machine is in it, and nothing is changed', async () => {
     const { complaints, resources } = await refusalOf({ machines: twoZones }, { findings });
     expect(complaints).toEqual([
       'machines.zones: must keep the zones of existing machines (manager3 in eu-central-1c); to remove a ' +
@@ -47,7 +47,7 @@ describe('taking a zone out', () => {
     expect(resources.filter((resource) => OF_VPC.test(resource))).toEqual([]);
   });
 
-  it('goes with putting another node in the place of the one that is in it', async () => {
+  it('is accepted if the node in it is replaced by another one', async () => {
     const others = nodes.map((node) => (node.name === 'manager3' ? { ...node, name: 'manager4' } : node));
     const { resources } = await run({ machines: twoZones, nodes: others }, { findings });
     const subnets = resources.flatMap(({ resource }) => /^ec2\.Subnet .*/.exec(resource) ?? []);
@@ -55,7 +55,7 @@ describe('taking a zone out', () => {
   });
 });
 
-it('other addresses than the VPC was made with are refused in one line, and nothing is touched', async () => {
+it('a change of the VPC’s address range is refused in one line, and nothing is changed', async () => {
   const outputs = { 'aws:ec2/vpc:Vpc': { cidrBlock: '10.200.0.0/16' } };
   const changed = { ...machines, vpc: { cidr: '10.201.0.0/16' } };
   const { complaints, resources } = await refusalOf({ machines: changed }, { outputs });

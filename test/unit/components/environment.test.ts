@@ -169,7 +169,7 @@ describe('outputs of other resources', () => {
       { machines: { kind: 'uml' }, ssh: {}, nodes: [{ name: 'n1', role: 'manager', address: Promise.resolve('') }] },
       'nodes[0].address: must be text, as the machine is created with this address',
     ],
-  ])('are refused where they can’t work, as are wrong texts in their places: %#', (changes, problem) => {
+  ])('are refused for keys that have to be plain, as are invalid texts in their places: %#', (changes, problem) => {
     expect(problemsOf(changes)).toContain(problem);
   });
 });

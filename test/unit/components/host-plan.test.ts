@@ -29,17 +29,17 @@ async function hosts(
 const inputsOf = (recording: Recording<void>, name: string) => recording.get(`Host ${name}`).inputs;
 const hostIds = ({ ids }: Recording<void>) => ids.filter((id) => id.startsWith('Host '));
 
-it('has nothing to tell a host of the others by default', async () => {
+it('a host has no resource for the other hosts by default', async () => {
   expect(hostIds(await hosts({}))).toEqual(['Host node1', 'Host node2']);
 });
 
-it('gives all hosts the packages of all, and one host its own besides', async () => {
+it('every host gets the shared packages, and its own in addition', async () => {
   const recording = await hosts({ packages: ['dnsutils'] }, { packages: ['pssh', 'dnsutils'] });
   expect(inputsOf(recording, 'node1').packages).toEqual(['dnsutils', 'pssh']);
   expect(inputsOf(recording, 'node2').packages).toEqual(['dnsutils']);
 });
 
-it('passes kernel modules, parameters and certificates on as the environment has them', async () => {
+it('hosts get kernel modules, parameters and certificates as the environment has them', async () => {
   const settings = {
     sysctl: { 'vm.max_map_count': 262144 },
     kernelModules: ['nbd'],
@@ -48,20 +48,20 @@ it('passes kernel modules, parameters and certificates on as the environment has
   expect(inputsOf(await hosts(settings), 'node1')).toMatchObject(settings);
 });
 
-describe('what a host is told of the others', () => {
-  it('is a resource that nothing waits for, so that a host that is down is in nobody’s way', async () => {
+describe('the settings of a host that depend on other hosts', () => {
+  it('are a resource that nothing waits for, so that a host that is down blocks nothing', async () => {
     const recording = await hosts({ entries: true });
     expect(inputsOf(recording, 'node1-members')).toMatchObject({ name: 'node1', entries: true });
     expect(recording.get('Host node1-members').dependsOn).toEqual(['Host node1']);
     expect(recording.registrations.flatMap(({ dependsOn }) => dependsOn)).not.toContain('Host node1-members');
   });
 
-  it('does not grow with the number of hosts: the provider knows them by their preflight', async () => {
+  it('do not grow with the number of hosts, which the provider knows from the preflight', async () => {
     const { inputs } = (await hosts({ entries: true, sshKeys: ['root'] })).get('Host node1-members');
     expect(JSON.stringify(inputs)).not.toMatch(/node2|10\.0\.0\.2/);
   });
 
-  it('is taken away again by its own set-up, once there is nothing more to tell', async () => {
+  it('are removed by the host’s own resource once none is left', async () => {
     const firewall = { policy: 'accept', allow: [], dataPathPort: 4789 } as const;
     const [told, untold] = [await hosts({ entries: true, sshKeys: ['root'], firewall }), await hosts({})];
     for (const part of ['entries', 'sshKeys', 'firewall']) expect(inputsOf(told, 'node1')).not.toHaveProperty(part);
@@ -80,7 +80,7 @@ describe('SSH keys among hosts', () => {
     }
   });
 
-  it('are of use also where the firewall lets SSH in from few networks', async () => {
+  it('also work if the firewall allows SSH from few networks only', async () => {
     const firewall = { policy: 'drop', sshFrom: ['192.0.2.0/24'], allow: [], dataPathPort: 4789 } as const;
     const sshFrom = async (settings: HostSettings) =>
       inputsOf(await hosts({ ...settings, firewall }), 'node1-members').firewall;
@@ -88,7 +88,7 @@ describe('SSH keys among hosts', () => {
     expect(await sshFrom({ sshKeys: ['root'] })).toMatchObject({ sshFrom: ['192.0.2.0/24', 'members'] });
   });
 
-  it('are secret on their way to the hosts', async () => {
+  it('are secret inputs of the hosts', async () => {
     const { registrations } = await hosts({ sshKeys: ['root'] });
     const shown = JSON.stringify(registrations, (_, value: unknown) => (value instanceof Secret ? '[secret]' : value));
     const all = JSON.stringify(registrations);

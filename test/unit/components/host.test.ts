@@ -14,7 +14,7 @@ describe('a host', () => {
     new Host(machine.name, { machine, preflight: more.preflight ?? preflightOf(machine), managers, ...more });
   const host = () => hostOf(existingMachine('node2', '10.0.0.2'), { engine: { daemon } });
 
-  it('is not touched before all machines have been found fit', async () => {
+  it('is not changed before all machines have passed preflight', async () => {
     const recording = await record(() => {
       const machines = [existingMachine('node1', '10.0.0.1'), existingMachine('node2', '10.0.0.2')];
       const preflight = preflightOf(...machines);
@@ -45,7 +45,7 @@ describe('a host', () => {
     });
   });
 
-  it('has Docker installed after that, as the environment wants it', async () => {
+  it('gets Docker after its set-up, with the environment’s settings', async () => {
     const recording = await record(host);
     const engine = recording.get('Engine node2');
     expect(engine.parent).toBe('hosts:Host node2');
@@ -76,14 +76,14 @@ describe('a host', () => {
     });
   });
 
-  it('passes on how long things may take', async () => {
+  it('passes the time limits on', async () => {
     const limits = { drainSeconds: 600 };
     const patient = () => hostOf(existingMachine('node2', '10.0.0.2'), { limits });
     const recording = await record(patient);
     for (const type of ['Engine', 'Host']) expect(recording.get(`${type} node2`).inputs.limits).toEqual(limits);
   });
 
-  it('has scripts of the program’s own run before Docker is installed, or by themselves', async () => {
+  it('runs the program’s own scripts before Docker is installed, or independently of it', async () => {
     const own = { concerns: [{ script: 'before\n' }], memberConcerns: [{ script: 'beside\n' }] };
     const recording = await record(() => hostOf(existingMachine('node2', '10.0.0.2'), own));
     const [before, beside] = ['node2', 'node2-members'].map((name) => recording.get(`remote:Command ${name}`));
@@ -93,7 +93,7 @@ describe('a host', () => {
     expect(recording.get('Engine node2').dependsOn).toEqual(['remote:Command node2']);
   });
 
-  it('has a script ended that takes longer than it may, and says what that was at', async () => {
+  it('ends a script at its time limit, and names the step that it was at', async () => {
     const memberConcerns = [{ script: 'begin "wait for a lock"\necho waiting\nsleep 60\n' }];
     const hasty = () => hostOf(existingMachine('node2', '10.0.0.2'), { memberConcerns, limits: { installSeconds: 1 } });
     const { create, stdin } = (await record(hasty)).get('remote:Command node2-members').inputs;
@@ -139,7 +139,7 @@ describe('a host', () => {
       expect(await commandOn({ knownHostsFile: 'hosts' })).not.toHaveProperty('connection.value.knownHostsFile');
     });
 
-    it('tells sudo its password on standard input, where nothing shows it', async () => {
+    it('gives sudo its password on standard input, where nothing shows it', async () => {
       const command = await commandOn({ user: 'odroid', sudo: true, sudoPassword: 'word' });
       expect(command).toMatchObject({
         stdin: secret(`word\n\n${joinScripts('node2', concerns)}`),
@@ -150,7 +150,7 @@ describe('a host', () => {
     });
   });
 
-  it('waits for its machine, goes with it, and is made anew with it', async () => {
+  it('waits for its machine, and is deleted and replaced with it', async () => {
     const recording = await record(() => hostOf(umlMachine('node1', '10.77.0.11')), {
       outputs: labOutputs,
     });

@@ -22,17 +22,17 @@ describe('a connection', () => {
   const engine = (connection: ConstructorParameters<typeof Engine>[1]['connection']) =>
     record(() => new Engine('node9', { name: 'node9', connection }));
 
-  it('has what proves who one is marked as secret, and nothing else', async () => {
+  it('has its credentials marked as secret, and nothing else', async () => {
     const recording = await engine(plainConnection);
     expect(recording.get('Engine node9').inputs).toEqual({ name: 'node9', connection: secretConnection });
   });
 
-  it('has the same marks on its jump host', async () => {
+  it('has the credentials of its jump host marked as secret, too', async () => {
     const recording = await engine({ host: '10.0.0.1', proxy: plainConnection });
     expect(recording.get('Engine node9').inputs.connection).toEqual({ host: '10.0.0.1', proxy: secretConnection });
   });
 
-  it('has them in every manager', async () => {
+  it('has its credentials marked as secret in every manager', async () => {
     const managers = [{ name: 'node9', address: '10.0.0.9', connection: plainConnection }];
     const recording = await record(() => new Cluster('dev', { name: 'dev', managers }));
     expect(recording.get('Cluster dev').inputs.managers).toEqual([
@@ -42,7 +42,7 @@ describe('a connection', () => {
 });
 
 describe('resources of the provider', () => {
-  it('return what they are as plain values, though their connection is secret', async () => {
+  it('have plain outputs, though their connection is secret', async () => {
     const outputs = () => ({ nodeId: 'abc', installedVersion: '26.1.5', clusterId: 'xyz' });
     const managers = [managerAt('node1', '10.0.0.1')];
     const connection = connectionTo('10.0.0.1');

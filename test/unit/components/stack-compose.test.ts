@@ -58,7 +58,7 @@ const given = (specification: () => ComposeSpecificationArgs, options?: { previe
   inputsOf(() => ({ compose: specification() }), options);
 
 describe('a compose stack of a folder', () => {
-  it('is that of its compose file, and sends what it always sent', async () => {
+  it('has the same inputs as that of the folder’s compose file, and no additional ones', async () => {
     const [ofFolder, ofFile] = [
       await inputsOf(() => ({ compose: folder })),
       await inputsOf(() => ({ compose: path.join(folder, 'compose.yaml') })),
@@ -74,7 +74,7 @@ describe('a compose stack with include', () => {
   const compose = (): string => path.join(folder, 'whole.yaml');
   const files = { 'far/part.yaml': expect.stringMatching(/^services:/) as string };
 
-  it('is sent the included files, with what they take from their own folder', async () => {
+  it('gets the included files, with the files that they refer to in their own folder', async () => {
     const variablesFrom = path.join(folder, 'web.env');
     expect(await inputsOf(() => ({ compose: compose(), variablesFrom, profiles: ['a'] }))).toMatchObject({
       files,
@@ -98,7 +98,7 @@ describe('a compose stack with include', () => {
 });
 
 describe('a compose stack of several files', () => {
-  it('is sent them in their order, with what they take from beside the first', async () => {
+  it('gets them in their order, with the files that they refer to beside the first', async () => {
     expect(await inputsOf(() => ({ compose: [folder, path.join(folder, 'far/more.yaml')] }))).toMatchObject({
       file: path.join(folder, 'compose.yaml'),
       layers: [
@@ -109,7 +109,7 @@ describe('a compose stack of several files', () => {
     });
   });
 
-  it('reads a file whose name is told later when it is', async () => {
+  it('reads a file whose name is an output when that is resolved', async () => {
     const named = {
       services: { web: { image: 'web:1' } },
       configs: { site: { file: '${SITE}' }, fixed: { content: 'x' } },
@@ -122,7 +122,7 @@ describe('a compose stack of several files', () => {
     expect(inputs.configs).toEqual({ site: UNKNOWN });
   });
 
-  it('names the one that is not there', async () => {
+  it('fails with the name of the one that is missing', async () => {
     await record(() => {
       const args = { clusterId: 'c', managers: [], endpoints: [], compose: [folder, '/nowhere'] };
       expect(() => new ComposeStack('home', args)).toThrow(/^stack home: \/nowhere: no such file$/);
@@ -133,7 +133,7 @@ describe('a compose stack of several files', () => {
 describe('a compose stack whose services take variables from files', () => {
   const compose = () => path.join(folder, 'env.yaml');
 
-  it('is sent what is in those that are there, as a secret, and all else as ever', async () => {
+  it('gets the contents of the existing files as a secret, and its other inputs unchanged', async () => {
     const inputs = await inputsOf(() => ({ compose: compose(), variables: { IMAGE: 'web:1' } }));
     expect(inputs).toMatchObject({
       envFiles: secret({ 'web.env': 'PASSWORD=hunter2\n' }),
@@ -142,7 +142,7 @@ describe('a compose stack whose services take variables from files', () => {
     expect(JSON.stringify({ ...inputs, envFiles: undefined })).not.toContain('hunter2');
   });
 
-  it('knows them before an image is built', async () => {
+  it('knows the files’ contents in a preview, before an image is built', async () => {
     const image = () => pulumi.unknown as pulumi.Output<string>;
     const inputs = await inputsOf(
       () => ({ compose: compose(), variables: { IMAGE: 'web:1' }, overrides: { web: { image: image() } } }),
@@ -151,7 +151,7 @@ describe('a compose stack whose services take variables from files', () => {
     expect(inputs.envFiles).toEqual(secret({ 'web.env': 'PASSWORD=hunter2\n' }));
   });
 
-  it('knows all else before it knows their names', async () => {
+  it('knows its other inputs while the files’ names are unknown', async () => {
     const named = path.join(folder, 'named.yaml');
     const args = (name: pulumi.Output<string>) => () => ({ compose: named, variables: { NAME: name } });
     expect((await inputsOf(args(pulumi.output('web')))).envFiles).toEqual(secret({ 'web.env': 'PASSWORD=hunter2\n' }));
@@ -166,7 +166,7 @@ describe('a compose stack with overrides', () => {
     overrides: { web: { image, replicas: 2, constraints: ['node.role == worker'] } },
   });
 
-  it('is given them, and the logins that its images then need', async () => {
+  it('gets the overrides, and the logins that the overriding images need', async () => {
     const registries = { 'registry.lan': { username: 'me', password: 'word' } };
     const overridesPlace = 'my settings';
     expect(await inputsOf(() => ({ ...override('registry.lan/web:1'), overridesPlace, registries }))).toMatchObject({
@@ -191,7 +191,7 @@ describe('a compose stack of an object', () => {
     configs: { site: { content: 'red' } },
   });
 
-  it('runs what a file that says so would run', async () => {
+  it('equals the stack of a file with the same content', async () => {
     const { compose, file, ...rest } = await given(() => web({ A: '1', B: pulumi.output('2') }));
     expect({ file, ...rest }).not.toHaveProperty('layers');
     const { model, problems } = parseCompose({ text: JSON.stringify(compose), file: file as string });
@@ -199,20 +199,20 @@ describe('a compose stack of an object', () => {
     expect(model?.services.web).toMatchObject({ environment: { A: '1', B: '2' }, deploy: { replicas: 2 } });
   });
 
-  it('has its variables replaced, but not what looks like one in an output', async () => {
+  it('has its variables replaced, except in the text of an output', async () => {
     const inputs = await given(() => web({ A: '${X}', B: pulumi.output('pa$$word'), C: pulumi.output('${X}') }));
     const { model } = parseCompose({ text: JSON.stringify(inputs.compose), file: '', variables: { X: 'x' } });
     expect(model?.services.web?.environment).toEqual({ A: 'x', B: 'pa$$word', C: '${X}' });
   });
 
-  it('is secret where a part of it is, and only there', async () => {
+  it('is secret only in the parts that are secret', async () => {
     const { compose } = await given(() => web({ A: pulumi.output('a'), PASSWORD: pulumi.secret('hunter2') }));
     expect(compose).toMatchObject({
       services: { web: { image: 'web:1', environment: { A: 'a', PASSWORD: secret('hunter2') } } },
     });
   });
 
-  it('is known in a preview but for the parts that are not', async () => {
+  it('is known in a preview, except for its unknown parts', async () => {
     const unknown = pulumi.output(pulumi.unknown as string);
     const file = path.relative('.', path.join(folder, 'site'));
     const inputs = await given(() => ({ ...web({ A: unknown }), configs: { site: { file } } }), { preview: true });
@@ -222,7 +222,7 @@ describe('a compose stack of an object', () => {
     });
   });
 
-  it('has what it takes from files beside the program', async () => {
+  it('reads the files that it refers to from the program’s folder', async () => {
     const file = path.relative('.', path.join(folder, 'site'));
     const inputs = await given(() => ({ ...web({}), configs: { site: { file } } }));
     expect(inputs.configs).toEqual({ site: 'blue\n' });

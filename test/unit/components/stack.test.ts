@@ -78,12 +78,12 @@ describe('a compose stack', () => {
     });
   });
 
-  it('is removed before it is made anew, whoever wants that, as both have one name', async () => {
+  it('is deleted before it is replaced, for any reason, as both have one name', async () => {
     const recording = await record(stack, { outputs: () => ({ services }) });
     expect(recording.get('Stack home').deletedBeforeReplaced).toBe(true);
   });
 
-  it('carries the content of a file that is no text unharmed', async () => {
+  it('passes on the content of a binary file unchanged', async () => {
     const bytes = Buffer.from([0, 0xff, 0xfe, 0x80, 10]);
     fs.writeFileSync(path.join(folder, 'keystore.conf'), bytes);
     fs.writeFileSync(path.join(folder, 'binary.yaml'), compose.replace('settings.conf', 'keystore.conf'));
@@ -93,13 +93,13 @@ describe('a compose stack', () => {
     expect(contentBytes(settings ?? '')).toEqual(bytes);
   });
 
-  it('keeps a secret variable, and only that, out of sight', async () => {
+  it('marks a secret variable as secret, and nothing else', async () => {
     const variables = { IMAGE: 'httpd:1', PASSWORD: pulumi.secret('hunter2') };
     const recording = await record(() => stack({ variables }), { outputs: () => ({ services }) });
     expect(recording.get('Stack home').inputs.variables).toEqual({ IMAGE: 'httpd:1', PASSWORD: secret('hunter2') });
   });
 
-  it('lists the URLs that answer, and they are no secret', async () => {
+  it('lists the URLs that answer, as plain values', async () => {
     const { result } = await record(stack, { outputs: () => ({ services }) });
     expect(await valueOf(result.endpoints)).toEqual({ web: ['http://10.0.0.1/', 'http://10.0.0.2/'] });
   });
@@ -117,7 +117,7 @@ describe('a compose stack', () => {
     expect(await valueOf(recording.result.endpoints)).toBe(UNKNOWN);
   });
 
-  it('names a compose file that is not there', async () => {
+  it('fails with the name of a missing compose file', async () => {
     await record(() => {
       expect(() => stack({ compose: '/nowhere/compose.yaml' })).toThrow(
         /^stack home: \/nowhere\/compose\.yaml: no such file$/,
@@ -138,7 +138,7 @@ describe('the URLs of services', () => {
     });
   });
 
-  it('leave out what a browser on any node’s address would not reach', () => {
+  it('leave out ports that a browser wouldn’t reach at a node’s address', () => {
     const ports = [port(53, { protocol: 'udp' }), port(9100, { mode: 'host' })];
     expect(urlsOf({ dns: { ports }, worker: { ports: [] } }, at('10.0.0.1'))).toEqual({});
   });

@@ -66,7 +66,7 @@ describe('a computer without the right VirtualBox', () => {
   it.each([
     ['Linux', 'see https://www.virtualbox.org/wiki/Linux_Downloads'],
     ['Darwin', 'brew install --cask virtualbox'],
-  ])('is told how to get it: %s', (system, fix) => {
+  ])('gets an error that says how to install it: %s', (system, fix) => {
     computer(system);
     const { status, stderr } = vm('group up');
     expect(status).toBe(3);
@@ -74,7 +74,7 @@ describe('a computer without the right VirtualBox', () => {
     expect(stderr).toContain(fix);
   });
 
-  it('is told that the one it has is too old', () => {
+  it('gets an error if its VirtualBox is too old', () => {
     install('VBoxManage', 'echo 6.1.50r161033');
     expect(vm('group up').stderr).toContain('VirtualBox 6 is too old\n  fix: install VirtualBox 7');
   });
@@ -82,13 +82,13 @@ describe('a computer without the right VirtualBox', () => {
   it.each([
     ['Linux', 'aarch64', 'VirtualBox machines need an x86_64 computer, but this one is aarch64'],
     ['MINGW64_NT', 'x86_64', 'VirtualBox machines are only supported on Linux and macOS, not on MINGW64_NT'],
-  ])('is told when it can have none: %s on %s', (system, processor, message) => {
+  ])('gets an error if VirtualBox doesn’t exist for it: %s on %s', (system, processor, message) => {
     computer(system, processor);
     expect(vm('group up').stderr).toContain(`${message}\n  fix: use an environment of existing machines`);
   });
 });
 
-it('refuses a setting that is none before anything is touched', () => {
+it('the script refuses an invalid subnet before it changes anything', () => {
   virtualBox('');
   for (const subnet of ['192.168', '192.168.56.0', '300.1.1', '192.168.56; reboot']) {
     const { status, stderr } = vm('group up', { ...settings, VM_SUBNET: subnet });
@@ -127,14 +127,14 @@ describe('the host-only network', () => {
     expect(stderr).toContain(`echo '* 10.99.8.0/24' >>${folder}/networks.conf, as root`);
   });
 
-  it('is made where a line allows it', () => {
+  it('is created if a line of networks.conf allows it', () => {
     virtualBox("'hostonlyif create') echo \"Interface 'vboxnet3' was successfully created\" ;;");
     fs.writeFileSync(path.join(folder, 'networks.conf'), '# ours\n* 10.99.0.0/16 192.168.0.0/16\n* 2001::/64\n');
     vm('group up', { ...settings, VM_SUBNET: '10.99.8' });
     expect(asked()).toContain('hostonlyif ipconfig vboxnet3 --ip=10.99.8.1 --netmask=255.255.255.0');
   });
 
-  it('is found however much VirtualBox has to say after it', () => {
+  it('is found however long VirtualBox’s output after it is', () => {
     const found = "echo 'Name: vboxnet3'; echo 'IPAddress: 192.168.56.1'";
     virtualBox(`'list hostonlyifs') ${found}; sleep 0.2; seq 20000 || exit ;;`);
     expect(call('network', 'network_adapter')).toMatchObject({
@@ -143,7 +143,7 @@ describe('the host-only network', () => {
     });
   });
 
-  it('has a name on macOS, and is made and removed by it', () => {
+  it('is created and removed by its name on macOS', () => {
     computer('Darwin');
     virtualBox("'list hostonlynets') ;;");
     vm('group up');
@@ -162,7 +162,7 @@ describe('the host-only network', () => {
   });
 });
 
-it('waits for a machine that boots until it shows its host key', () => {
+it('the script waits for a booting machine until it shows its host key', () => {
   virtualBox("'showvminfo '*) echo 'VMState=\"running\"' ;;");
   // The real one fails, too, for as long as nobody answers.
   install('ssh-keyscan', `echo >>${folder}/tries; [ $(wc -l <${folder}/tries) = 3 ] && echo "$5 ssh-ed25519 AAAA"`);
@@ -216,7 +216,7 @@ describe('the script of an installed package', () => {
   });
 });
 
-it('says of an appliance without a disk that it has none, and nothing else', () => {
+it('an appliance without a disk fails with that cause, and no other message', () => {
   run(`cd ${folder} && tar -cf none.ova --files-from=/dev/null`);
   expect(call('image', `archive_convert ${folder}/none.ova ${folder}/base.vdi`)).toMatchObject({
     status: 3,
@@ -256,7 +256,7 @@ describe('an image that is downloaded', () => {
     expect(kept()).toEqual([]);
   });
 
-  it('that is not there says so', () => {
+  it('fails with a message if the URL has none', () => {
     fs.rmSync(path.join(folder, 'image.raw'));
     const { status, stderr } = download();
     expect(status).toBe(3);

@@ -10,7 +10,7 @@ const tell = (user: string, loginKey = 'ssh-ed25519 BBBB person') => {
 };
 
 describe('user data', () => {
-  it('says on its first line what it is', () => {
+  it('has cloud-init’s header on its first line', () => {
     expect(tell('root').text.split('\n')[0]).toBe('#cloud-config');
   });
 
@@ -21,7 +21,7 @@ describe('user data', () => {
     });
   });
 
-  it('makes another user, who has sudo and Docker and no password, and leaves root shut out', () => {
+  it('creates another user with sudo and Docker and no password, and keeps root locked', () => {
     const { value } = tell('ada');
     const may = { sudo: 'ALL=(ALL) NOPASSWD:ALL', groups: ['docker'] };
     expect(value).toMatchObject({ users: [{ name: 'ada', lock_passwd: true, ...may }] });
@@ -36,7 +36,7 @@ describe('user data', () => {
     });
   });
 
-  it('holds any key and user as they are', () => {
+  it('keeps any key and user name unchanged', () => {
     fc.assert(
       fc.property(fc.stringMatching(/^[!-~]([ -~]{0,300}[!-~])?$/), fc.stringMatching(/^[!-~]+$/), (loginKey, user) => {
         const { value } = tell(user, loginKey);
@@ -65,7 +65,7 @@ describe('the network of a machine', () => {
     });
   });
 
-  it('has hardware addresses that no other machine has, each a single adapter’s', () => {
+  it('has unicast hardware addresses that no other machine has', () => {
     fc.assert(
       fc.property(address, address, (one, other) => {
         const [mine, theirs] = [hardwareAddresses(one), hardwareAddresses(other)];
@@ -80,7 +80,7 @@ describe('the network of a machine', () => {
   });
 });
 
-it('names the machine, and tells it from one of the same name in another group', () => {
+it('the meta data names the machine, and differs from that of the same name in another group', () => {
   const names = ['a', 'b'].map((group) => parse(metaData({ name: 'vm-manager', group })) as Record<string, string>);
   expect(names.map((name) => name['local-hostname'])).toEqual(['vm-manager', 'vm-manager']);
   expect(names[0]?.['instance-id']).not.toBe(names[1]?.['instance-id']);

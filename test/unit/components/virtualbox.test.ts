@@ -22,7 +22,7 @@ function userDataOf(recording: Recording<unknown>): Record<string, unknown> {
 }
 
 describe('a machine on VirtualBox', () => {
-  it('is made and removed by the script, with what it is told at its first boot', async () => {
+  it('is created and removed by the script, with the settings for its first boot', async () => {
     const recording = await deploy(manager());
     const { inputs, ...registration } = recording.get('local:Command vm-manager');
     expect(registration).toMatchObject({
@@ -82,7 +82,7 @@ describe('a machine on VirtualBox', () => {
     expect(recording.get('Preflight test').valuesFrom.machines).toContain('local:Command vm-manager');
   });
 
-  it('lets in a user by a key of a person, and then the program makes none', async () => {
+  it('accepts the user’s own key, in which case the program generates none', async () => {
     const key = { publicKey: 'ssh-ed25519 AAAA person', privateKey: pulumi.secret('mine') };
     const recording = await deploy(manager({ user: 'ada', key }));
     expect(recording.ids.filter((id) => id.startsWith('KeyPair'))).toEqual(['KeyPair vm-manager']);

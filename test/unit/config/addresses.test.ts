@@ -15,8 +15,8 @@ afterAll(() => {
 const warnings = (yaml: string): string[] => readYaml(yaml, home).warnings;
 const pools = (list: string): Keys => ({ cluster: `{ defaultAddressPools: [${list}] }` });
 
-describe('machines where the swarm’s own networks are', () => {
-  it('bring one warning for all, with the setting to give before the swarm is made', () => {
+describe('machines inside the swarm’s address pools', () => {
+  it('get one warning for all, with the setting to give before the swarm is formed', () => {
     const three = nodes(
       'name: node1, role: manager, address: 10.0.0.11',
       'name: node2, role: worker, host: 10.0.1.12',
@@ -30,7 +30,7 @@ describe('machines where the swarm’s own networks are', () => {
     ]);
   });
 
-  it('are found whatever made them, and in the address pools that are given', () => {
+  it('are found for every kind of machine, and in custom address pools', () => {
     const made = [
       lab(pools('10.77.0.0/16')),
       virtualBox(pools('10.20.0.0/16, 192.168.0.0/16')),
@@ -50,7 +50,7 @@ describe('machines where the swarm’s own networks are', () => {
     ['those of a home network with pools elsewhere', boards(pools('10.20.0.0/16'))],
     ['those of IPv6', boards(nodes("name: node1, role: manager, address: 'fd00::1'"))],
     ['names', boards(nodes('name: node1, role: manager, host: node1.lan'))],
-  ])('are not meant by other addresses: %s', (_, yaml) => {
+  ])('are not reported for other addresses: %s', (_, yaml) => {
     expect(warnings(yaml)).toEqual([]);
   });
 });

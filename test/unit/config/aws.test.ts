@@ -41,7 +41,7 @@ const complain = (keys: Keys): string[] =>
 const machines = (keys: Keys) => read(keys).nodes.map(({ machine }) => machine);
 
 describe('an environment on AWS', () => {
-  it('mounts folders of no named server where it has shared files, and not without', () => {
+  it('may mount folders without a server only if it has sharedFiles', () => {
     const more = 'hosts: { nfs: { mounts: [{ source: /, target: /mnt/share }] } }';
     expect(complain({ machines: 'sharedFiles: true', more })).toEqual([]);
     expect(complain({ more })).toEqual([
@@ -76,7 +76,7 @@ describe('an environment on AWS', () => {
     });
   });
 
-  it('can be in a VPC that is there already, in the zones of its subnets', () => {
+  it('can use an existing VPC, in the zones of its subnets', () => {
     const vpc = 'vpc: { id: vpc-1, subnets: { f: subnet-6, d: subnet-4 } }, publicAddresses: false';
     const found = machines({ machines: vpc });
     expect(found).toMatchObject([{ zone: 'd' }, { zone: 'f' }, { zone: 'd' }]);
@@ -101,7 +101,7 @@ describe('an environment on AWS', () => {
     expect(machines({ more: `hosts: { ${hosts} }` })).toMatchObject(THREE.map(() => ({ network: { memberServices } })));
   });
 
-  it('has instance types by role, and for a node of its own', () => {
+  it('has instance types by role, and for single nodes', () => {
     const worker = '{ name: worker1, role: worker }, { name: worker2, role: worker, instanceType: c7i.large }';
     const types = 'instanceTypes: { worker: m7g.large }';
     const found = machines({ machines: types, nodes: `${managers(THREE)}, ${worker}` });
@@ -112,7 +112,7 @@ describe('an environment on AWS', () => {
     ]);
   });
 
-  it('leaves every node where it is when others come and go', () => {
+  it('keeps every node in its zone when others are added or removed', () => {
     const zones = (names: readonly string[]) =>
       Object.fromEntries(
         machines({ nodes: managers(names) }).map((machine) => [machine.name, 'zone' in machine && machine.zone]),
@@ -123,7 +123,7 @@ describe('an environment on AWS', () => {
   });
 });
 
-describe('an environment on AWS that cannot be', () => {
+describe('the check of an environment on AWS', () => {
   it.each<[string, Keys, string]>([
     [
       'lets the whole world try SSH',
@@ -223,21 +223,21 @@ describe('an environment on AWS that cannot be', () => {
       { machines: 'image: debian-14' },
       'machines.image: must be debian-12 or debian-13 or ubuntu-24.04 (did you mean "debian-12"?)',
     ],
-  ])('%s', (_, keys, problem) => {
+  ])('refuses one that %s', (_, keys, problem) => {
     expect(complain(keys)).toEqual([problem]);
   });
 
-  it('may let the world try SSH when it insists', () => {
+  it('accepts SSH from everywhere with sshFromAnywhere', () => {
     expect(complain({ machines: 'sshFrom: [0.0.0.0/0], sshFromAnywhere: true' })).toEqual([]);
   });
 
-  it('may keep all its managers in two zones, where nothing would help', () => {
+  it('accepts all managers in two zones, where no other choice would keep quorum', () => {
     expect(complain({ machines: 'zones: [a, b]' })).toEqual([]);
   });
 });
 
 describe('keys of AWS', () => {
-  it.each(['zone: a', 'instanceType: t4g.small'])('mean nothing for other machines: %s', (key) => {
+  it.each(['zone: a', 'instanceType: t4g.small'])('are refused for other kinds of machines: %s', (key) => {
     const file = `machines: { kind: uml }\nnodes: [{ name: node1, role: manager, address: 10.77.0.11, ${key} }]\n`;
     expect(() => readYaml(file, home)).toThrow(
       /nodes\[0\]\.\w+: is only supported for aws machines, not for uml; remove it/,

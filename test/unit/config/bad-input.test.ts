@@ -14,11 +14,11 @@ const complain = (yaml: string): string[] => complaints(yaml, home);
 const manager = (name: string, last: number, more = '') =>
   `name: ${name}, role: manager, address: 10.77.0.${last}${more}`;
 
-it('has nothing to say about what is right', () => {
+it('a valid environment file has no problems', () => {
   expect([complain(lab()), complain(boards())]).toEqual([[], []]);
 });
 
-it('allows runs without checkpoints only where a killed one loses nothing', () => {
+it('checkpoints: false is allowed only where a killed run loses nothing', () => {
   const checkpoints = 'false';
   expect(complain(boards({ checkpoints }))).toEqual([]);
   expect(complain(lab({ checkpoints })).join()).toContain('would lose the machines that it has created');
@@ -27,7 +27,7 @@ it('allows runs without checkpoints only where a killed one loses nothing', () =
   );
 });
 
-describe('keys and values of the environment file', () => {
+describe('invalid keys and values of the environment file', () => {
   it.each<[string, Keys, string]>([
     [
       'a mistyped key',
@@ -100,7 +100,7 @@ describe('keys and values of the environment file', () => {
       { machines: '{ kind: uml, lab: alongerlabname16 }' },
       'machines.lab: must be at most 15 small letters and digits',
     ],
-  ])('%s', (_, changes, line) => {
+  ])('are reported in one line: %s', (_, changes, line) => {
     expect(complain(lab(changes))).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);
   });
 
@@ -115,11 +115,11 @@ describe('keys and values of the environment file', () => {
       { ssh: '{ privateKeyFile: HOME/key, sudoPassword: "a\\nb" }' },
       'ssh.sudoPassword: must be one line, and not empty',
     ],
-  ])('of existing machines: %s', (_, changes, line) => {
+  ])('of existing machines are reported in one line: %s', (_, changes, line) => {
     expect(complain(boards(changes))).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);
   });
 
-  it('are all named at once, each on a line of its own', () => {
+  it('are all reported at once, each on a line of its own', () => {
     expect(
       complain(
         lab({ engin: '{}', machines: '{ kind: uml, labb: dev }', ...nodes('name: node1, role: manager, address: 11') }),
@@ -131,7 +131,7 @@ describe('keys and values of the environment file', () => {
     ]);
   });
 
-  it('are not there at all', () => {
+  it('include an empty environment', () => {
     expect(complain('')).toEqual(['Pulumi.test.yaml: swarm:environment: must be a mapping, not empty']);
   });
 
@@ -194,7 +194,7 @@ describe('rules that span several keys', () => {
       /nodes\[0\]\.host: is not supported for uml machines/,
     ],
     ['a login for lab machines', { ssh: '{ user: me }' }, /ssh\.user: is not supported for uml machines/],
-  ])('%s', (_, changes, line) => {
+  ])('are reported when broken: %s', (_, changes, line) => {
     const [first = ''] = complain(lab(changes));
     expect(first).toMatch(line);
     expect(first).toMatch(/^Pulumi\.test\.yaml: swarm:environment\./);

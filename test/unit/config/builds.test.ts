@@ -65,7 +65,7 @@ const stack = (file: string, more = ''): string => `{ shop: { compose: HOME/${fi
 const read = (yaml: string): Environment => readYaml(yaml, home);
 
 describe('a service with build', () => {
-  it('runs an image that is built for it and called as docker compose calls it, with nothing else said', () => {
+  it('runs an image that is built for it and named as by docker compose, by default', () => {
     const { images, stacks } = read(environment(stack('short.yaml')));
     expect(images).toEqual([
       {
@@ -80,7 +80,7 @@ describe('a service with build', () => {
     expect(stacks).toMatchObject([{ name: 'shop', serviceImages: { web: 'shop.web' }, overrides: { web: {} } }]);
   });
 
-  it('has it built as the long form says, named and tagged as its image says', () => {
+  it('is built with the settings of the long form, and named and tagged after its image', () => {
     const elsewhere = nodes('name: node1, role: manager, address: 192.168.1.1');
     const { images, warnings } = read(environment(stack('long.yaml', ', variables: { EDITION: full }'), elsewhere));
     expect(warnings.map((line) => line.replace(home, 'HOME'))).toEqual([
@@ -94,11 +94,11 @@ describe('a service with build', () => {
     ]);
   });
 
-  it('has it in the registry of the environment, unless its name says another', () => {
+  it('is pushed to the environment’s registry, unless its image names another', () => {
     expect(read(environment(stack('named.yaml'))).images[0]).toMatchObject({ repository: '127.0.0.1:5000/shop/web' });
   });
 
-  it('shares it with others, of any stack, that are built from the same', () => {
+  it('shares its image with services of any stack that have the same build', () => {
     const { images, stacks } = read(
       environment('{ shop: { compose: HOME/two.yaml }, other: { compose: HOME/short.yaml } }'),
     );
@@ -109,7 +109,7 @@ describe('a service with build', () => {
     ]);
   });
 
-  it('waits for the registry, and is not one that the registry waits for', () => {
+  it('waits for the registry, and is refused if the registry waits for it', () => {
     const build = BUILD.replace(' }', '}, dependsOn: [registry] ').replace('}, dependsOn', ' }, dependsOn');
     const both = `{ registry: { compose: HOME/web.yaml }, shop: { compose: HOME/short.yaml } }`;
     const own = both.replace('web.yaml', 'named.yaml');
@@ -123,7 +123,7 @@ describe('a service with build', () => {
     ]);
   });
 
-  it('runs what the environment file gives it, by reference or by name, and is not built then', () => {
+  it('is not built if the environment file gives it an image, by reference or by name', () => {
     for (const [image, given] of [
       ['"web:7"', { overrides: { web: { image: 'web:7' } }, serviceImages: {} }],
       ['httpd', { serviceImages: { web: 'httpd' } }],
@@ -138,7 +138,7 @@ describe('a service with build', () => {
     }
   });
 
-  it('is not built twice where its image is a variable that stands for one that is built', () => {
+  it('is not built twice if its image is a variable for an entry of images', () => {
     const images = '{ httpd: { context: HOME/web, repository: docker.io/me/web, platforms: { linux/arm64: node1 } } }';
     const stacks = stack('variable.yaml', ', images: { WEB: httpd }');
     for (const yaml of [boards({ images, stacks }), environment(stacks, { images })]) {
@@ -149,14 +149,14 @@ describe('a service with build', () => {
   });
 });
 
-it('runs its image where the environment builds nothing, whatever is said of the build', () => {
+it('a service runs its image, whatever its build says, if the environment builds nothing', () => {
   for (const file of ['named.yaml', 'gone.yaml', 'remote-image.yaml'])
     expect(complaints(boards({ stacks: stack(file) }), home)).toEqual([]);
   expect(read(boards({ stacks: stack('named.yaml') })).images).toEqual([]);
 });
 
-describe('a service that can’t be built is complained of with file and line', () => {
-  it('where nothing says who builds it and where it is pushed', () => {
+describe('a service that can’t be built is reported with file and line', () => {
+  it('if the environment names neither builder nor registry', () => {
     const nobody =
       'this environment builds no images: set build, with registry and platforms, in the environment file, or ' +
       'set the image under services of the stack there';
@@ -165,7 +165,7 @@ describe('a service that can’t be built is complained of with file and line', 
     ]);
   });
 
-  it('where a secret would be in its image', () => {
+  it('if a secret would end up in its image', () => {
     const yaml = environment(stack('long.yaml', ', variables: { EDITION: { secure: v1:abc } }'));
     const value = parse(yaml.replaceAll('HOME', home).replace('{ secure: v1:abc }', 'hunter2')) as unknown;
     const source = { name: 'test', file: 'Pulumi.test.yaml', fileText: fileText(yaml, home), value };

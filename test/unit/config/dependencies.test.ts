@@ -19,8 +19,8 @@ const image = (more = ''): string =>
   `{ context: HOME/httpd, repository: '127.0.0.1:5000/httpd', platforms: { linux/amd64: node1 }${more} }`;
 const complain = (stacks: string, images = '{}'): string[] => complaints(lab({ stacks, images }), home);
 
-describe('what waits for what in an environment file', () => {
-  it('may be stacks for a registry, and a stack for an image that the registry gets', () => {
+describe('dependencies in an environment file', () => {
+  it('may go from a stack to a registry, and to an image that is pushed there', () => {
     const registry = `registry: ${stack()}`;
     const web = `web: ${stack(', dependsOn: [registry], images: { IMAGE: httpd }')}`;
     expect(complain(`{ ${web}, ${registry} }`, `{ httpd: ${image(', dependsOn: [registry]')} }`)).toEqual([]);
@@ -57,12 +57,12 @@ describe('what waits for what in an environment file', () => {
       `{ httpd: ${image(', dependsOn: [registry]')} }`,
       'stacks.registry.dependsOn: dependency cycle: stack registry → image httpd → stack registry; remove one of these dependencies',
     ],
-  ])('is refused when it is %s', (_, stacks, images, line) => {
+  ])('are refused when one is %s', (_, stacks, images, line) => {
     expect(complain(stacks, images)).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);
   });
 });
 
-describe('a circle', () => {
+describe('a dependency cycle', () => {
   const name = fc.constantFrom<string[]>('a', 'b', 'c', 'd', 'e');
   const graphs = fc.array(fc.tuple(name, fc.uniqueArray(name))).map((entries) => new Map(entries));
 

@@ -15,7 +15,7 @@ const read = (more: string) =>
   readYaml(`machines: { kind: uml }\nnodes: [{ name: node1, role: manager, address: 10.77.0.11 }]\n${more}`, home);
 
 describe('Docker', () => {
-  it('is left to the provider where nothing is said of it', () => {
+  it('is left to the provider’s defaults without engine settings', () => {
     expect(read('').engine).toEqual({ daemon: undefined });
     expect(read('').registries).toEqual({});
   });
@@ -50,7 +50,7 @@ describe('Docker', () => {
   });
 });
 
-it('keeps the passwords of registries secret', async () => {
+it('the passwords of registries are secret', async () => {
   const logins = read('registries: { "registry.lan:5000": { username: puller, password: word } }').registries;
   expect(logins['registry.lan:5000']?.username).toBe('puller');
   expect(await valueOf(logins['registry.lan:5000']?.password)).toEqual(secret('word'));

@@ -3,14 +3,14 @@ import { environmentIn, parseEnvironmentFile } from '../../../config/file/enviro
 
 const pathsIn = (file: string) => encryptedPaths(environmentIn(parseEnvironmentFile(file)));
 
-describe('where an environment file has encrypted values', () => {
-  it('is found, by key and number', () => {
+describe('an encrypted value in an environment file', () => {
+  it('is found with its path of keys and indices', () => {
     const file =
       'config:\n  swarm:environment:\n    nodes:\n      - name: a\n        password:\n          secure: v1:abc\n';
     expect(pathsIn(file)).toEqual([['nodes', 0, 'password']]);
   });
 
-  it('may be any password', () => {
+  it('is accepted for any password, but not for a host', () => {
     const passwords = ['password', 'privateKeyPassword', 'sudoPassword'].flatMap((key) => [
       ['ssh', key],
       ['nodes', 0, key],

@@ -28,7 +28,7 @@ test.each([
   ['config:\u00a0{}\nb: 1\n', 'line 1: not valid YAML: a no-break space follows the colon'],
   ['```yaml\nconfig: {}\n```\n', 'line 1: not valid YAML: remove the lines with ```'],
   ['config:\n  password: "hunter2\n', /^line \d: not valid YAML \([A-Z_]+\)$/],
-])('%j is refused by its line, and nothing of it is quoted', (text, message) => {
+])('%j is refused with its line number, and nothing of it is quoted', (text, message) => {
   expect(() => parseEnvironmentFile(text)).toThrow(message);
 });
 
@@ -44,7 +44,7 @@ test.each([
   expect(() => parseEnvironmentFile(text)).toThrow(message);
 });
 
-test('values that are encrypted and taken over by a merge key stand where they are used', () => {
+test('encrypted values that come by a merge key are found where they are used', () => {
   const shared = 'x: &x\n  PASSWORD:\n    secure: v1:abc\n';
   const stack = '{ web: { variables: { <<: *x } } }';
   expect(encryptedPaths(value(`${shared}config:\n  swarm:environment:\n    stacks: ${stack}\n`))).toEqual([

@@ -32,7 +32,7 @@ describe('an environment of lab machines', () => {
       home: { compose: HOME/compose.yaml, variables: { IMAGE: 'httpd:1' } }
   `;
 
-  it('can say how long things may take', () => {
+  it('can have time limits', () => {
     expect(read(`${text}\n    limits: { drainSeconds: 600 }`).limits).toEqual({ drainSeconds: 600 });
     expect(read(text).limits).toBeUndefined();
     expect(() => read(`${text}\n    limits: { drainSeconds: 0 }`)).toThrow(/limits\.drainSeconds/);
@@ -119,7 +119,7 @@ describe('an environment of existing machines', () => {
     expect(await valueOf(first?.connection.privateKey)).toEqual(privateKey('key'));
   });
 
-  it('has a user, port, key and jump host of its own for any node that says so', async () => {
+  it('lets any node have its own user, port, key and jump host', async () => {
     const [shared, own] = machines(`
     ssh: { user: odroid, port: 22, privateKeyFile: HOME/key, jumpHost: { host: jump.lan } }
     nodes:
@@ -162,7 +162,7 @@ describe('an environment of existing machines', () => {
     expect(pinned.map(({ connection }) => connection.hostKey)).toEqual(['ssh-ed25519 AAAAone', 'ssh-ed25519 AAAAtwo']);
   });
 
-  it('gives sudo the password of its user, as a secret, and to nobody else', async () => {
+  it('passes the sudo password as a secret, and only for its own user', async () => {
     const [shared, own, other, root] = connections(`
     ssh: { user: odroid, sudoPassword: sesame, privateKeyFile: HOME/key }
     nodes:
@@ -209,12 +209,12 @@ describe('the stacks of an environment', () => {
     expect(await valueOf(stack?.secrets?.token)).toEqual(secret('xyz'));
   });
 
-  it('keep all variables secret when the file is not there to tell which are encrypted', async () => {
+  it('keep all variables secret when the file that shows which are encrypted is missing', async () => {
     const [stack] = readEnvironment({ name: 'test', file: 'Pulumi.test.yaml', value: decrypted() }).stacks;
     expect(await valueOf(stack?.variables.IMAGE)).toEqual(secret('httpd:1'));
   });
 
-  it('have dates without quotes as they are written, where Pulumi hands over points in time', async () => {
+  it('keep unquoted dates as they are written, although Pulumi passes them as timestamps', async () => {
     const dated = text.replace("'httpd:1'", '2026-11-21').replace('secrets:', 'pull: 2026-11-21\n        secrets:');
     const value = decrypted(dated.replaceAll('2026-11-21', '2026-11-21 00:00:00 +0000 UTC'));
     const fileText = `config:\n  swarm:environment:${dated}`;

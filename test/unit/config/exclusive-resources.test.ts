@@ -5,7 +5,7 @@ import { modelOf, serviceWith } from '../core/swarm/compose/read';
 const claims = (files: Record<string, string>): Record<string, string[]> =>
   exclusiveResources(Object.entries(files).map(([name, text]) => ({ name, model: modelOf(text) })));
 
-it('are ports, and names and subnets of networks that the file fixes', () => {
+it('the exclusive resources of a stack include ports, and the fixed names and subnets of networks', () => {
   const networks = `
 networks:
   front: { name: front, ipam: { config: [{ subnet: 10.9.0.0/24 }] } }
@@ -17,7 +17,7 @@ networks:
   });
 });
 
-it('are places that it writes to and another stack could as well', () => {
+it('the exclusive resources of a stack include places that it writes to and another stack could as well', () => {
   const volumes = `
 volumes:
   own: {}
@@ -31,7 +31,7 @@ volumes:
   });
 });
 
-it('are none that another stack has as well, such as a port of some nodes only', () => {
+it('the exclusive resources of a stack exclude those that another stack also has, such as a port in host mode', () => {
   const onNodes = serviceWith('ports: [{ target: 80, published: 80, mode: host }, "81:81"]');
   expect(claims({ one: onNodes, other: onNodes.replace('81:81', '82:82') })).toEqual({
     one: ['port 81/tcp'],

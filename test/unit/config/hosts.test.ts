@@ -17,7 +17,7 @@ const HOSTS = `{
   sysctl: { vm.max_map_count: 262144, net.ipv4.tcp_rmem: 4096 87380 6291456, net.ipv4.conf.eth0/100.rp_filter: 2 }
 }`;
 
-it('is the same for all hosts, and more packages for one', () => {
+it('the settings under hosts apply to all hosts, and a node can add packages', () => {
   const one = nodes('name: node1, role: manager, address: 10.77.0.11, packages: [pssh]');
   const environment = readYaml(lab({ hosts: HOSTS, ...one }), home);
   expect(environment.hosts).toEqual({
@@ -51,12 +51,12 @@ describe('shared folders, a firewall and disks', () => {
     expect(hosts.firewall).toEqual({ policy: 'accept', dataPathPort: 4789, allow: [{ port: 80 }] });
   });
 
-  it('guard the port that overlay traffic has', () => {
+  it('use the configured data-path port in the firewall', () => {
     const { hosts } = readYaml(lab({ hosts: '{ firewall: {} }', cluster: '{ dataPathPort: 4800 }' }), home);
     expect(hosts.firewall).toMatchObject({ dataPathPort: 4800 });
   });
 
-  it('give each node the disk of all unless it has its own, mounted where Docker’s data is', () => {
+  it('give each node the shared disk setting unless it has its own, mounted at Docker’s data folder', () => {
     const settings = { hosts: '{ dockerDisk: { device: /dev/sdb, filesystem: xfs } }', ...disks };
     const dataRoot = '/data/docker';
     const environment = readYaml(lab({ ...settings, engine: `{ daemon: { data-root: ${dataRoot} } }` }), home);
@@ -72,7 +72,7 @@ describe('shared folders, a firewall and disks', () => {
   });
 });
 
-it('may be nothing', () => {
+it('hosts may be left out', () => {
   expect(readYaml(lab(), home).hosts).toEqual({});
 });
 
@@ -89,7 +89,7 @@ describe('the addresses of existing machines', () => {
     expect(machine({})?.network).toBeUndefined();
   });
 
-  it('are set with what holds for all, and what differs for one', () => {
+  it('get the settings of hosts.network, and a node’s own in their place', () => {
     const all = { prefixLength: 24, gateway: '10.0.0.254', nameservers: ['10.0.0.253'] };
     const board = machine({ hosts: NETWORK, ...node1(', host: 10.0.0.77') });
     expect(board?.network).toEqual(all);
@@ -110,11 +110,11 @@ describe('the addresses of existing machines', () => {
       { hosts: NETWORK, ...node1(', network: { gateway: 10.0.1.1 }') },
       'nodes[0].network.gateway: 10.0.1.1 is not another address in the network of 10.0.0.1/24',
     ],
-  ])('do not fit %s', (_, changes, line) => {
+  ])('are refused with %s', (_, changes, line) => {
     expect(complaints(boards(changes), home)).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);
   });
 
-  it('are not for machines that are made with theirs', () => {
+  it('can’t be set for machines that are created with their address', () => {
     expect(complaints(lab({ hosts: NETWORK }), home)).toEqual([
       'Pulumi.test.yaml: swarm:environment.hosts.network: is not supported for uml machines, which get their address when they are created; remove it',
     ]);
@@ -218,7 +218,7 @@ it.each<[string, Keys, RegExp]>([
     /engine\.daemon\.data-root: must be an absolute path without special characters, as the disk is mounted there$/,
   ],
   ['a bad kernel module', { hosts: '{ kernelModules: [-r] }' }, /hosts\.kernelModules\[0\]: must be the name of a/],
-])('names %s', (_, changes, line) => {
+])('invalid host settings are reported in one line: %s', (_, changes, line) => {
   const found = complaints(lab(changes), home);
   expect(found).toHaveLength(1);
   expect(found[0]).toMatch(line);

@@ -76,7 +76,7 @@ describe('images of an environment file', () => {
   it.each([
     ['a password', 'password: hunter2'],
     ['a key with a passphrase', 'privateKeyFile: HOME/key, privateKeyPassword: hunter2'],
-  ])('are not built on a machine that is logged in to by %s, as nobody is there to type it', (_, login) => {
+  ])('are not built on a machine whose login needs %s, as nobody can type it', (_, login) => {
     const ssh = `{ ${login}, knownHostsFile: HOME/known_hosts }`;
     expect(complaints(environment({}, { ssh }), home)).toEqual([
       'Pulumi.test.yaml: swarm:environment.images.httpd.platforms.linux/arm64: node1 is logged in to ' +
@@ -86,7 +86,7 @@ describe('images of an environment file', () => {
     expect(complaints(environment({}, { ssh: ssh.replace(login, 'agentSocketPath: /run/agent') }), home)).toEqual([]);
   });
 
-  it('are not a variable’s second value', () => {
+  it('are refused for a variable that is also set under variables', () => {
     const stacks = '{ web: { compose: HOME/compose.yaml, images: { IMAGE: httpd }, variables: { IMAGE: nginx } } }';
     expect(complaints(environment({}, { stacks }), home)).toEqual([
       'Pulumi.test.yaml: swarm:environment.stacks.web.images.IMAGE: IMAGE is also set under variables; remove one of them',

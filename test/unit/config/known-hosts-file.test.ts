@@ -1,7 +1,7 @@
 import { boards, complaints, type Keys, nodes } from '../../support/complaints';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
 
-test('a known_hosts file that is named has to be there: else whoever answers first would be trusted', () => {
+test('a named known_hosts file has to exist, as any host key would be trusted otherwise', () => {
   const home = makeHome({ key: `${PRIVATE_KEY}key` });
   try {
     expect(complaints(boards(), home)).toEqual([
@@ -13,7 +13,7 @@ test('a known_hosts file that is named has to be there: else whoever answers fir
   }
 });
 
-describe('a machine of which an ssh-rsa key alone is known', () => {
+describe('a machine with only an ssh-rsa host key known', () => {
   const RSA = 'ssh-rsa AAAAB3NzaC1yc2EAAAADAQAB';
   const cause =
     "only an ssh-rsa host key is known for node1, with which Pulumi's command plugin can't connect to OpenSSH 8.8 and later; ";
@@ -34,7 +34,7 @@ describe('a machine of which an ssh-rsa key alone is known', () => {
   const warnings = (changes = machine()) =>
     readYaml(boards(changes), home).warnings.map((line) => line.replaceAll(home, 'HOME'));
 
-  it('is warned of in preview, with how to learn the others', () => {
+  it('gets a warning in preview, with the command to scan its other keys', () => {
     expect(warnings()).toEqual([
       `Pulumi.test.yaml: swarm:environment.nodes[0]: ${cause}add its other keys: ` +
         `ssh-keyscan -t ecdsa,ed25519 192.168.1.10 >> HOME/known_hosts ${comparison}`,
@@ -49,7 +49,7 @@ describe('a machine of which an ssh-rsa key alone is known', () => {
     ]);
   });
 
-  it('is no trouble for the plugin that the project brings along', () => {
+  it('gets no warning with the project’s own command plugin', () => {
     process.env.SWARM_COMMAND_PLUGIN = 'setup/command-plugin/pulumi-resource-command';
     expect(warnings()).toEqual([]);
   });

@@ -25,7 +25,7 @@ describe('a machine of the lab', () => {
     expect(problems('alpha', '10.77.0.12')).toEqual([]);
   });
 
-  it('can not be given another name, which preview says', () => {
+  it('can’t be renamed, which the preview says', () => {
     expect(problems('alpha', '10.77.0.11')).toEqual([
       {
         path: 'nodes',
@@ -36,7 +36,7 @@ describe('a machine of the lab', () => {
     ]);
   });
 
-  it('of another lab is in nobody’s way', () => {
+  it('of another lab causes no conflict', () => {
     expect(problems('alpha', '10.77.0.11', '{ kind: uml, lab: other }')).toEqual([]);
   });
 });

@@ -22,7 +22,7 @@ afterAll(() => {
 
 const complain = (yaml: string): string[] => complaints(yaml, home);
 
-describe('files that an environment names', () => {
+describe('problems with the files that an environment names', () => {
   it.each<[string, string, string]>([
     [
       'a private key that is not there',
@@ -78,11 +78,11 @@ describe('files that an environment names', () => {
       lab({ stacks: '{ one: { compose: HOME/good.yaml }, two: { compose: HOME/good.yaml } }' }),
       'stacks.two: two_web publishes port 80/tcp, which one_web publishes already; choose another port',
     ],
-  ])('%s', (_, yaml, line) => {
+  ])('are reported in one line: %s', (_, yaml, line) => {
     expect(complain(yaml)).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);
   });
 
-  it('are named once, with every node that wants them', () => {
+  it('are reported once, with every node that uses the file', () => {
     const missing = complain(
       boards({
         ssh: '{ privateKeyFile: HOME/no-key }',
@@ -96,20 +96,20 @@ describe('files that an environment names', () => {
     expect(missing[0]).toContain('ssh.privateKeyFile: node1, node2: private key file HOME/no-key');
   });
 
-  it('a compose file that swarm cannot honour: file, line and key', () => {
+  it('have file, line and key for a compose file that swarm cannot honour', () => {
     const [line, ...others] = complain(lab({ stacks: '{ home: { compose: HOME/built.yaml } }' }));
     expect(line).toMatch(/^HOME\/built\.yaml:4: services\.web\.container_name: /);
     expect(others).toEqual([]);
   });
 
-  it('a config and a secret of one name: the files of both', () => {
+  it('name the files of both a config and a secret with the same name', () => {
     expect(complain(lab({ stacks: '{ home: { compose: HOME/namesakes.yaml } }' }))).toEqual([
       expect.stringContaining('HOME/namesakes.yaml: configs.c: a: no such file'),
       expect.stringContaining('HOME/namesakes.yaml: secrets.c: b: no such file'),
     ]);
   });
 
-  it('a key of the lab that has not been made yet', () => {
+  it('include a key of the lab that doesn’t exist yet, with the command that creates it', () => {
     const cache = process.env.SWARM_CACHE;
     process.env.SWARM_CACHE = '/nowhere';
     expect(complain(lab())).toEqual([

@@ -21,7 +21,7 @@ it.each<[string, object, string[]]>([
   ],
   ['none of a repository on the machines', { source: { kind: 'apt', url: 'file:///srv/packages', ...KEY } }, []],
   ['no address', { source: { kind: 'apt', url: 'http://10.0.0.9/packages', ...KEY } }, []],
-])('of packages: %s', (_, engine, wanted) => {
+])('the host names that machines must resolve include package sources: %s', (_, engine, wanted) => {
   expect(names(engine)).toEqual(wanted);
 });
 
@@ -30,11 +30,11 @@ it.each<[string, string[], string[]]>([
   ['a registry’s, without its port', ['registry.lan:5000/app:1'], ['registry.lan']],
   ['no address', ['10.0.0.9:5000/app', '[fd00::1]:5000/app', 'localhost/app'], []],
   ['no node’s own, as machines are told of it only when they are set up', ['node1:5000/app'], []],
-])('of images: %s', (_, images, wanted) => {
+])('the host names that machines must resolve include registries of images: %s', (_, images, wanted) => {
   expect(names({}, images)).toEqual(wanted);
 });
 
-it('mirrors stand in for Docker Hub, and for no other registry', () => {
+it('the host names of mirrors replace that of Docker Hub, and of no other registry', () => {
   const engine = { daemon: { 'registry-mirrors': ['https://hub.lan'] } };
   expect(names(engine, ['nginx', 'registry.lan/app'])).toEqual(['hub.lan', 'registry.lan']);
 });

@@ -34,15 +34,15 @@ const dependencies = (entries: Record<string, string>): Record<string, readonly 
 it.each<[string, Record<string, string>, Record<string, string[]>]>([
   ['by its own name', { app: 'app.yaml', proxy: 'proxy.yaml' }, { app: ['proxy'], proxy: [] }],
   ['by the name that swarm gives it', { app: 'by-key.yaml', back: 'back.yaml' }, { app: ['back'], back: [] }],
-])('wait for that stack: %s', (_, entries, expected) => {
+])('stacks on another stack’s network wait for that stack: %s', (_, entries, expected) => {
   expect(dependencies(entries)).toEqual(expected);
 });
 
-it('don’t wait for one that has the network in its file and no service on it: swarm makes none then', () => {
+it('stacks don’t wait for one that declares their network without a service on it, as swarm doesn’t create it then', () => {
   expect(dependencies({ app: 'app.yaml', idle: 'idle.yaml' })).toEqual({ app: [], idle: [] });
 });
 
-it('are warned of when they wait for each other, as they run where the networks are there already', () => {
+it('stacks that wait for each other’s networks only get a warning, as they run if the networks exist', () => {
   const yaml = stacks({ one: 'one.yaml', two: 'two.yaml' });
   expect(complaints(yaml, home)).toEqual([]);
   const { warnings, stacks: read } = readYaml(yaml, home);

@@ -20,7 +20,7 @@ it('the cache is in the home folder if its variables are empty, as for the scrip
 });
 
 describe('a path of an environment', () => {
-  it('begins with ~ in the home folder, whatever it is for', () => {
+  it('may begin with ~ for the home folder, under any key', () => {
     const image = '{ context: ~/app, repository: 127.0.0.1:5000/app, platforms: { linux/amd64: node1 } }';
     const { stacks, images } = readYaml(
       boards({

@@ -12,7 +12,7 @@ const image = {
   dependsOn: [],
 };
 
-describe('the official plugin docker, where Pulumi is not to fetch plugins', () => {
+describe('the official plugin docker, if Pulumi may not download plugins,', () => {
   const before = { ...process.env };
   let home: string;
   beforeEach(() => {
@@ -33,7 +33,7 @@ describe('the official plugin docker, where Pulumi is not to fetch plugins', () 
     fs.writeFileSync(path.join(home, folder, 'pulumi-resource-docker'), '');
   };
 
-  it('is asked for by an environment with images, and by no other', () => {
+  it('is required by an environment with images, and by no other', () => {
     expect(pluginProblems({ images: [] })).toEqual([]);
     expect(pluginProblems({ images: [image] })).toEqual([
       {
@@ -50,7 +50,7 @@ describe('the official plugin docker, where Pulumi is not to fetch plugins', () 
     expect(pluginProblems({ images: [image] })).toEqual([]);
   });
 
-  it('is left to Pulumi where that fetches what it needs', () => {
+  it('is not required beforehand if Pulumi may download it', () => {
     delete process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION;
     expect(pluginProblems({ images: [image] })).toEqual([]);
   });

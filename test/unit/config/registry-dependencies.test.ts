@@ -23,20 +23,20 @@ const dependencies = (image: string): Record<string, readonly string[]> =>
   );
 
 it.each(['127.0.0.1:5000/shop:1', 'localhost:5000/shop', '10.77.0.11:5000/shop', 'node1:5000/team/shop:1'])(
-  'wait for it: %s',
+  'stacks with images from a registry stack wait for it: %s',
   (image) => {
     expect(dependencies(image)).toEqual({ registry: [], shop: ['registry'] });
   },
 );
 
 it.each(['shop:1', 'registry.lan:5000/shop', '127.0.0.1:5001/shop', '127.0.0.1/shop', '10.77.0.99:5000/shop'])(
-  'don’t wait where it comes from elsewhere: %s',
+  'stacks don’t wait for a registry stack if their image comes from elsewhere: %s',
   (image) => {
     expect(dependencies(image)).toEqual({ registry: [], shop: [] });
   },
 );
 
-it('wait for it as well as the images that are pushed there do', () => {
+it('images that are pushed to a registry stack wait for it, as do the stacks that run them', () => {
   const image = "{ context: HOME/web, repository: '127.0.0.1:5000/web', platforms: { linux/amd64: node1 } }";
   const own =
     '{ shop: { compose: HOME/shop.yaml, images: { IMAGE: web } }, registry: { compose: HOME/registry.yaml } }';
@@ -45,7 +45,7 @@ it('wait for it as well as the images that are pushed there do', () => {
   expect(environment.stacks).toMatchObject([{ name: 'registry' }, { name: 'shop', dependsOn: ['registry'] }]);
 });
 
-it('are told when the registry would wait for itself', () => {
+it('a registry stack that would wait for itself is reported', () => {
   const complain = (more: string): string[] => complaints(lab({ stacks: stacks('127.0.0.1:5000/shop:1', more) }), home);
   expect(complain(', dependsOn: [shop]')).toEqual([
     'Pulumi.test.yaml: swarm:environment.stacks.shop.dependsOn: dependency cycle: stack shop → stack registry → ' +

@@ -54,7 +54,7 @@ describe('constraints', () => {
     expect(more).toEqual([]);
   });
 
-  it('on a role, too', () => {
+  it('are checked for a role, too', () => {
     const alone = { nodes: '[{ name: node1, role: manager, address: 10.77.0.11 }]' };
     expect(placed('role.yaml')).toEqual([]);
     expect(placed('role.yaml', alone)).toEqual([
@@ -70,7 +70,7 @@ describe('constraints', () => {
     ]);
   });
 
-  it('may be met only by a node that is set aside for a time, which is warned of', () => {
+  it('that only a drained node meets are a warning', () => {
     const nodes = TWO_NODES.nodes?.replace('role: worker,', 'role: worker, availability: drain,') ?? '';
     const warningsWith = (fields: string): string[] =>
       readYaml(stack(fields, { nodes }), home).warnings.map((line) => line.replace(home, 'HOME'));
@@ -81,23 +81,20 @@ describe('constraints', () => {
     expect(warningsWith('compose: HOME/role.yaml, services: { web: { replicas: 0 } }')).toEqual([]);
   });
 
-  it.each(['global.yaml', 'global-job.yaml'])(
-    'may wait for their nodes where a service runs on all that fit: %s',
-    (file) => {
-      expect(placed(file)).toEqual([]);
-    },
-  );
+  it.each(['global.yaml', 'global-job.yaml'])('of a global service may match no node: %s', (file) => {
+    expect(placed(file)).toEqual([]);
+  });
 
   it.each<[string, string, Keys]>([
     ['labels that others may set by hand', 'label.yaml', { membership: '{ otherLabels: keep }' }],
     ['what is not known before a machine is there', 'unknown.yaml', {}],
     ['a service without replicas', 'off.yaml', {}],
-  ])('are let be where nobody can tell: %s', (_, file, more) => {
+  ])('are not checked where the nodes’ properties are unknown: %s', (_, file, more) => {
     expect(placed(file, more)).toEqual([]);
   });
 });
 
-describe('networks with addresses of their own choice', () => {
+describe('networks with a fixed subnet', () => {
   it.each<[string, string[], string]>([
     [
       'one that overlaps that of another stack',
@@ -114,7 +111,7 @@ describe('networks with addresses of their own choice', () => {
       ['shared.yaml', 'shared.yaml'],
       'HOME/shared.yaml:3: networks.front: stack s0 also creates the network shared; declare it `external: true` in one of them',
     ],
-  ])('are complained of: %s', (_, files, line) => {
+  ])('are refused: %s', (_, files, line) => {
     expect(complain(stacks(...files))).toEqual([line]);
   });
 
@@ -122,7 +119,7 @@ describe('networks with addresses of their own choice', () => {
     ['one that is of its machine alone', ['bridge.yaml']],
     ['one that no service is on', ['unused.yaml']],
     ['one', ['one.yaml']],
-  ])('are let be: %s', (_, files) => {
+  ])('are accepted: %s', (_, files) => {
     expect(complain(stacks(...files))).toEqual([]);
   });
 });

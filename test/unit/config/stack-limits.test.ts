@@ -19,14 +19,14 @@ afterAll(() => {
 const complain = (fields: string, more: Keys = {}): string[] =>
   complaints(lab({ ...more, stacks: `{ home: { ${fields} } }` }), home);
 
-it('is a config that a variable leaves empty, and an empty secret of the environment', () => {
+it('a config that a variable leaves empty, and an empty secret of the environment, are refused', () => {
   expect(complain('compose: HOME/inline.yaml, variables: { TEXT: "" }, secrets: { key: "", other: x }')).toEqual([
     'Pulumi.test.yaml: swarm:environment.stacks.home.secrets.key: is empty, but swarm needs at least one byte',
     'HOME/inline.yaml:2: configs.none.content: is empty, but swarm needs at least one byte',
   ]);
 });
 
-it('is a key that the engines ignore, where the environment says their version', () => {
+it('a compose key that the pinned Docker version ignores is refused', () => {
   const withEngine = (version: string): string[] =>
     complain('compose: HOME/subpath.yaml', { engine: `{ version: '${version}' }` });
   expect(withEngine('5:26.0.2-1~debian.12~bookworm')).toEqual([

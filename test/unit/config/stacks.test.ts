@@ -60,7 +60,7 @@ describe('the compose files of a stack', () => {
     ['none', 'variables: {}', `${at}stacks.home.compose: missing`],
     ['an empty list', 'compose: []', `${at}stacks.home.compose: must not be empty`],
     ['a mapping', 'compose: {}', `${at}stacks.home.compose: must be the path of a compose file, or a list of them`],
-  ])('are complained of: %s', (_, fields, line) => {
+  ])('are refused: %s', (_, fields, line) => {
     expect(complain(stack(fields))).toEqual(line.split('\n'));
   });
 });
@@ -68,7 +68,7 @@ describe('the compose files of a stack', () => {
 describe('the services of a stack', () => {
   const web = (fields: string): string => stack(`compose: HOME/web, services: { web: { ${fields} } }`, TWO_NODES);
 
-  it('have here what the environment says', () => {
+  it('get the overrides of the environment file', () => {
     const yaml = web('replicas: 3, constraints: [node.role == worker], image: "web:2"');
     expect(readYaml(yaml, home).stacks[0]).toMatchObject({
       overrides: { web: { replicas: 3, constraints: ['node.role == worker'], image: 'web:2' } },
@@ -103,7 +103,7 @@ describe('the services of a stack', () => {
       'compose: HOME/web, services: { web: { constraints: [node.role == manager, node.labels.disk == ssd] } }',
       'services.web.constraints[1]: no node meets node.labels.disk == ssd (nodes have hdd); change the constraint, or the labels of a node',
     ],
-  ])('are complained of at their place in the environment file: %s', (_, fields, line) => {
+  ])('have their problems reported at their place in the environment file: %s', (_, fields, line) => {
     expect(complain(stack(fields, TWO_NODES))).toEqual([`${at}stacks.home.${line}`]);
   });
 
@@ -124,12 +124,12 @@ describe('the services of a stack', () => {
       expect(readYaml(built('httpd'), home).stacks[0]?.overrides?.web).not.toHaveProperty('image');
     });
 
-    it('wait for it, so that it can’t wait for them', () => {
+    it('wait for it, so that it can’t depend on their stack', () => {
       const circle = built('httpd').replace('platforms:', 'dependsOn: [home], platforms:');
       expect(complain(circle)).toEqual([expect.stringContaining('dependency cycle: ') as string]);
     });
 
-    it('are asked about a name that is nearly that of one', () => {
+    it('get a suggestion for a mistyped name of an image', () => {
       expect(complain(built('htpd'))).toEqual([
         `${at}stacks.home.services.web.image: there is no image htpd (did you mean "httpd"? If not, add a tag, as in htpd:latest)`,
       ]);

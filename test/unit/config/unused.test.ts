@@ -26,27 +26,27 @@ const warnings = (variables: string, secrets = 'password: x', more: Keys = {}): 
   return lines.map((line) => line.replace('Pulumi.test.yaml: swarm:environment.', ''));
 };
 
-it('is a variable in other letters than the compose file has it', () => {
+it('a variable that the compose file has in another case gets a warning', () => {
   expect(warnings(", web_port: '81'")).toEqual([
     'stacks.shop.variables.web_port: has no effect: no ${web_port} in the compose file; did you mean WEB_PORT?',
   ]);
 });
 
 it.each(["PORT: '81'", "WEB_PORT: '81', web_port: '82'", 'REDIS_IMAGE: x'])(
-  'is no variable that is in a default, stands beside the right one, or may be for another stack: %s',
+  'a variable gets no warning if it is in a default, stands beside the right one, or may be for another stack: %s',
   (variables) => {
     expect(warnings(`, ${variables}`)).toEqual([]);
   },
 );
 
-it('is a secret that the compose file doesn’t have, or has from elsewhere', () => {
+it('a secret that the compose file doesn’t have, or has from elsewhere, gets a warning', () => {
   expect(warnings('', 'password: x, pasword: x, token: x')).toEqual([
     'stacks.shop.secrets.pasword: has no effect: no secret pasword in the compose file; did you mean password?',
     'stacks.shop.secrets.token: has no effect: the compose file declares this secret external, so it was made elsewhere',
   ]);
 });
 
-it('is a compose file beside the one that is taken', () => {
+it('a second compose file beside the one that is used gets a warning', () => {
   const { warnings: lines } = readYaml(lab({ stacks: '{ shop: { compose: HOME/both } }' }), home);
   expect(lines.map((line) => line.replaceAll(home, 'HOME'))).toEqual([
     'Pulumi.test.yaml: swarm:environment.stacks.shop.compose: HOME/both/compose.yml is ignored, because ' +
@@ -54,7 +54,7 @@ it('is a compose file beside the one that is taken', () => {
   ]);
 });
 
-it('is a login for a registry that no image comes from', () => {
+it('a login for a registry that no image comes from gets a warning', () => {
   const login = '{ username: me, password: x }';
   const registries = `{ ghcr.io: ${login}, gchr.io: ${login}, docker.io: ${login} }`;
   expect(warnings('', 'password: x', { registries })).toEqual([

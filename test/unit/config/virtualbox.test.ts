@@ -21,7 +21,7 @@ const machine = (changes: Keys = {}) => {
   return declaration?.kind === 'virtualbox' ? declaration : undefined;
 };
 
-it('needs no more than an image and the nodes; the rest has defaults', () => {
+it('an environment on VirtualBox needs only an image and the nodes; the rest has defaults', () => {
   expect(machine()).toEqual({
     kind: 'virtualbox',
     name: 'vm1',
@@ -36,7 +36,7 @@ it('needs no more than an image and the nodes; the rest has defaults', () => {
   });
 });
 
-it("can let in another user, by a person's own key, of which the machine is given the public half", async () => {
+it('a VirtualBox machine can have another user, and gets the public half of that user’s own key', async () => {
   const login = machine({ ssh: '{ user: ada, privateKeyFile: HOME/key }' })?.login;
   const [type = '', key = ''] = fs.readFileSync(path.join(home, 'key.pub'), 'utf8').split(' ');
   expect(login).toMatchObject({ user: 'ada', key: { publicKey: `${type} ${key}` } });
@@ -44,7 +44,7 @@ it("can let in another user, by a person's own key, of which the machine is give
   expect(await valueOf(login?.key?.privateKey ?? '')).toEqual(secret(text));
 });
 
-describe('what is wrong with one', () => {
+describe('the check of an environment on VirtualBox', () => {
   const image = (text: string): Keys => ({ machines: `{ kind: virtualbox, image: ${text} }` });
 
   it.each<[string, Keys, string]>([
@@ -93,11 +93,11 @@ describe('what is wrong with one', () => {
       { ssh: '{ privateKeyFile: HOME/strange }' },
       "ssh.privateKeyFile: HOME/strange isn't in OpenSSH format; convert it with: ssh-keygen -p -f HOME/strange",
     ],
-  ])('%s', (_, changes, line) => {
+  ])('reports in one line: %s', (_, changes, line) => {
     expect(complaints(virtualBox(changes), home)).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);
   });
 
-  it('a missing key file is named once for all machines', () => {
+  it('names a missing key file once for all machines', () => {
     const entry = (name: string, last: number) => `name: ${name}, role: manager, address: 192.168.56.${last}`;
     const three = nodes(entry('vm1', 11), entry('vm2', 12), entry('vm3', 13));
     const lines = complaints(virtualBox({ ...three, ssh: '{ privateKeyFile: HOME/none }' }), home);

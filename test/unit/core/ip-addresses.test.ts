@@ -74,7 +74,7 @@ describe('a network', () => {
     '10.0.0.0/',
     'fd00::/8',
     '',
-  ])('is not %j', (text) => {
+  ])('is not parsed from %j', (text) => {
     expect(parseNetwork(text)).toBeUndefined();
   });
 
@@ -109,7 +109,7 @@ describe('a network', () => {
     ]);
   });
 
-  it('overlaps another one if it contains its first address, or the other way round', () => {
+  it('overlaps another one if either contains the other’s first address', () => {
     fc.assert(
       fc.property(networks(0), networks(0), (one, other) => {
         expect(overlap(one, other)).toBe(isInNetwork(one.address, other) || isInNetwork(other.address, one));

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { MASK, maskOf } from '../../../core/mask';
 
-describe('taking secrets out of a text', () => {
-  it('leaves nothing of them, wherever they are', () => {
+describe('masking secrets in a text', () => {
+  it('leaves nothing of them, wherever they stand', () => {
     const secret = fc.string({ minLength: 4, maxLength: 12 }).filter((text) => text.trim().length >= 4);
     fc.assert(
       fc.property(fc.array(secret, { minLength: 1 }), fc.array(fc.string()), (secrets, rest) => {
@@ -13,28 +13,28 @@ describe('taking secrets out of a text', () => {
     );
   });
 
-  it('takes one of any length', () => {
+  it('handles a secret of any length', () => {
     expect(maskOf(['k'.repeat(500_000), 'password'])('a password')).toBe('a [secret]');
   });
 
-  it('takes none out of its own mark', () => {
+  it('doesn’t mask a secret inside the mask itself', () => {
     expect(maskOf(['secret', 'password'])('a password, a secret')).toBe('a [secret], a [secret]');
   });
 
-  it('takes the longest there is', () => {
+  it('masks the longest of overlapping secrets', () => {
     expect(maskOf(['pass', 'password'])('a password, a pass')).toBe('a [secret], a [secret]');
   });
 
-  it('takes each line of several for a secret, as a log shows them apart', () => {
+  it('masks each line of a multi-line secret, as a log shows them separately', () => {
     const key = 'BEGIN KEY\nAAAAB3NzaC1yc2E\n\nend\n';
     expect(maskOf([key])('bad key: AAAAB3NzaC1yc2E | end')).toBe('bad key: [secret] | end');
   });
 
-  it('takes characters for what they are', () => {
+  it('treats special characters of regular expressions literally', () => {
     expect(maskOf(['a.*(b', '$&$1'])('a.*(b axxb $&$1')).toBe('[secret] axxb [secret]');
   });
 
-  it('leaves what is too short to tell from other words', () => {
+  it('leaves secrets that are too short to tell from other words', () => {
     expect(maskOf(['1', 'abc', ''])('1 abc')).toBe('1 abc');
   });
 });

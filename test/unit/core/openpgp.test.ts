@@ -32,13 +32,13 @@ describe('a key file', () => {
     expect(keyRefusal(both, FINGERPRINT)).toMatch(/^has the fingerprint (?!D4E822C3)/);
   });
 
-  it('is refused in words when it is something else', () => {
+  it('is refused with a readable error if it is not a key', () => {
     expect(keyRefusal(Buffer.from('<html>Not found</html>'), FINGERPRINT)).toBe('holds no OpenPGP public key');
     expect(keyRefusal(Buffer.alloc(0), FINGERPRINT)).toBe('holds no OpenPGP public key');
     expect(keyRefusal(binaryKey(armored).subarray(0, 100), FINGERPRINT)).toBe('ends in the middle of a key');
   });
 
-  it('never passes for the right one with anything changed in its key', () => {
+  it('never matches the fingerprint after any change of its key', () => {
     const key = binaryKey(armored);
     const length = key.readUInt16BE(1);
     fc.assert(

@@ -14,7 +14,7 @@ it('a file is read up to its limit, and refused from one byte more', () => {
   expect([atLimit, beyond]).toEqual([{ text }, { failure: 'larger than the limit of 2 MB' }]);
 });
 
-it('a device without an end is refused, and an empty one is empty', () => {
+it('an endless device is refused, and an empty one is read as empty', () => {
   expect(readBytes('/dev/zero')).toEqual({ failure: 'larger than the limit of 16 MB' });
   expect(readSource('/dev/null')).toEqual({ text: '' });
 });

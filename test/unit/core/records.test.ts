@@ -7,11 +7,11 @@ test.each([
   { value: null, isARecord: false, hasParts: false },
   { value: undefined, isARecord: false, hasParts: false },
   { value: 'text', isARecord: false, hasParts: false },
-])('a list is no record, but has parts as one has: $value', ({ value, isARecord, hasParts }) => {
+])('a list is no record, but has parts like one: $value', ({ value, isARecord, hasParts }) => {
   expect([isRecord(value), isRecordOrList(value)]).toEqual([isARecord, hasParts]);
 });
 
-test('a record has only what was put into it', () => {
+test('a record has no inherited keys', () => {
   expect(ownValue({ name: 'web' }, 'name')).toBe('web');
   expect(ownValue({ name: 'web' }, 'constructor')).toBeUndefined();
 });

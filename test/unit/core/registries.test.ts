@@ -41,7 +41,7 @@ describe('the registry of an image', () => {
 });
 
 describe('a login', () => {
-  it('is found in a configuration of the docker command, Docker Hub’s under the name it has there', () => {
+  it('is found in docker’s config.json, also under Docker Hub’s special name', () => {
     const auth = Buffer.from('puller:a:word').toString('base64');
     const auths = { 'registry.lan:5000': { auth }, 'https://index.docker.io/v1/': { auth }, 'kept-elsewhere.lan': {} };
     expect(loginsIn(JSON.stringify({ auths }))).toEqual({ 'registry.lan:5000': login, 'docker.io': login });
@@ -49,7 +49,7 @@ describe('a login', () => {
     expect(loginsIn('{"credsStore": "pass"}')).toEqual({});
   });
 
-  it('by a token in place of the password, as az acr login leaves it, goes to the engine with that', () => {
+  it('with an identity token, as az acr login stores it, passes that token to the engine', () => {
     const username = '00000000-0000-0000-0000-000000000000';
     const auth = Buffer.from(`${username}:`).toString('base64');
     const { 'me.azurecr.io': found = login } = loginsIn(
@@ -60,7 +60,7 @@ describe('a login', () => {
     expect(read).toEqual({ username, password: '', serveraddress: 'me.azurecr.io', identitytoken: 'a token' });
   });
 
-  it('goes to an engine in a header', () => {
+  it('is sent to the engine in a header', () => {
     // Of every length: an engine takes a header without its padding for none.
     for (const password of ['?>', '?>?', '?>?>', '?>?>?']) {
       const header = authenticationHeader('registry.lan', { ...login, password });
@@ -75,7 +75,7 @@ describe('the registries of an environment', () => {
   const problems = (host: string, registry: DeclaredRegistry, insecure: string[] = []) =>
     checkRegistries({ [host]: registry }, insecure, 'registries').map(({ path, message }) => `${path}: ${message}`);
 
-  it('can be right', () => {
+  it('have no problems if they are valid', () => {
     expect(problems('registry.lan:5000', { ...login, certificateAuthority: certificate(true) })).toEqual([]);
     expect(problems('docker.io', login)).toEqual([]);
     expect(problems('localhost:5000', login)).toEqual([]);
@@ -94,7 +94,7 @@ describe('the registries of an environment', () => {
       { certificateAuthority: certificate(false) },
       /certificateAuthority: .*not the certificate of an authority/,
     ],
-  ])('%s is refused', (host, registry, message) => {
+  ])('are refused with %s', (host, registry, message) => {
     expect(problems(host, registry)).toEqual([expect.stringMatching(message)]);
   });
 
@@ -106,7 +106,7 @@ describe('the registries of an environment', () => {
   });
 });
 
-describe('a pull that fails', () => {
+describe('the error of a failed pull', () => {
   const fix = (message: string, hasLogin = false) => explainPullFailure('registry.lan/app:1', message, hasLogin).fix;
 
   it('names the registry, the image and what the engine says', () => {
@@ -126,11 +126,11 @@ describe('a pull that fails', () => {
     ['http: server gave HTTP response to HTTPS client', /insecure-registries/],
     ['manifest unknown: manifest unknown', /^push registry\.lan\/app:1 to registry\.lan/],
     ['dial tcp: lookup registry.lan: no such host', /^check that registry\.lan is running and reachable/],
-  ])('says what helps against: %s', (message, expected) => {
+  ])('has the fix for: %s', (message, expected) => {
     expect(fix(message)).toMatch(expected);
   });
 
-  it('doubts the login once there is one', () => {
+  it('suggests checking the login if there is one', () => {
     expect(fix('unauthorized: authentication required', true)).toMatch(/^check username and password/);
   });
 });

@@ -45,7 +45,7 @@ describe('the settings of a fixed address', () => {
       'address: 192.168.1.255 is not usable for a machine: in a /24 network it is its broadcast address',
     ],
     ['a name for a name server', { nameservers: ['dns.lan'] }, 'nameservers[0]: dns.lan is not an IP address'],
-  ])('are not %s', (_, changes, problem) => {
+  ])('are refused with %s', (_, changes, problem) => {
     expect(problems({ ...board, ...changes })).toEqual([problem]);
   });
 
@@ -57,7 +57,7 @@ describe('the settings of a fixed address', () => {
       .map((part) => Number(part).toString(2).padStart(8, '0'))
       .join('');
 
-  it('take a gateway if and only if it has the prefix in common with the address', () => {
+  it('accept a gateway if and only if it is in the address’s network', () => {
     fc.assert(
       fc.property(dotted, dotted, fc.integer({ min: 1, max: 30 }), (address, gateway, prefixLength) => {
         fc.pre(gateway !== address);
@@ -68,7 +68,7 @@ describe('the settings of a fixed address', () => {
     );
   });
 
-  it('are written down as systemd.network(5) has them', () => {
+  it('are written in the format of systemd.network(5)', () => {
     expect(networkSection(board)).toBe(
       '[Network]\nAddress=192.168.1.100/24\nGateway=192.168.1.1\nDNS=192.168.1.1\nDNS=::1\n',
     );

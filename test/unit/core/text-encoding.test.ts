@@ -9,7 +9,7 @@ test.each([
   ['UTF-8 with a byte-order mark', Buffer.from(`\uFEFF${TEXT}`)],
   ['UTF-16, little-endian', utf16],
   ['UTF-16, big-endian', Buffer.from(utf16).swap16()],
-])('%s is read, and written back as it was', (_encoding, bytes) => {
+])('text in %s is read, and written back unchanged', (_encoding, bytes) => {
   const decoded = decodeText(bytes);
   expect(decoded?.text).toBe(TEXT);
   expect(decoded?.encode(TEXT)).toEqual(bytes);
@@ -19,11 +19,11 @@ test.each([
   ['Windows-1252', Buffer.from(TEXT, 'latin1')],
   ['UTF-16 without its mark', Buffer.from(TEXT, 'utf16le')],
   ['UTF-16 that was cut off', utf16.subarray(0, 9)],
-])('%s is not guessed at', (_encoding, bytes) => {
+])('%s is refused instead of guessing its encoding', (_encoding, bytes) => {
   expect(decodeText(bytes)).toBeUndefined();
 });
 
-test('whatever is read comes back byte for byte', () => {
+test('any text that is read is written back byte for byte', () => {
   const check = (bytes: Uint8Array): void => {
     const decoded = decodeText(Buffer.from(bytes));
     // Node.js writes half a character, which UTF-16 files may hold, as another one.

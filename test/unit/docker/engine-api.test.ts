@@ -27,7 +27,7 @@ describe('the Engine API of a machine', () => {
     });
   });
 
-  it('initialises a swarm as told, and leaves the rest to the engine', async () => {
+  it('initialises a swarm with the given settings, and leaves the rest to the engine', async () => {
     const api = await scene.start({ 'POST /swarm/init': () => 'node-id' });
     const id = await api.swarmInit({
       advertiseAddress: '10.77.0.11',
@@ -45,7 +45,7 @@ describe('the Engine API of a machine', () => {
     });
   });
 
-  it('asks for an image with a login in a header, and says what the registry has against it', async () => {
+  it('asks for an image with a login in a header, and reports the registry’s refusal', async () => {
     const path = 'GET /distribution/registry.lan:5000/app:1/json';
     const api = await scene.start({ [path]: () => new Refusal(401, 'no basic auth credentials') });
     await expect(api.distribution('registry.lan:5000/app:1', 'bG9naW4')).rejects.toThrow('no basic auth credentials');
@@ -95,7 +95,7 @@ describe('the Engine API of a machine', () => {
     expect(scene.engine.requests[0]).toMatchObject({ query: { version: '42' }, body: { Labels: { zone: 'a' } } });
   });
 
-  it('gives a secret its content, and never tells it', async () => {
+  it('sends a secret’s content, and never puts it into a message', async () => {
     const api = await scene.start({
       'POST /secrets/create': () => new Refusal(409, 'name conflicts with an existing object'),
     });
@@ -111,7 +111,7 @@ describe('the Engine API of a machine', () => {
     });
   });
 
-  it('tells what is not there from other failures', async () => {
+  it('tells a missing object from other failures', async () => {
     const api = await scene.start({ 'GET /nodes/n2': () => new Refusal(503, 'The swarm does not have a leader.') });
     const [missing, leaderless] = await Promise.allSettled([api.node('n1'), api.node('n2')]);
     expect(missing.status === 'rejected' && isNotFound(missing.reason)).toBe(true);
@@ -162,13 +162,13 @@ describe('the Engine API of a machine', () => {
     await refused;
   });
 
-  it('says so when the engine breaks off', async () => {
+  it('reports an engine that closes the connection', async () => {
     const api = await scene.start({ 'GET /info': (_request, response) => void response.destroy() });
     await expect(api.info()).rejects.toMatchObject({ kind: 'dropped' });
     await expect(api.info()).rejects.toThrow('lost the connection to the engine');
   });
 
-  it('says so when no engine is running', async () => {
+  it('reports that no engine is running', async () => {
     const api = await scene.start({}, { client: { socketPath: '/nowhere/docker.sock' } });
     const said = 'failed to open the raw stream connection: dial unix /nowhere/docker.sock: connect: no such file';
     writeFileSync(join(scene.engine.folder, 'docker'), `#!/bin/sh\necho '${said}' >&2; exit 1`, { mode: 0o755 });
@@ -180,7 +180,7 @@ describe('the Engine API of a machine', () => {
     );
   });
 
-  it('says so when the machine was lost', async () => {
+  it('reports a lost connection to the machine', async () => {
     const api = await scene.start({ 'GET /info': () => undefined });
     const attempt = expect(api.info()).rejects.toMatchObject({ kind: 'dropped' });
     await until(() => scene.engine.requests.length === 1);
@@ -189,7 +189,7 @@ describe('the Engine API of a machine', () => {
     await expect(api.info()).rejects.toMatchObject({ kind: 'unreachable' });
   });
 
-  describe('as events', () => {
+  describe('delivers events that', () => {
     const event = (action: string): string => `${JSON.stringify({ Type: 'node', Action: action })}\n`;
 
     it('come one by one, however they are cut into pieces, until cancelled', async () => {
@@ -211,7 +211,7 @@ describe('the Engine API of a machine', () => {
       expect(seen).toEqual(['create', 'update']);
     });
 
-    it('leave nothing open when the listener has heard enough', async () => {
+    it('leave nothing open when the listener stops', async () => {
       let open = 0;
       const api = await scene.start({
         'GET /events': (_request, response) => {

@@ -34,7 +34,7 @@ describe('the Engine API where the socket can not be forwarded', () => {
     expect(scene.ssh.commandLines[0]).toMatch(/^sudo -n -- sh -c 'echo output-follows; exec docker --host /);
   });
 
-  it('tells sudo its password first, and the engine nothing of it', async () => {
+  it('sends the sudo password to sudo first, and never to the engine', async () => {
     const api = await scene.start(version, { connection: { sudo: true, sudoPassword: 'open sesame' } });
     install('docker', DOCKER);
     // Takes a password to prove it, and asks for none after that.
@@ -96,7 +96,7 @@ describe('the Engine API where the socket can not be forwarded', () => {
     });
   });
 
-  it('says why that failed', async () => {
+  it('reports sudo’s error if sudo fails', async () => {
     const api = await scene.start(version, { connection: { sudo: true } });
     install('sudo', '#!/bin/sh\necho "sudo: a password is required" >&2; exit 1\n');
     await expect(api.info()).rejects.toThrow(

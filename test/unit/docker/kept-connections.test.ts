@@ -9,7 +9,7 @@ describe('connections to an engine', () => {
     'POST /swarm/leave': () => Buffer.alloc(0),
   };
 
-  it('are kept from one question for the next', async () => {
+  it('are kept from one request for the next', async () => {
     const api = await scene.start(routes);
     await api.info();
     await api.info();
@@ -18,7 +18,7 @@ describe('connections to an engine', () => {
     expect(scene.engine.connections).toBe(1);
   });
 
-  it('are as many as there are questions at a time', async () => {
+  it('are as many as there are concurrent requests', async () => {
     const api = await scene.start(routes);
     await Promise.all([api.info(), api.info(), api.info()]);
     expect(scene.engine.connections).toBe(3);
@@ -32,7 +32,7 @@ describe('connections to an engine', () => {
     expect(scene.engine.connections).toBe(2);
   });
 
-  it('are of their own for calls that change something', async () => {
+  it('are separate for requests that change something', async () => {
     const api = await scene.start(routes);
     await api.info();
     await api.swarmLeave(false);

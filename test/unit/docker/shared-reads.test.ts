@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { SharedReads } from '../../../core/docker/shared-reads';
 
-describe('a read that several ask for at once', () => {
-  it('is made once for all who ask while another is under way', async () => {
+describe('a read that several callers ask for at once', () => {
+  it('is made once for all that ask while another read is under way', async () => {
     const reads = new SharedReads();
     const begun: (() => void)[] = [];
     const read = (): Promise<number> => {
@@ -24,7 +24,7 @@ describe('a read that several ask for at once', () => {
     expect(begun).toHaveLength(2);
   });
 
-  it('tells each who asked of it why it failed, and is made anew for the next', async () => {
+  it('passes its failure to each caller, and is made again for the next', async () => {
     const reads = new SharedReads();
     const fail = (): Promise<never> => Promise.reject(new Error('no leader'));
     const asked = await Promise.allSettled([1, 2, 3].map(() => reads.read('nodes', fail)));
@@ -32,7 +32,7 @@ describe('a read that several ask for at once', () => {
     expect(await reads.read('nodes', () => Promise.resolve('fine'))).toBe('fine');
   });
 
-  it('never tells anybody of a time before they asked', async () => {
+  it('never returns a result from before the caller asked', async () => {
     const steps = fc.array(fc.record({ pause: fc.nat(4), takes: fc.nat(9), fails: fc.boolean() }), { maxLength: 30 });
     await fc.assert(
       fc.asyncProperty(steps, async (asked) => {

@@ -42,7 +42,7 @@ function moves(busy: number[], uses: [number, number][]): string[] {
   return execFileSync('awk', ['-f', PROGRAM], { input, encoding: 'utf8' }).split('\n').filter(Boolean);
 }
 
-test('a machine moves from a full processor to an idle one: the one after which both have most alike', () => {
+test('the machine that evens out the load best moves from a full processor to an idle one', () => {
   expect(
     moves(
       [100, 10],
@@ -56,7 +56,7 @@ test('a machine moves from a full processor to an idle one: the one after which 
   ).toEqual(['200 1']);
 });
 
-test('none moves while no processor is full, or when it would only fill the other one', () => {
+test('no machine moves while no processor is full, or when it would only fill the other one', () => {
   expect(
     moves(
       [80, 10],
@@ -88,14 +88,14 @@ test('none moves while no processor is full, or when it would only fill the othe
   ).toEqual([]);
 });
 
-test('none moves at the first look, nor where there is no machine', () => {
+test('no machine moves at the first measurement, nor if there is none', () => {
   expect(moves([100, 10], [])).toEqual([]);
   expect(
     execFileSync('awk', ['-f', PROGRAM], { input: look(2, [200, 0], [{ session: 1, processor: 0, used: 200 }]) }),
   ).toHaveLength(0);
 });
 
-test('of four processors, the least used one gets it', () => {
+test('a machine moves to the least used of four processors', () => {
   expect(
     moves(
       [100, 60, 5, 20],

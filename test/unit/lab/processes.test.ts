@@ -11,7 +11,7 @@ const bash = (script: string): string[] =>
     .split('\n')
     .filter(Boolean);
 
-test('a process of the lab is found once, whatever it has started, and ends with all of that', () => {
+test('a process of the lab is found once, whatever it has started, and is ended with its children', () => {
   const [found, ...left] = bash(`
     start_process ${FOLDER}/machine /dev/null bash -c 'sleep 61 & sleep 62 & wait'
     sleep 0.2
@@ -23,7 +23,7 @@ test('a process of the lab is found once, whatever it has started, and ends with
   expect(left).toEqual([]);
 });
 
-test('a number that has gone to another process since is left alone', async () => {
+test('a process id that now belongs to another process is left alone', async () => {
   const stranger = spawn('sleep', ['60'], { detached: true });
   const ended = once(stranger, 'exit');
   bash(`end_processes is_of_lab ${stranger.pid}`);

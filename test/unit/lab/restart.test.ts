@@ -37,7 +37,7 @@ function up(failing = ''): [number | null, string] {
 }
 
 describe('lab up', () => {
-  it('boots all machines where there is no network, and none while there is one', () => {
+  it('boots all machines if the lab’s network is gone, and none while it exists', () => {
     // What making a machine left when it was interrupted.
     cpSync(join(lab, 'machines', 'node2'), join(lab, 'machines', 'node3.partial'), { recursive: true });
     expect(up()).toEqual([0, 'node1\nnode2\n']);

@@ -22,7 +22,7 @@ const trustAuthorities = (): void => {
   root.write('ssl/certs/ca-certificates.crt', '-----BEGIN CERTIFICATE-----');
 };
 
-describe('the authorities that have signed the certificates of registries', () => {
+describe('the package ca-certificates', () => {
   const install = (): string[] => {
     root.install('apt-cache', 'case $2 in ca-certificates) echo "ca-certificates | 20230311 | bookworm" ;; esac');
     const variables = { PACKAGES: 'docker.io', CONFLICTS: '', VERSION: '', ACTION: 'install' };
@@ -30,13 +30,13 @@ describe('the authorities that have signed the certificates of registries', () =
     return root.log('calls');
   };
 
-  it('are installed with Docker, which only recommends them, unless they are there', () => {
+  it('is installed with Docker, which only recommends it, unless it is there', () => {
     expect(install()).toEqual([expect.stringMatching(/docker\.io ca-certificates$/)]);
     trustAuthorities();
     expect(install().at(-1)).toMatch(/docker\.io$/);
   });
 
-  it('are there before a repository’s key is fetched over HTTPS', () => {
+  it('is installed before a repository’s key is fetched over HTTPS', () => {
     const variables = { MANAGER: 'apt', ACTION: 'fetch', KEY_URL: 'https://mirror.lan/gpg' };
     const script = REPOSITORY_SCRIPT.replace('/usr/lib/apt/apt-helper', 'apt-helper');
     root.install('apt-helper', 'echo "apt-helper" >>$LOG/calls; for file; do :; done; echo key >"$file"');
@@ -45,7 +45,7 @@ describe('the authorities that have signed the certificates of registries', () =
   });
 });
 
-describe('on a kernel with AppArmor, what loads Docker’s profile', () => {
+describe('on a kernel with AppArmor, the package that loads Docker’s profile', () => {
   /** @param offered what `apt-cache madison` says of any package */
   const install = (offered: string): string[] => {
     trustAuthorities();
@@ -64,7 +64,7 @@ describe('on a kernel with AppArmor, what loads Docker’s profile', () => {
     ]);
   });
 
-  it('is left out where it is there, or can’t be had', () => {
+  it('is left out if it is installed already, or not available', () => {
     expect(install('')).toEqual([expect.stringMatching(/docker\.io docker-ce-$/)]);
     root.install('apparmor_parser', 'exit 0');
     expect(install(OFFERED)).toEqual(Array(2).fill(expect.stringMatching(/docker\.io docker-ce-$/)));
@@ -82,7 +82,7 @@ it('holds the packages as before if a change of their version fails', () => {
   expect(root.log('selections')).toEqual(['docker.io hold']);
 });
 
-describe('the repository of Docker', () => {
+describe('Docker’s apt repository', () => {
   const FILE = '/etc/apt/sources.list.d/docker.sources';
   const OTHER = 'apt/sources.list.d/download_docker_com_linux_ubuntu.list';
   const TEXT = 'Types: deb\nURIs: https://download.docker.com/linux/ubuntu/\nSuites: noble\n';
@@ -106,7 +106,7 @@ describe('the repository of Docker', () => {
     return root.run(withVariables(variables, REPOSITORY_SCRIPT));
   };
 
-  it('is taken away again where another file names it with another key, as apt would read none of them', () => {
+  it('is removed again if another file lists it with another key, as apt would then read no source', () => {
     const { status, stderr } = write(
       'E: Conflicting values set for option Signed-By regarding source https://download.docker.com/linux/ubuntu/ noble',
     );
@@ -120,7 +120,7 @@ describe('the repository of Docker', () => {
     expect(readdirSync(root.etc('apt/sources.list.d'))).toEqual([path.basename(OTHER), 'ubuntu.list']);
   });
 
-  it('stays where apt can read it with all others', () => {
+  it('stays if apt can read it together with all others', () => {
     expect(write('')).toEqual(SILENT_SUCCESS);
     expect(root.read('apt/sources.list.d/docker.sources')).toBe(TEXT);
   });

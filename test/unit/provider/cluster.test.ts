@@ -39,7 +39,7 @@ describe('a cluster', () => {
   });
 
   describe('whose managers were restarted', () => {
-    it('unlocks all of them with the key it was given earlier', async () => {
+    it('unlocks all of them with the stored key', async () => {
       const { cluster } = begin({ node1: 'locked', node2: 'locked', node3: 'locked' });
       const old = existing({ unlockKey: 'SWMKEY-1', locked: ['node1', 'node2', 'node3'] });
       const outputs = await cluster.update(old, inputsOf(), context);
@@ -48,7 +48,7 @@ describe('a cluster', () => {
       expect(outputs.locked).toBeUndefined();
     });
 
-    it('unlocks one with the key that the others give out, also when it is adopted', async () => {
+    it('unlocks one with the key from the other managers, also when the swarm is adopted', async () => {
       const { cluster } = begin({ node1: 'active', node2: 'locked', node3: 'active' });
       const { outputs } = await cluster.create(inputsOf(), context);
       expect(swarm.unlocked).toEqual(['node2']);
@@ -81,7 +81,7 @@ describe('a cluster', () => {
       expect(later.formerUnlockKeys).toBeUndefined();
     });
 
-    it('goes on with a warning where the others can do without one that takes no known key', async () => {
+    it('continues with a warning if one takes no known key and the others have quorum', async () => {
       const { cluster } = begin({ node1: 'active', node2: 'locked', node3: 'active' });
       swarm.oldKeys.set('node2', 'SWMKEY-0');
       const outputs = await cluster.update(existing({ unlockKey: 'SWMKEY-1' }), inputsOf(), context);
@@ -91,7 +91,7 @@ describe('a cluster', () => {
       );
     });
 
-    it('says which are locked and how to unlock them when no key is known, or the wrong one', async () => {
+    it('says which are locked and how to unlock them when the key is unknown or wrong', async () => {
       const { cluster } = begin({ node1: 'locked', node2: 'locked', node3: 'locked' });
       await expect(cluster.update(existing(), inputsOf(), context)).rejects.toThrow(
         /^node1, node2, node3: unlocking the swarm failed: .*contains no unlock key\n\s+fix: run `docker swarm unlock` on/,
@@ -109,17 +109,17 @@ describe('a cluster', () => {
     });
   });
 
-  describe('looked at by a refresh', () => {
+  describe('in a refresh', () => {
     const read = async (cluster: ClusterResource) =>
       cluster.read({ id: 'ours', inputs: inputsOf(), outputs: existing({ unlockKey: 'SWMKEY-1' }).outputs }, context);
 
-    it('is seen through those that answer', async () => {
+    it('is read through the managers that answer', async () => {
       const { cluster } = begin({ node1: 'unreachable', node2: 'locked', node3: 'active' });
       expect((await read(cluster))?.outputs).toMatchObject({ clusterId: 'ours', locked: ['node2'] });
       expect(context.said.join('\n')).toContain('can’t read the swarm state of node1: node1: connecting');
     });
 
-    it('keeps what was seen last, the key above all, while all are locked', async () => {
+    it('keeps its last known state, including the key, while all managers are locked', async () => {
       const { cluster } = begin({ node1: 'locked', node2: 'locked', node3: 'unreachable' });
       expect((await read(cluster))?.outputs).toMatchObject({ unlockKey: 'SWMKEY-1', locked: ['node1', 'node2'] });
     });
@@ -129,8 +129,8 @@ describe('a cluster', () => {
     });
   });
 
-  describe('removed', () => {
-    it('ends on the manager that an interrupted run has left, whoever else is silent', async () => {
+  describe('that is deleted', () => {
+    it('is ended on the manager that an interrupted run has left, even if others are unreachable', async () => {
       const { cluster } = begin({ node1: 'unreachable', node2: 'active', node3: 'inactive' });
       await cluster.delete(existing(), context);
       expect(swarm.states.get('node2')).toBe('inactive');
@@ -146,8 +146,8 @@ describe('a cluster', () => {
     });
   });
 
-  describe('found by its environment', () => {
-    it('is adopted with what it has', async () => {
+  describe('that exists before the first run', () => {
+    it('is adopted with its current settings', async () => {
       const { cluster } = begin({ node1: 'active', node2: 'inactive', node3: 'inactive' });
       swarm.swarm = { ...swarm.swarm, DefaultAddrPool: ['10.30.0.0/16'], SubnetSize: 26 };
       const { outputs } = await cluster.create(inputsOf(), context);
@@ -155,7 +155,7 @@ describe('a cluster', () => {
       expect(cluster.diff({ ...existing(), outputs }, inputsOf({ subnetSize: 26 }), context).changes).toEqual({});
     });
 
-    it('is refused when it has what can’t be changed', async () => {
+    it('is refused if it differs in a setting that can’t be changed', async () => {
       const { cluster } = begin({ node1: 'active' });
       await expect(cluster.create(inputsOf({ subnetSize: 26 }), context)).rejects.toThrow(
         /^dev: adopting the swarm failed: the existing swarm ours has subnetSize 24 instead of 26.*\n\s+fix: remove subnetSize /,
@@ -163,8 +163,8 @@ describe('a cluster', () => {
     });
   });
 
-  describe('given other settings', () => {
-    it('is changed though another change comes between', async () => {
+  describe('whose settings change', () => {
+    it('is updated although a concurrent change comes in between', async () => {
       const { cluster } = begin({ node1: 'active' });
       swarm.collisions = 2;
       const outputs = await cluster.update(
@@ -217,7 +217,7 @@ describe('a cluster', () => {
       await expect(removeTwo().change(3)).rejects.toThrow(/fix: bring node4, node5 back first$/);
     });
 
-    it('goes on when the environment is named as the one that may lose quorum, and no other one', async () => {
+    it('continues if SWARM_ALLOW_QUORUM_LOSS names this environment, but not another one', async () => {
       process.env.SWARM_ALLOW_QUORUM_LOSS = 'prod';
       await expect(removeTwo().change()).rejects.toThrow(/would lose quorum/);
       process.env.SWARM_ALLOW_QUORUM_LOSS = 'dev';

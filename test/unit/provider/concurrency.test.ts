@@ -14,7 +14,7 @@ describe('a mutex', () => {
     return { release, done };
   };
 
-  it('lets one in at a time, in the order they came', async () => {
+  it('lets one caller in at a time, in the order of arrival', async () => {
     const mutex = new Mutex();
     const order: string[] = [];
     const { release, done } = hold(mutex);
@@ -26,13 +26,13 @@ describe('a mutex', () => {
     expect(order).toEqual(['first', 'second']);
   });
 
-  it('goes on after a failure', async () => {
+  it('is released after a failure', async () => {
     const mutex = new Mutex();
     await expect(mutex.run(signal, () => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
     await expect(mutex.run(signal, () => Promise.resolve('fine'))).resolves.toBe('fine');
   });
 
-  it('forgets one who no longer wants to wait', async () => {
+  it('drops a caller whose wait is cancelled', async () => {
     const mutex = new Mutex();
     const { release, done } = hold(mutex);
     const abort = new AbortController();
@@ -45,7 +45,7 @@ describe('a mutex', () => {
     await expect(patient).resolves.toBe('in');
   });
 
-  it('lets in whom a given order chooses, once there is one', async () => {
+  it('lets in the caller that a custom order chooses, once it chooses one', async () => {
     let chosen: string | undefined;
     const mutex = new Mutex((names) => names.find((name) => name === chosen));
     const order: string[] = [];
@@ -62,7 +62,7 @@ describe('a mutex', () => {
   });
 });
 
-describe('waiting', () => {
+describe('waiting for a condition', () => {
   const wait = { machine: 'node1', step: 'a leader', limitSeconds: 0.05, fix: 'start the managers', intervalMs: 5 };
 
   it('shows each new reason once', async () => {
@@ -77,7 +77,7 @@ describe('waiting', () => {
     expect(shown).toEqual(['waiting for a leader: nobody', 'waiting for a leader: an election']);
   });
 
-  it('ends with what was last seen when its time is over', async () => {
+  it('fails with the last known state at the timeout', async () => {
     const look = () => Promise.resolve({ pending: 'no quorum' });
     await expect(waitUntil(wait, { signal, status: () => undefined }, look)).rejects.toThrow(
       'node1: waiting for a leader failed: timed out after 0.05 s; last state: no quorum\n  fix: start the managers',
@@ -95,13 +95,13 @@ describe('waiting', () => {
 });
 
 describe('duplicates among the resources of a run', () => {
-  it('are found, whoever comes second', () => {
+  it('are found in either order of arrival', () => {
     const names = new Duplicates();
     expect(names.check('urn:a', 'name', 'node1')).toEqual([]);
     expect(names.check('urn:b', 'name', 'NODE1')).toHaveLength(1);
   });
 
-  it('are none when a resource is looked at again, or kinds differ', () => {
+  it('are not reported when one resource is checked twice, or the kinds differ', () => {
     const names = new Duplicates();
     names.check('urn:a', 'name', 'node1');
     expect(names.check('urn:a', 'name', 'node1')).toEqual([]);

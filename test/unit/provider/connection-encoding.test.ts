@@ -28,7 +28,7 @@ describe('connections in the state', () => {
   const one = { name: 'n1', address: '10.0.0.1', connection: reached };
   const line = `192.0.2.1:22 ${KEY}`;
 
-  it('are a line each: that of the machine, of other machines, and of the managers', () => {
+  it('are encoded as one line each, for the machine, other machines and managers', () => {
     const machines = [{ name: 'n1', connection: { ...reached, user: 'ubuntu', sudo: true } }];
     expect(encoding.encode({ connection: reached, managers: [one], machines }, new Set())).toEqual({
       connection: line,
@@ -37,7 +37,7 @@ describe('connections in the state', () => {
     });
   });
 
-  it('stay as they are where a line would not say all, or would show a secret', () => {
+  it('stay objects where a line would lose a setting or show a secret', () => {
     const own = { ...reached, privateKey: 'key' };
     expect(encoding.encode({ connection: own }, new Set())).toEqual({ connection: own });
     const secrets = new Set(['connection.host', 'managers[0].connection.hostKey']);
@@ -52,7 +52,7 @@ describe('connections in the state', () => {
     expect(encoding.decode(stored)).toEqual({ managers: [one] });
   });
 
-  it('come back as they were, whatever they are', () => {
+  it('are decoded to what was encoded, for any connection', () => {
     const properties = fc.record({ connection, managers: fc.array(manager), machines: fc.array(manager) });
     fc.assert(
       fc.property(properties, (given) => {

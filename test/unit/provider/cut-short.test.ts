@@ -21,7 +21,7 @@ const machines = (count: number): { simulation: Simulation; deployment: Deployme
   return { simulation, deployment: new Deployment(simulation) };
 };
 
-it('a node whose join has failed half-way leaves when it is not wanted any more', async () => {
+it('a node whose join has failed half-way leaves when it is removed from the program', async () => {
   const { simulation, deployment } = machines(2);
   const members = (): string[] => simulation.swarm.members.map(({ hostname }) => hostname);
   simulation.faults.add({
@@ -37,7 +37,7 @@ it('a node whose join has failed half-way leaves when it is not wanted any more'
   expect(simulation.record.violations).toEqual([]);
 });
 
-it('a join in whose middle the manager dies leaves no entry without a machine', async () => {
+it('a join during which the manager dies leaves no stale entry', async () => {
   const { simulation, deployment } = machines(2);
   simulation.faults.add({
     machine: 'n2',
@@ -53,7 +53,7 @@ it('a join in whose middle the manager dies leaves no entry without a machine', 
   expect(simulation.swarm.members.map(({ hostname }) => hostname)).toEqual(['n1', 'n2']);
 });
 
-it('one that takes long leaves alone what may still get in by itself, though its join has failed', async () => {
+it('a slow join doesn’t remove the entry of a failed join that may still complete', async () => {
   const { simulation, deployment } = machines(3);
   const request = 'POST /swarm/join';
   simulation.faults.add({
@@ -65,7 +65,7 @@ it('one that takes long leaves alone what may still get in by itself, though its
   expect(simulation.swarm.members.map(({ hostname }) => hostname)).toEqual(['n1', '', 'n3']);
 });
 
-it('the next node to join takes away what a join that has failed left of itself', async () => {
+it('the next join removes the stale entry of a failed one', async () => {
   const { simulation, deployment } = machines(3);
   expect(await deployment.up(wanted({ n1: manager }))).toEqual([]);
   const entry = simulation.swarm.add(simulation.machine('n2'), { Role: 'worker', Availability: 'drain', Labels: {} });

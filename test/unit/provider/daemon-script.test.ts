@@ -18,7 +18,7 @@ const validate = (answer: string): RunResult => {
   return root.run(`mount -t tmpfs none /var/cache\nACTION=validate sh -c ${quote(daemonScript)} <<<'{}'`);
 };
 
-it('a dockerd before version 23, which can’t be asked, has nothing against the file', () => {
+it('daemon.json is accepted unchecked by a dockerd before version 23, which can’t validate it', () => {
   // In the words of Debian 12's, 20.10.24.
   expect(validate("Status: unknown flag: --validate\nSee 'dockerd --help'., Code: 125")).toEqual(SILENT_SUCCESS);
   expect(root.log('asked')).toEqual([expect.stringMatching(/^--validate --config-file /)]);
@@ -27,6 +27,6 @@ it('a dockerd before version 23, which can’t be asked, has nothing against the
 it.each([
   'unable to configure the Docker daemon with file /tmp/x: the following directives don’t match any option: debgu',
   'Status: unknown flag: --iptable, Code: 125',
-])('a dockerd that has something against it is heard: %s', (answer) => {
+])('a daemon.json that dockerd rejects fails with dockerd’s message: %s', (answer) => {
   expect(validate(answer)).toMatchObject({ status: 1, stderr: `${answer}\n` });
 });

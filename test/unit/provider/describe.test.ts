@@ -11,7 +11,7 @@ afterEach(() => {
   delete process.env.SWARM_UNFINISHED;
 });
 
-describe('a node', () => {
+describe('the preview text of a node', () => {
   const inputs: NodeInputs = {
     ...{ clusterId: 'c', name: 'node1', address: '10.0.0.1', role: 'manager', labels: { zone: 'a' } },
     ...{ connection, managers: [] },
@@ -23,7 +23,7 @@ describe('a node', () => {
   const lines = (news: object, found: Partial<NodeOutputs> = {}): string[] =>
     describeNode({ ...inputs, ...news }, { id: 'id', inputs, outputs: { ...outputs, ...found } });
 
-  it('says what the file changes, and nothing where that is nothing', () => {
+  it('names what the file changes, and is empty without a change', () => {
     expect(lines({})).toEqual([]);
     expect(lines({ role: 'worker', availability: 'drain', labels: { rack: '3' } })).toEqual([
       'role: manager => worker',
@@ -34,7 +34,7 @@ describe('a node', () => {
     expect(lines({ labels: { zone: UNKNOWN } })).toEqual(['labels: [unknown]']);
   });
 
-  it('says what was changed by hand', () => {
+  it('names what was changed by hand', () => {
     expect(lines({}, { role: 'worker', labels: { rack: '3' }, availability: 'drain' })).toEqual([
       'role: worker => manager (was changed by hand)',
       'labels.rack: 3 => none (was added by hand)',
@@ -44,7 +44,7 @@ describe('a node', () => {
     expect(lines({}, { state: 'down' })).toEqual(['it was down in the last run: checking whether it is back']);
   });
 
-  it('blames nobody after a run that did not finish', () => {
+  it('doesn’t say "by hand" after a run that did not finish', () => {
     process.env.SWARM_UNFINISHED = '1';
     expect(lines({}, { availability: 'drain' })).toEqual([
       'availability: drain => active (was changed since the last finished run)',
@@ -52,7 +52,7 @@ describe('a node', () => {
   });
 });
 
-describe('an engine', () => {
+describe('the preview text of an engine', () => {
   const inputs: EngineInputs = { name: 'node1', connection, managers: [{ name: 'node1', address: '', connection }] };
   const outputs = {
     ...{ name: 'node1', packages: ['docker.io'], installedVersion: '5:26.1.5-1~debian.12~bookworm', answers: true },
@@ -61,7 +61,7 @@ describe('an engine', () => {
   const lines = (news: Partial<EngineInputs>, found: Partial<EngineOutputs> = {}): string[] =>
     describeEngine({ ...inputs, ...news }, { id: 'node1', inputs, outputs: { ...outputs, ...found } });
 
-  it('says which version comes, and how', () => {
+  it('names the new version, and how it is installed', () => {
     expect(lines({})).toEqual([]);
     expect(lines({ version: '28.5.2' })).toEqual(['Docker 26.1.5 => 28.5.2, one drained node at a time']);
     expect(lines({ version: '28.5.2', managers: [] })).toEqual([
@@ -73,7 +73,7 @@ describe('an engine', () => {
     ]);
   });
 
-  it('says which keys of daemon.json change, never their values', () => {
+  it('names the keys of daemon.json that change, never their values', () => {
     const daemon = { debug: true };
     expect(lines({ daemon })).toEqual(['daemon.json: debug changes']);
     expect(lines({ daemon }, { daemon, daemonFile: { debug: true, 'http-proxy': 'http://me:word@proxy' } })).toEqual([
@@ -81,7 +81,7 @@ describe('an engine', () => {
     ]);
   });
 
-  it('says that it did not answer', () => {
+  it('says so if the machine did not answer', () => {
     expect(lines({}, { answers: false })).toEqual([
       'Docker did not answer in the last run: it is started if it is stopped',
     ]);

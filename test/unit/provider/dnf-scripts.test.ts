@@ -73,8 +73,8 @@ function run(variables: Record<string, string>, script: string): SpawnSyncReturn
 const calls = (): string[] => fs.readFileSync(path.join(folder, 'calls'), 'utf8').trim().split('\n');
 const PACKAGES = 'docker-ce docker-ce-cli containerd.io';
 
-describe('a machine with dnf', () => {
-  it('says what it is and what is installed', () => {
+describe('on a machine with dnf, the scripts', () => {
+  it('report the system and the installed packages', () => {
     fake(
       'rpm',
       `echo 'package.rpm=installed install x86_64 0:4.16.1.3-34.el9'
@@ -94,14 +94,14 @@ describe('a machine with dnf', () => {
     });
   });
 
-  it('says what is held there in the words of dnf 5 as well', () => {
+  it('also read held packages in the format of dnf 5', () => {
     fake('rpm', 'exit 0');
     fake('dnf', `printf '# Added by a command\nPackage name: docker-ce-cli\nevr = 1:27.3.1-1.fc41\n'`);
     const { stdout } = run({ PACKAGES: 'docker-ce', REPOSITORIES: '' }, factsScript);
     expect(parseFacts(stdout).heldPackages).toEqual(['docker-ce-cli']);
   });
 
-  it('removes what conflicts, installs the pinned version, starts it and holds it', () => {
+  it('remove conflicting packages, and install, start and hold the pinned version', () => {
     const variables = { PACKAGES, CONFLICTS: 'docker moby-engine', VERSION: '27.3', ACTION: 'install' };
     const { status, stderr } = run(variables, installScript);
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
@@ -116,12 +116,12 @@ describe('a machine with dnf', () => {
     ]);
   });
 
-  it('only lets packages go where that is asked for', () => {
+  it('only release the holds for the action unhold', () => {
     const { status } = run({ PACKAGES, CONFLICTS: '', VERSION: '', ACTION: 'unhold' }, installScript);
     expect([status, calls()]).toEqual([0, [`dnf -q versionlock delete ${PACKAGES}`]]);
   });
 
-  it('takes the newest version of those that a pin fits, and without a pin leaves the choice to dnf', () => {
+  it('take the newest version that matches a pin, and leave the choice to dnf without one', () => {
     run({ PACKAGES, CONFLICTS: '', VERSION: '3:28', ACTION: 'install' }, installScript);
     expect(calls().join('\n')).toMatch(/install .* docker-ce-3:28\.0\.4-1\.el9 /);
     fs.rmSync(path.join(folder, 'calls'));
@@ -130,7 +130,7 @@ describe('a machine with dnf', () => {
     expect(calls().join('\n')).not.toMatch(/versionlock add|dnf-command/);
   });
 
-  it('only downloads where nothing may change yet', () => {
+  it('only download while nothing may change yet', () => {
     run({ PACKAGES, CONFLICTS: 'docker', VERSION: '', ACTION: 'download' }, installScript);
     expect(calls().filter((line) => !/versionlock|^rpm/.test(line))).toEqual([
       `dnf -y install --allowerasing --setopt=install_weak_deps=False --downloadonly ${PACKAGES} ca-certificates`,
@@ -150,7 +150,7 @@ describe('a machine with dnf', () => {
       { ACTION: 'install', VERSION: '28' },
       `case "$*" in *' install '*) kill -HUP $SCRIPT; exit 1 ;; esac; ${DNF}`,
     ],
-  ])('holds its packages as before after %s', (_case, variables, dnf) => {
+  ])('hold the packages as before after %s', (_case, variables, dnf) => {
     fake('dnf', dnf);
     run({ PACKAGES, CONFLICTS: '', ...variables }, installScript);
     expect(calls().filter((line) => /versionlock (add|delete)/.test(line))).toEqual([
@@ -159,14 +159,14 @@ describe('a machine with dnf', () => {
     ]);
   });
 
-  it.each(['99', '1.7'])('says which versions of the engine there are when %s fits none', (VERSION) => {
+  it.each(['99', '1.7'])('list the available versions when %s matches none', (VERSION) => {
     const { status, stderr } = run({ PACKAGES, CONFLICTS: '', VERSION, ACTION: 'download' }, installScript);
     expect(status).not.toBe(0);
     expect(stderr).toBe(`no docker-ce has version ${VERSION}; available: 28.0.4-1.el9 27.3.1-1.el9\n`);
     expect(dnfFailure('', stderr).fix).toMatch(/^choose a version/);
   });
 
-  it('gets the command that holds packages first, and says so when it can’t be had', () => {
+  it('install the versionlock command first, and say so if it is not available', () => {
     fake('dnf', 'case "$*" in *list) exit 1 ;; *install*) cat "$RECORDED/dnf-no-versionlock.txt" >&2; exit 1 ;; esac');
     const { status, stderr } = run({ PACKAGES, CONFLICTS: 'docker', VERSION: '27', ACTION: 'install' }, installScript);
     expect(status).not.toBe(0);
@@ -188,7 +188,7 @@ describe('a repository on a machine with dnf', () => {
   };
   const read = (file: string): string => fs.readFileSync(path.join(folder, file), 'utf8');
 
-  it('is written with its key, and read alone', () => {
+  it('is written with its key, and checked apart from other repositories', () => {
     const { status, stdout, stderr } = run(variables, REPOSITORY_SCRIPT);
     expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
     expect([read(FILE), read(KEY_FILE)]).toEqual([variables.TEXT, 'key']);
@@ -197,7 +197,7 @@ describe('a repository on a machine with dnf', () => {
     ]);
   });
 
-  it('that can’t be read leaves what was there before', () => {
+  it('that can’t be read leaves the previous one in place', () => {
     fs.mkdirSync(path.join(folder, 'etc/yum.repos.d'));
     fs.writeFileSync(path.join(folder, FILE), 'before');
     fake('dnf', 'cat "$RECORDED/dnf-unreadable.txt" >&2; exit 1');
@@ -217,7 +217,7 @@ describe('a repository on a machine with dnf', () => {
     expect(fs.readdirSync(path.join(folder, 'etc'))).toEqual(['os-release']);
   });
 
-  it('goes again', () => {
+  it('can be removed again', () => {
     run(variables, REPOSITORY_SCRIPT);
     run({ ...variables, ACTION: 'remove' }, REPOSITORY_SCRIPT);
     expect(fs.existsSync(path.join(folder, FILE))).toBe(false);
@@ -225,13 +225,13 @@ describe('a repository on a machine with dnf', () => {
   });
 });
 
-describe('what dnf prints', () => {
-  it('becomes progress', () => {
+describe('the output of dnf', () => {
+  it('is turned into progress lines', () => {
     const steps = recorded('dnf-install.txt').split('\n').map(installProgress).filter(Boolean);
     expect(steps).toEqual(['installing docker-ce-cli', 'installing containerd.io', 'installing docker-ce']);
   });
 
-  it('becomes a cause with its fix', () => {
+  it('is turned into a cause and a fix after a failure', () => {
     const { cause, fix } = dnfFailure('', recorded('dnf-unsigned.txt'));
     expect(cause).toContain('Error: GPG check FAILED');
     expect(fix).toMatch(/fingerprint and key .* that the packages are signed with/);

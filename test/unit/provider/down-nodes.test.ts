@@ -24,7 +24,7 @@ describe('machines that the swarm sees Down', () => {
     return warnings;
   };
 
-  it('are told in one line, once', () => {
+  it('are reported in one line, once', () => {
     const one = run();
     expect(warningsOf(one)).toEqual([
       expect.stringMatching(/^down in the swarm: node2, node3\. .*make up ARGS=--refresh$/),
@@ -32,7 +32,7 @@ describe('machines that the swarm sees Down', () => {
     expect(warningsOf(one)).toEqual([]);
   });
 
-  it('are not told where the run looks for them anyway', () => {
+  it('are not reported if the run checks them anyway', () => {
     const one = run();
     one.busyMachines.add('node2');
     expect(warningsOf(one)).toEqual([expect.stringContaining('down in the swarm: node3')]);

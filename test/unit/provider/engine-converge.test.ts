@@ -26,19 +26,19 @@ async function install(validation: ExecResult): Promise<unknown> {
   return convergeEngine(access, new EngineUpdater(access, new RollingUpdate()), inputs, contextOf('dev'));
 }
 
-describe('a first Docker that does not start', () => {
-  it('says what dockerd has against its daemon.json', async () => {
+describe('a newly installed Docker that does not start', () => {
+  it('fails with dockerd’s error about daemon.json', async () => {
     await expect(install({ ...done, code: 1, stderr: REFUSED })).rejects.toThrow(
       /^node1: starting Docker for the first time failed: dockerd rejects the file: .*no-such-key\n\s+fix: correct engine\.daemon/,
     );
   });
 
-  it('says what the installation said where the file is right', async () => {
+  it('fails with the installation’s error if daemon.json is valid', async () => {
     await expect(install(done)).rejects.toThrow(/^node1: installing Docker failed: Job for docker\.service failed/);
   });
 });
 
-describe('a daemon.json that has Docker keep its data elsewhere', () => {
+describe('a daemon.json with another data folder', () => {
   const GOES_ON = 'it goes on';
   const CERTIFICATE = '/swarm/certificates/swarm-node.crt';
   /** @param certificates where there is one of a swarm; the engine is down, so that only its files can tell */
@@ -65,7 +65,7 @@ describe('a daemon.json that has Docker keep its data elsewhere', () => {
     return calls;
   };
 
-  it('is refused where the machine is in a swarm, whose member it would be no more', async () => {
+  it('is refused on a machine in a swarm, which would lose its membership', async () => {
     const refusal =
       /^node1: changing data-root in daemon\.json \(nothing was changed\) failed: .* no longer in the swarm\n {2}fix: keep data-root/;
     await tryOut(refusal, {}, { 'data-root': '/srv/docker' }, "'/var/lib/docker'");
@@ -73,15 +73,15 @@ describe('a daemon.json that has Docker keep its data elsewhere', () => {
     await tryOut('changing userns-remap', { 'userns-remap': 'default' }, {}, "'/var/lib/docker'/*.*");
   });
 
-  it('is taken by a machine that is in none', async () => {
+  it('is accepted on a machine that is in no swarm', async () => {
     expect(await tryOut(GOES_ON, {}, { 'data-root': '/srv/docker' })).toEqual([`'/var/lib/docker'${CERTIFICATE}`]);
   });
 
-  it('is taken where the disk that Docker’s data is on has been mounted there', async () => {
+  it('is accepted if the disk with Docker’s data is mounted at the new folder', async () => {
     await tryOut(GOES_ON, {}, { 'data-root': '/srv/docker' }, "'/var/lib/docker'", "'/srv/docker'");
   });
 
-  it('is none where the folder stays the same', async () => {
+  it('is accepted if it only spells out the current folder', async () => {
     const same = { 'data-root': '/var/lib/docker' };
     expect(await tryOut(GOES_ON, { debug: true }, same, "'/var/lib/docker'")).toEqual([]);
   });

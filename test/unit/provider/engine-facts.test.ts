@@ -20,14 +20,14 @@ afterEach(() => {
 
 const collect = (): RunResult => root.run(`PACKAGES=docker.io REPOSITORIES=\n${script}`);
 
-it('reports a stopped engine, its settings, and the free space by a df that knows no -m', () => {
+it('the facts of an engine include that it is stopped, its settings, and the free space from a df without -m', () => {
   root.install('df', 'case $1 in -*m*) exit 1 ;; esac; echo heading; echo /dev/sda 9000 1000 8192 11% /');
   const { status, stdout } = collect();
   expect(status).toBe(0);
   expect(parseFacts(stdout)).toMatchObject({ isRunning: false, daemonFile: { debug: true }, diskFreeMegabytes: 8 });
 });
 
-it('leaves the free space unknown if df fails', () => {
+it('the facts of an engine leave the free space unknown if df fails', () => {
   root.install('df', 'exit 1');
   expect(parseFacts(collect().stdout)).toMatchObject({ hasDocker: true, diskFreeMegabytes: undefined });
 });
@@ -36,7 +36,7 @@ it.each([
   ['systemctl', '[ $1 = cat ]', 'whether Docker runs'],
   ['dpkg-query', 'exit 2', 'which packages are installed: dpkg-query failed'],
   ['base64', 'exit 1', 'what /etc/docker/daemon.json contains'],
-])('fails instead of guessing if %s does', (name, failure, what) => {
+])('reading the facts of an engine fails instead of guessing if %s fails', (name, failure, what) => {
   root.install(name, failure);
   expect(collect()).toMatchObject({ status: 1, stderr: `it is unknown ${what}\n` });
 });

@@ -50,7 +50,7 @@ describe('the image store', () => {
     ['an upgrade to Docker 29', { version: '26.1.5' }, { version: '29' }],
     ['a change within Docker 29', { version: '29.5.2' }, { version: '29.4' }],
     ['other keys', { version: '29.5.2' }, { version: '29.5.2', daemon: { features: { buildkit: true }, debug: true } }],
-  ])('stays through %s', (_case, before, after) => {
+  ])('stays the same through %s', (_case, before, after) => {
     expect(mayChangeStore(before, after)).toBe(false);
   });
 
@@ -80,7 +80,7 @@ describe('the images that a node has built', () => {
     return done;
   };
 
-  it('are saved before it is drained for another store, and loaded before it gets tasks again', async () => {
+  it('are saved before it is drained for a change of the image store, and loaded before it gets tasks again', async () => {
     const steps = ['validate', 'save', 'drain', 'restart', 'load', 'activate'];
     expect(await converge(withDocker('29.5.2'), { daemon: CONTAINERD })).toEqual(steps);
   });
@@ -90,7 +90,7 @@ describe('the images that a node has built', () => {
     expect(await converge(withDocker('29.5.2'), { version: '28.5' })).toEqual(steps);
   });
 
-  it('are left alone by another restart', async () => {
+  it('are not copied for a restart that keeps the image store', async () => {
     const steps = ['validate', 'drain', 'restart', 'activate'];
     expect(await converge(withDocker('29.5.2'), { daemon: { mtu: 1400 } })).toEqual(steps);
   });

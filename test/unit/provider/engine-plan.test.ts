@@ -28,13 +28,13 @@ const plan = (wanted: Omit<WantedEngine, 'hasSource'>, found: MachineFacts, hasS
   planEngine({ software, hasSource, ...wanted }, found);
 
 describe('the facts of a machine', () => {
-  it('tell what is installed and what is not', () => {
+  it('say which packages are installed', () => {
     const found = parseFacts(`${FACTS}package.docker.io=installed install amd64 26.1.5+dfsg1-9\n`);
     expect(found.packages).toEqual({ dpkg: '1.22.21', 'docker.io': '26.1.5+dfsg1-9' });
     expect(found).toMatchObject({ manager: 'apt', packageArchitecture: 'amd64', heldPackages: [] });
   });
 
-  it('tell what an interrupted installation left half done', () => {
+  it('include packages that an interrupted installation left half-installed', () => {
     const half = `${FACTS}package.docker.io=half-configured install amd64 26.1.5\npackage.docker-cli=config-files deinstall amd64 26.1.5\n`;
     expect(parseFacts(half)).toMatchObject({
       packages: { dpkg: '1.22.21' },
@@ -42,7 +42,7 @@ describe('the facts of a machine', () => {
     });
   });
 
-  it('tell daemon.json from something that is no JSON', () => {
+  it('tell a valid daemon.json from one that is not JSON', () => {
     const file = (text: string) => `${FACTS}daemonFile=${Buffer.from(text).toString('base64')}\n`;
     expect(parseFacts(file('{"debug":true}')).daemonFile).toEqual({ debug: true });
     expect(parseFacts(file('{debug')).daemonFile).toBe('{debug');
@@ -51,7 +51,7 @@ describe('the facts of a machine', () => {
 });
 
 describe('installing Docker', () => {
-  it('asks for free space and a package manager that is known, all at once', () => {
+  it('needs free space and a known package manager, and reports both at once', () => {
     const full = facts({ diskFreeMegabytes: 20, manager: undefined });
     expect(() => {
       assertInstallable('node1', full);
@@ -86,7 +86,7 @@ describe('the plan for an engine', () => {
     expect(plan({}, withDocker({ daemonFile: { debug: true } })).daemon).toBe('keep');
   });
 
-  it('has the logs of a new Docker rotated where nothing is said of daemon.json and there is none', () => {
+  it('adds log rotation to a new Docker if there is neither engine.daemon nor a daemon.json', () => {
     const rotation = { 'log-driver': 'json-file', 'log-opts': { 'max-size': '10m', 'max-file': '3' } };
     expect(daemonFileFor(undefined, { hasDocker: false })).toEqual(rotation);
     expect(daemonFileFor(undefined, { hasDocker: false, daemonFile: {} })).toBeUndefined();
@@ -106,7 +106,7 @@ describe('the plan for an engine', () => {
     });
   });
 
-  it('restarts for any other key, which disturbs what runs there', () => {
+  it('restarts for any other key, as a disruptive change', () => {
     expect(plan({ daemon: { debug: true, 'data-root': '/srv/docker' } }, withDocker())).toMatchObject({
       install: false,
       daemon: 'restart',
@@ -114,11 +114,11 @@ describe('the plan for an engine', () => {
     });
   });
 
-  it('puts right a daemon.json that somebody broke', () => {
+  it('repairs a daemon.json that somebody broke', () => {
     expect(plan({ daemon: {} }, withDocker({ daemonFile: '{' })).daemon).toBe('restart');
   });
 
-  it('starts an engine that is down, which disturbs nobody any more', () => {
+  it('starts an engine that is down, which is not disruptive', () => {
     expect(plan({}, withDocker({ isRunning: false }))).toMatchObject({
       install: false,
       daemon: 'restart',
@@ -140,7 +140,7 @@ describe('the plan for an engine', () => {
     expect(plan({}, found)).toMatchObject({ install: true, disruptive: true });
   });
 
-  it('restarts once for a new version and a new daemon.json: the installation does it', () => {
+  it('restarts only once for a new version and a new daemon.json, by the installation', () => {
     expect(plan({ version: '27', daemon: { 'data-root': '/srv/docker' } }, withDocker())).toMatchObject({
       install: true,
       daemon: 'write',
@@ -148,7 +148,7 @@ describe('the plan for an engine', () => {
     });
   });
 
-  it('holds packages at a pinned version, when nothing is installed anyway', () => {
+  it('holds packages at a pinned version, even if nothing has to be installed', () => {
     expect(plan({ version: '26.1.5' }, withDocker())).toMatchObject({ install: false, hold: true, disruptive: false });
     expect(plan({ version: '26.1.5' }, withDocker({ heldPackages: packages })).hold).toBe(false);
     expect(plan({}, withDocker()).hold).toBe(false);
@@ -158,7 +158,7 @@ describe('the plan for an engine', () => {
     expect(plan({ version: '26.1.5' }, withDocker({ ...byDnf, heldPackages: packages })).hold).toBe(false);
   });
 
-  it('lets go what an earlier pin holds and none does now, and nothing that others hold', () => {
+  it('releases the holds of an earlier pin, and none that others have set', () => {
     const held = withDocker({ heldPackages: packages });
     expect(plan({ formerlyPinned: packages }, held)).toMatchObject({ install: false, unhold: packages });
     expect(plan({}, held).unhold).toEqual([]);
@@ -172,12 +172,12 @@ describe('the plan for an engine', () => {
       ...{ manager: 'apt', packages: ['docker-ce', 'docker-ce-cli'], conflicts: ['docker.io'], repository },
     };
 
-    it('adds the repository and replaces what is there, which disturbs', () => {
+    it('adds the repository and replaces the installed packages, as a disruptive change', () => {
       const expected = { install: true, repository: 'write', disruptive: true };
       expect(plan({ software: dockers }, withDocker(), true)).toMatchObject(expected);
     });
 
-    it('has only the repository changed where the packages are right', () => {
+    it('only changes the repository if the packages are right', () => {
       const found = withDocker({ packages: { 'docker-ce': '5:28.0.0', 'docker-ce-cli': '5:28.0.0' } });
       const settled: Software = { ...dockers, conflicts: [] };
       const expected = { install: false, repository: 'write', disruptive: false };
@@ -186,7 +186,7 @@ describe('the plan for an engine', () => {
       expect(plan({ software: settled }, known, true)).toMatchObject({ install: false, repository: 'keep' });
     });
 
-    it('takes its repository away once the distribution is the source again, and no one else’s', () => {
+    it('removes its own repository, and no other, when the distribution is the source again', () => {
       const ours = withDocker({ repository: `${REPOSITORY_MARK}\nTypes: deb\n` });
       expect(plan({}, ours, true).repository).toBe('remove');
       expect(plan({}, ours, false).repository).toBe('keep');
@@ -224,7 +224,7 @@ describe('a changed daemon.json', () => {
     expect(needsRestart(wanted, found)).toBe(restart);
   });
 
-  it('is refused in dockerd’s words, without the name of a temporary file and without values', () => {
+  it('is refused with dockerd’s message, without the name of a temporary file and without values', () => {
     const unknown =
       "unable to configure the Docker daemon with file /tmp/tmp.x: the following directives don't match any configuration option: nonsense";
     expect(dockerdComplaint(`${unknown}\n`)).toBe(

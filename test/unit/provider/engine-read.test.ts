@@ -34,7 +34,7 @@ describe('the engine of a machine that does not answer', () => {
     warn: (line: string) => void warnings.push(line),
   };
 
-  it('is shown by a refresh as it was, with a warning and something to mend for the next preview', async () => {
+  it('keeps its last known state in a refresh, with a warning and a change in the next preview', async () => {
     const found = await engine.read({ id: 'node1', inputs, outputs }, context);
     expect(found).toEqual({ id: 'node1', inputs, outputs: { ...outputs, answers: false } });
     expect(warnings).toEqual([expect.stringMatching(/^node1: connecting .* failed: .*127\.0\.0\.1:1/)]);
@@ -44,7 +44,7 @@ describe('the engine of a machine that does not answer', () => {
 
   const silent = { id: 'node1', inputs, outputs: { ...outputs, answers: false } };
 
-  it('fails nothing that waits for it where it is to stay as it is: it is looked for again in the next run', async () => {
+  it('blocks nothing if it needs no change, and is checked again in the next run', async () => {
     expect(await engine.update(silent, inputs, context)).toEqual(silent.outputs);
     expect(warnings).toEqual([expect.stringMatching(/^node1: connecting .* failed: .*\n {2}fix: .*\n {2}its engine /)]);
   });

@@ -29,7 +29,7 @@ describe('a change of an engine', () => {
     expect(swarm.warnings).toEqual([expect.stringContaining('the node is Down in the swarm')]);
   });
 
-  it('is simply made where the engine is in no swarm', async () => {
+  it('is made without a drain if the engine is in no swarm', async () => {
     const swarm = new FakeSwarm([manager('node1')]);
     swarm.state = 'inactive';
     await swarm.change('node2');
@@ -46,7 +46,7 @@ describe('a change of an engine', () => {
     expect(swarm.steps).toEqual(['prepare']);
   });
 
-  it('is made once those are managers again that somebody has demoted, where quorum needs them', async () => {
+  it('first promotes managers again that somebody has demoted, if quorum needs them', async () => {
     const swarm = new FakeSwarm([manager('node1'), manager('node2'), worker('node3'), worker('node4')]);
     const managers = ['node1', 'node2', 'node3'].map((name, index) => {
       return { name, address: `10.0.1.${index}`, connection: { host: name } };
@@ -70,13 +70,13 @@ describe('a change of an engine', () => {
       await swarm.change(name, { [begin]: both }).finally(() => demotion);
     };
 
-    it('keeps them waiting until a manager is back', async () => {
+    it('keeps the demotions waiting until the restarted manager is back', async () => {
       const swarm = new FakeSwarm(three);
       await changeDuring(swarm, 'node2', 'change');
       expect(swarm.steps).toEqual(['prepare', 'node2 drain', 'change', 'node2 active', 'node3 demoted']);
     });
 
-    it('of a manager is not begun when those who are left can’t do without it', async () => {
+    it('is not begun on a manager that the remaining ones need for quorum', async () => {
       const swarm = new FakeSwarm(three);
       await expect(changeDuring(swarm, 'node2', 'prepare')).rejects.toThrow(
         'this would lose quorum: 2 managers, 1 reachable after this step, 2 needed',
@@ -84,21 +84,21 @@ describe('a change of an engine', () => {
       expect(swarm.steps).toEqual(['prepare', 'node3 demoted']);
     });
 
-    it('goes on side by side with them on a worker', async () => {
+    it('runs on a worker in parallel with the demotions', async () => {
       const swarm = new FakeSwarm([...three, worker('node4')]);
       await changeDuring(swarm, 'node4', 'change');
       expect(swarm.steps).toEqual(['prepare', 'node4 drain', 'change', 'node3 demoted', 'node4 active']);
     });
   });
 
-  it('disturbs nothing when it can’t be prepared', async () => {
+  it('leaves the node untouched if it can’t be prepared', async () => {
     const swarm = new FakeSwarm([manager('node1'), worker('node2')]);
     const prepare = (): Promise<void> => Promise.reject(new Error('no space'));
     await expect(swarm.change('node2', { prepare })).rejects.toThrow('no space');
     expect(swarm.steps).toEqual([]);
   });
 
-  it('leaves a node on which it fails drained and marked, and the next run gives it back', async () => {
+  it('leaves the node drained and marked if it fails, and the next run reactivates it', async () => {
     const swarm = new FakeSwarm([manager('node1'), worker('node2')], 'node1', 'node2');
     const change = (): Promise<void> => Promise.reject(new Error('no space'));
     await expect(swarm.change('node2', { change })).rejects.toThrow('no space');
@@ -112,7 +112,7 @@ describe('a change of an engine', () => {
     expect(next.specOf('node2')).toMatchObject({ Availability: 'active', Labels: {} });
   });
 
-  it('of the only manager, on the only node, says so and waits for no task to find another', async () => {
+  it('on the only node says so, and doesn’t wait for tasks to move', async () => {
     const swarm = new FakeSwarm([manager('node1')], 'node1', 'node1');
     await swarm.change('node1');
     expect(swarm.warnings).toEqual([expect.stringMatching(/^node1 is the only manager: while its engine restarts/)]);
@@ -133,7 +133,7 @@ describe('a change of an engine', () => {
     expect(swarm.steps).toEqual(['prepare', 'node2 drain', 'unlock with the key', 'node2 active']);
   });
 
-  it('has failed when the machine is no node any more, so that no other is lost in the same way', async () => {
+  it('fails if the machine has lost its membership, so that no other node is lost in the same way', async () => {
     const swarm = new FakeSwarm([manager('node1'), worker('node2')]);
     const change = (): Promise<void> => Promise.resolve(void (swarm.state = 'inactive'));
     await expect(swarm.change('node2', { change })).rejects.toThrow(
@@ -141,7 +141,7 @@ describe('a change of an engine', () => {
     );
   });
 
-  it('doesn’t mind that one which only has the name of a node turns out to be none', async () => {
+  it('succeeds if a machine that only has a node’s name turns out not to be a member', async () => {
     const swarm = new FakeSwarm([manager('node1'), worker('node2')]);
     swarm.state = 'locked';
     await swarm.change('node2', { change: () => Promise.resolve(void (swarm.state = 'inactive')) });
@@ -169,7 +169,7 @@ describe('a change of an engine', () => {
     );
   });
 
-  it('does not mind a service that was short of replicas before', async () => {
+  it('ignores a service that lacked replicas before', async () => {
     const swarm = new FakeSwarm([manager('node1'), worker('node2')], 'node1');
     await swarm.change('node2');
     expect(swarm.steps).toContain('node2 active');

@@ -64,7 +64,7 @@ it.each([
   ['adding a repository', LISTS, repository, 'sh'],
   ['looking for updates', LISTS, look, 'sh'],
   ['installing hosts.packages', LISTS, joinScripts('node1', [packages(['notes'])]), 'bash'],
-])('%s waits for %s', (_step, lock, script, shell) => {
+])('on a machine that has just booted, %s waits for %s', (_step, lock, script, shell) => {
   const { status, stderr } = run(holding(lock), script, shell);
   expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringContaining(WAITED) as string });
 });
@@ -74,7 +74,7 @@ it('keeps needrestart from restarting services while Docker is installed', () =>
   expect(root.log('needrestart')).toEqual(['suspended=1']);
 });
 
-it('gives up on a lock after 10 minutes in all, in the words of apt', () => {
+it('waiting for apt’s lock ends after 10 minutes in total, with apt’s message', () => {
   const locked = 'E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 7 (apt-get)';
   root.install('apt-get', `echo '${locked}' >&2; exit 100`);
   const { status, stderr } = run('', `sleep() { echo $1 >>$LOG/slept; }\n${engine('install', 'notes')}`);

@@ -54,33 +54,33 @@ describe('the host key of a machine', () => {
     ]);
   });
 
-  it('is taken from whom vouches for it, without contact', async () => {
+  it('is taken from the known keys, without contact', async () => {
     const context = operation(TOKEN);
     const { outputs } = await hostKeys.create(inputs([plain(second), plain(first)]), context);
     expect(outputs.hostKey).toBe(plain(second));
     expect([server.connections, context.lines]).toEqual([0, []]);
   });
 
-  it('is unknown in the first preview, unless somebody vouches for one', () => {
+  it('is unknown in the first preview, unless a known key is given', () => {
     expect(hostKeys.preview(inputs())).toEqual({ name: 'node1', hostKey: UNKNOWN, fingerprint: UNKNOWN });
     expect(hostKeys.preview(inputs([plain(first)]))).toMatchObject({ hostKey: plain(first) });
   });
 
-  it('stays, wherever the machine is reached and whoever has it among the keys that he knows', async () => {
+  it('doesn’t change with the machine’s address, nor while it is among the known keys', async () => {
     const old = await recorded();
     const moved = { ...inputs(), connection: { host: 'elsewhere.lan', port: 2222 } };
     expect(hostKeys.diff(old, moved).changes).toEqual({});
     expect(hostKeys.diff(old, inputs([plain(second), plain(first)])).changes).toEqual({});
   });
 
-  it('becomes another one when somebody vouches for that', async () => {
+  it('changes when only another key is given as known', async () => {
     const old = await recorded();
     const news = inputs([plain(second)]);
     expect(hostKeys.diff(old, news).changes).toEqual({ hostKey: { kind: 'update', input: false } });
     expect(await hostKeys.update(old, news, operation(TOKEN))).toMatchObject({ hostKey: plain(second) });
   });
 
-  it('of the kind ssh-rsa gives way to a better one that is known as well', () => {
+  it('of the type ssh-rsa is replaced by a better one that is known as well', () => {
     const rsa = 'ssh-rsa AAAAB3NzaC1yc2EAAAADAQAB';
     const old = { id: 'node1', inputs: inputs([rsa]), outputs: { name: 'node1', hostKey: rsa, fingerprint: 'some' } };
     expect(hostKeys.diff(old, inputs([rsa])).changes).toEqual({});
@@ -89,7 +89,7 @@ describe('the host key of a machine', () => {
     });
   });
 
-  it('is not given up when a refresh finds another one: that is told, with both fingerprints and what to do', async () => {
+  it('is kept when a refresh finds another one, which is reported with both fingerprints and the fix', async () => {
     const old = await recorded();
     await reinstall();
     const context = operation(TOKEN);
@@ -103,13 +103,13 @@ describe('the host key of a machine', () => {
     expect(others).toEqual([]);
   });
 
-  it('is recorded anew when it is replaced', async () => {
+  it('is recorded again when its resource is replaced', async () => {
     await recorded();
     await reinstall();
     expect((await recorded()).outputs.hostKey).toBe(plain(second));
   });
 
-  it('is as before in a refresh that finds the same, or nobody', async () => {
+  it('is unchanged by a refresh that finds the same key, or no answer', async () => {
     const old = await recorded();
     const context = operation(TOKEN);
     expect(await hostKeys.read(old, context)).toEqual(old);
@@ -118,7 +118,7 @@ describe('the host key of a machine', () => {
     expect(context.lines).toEqual([]);
   });
 
-  it('of a machine that is silent is none, by which nobody connects, until the next run asks for it', async () => {
+  it('is "none" for an unreachable machine, which allows no connection, until the next run records it', async () => {
     const silent = { ...inputs(), connection: { ...inputs().connection, dialErrorLimit: 1 } };
     const { port } = server.connection;
     await server.stop();
@@ -132,7 +132,7 @@ describe('the host key of a machine', () => {
     expect(await hostKeys.update(old, inputs(), operation(TOKEN))).toMatchObject({ hostKey: plain(second) });
   });
 
-  it('is looked at behind a jump host only when that one has proven who it is', () => {
+  it('is read behind a jump host only after the jump host’s own key is verified', () => {
     const { host, port, privateKey } = server.connection;
     const proxy = { host, port, privateKey };
     const { failures } = hostKeys.check({ ...inputs(), connection: { ...inputs().connection, proxy } });

@@ -1,8 +1,8 @@
 /** What is made of the words of package managers. */
 import { aptFailure, installProgress } from '../../../provider/engine/install-output';
 
-describe('what apt prints', () => {
-  it('becomes progress for somebody who waits', () => {
+describe('the output of apt', () => {
+  it('is turned into progress lines', () => {
     expect(installProgress('Unpacking docker.io (26.1.5+dfsg1-9) ...')).toBe('unpacking docker.io');
     expect(installProgress('Setting up libc6:amd64 (2.41-12) ...')).toBe('setting up libc6');
     expect(installProgress('Get:3 file:/srv/packages ./ containerd 1.7.24~ds1-6 [23.4 MB]')).toBe(
@@ -11,7 +11,7 @@ describe('what apt prints', () => {
     expect(installProgress('Reading package lists...')).toBeUndefined();
   });
 
-  it('becomes a cause with its fix', () => {
+  it('is turned into a cause and a fix after a failure', () => {
     const noSpace = aptFailure(
       'Unpacking docker.io',
       'dpkg: error processing archive x.deb: No space left on device\nE: Sub-process returned an error code',
@@ -26,7 +26,7 @@ describe('what apt prints', () => {
     expect(aptFailure('', 'no docker.io has version 99; available: 26.1.5').fix).toMatch(/choose a version/);
   });
 
-  it('tells a repository that is not signed by its key from one that is not there', () => {
+  it('tells a repository that is not signed by its key from a missing one', () => {
     const unsigned = "E: The repository 'http://mirror.lan bookworm InRelease' is not signed.";
     expect(aptFailure('', unsigned).fix).toMatch(/fingerprint and key/);
     const missing = "E: The repository 'http://mirror.lan plucky Release' does not have a Release file.";

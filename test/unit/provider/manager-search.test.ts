@@ -25,19 +25,19 @@ class Managers extends Access {
 const leaderless = (): Promise<never> => Promise.reject(new ApiError('node2', 'reading the swarm', 500, 'no leader'));
 const working = (): Promise<Partial<ApiSwarm>> => Promise.resolve({ ID: 'swarm' });
 
-describe('a manager', () => {
+describe('in the search for a working manager, one', () => {
   let now = 0;
   beforeEach(() => {
     now = Date.now();
     jest.spyOn(Date, 'now').mockImplementation(() => now);
   });
 
-  it('that has had no leader is asked again while a dead one is still silent', async () => {
+  it('that had no leader is asked again while a dead one hasn’t answered yet', async () => {
     const access = new Managers({ node2: [leaderless, working], node3: [leaderless] });
     expect(await access.onManager(swarm, context, ({ name }) => Promise.resolve(name))).toBe('node2');
   });
 
-  it('that fails later than the wait for quorum lasts is followed by another one', async () => {
+  it('that fails after the wait for quorum is over is followed by another one', async () => {
     const access = new Managers({ node1: [working, leaderless], node2: [working] });
     const work = ({ name }: ConnectedMachine): Promise<string> => {
       now += 30_000;
@@ -51,7 +51,7 @@ describe('a manager', () => {
     expect((await access.liveManager(swarm, context)).name).toBe('node1');
   });
 
-  it('that has just answered is not asked whether it is one', async () => {
+  it('that has just answered is not probed again', async () => {
     let asked = 0;
     const counting = (): Promise<Partial<ApiSwarm>> => {
       asked += 1;
@@ -70,7 +70,7 @@ describe('a manager', () => {
     ['where it is no manager of the environment', { managers: swarm.managers.slice(1) }, '', 0],
     ['where it is about to leave', {}, 'node1', 0],
     ['a while later', {}, '', 1000],
-  ])('that has just answered is asked all the same %s', async (_where, target, avoid, later) => {
+  ])('that has just answered is probed again %s', async (_where, target, avoid, later) => {
     const asked = jest.fn(working);
     const access = new Managers({ node1: [asked], node2: [asked] });
     const named = { ...swarm, clusterId: 'swarm' };
@@ -80,7 +80,7 @@ describe('a manager', () => {
     expect(asked).toHaveBeenCalledTimes(2);
   });
 
-  it('that has just answered, and then has no leader, is asked anew with the others, at once', async () => {
+  it('that has just answered, and then has no leader, is probed again at once with the others', async () => {
     const access = new Managers({ node1: [working, leaderless], node2: [working] });
     const named = { ...swarm, clusterId: 'swarm' };
     await access.onManager(named, context, () => Promise.resolve());
@@ -106,7 +106,7 @@ describe('a manager', () => {
     expect(waits).toBe(2);
   });
 
-  it('can’t be had where none has a leader, and who was silent is named', async () => {
+  it('is not found if none has a leader, and the error names the unreachable ones', async () => {
     const access = new Managers({ node2: [leaderless], node3: [leaderless] });
     await expect(access.liveManager(swarm, context)).rejects.toThrow(
       /node1: no answer yet; node2: no leader; node3: no leader/,

@@ -25,7 +25,7 @@ function swarmOf(heartbeatSeconds: number): RunOnManager {
 describe('a node that has left', () => {
   const context = { signal: new AbortController().signal, status: () => undefined };
 
-  it.each([5, 45, 600])('is waited for where nodes report every %i s', async (seconds) => {
+  it.each([5, 45, 600])('is waited for until it is Down, with a heartbeat every %i s', async (seconds) => {
     await expect(waitDown(swarmOf(seconds), 'id-node4', 'node4', context, 90)).resolves.toBeUndefined();
   });
 });

@@ -82,7 +82,7 @@ function found(simulation: Simulation): Wanted {
 const byName = (wanted: Wanted): object => Object.fromEntries(wanted);
 
 describe('the provider, from any swarm to any other', () => {
-  it('asks for no step that is unsafe, and gets there or says why not; once all machines answer, it gets there', async () => {
+  it('takes no unsafe step, and reaches the goal or says why not; it reaches it once all machines answer', async () => {
     const disturbances = fc.array(anyDisturbance, { maxLength: 3 });
     const journey = fc.asyncProperty(
       anyEnvironment,

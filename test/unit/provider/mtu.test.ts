@@ -38,7 +38,7 @@ describe('measuring the MTU', () => {
     await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
-  it('takes one round if the interfaces tell the truth, and blames only the machine with the small one', async () => {
+  it('takes one round if the interfaces’ MTUs are right, and blames only the machine with the small one', async () => {
     const ends = [end('a', () => true), end('b', () => true, 1420), end('c', () => true)];
     expect(await measured(...ends)).toEqual({ a: 1500, b: 1420, c: 1500 });
     expect(ends.map(({ rounds }) => rounds)).toEqual([1, 1, 1]);

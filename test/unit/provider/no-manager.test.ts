@@ -6,7 +6,7 @@ const managers = ['a', 'b'].map((name) => ({ name, address: name, connection: { 
 const failure = (kind: FailureKind): StepError =>
   new StepError({ machine: 'a', step: 'x', kind, cause: 'no', fix: `fix of ${kind}` });
 
-describe('a swarm without a manager that works', () => {
+describe('a swarm without a working manager', () => {
   it.each<FailureKind>(['login', 'credentials', 'host-key'])(
     'gets the advice for a refusal (%s), and no further attempt',
     (kind) => {
@@ -15,12 +15,12 @@ describe('a swarm without a manager that works', () => {
     },
   );
 
-  it('is waited for if one manager is down, with the advice for the one that refuses', () => {
+  it('is waited for if one manager is down, with the fix for another that refuses the login', () => {
     const error = new NoManager(managers, [failure('unreachable'), failure('login')]);
     expect([error.parts.fix, mayComeBack(error)]).toEqual(['fix of login', true]);
   });
 
-  it('needs its managers started if it has no leader, whoever else refuses', () => {
+  it('gets the fix to start its managers if it has no leader, even if one refuses the login', () => {
     const error = new NoManager(managers, [failure('login'), new ApiError('b', 'x', 500, 'no leader')]);
     expect(error.parts.fix).toContain('start the managers that are down');
   });

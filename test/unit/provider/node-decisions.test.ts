@@ -43,12 +43,12 @@ describe('a machine that is in a swarm and has no entry in this one', () => {
     refuseOtherSwarm({ ...inputs, clusterId: ours }, await swarmOf(file));
   };
 
-  it('is taken when its entry has been removed from this one, or it never got into any', async () => {
+  it('is accepted if its entry was removed from this swarm, or it never completed a join', async () => {
     await expect(joining(certificateOf(ours, anId))).resolves.toBeUndefined();
     await expect(joining('')).resolves.toBeUndefined();
   });
 
-  it('is refused as a member of another one, whose id its certificate says', async () => {
+  it('is refused as a member of another swarm, with the id from its certificate', async () => {
     await expect(joining(certificateOf(theirs, anId))).rejects.toThrow(
       /^node2: joining the swarm failed: it is a member of another swarm \(xc832e2kp6byzgtda0zrqw8f0\)\n\s+fix: .*swarm leave/,
     );
@@ -65,7 +65,7 @@ describe('an engine that answers', () => {
     expect(mayRestart(managers('ready'), 'n2')).toBe(false);
   });
 
-  it('of a manager whose vote is needed stays', () => {
+  it('is not restarted on a manager that quorum needs', () => {
     expect(mayRestart(managers('down', 'ready', 'ready'), 'm1')).toBe(true);
     expect(mayRestart(managers('down', 'ready'), 'm1')).toBe(false);
     expect(mayRestart(managers('down'), 'm1')).toBe(false);
@@ -79,7 +79,7 @@ describe('a node that is to leave', () => {
     expect(isLastManager([node('n1', 'manager'), node('n2', 'worker')], 'n2')).toBe(false);
   });
 
-  it('waits for those that live, not for those that are Down', () => {
+  it('waits for other running nodes, not for those that are Down', () => {
     expect(hasOtherRunningNodes([node('n1', 'manager'), node('n2', 'worker')], 'n1')).toBe(true);
     expect(hasOtherRunningNodes([node('n1', 'manager'), node('n2', 'worker', 'down')], 'n1')).toBe(false);
   });
@@ -89,7 +89,7 @@ describe('labels that somebody has set by hand', () => {
   const found = { ...node('n2', 'worker'), Spec: { ...node('n2', 'worker').Spec, Labels: { zone: 'a', rack: '7' } } };
   const declared = { ...inputs, labels: { zone: 'a' } };
 
-  it('show as drift and are taken off', () => {
+  it('show as drift and are removed', () => {
     expect(outputsOf(found, declared).labels).toEqual({ zone: 'a', rack: '7' });
     expect(wantedNode(declared, found, ['zone']).labels).toEqual({ zone: 'a' });
   });
@@ -100,12 +100,12 @@ describe('labels that somebody has set by hand', () => {
     expect(wantedNode(keeping, found, ['zone']).labels).toEqual({ zone: 'a', rack: '7' });
   });
 
-  it('are not what the environment itself gave the node earlier: that goes when it is wanted no more', () => {
+  it('exclude a label that the environment set earlier, which goes when it leaves the file', () => {
     const keeping = { ...inputs, labels: {}, otherLabels: 'keep' as const };
     expect(wantedNode(keeping, found, ['zone']).labels).toEqual({ rack: '7' });
   });
 
-  it('are not what the provider keeps there while an engine is changed', () => {
+  it('exclude the provider’s own labels during a change of an engine', () => {
     const marked = { ...found, Spec: { ...found.Spec, Labels: { zone: 'a', [AVAILABILITY_LABEL]: 'active' } } };
     expect(outputsOf(marked, declared).labels).toEqual({ zone: 'a' });
   });
@@ -140,7 +140,7 @@ describe('a plan that would lose quorum', () => {
     expect(permit).toThrow('2 of 3');
   });
 
-  it('for another reason than quorum can’t be overridden', () => {
+  it('can’t be overridden if it is refused for another reason than quorum', () => {
     process.env.SWARM_ALLOW_QUORUM_LOSS = 'home';
     expect(() => permit({ allowed: false, cause: 'no', fix: 'none' })).toThrow(/fix: none$/);
   });

@@ -27,14 +27,14 @@ afterEach(() => {
   fs.rmSync(folder, { recursive: true });
 });
 
-it('sends the context with its modes, links and empty folders, and without ignored files', async () => {
+it('an image built on a node gets its context with modes, links and empty folders, and without ignored files', async () => {
   const copy = fs.mkdtempSync(path.join(folder, 'copy-'));
   execFileSync('tar', ['-xzpf', '-', '-C', copy], { input: await packContext(build) });
   expect(fs.readdirSync(copy).sort()).toEqual([...ODD_NAMES, '.dockerignore', 'Dockerfile', 'empty', 'link'].sort());
   expect(readContext(copy, 'Dockerfile')).toEqual(readContext(build.context, 'Dockerfile'));
 });
 
-it('refuses files that have changed since the tag was made', async () => {
+it('a build on a node refuses files that have changed since the tag was made', async () => {
   fs.writeFileSync(path.join(build.context, 'late'), '');
   await expect(packContext(build)).rejects.toThrow('its files have changed during this run');
 });

@@ -29,7 +29,7 @@ describe('the managers in a state', () => {
     });
   });
 
-  it('have nothing that is encrypted', async () => {
+  it('contain no encrypted values', async () => {
     const managers = [
       machine('n1', { privateKey: SECRET, proxy: { privateKey: SECRET } }),
       machine('n2', { host: SECRET }),
@@ -54,7 +54,7 @@ describe('the managers in a state', () => {
   it.each([
     ['it has no swarm ours', stored(node('m1', 'manager', 'other'))],
     ['no backend', new StoredSwarms(() => Promise.reject(new Error('no backend')))],
-  ])('are never taken for none if the state is not the right one: %s', async (cause, managers) => {
+  ])('are an error, never an empty list, if the state is the wrong one: %s', async (cause, managers) => {
     await expect(managers.of('ours', urn)).rejects.toThrow(
       new RegExp(
         `n9: reading the managers from the state failed: ${cause}\\s+fix: .*export --stack organization/swarm/home`,
@@ -82,7 +82,7 @@ describe('a node that has stored no managers', () => {
     expect((await read(inputs, node('n9', 'worker')))?.outputs.managers).toEqual([machine('n9', { proxy })]);
   });
 
-  it('keeps a list of its own', async () => {
+  it('keeps its own list of managers if it has one', async () => {
     const own = { ...inputs, managers: [machine('n1')] };
     expect(await read(own)).toEqual({ id: 'id', inputs: own, outputs: own });
   });

@@ -14,7 +14,7 @@ import { operation } from '../../support/operation';
 import { Lan } from '../../support/simulation/lan';
 import { Simulation } from '../../support/simulation/simulation';
 
-describe('a machine that has not its address yet', () => {
+describe('in preflight, a machine that doesn’t have its fixed address yet', () => {
   const HERE = '127.64.1.1';
   const TO_COME = '127.64.1.77';
   const simulation = new Simulation();
@@ -49,7 +49,7 @@ describe('a machine that has not its address yet', () => {
     await lan.close();
   });
 
-  it('is looked at where it answers, and asked by the others there, as that is in the same network', async () => {
+  it('is checked and probed at its current address, if that is in the same network', async () => {
     const found = await look(n1({ prefixLength: 24, foundAt: HERE }));
     expect(found.found.n1).toMatchObject({ address: TO_COME, distribution: 'debian 13' });
     expect(context.lines).toEqual([]);
@@ -57,7 +57,7 @@ describe('a machine that has not its address yet', () => {
     await expect(look(n1({ prefixLength: 24, foundAt: HERE }))).rejects.toThrow(/no machine was changed[^]*n2 → n1 /);
   });
 
-  it('and is in another network, is looked at all the same, and a note says what was not asked', async () => {
+  it('is checked in another network too, with a note about the skipped probes', async () => {
     simulation.machine('n2').reachesNot.add(`${HERE} udp/4789`);
     await look(n1({ prefixLength: 26, foundAt: HERE }, '127.64.1.177'));
     const [note = '', ...others] = context.lines.map((line) => line.replaceAll(/\s+/g, ' '));
@@ -65,12 +65,12 @@ describe('a machine that has not its address yet', () => {
     expect(note).toMatch(/^info: .*n1 note: the connections to other /);
   });
 
-  it('is looked for at its address first, where it may be by now', async () => {
+  it('is looked for at its fixed address first, which it may have by now', async () => {
     expect((await look(n1({ prefixLength: 24, foundAt: '127.64.1.99' }, HERE))).found).toHaveProperty('n1');
     expect(context.lines).toEqual([]);
   });
 
-  it('is looked for where it was before when it is to have another and nobody says where it is', async () => {
+  it('is looked for at its former address if it gets a new one and has no host', async () => {
     const before = await look(n1({ prefixLength: 24 }, HERE));
     const machines = [n1({ prefixLength: 24 }), n2()];
     const old = { id: 'preflight', inputs: { machines: [n1({ prefixLength: 24 }, HERE), n2()] }, outputs: before };
@@ -116,7 +116,7 @@ describe('the advertise address of a machine that is given none', () => {
     await lan.close();
   });
 
-  it('is its only one; several are a finding beside all others, which lists them', async () => {
+  it('is its only address; several are a finding that lists them', async () => {
     expect(addressesOf((await found('n1', 'n2')).outputs)).toEqual(['10.64.1.1', '10.64.1.2']);
     simulation.machine('n1').addresses = ['10.64.1.1', '10.99.0.1'];
     simulation.machine('n2').clockAheadSeconds = 99;
@@ -125,19 +125,19 @@ describe('the advertise address of a machine that is given none', () => {
     expect(text).toMatch(/found 2 errors; .* n1 error: it has several addresses: .* n2 error: its clock is /);
   });
 
-  it('is that of one machine only: what every virtual machine calls its own is refused', async () => {
+  it('is refused if several machines have it, as virtual machines behind NAT do', async () => {
     for (const name of ['n1', 'n2']) simulation.machine(name).addresses = ['10.0.2.15'];
     const text = await squeezed(found('n1', 'n2', 'n3'));
     expect(text).toMatch(/found 2 errors; .* n1 error: it has the same advertise .* 10\.0\.2\.15 .* n2 error: /);
   });
 
-  it('is expected to stay, while another machine’s is unknown until that is looked at', async () => {
+  it('is previewed as unchanged, while a new machine’s is unknown until it is checked', async () => {
     const { outputs, ...old } = await found('n1', 'n2');
     const preview = preflight.preview({ machines: machines('n1', 'n2', 'n3') }, { ...old, outputs });
     expect(preview).toMatchObject({ found: { ...outputs.found, n3: UNKNOWN } });
   });
 
-  it('stays on a machine that got another one besides, with a new system as well', async () => {
+  it('stays the same when the machine gets a further address, also after a reinstallation', async () => {
     const old = await found('n1', 'n2');
     simulation.machine('n1').addresses = ['10.1.0.1', '10.64.1.1'];
     expect(await preflight.read(old, context)).toEqual(old);
@@ -148,7 +148,7 @@ describe('the advertise address of a machine that is given none', () => {
     expect(context.lines).toEqual([]);
   });
 
-  it('follows a machine that has lost it and has one other; in doubt it is kept, and that is told', async () => {
+  it('follows a machine that has lost it and has one other; in doubt it is kept, and that is reported', async () => {
     const old = await found('n1', 'n2');
     simulation.machine('n1').addresses = ['10.64.1.9'];
     simulation.machine('n2').addresses = ['10.1.0.1', '10.2.0.1'];
@@ -161,13 +161,13 @@ describe('the advertise address of a machine that is given none', () => {
   });
 });
 
-describe('where the others ask a machine', () => {
+describe('the address at which other machines probe a machine', () => {
   const part = fc.integer({ min: 0, max: 255 });
   const asked = (address: string, host: string): string | undefined => {
     return addressForCheck({ connection: { host: address }, comesTo: { prefixLength: 24 } }, address, host);
   };
 
-  it('is its address once it has it, and before that any other in the same network', () => {
+  it('is its fixed address once it has it, and before that its current one in the same network', () => {
     fc.assert(
       fc.property(fc.tuple(part, part, part), part, part, (network, own, now) => {
         const [address, host] = [[...network, own].join('.'), [...network, now].join('.')];
@@ -176,7 +176,7 @@ describe('where the others ask a machine', () => {
     );
   });
 
-  it('is nowhere while it is in another network, or found by a name', () => {
+  it('doesn’t exist while it is in another network, or reached by a name', () => {
     fc.assert(
       fc.property(fc.ipV4(), fc.ipV4(), (address, host) => {
         const networkOf = (one: string): string => one.replace(/\d+$/, '');
@@ -187,7 +187,7 @@ describe('where the others ask a machine', () => {
   });
 });
 
-it('checks a new machine with a sample of many old ones, but compares its address with all', async () => {
+it('preflight probes a new machine with a sample of many old ones, but compares its address with all', async () => {
   const simulation = new Simulation();
   simulation.addMachines(34);
   const lan = await new Lan(simulation).connect();

@@ -7,7 +7,7 @@ const connection = fc.record({ host: text, privateKey: text, sudoPassword: text 
 const machine = fc.oneof(fc.record({ name: text, connection }), fc.constant(UNKNOWN));
 
 describe('machines in the state of preflight', () => {
-  it('have a key that all share once', () => {
+  it('store a private key that all share only once', () => {
     const machines = ['n1', 'n2', 'n3'].map((name) => ({ name, connection: { host: name, privateKey: 'the key' } }));
     const packed = machineEncoding.encode({ machines }, new Set());
     expect(packed.machines).toEqual([
@@ -17,7 +17,7 @@ describe('machines in the state of preflight', () => {
     ]);
   });
 
-  it('come back as they were, whatever they are', () => {
+  it('are decoded to what was encoded, for any machines', () => {
     fc.assert(
       fc.property(fc.array(machine), (machines) => {
         const properties = { machines } as PropertyMap;

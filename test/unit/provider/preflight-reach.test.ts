@@ -60,7 +60,7 @@ class Cable {
   }
 }
 
-describe('members that ask one another', () => {
+describe('the reachability probes between members', () => {
   const PORTS = ['tcp/2377', 'tcp/7946', 'udp/7946', 'udp/4789', 'esp'];
   const ADDRESSES = new Map([
     ['a', '10.0.0.1'],
@@ -97,7 +97,7 @@ describe('members that ask one another', () => {
     ['perl', 'python3'],
     ['python3', 'perl'],
     ['python3', 'python3'],
-  ] as const)('answer each other on all ports, %s and %s', async (one, other) => {
+  ] as const)('are answered on all ports, %s and %s', async (one, other) => {
     const [a, b] = await startBoth(one, other);
     const taken = await Promise.all([a, b].map((process) => process.listen('token', 20, PORTS)));
     expect(taken.map((ports) => [...ports])).toEqual([PORTS, PORTS]);
@@ -107,7 +107,7 @@ describe('members that ask one another', () => {
     ]);
   });
 
-  it('tell what is blocked, and in which direction', async () => {
+  it('report what is blocked, and in which direction', async () => {
     const findBlocked = async (program: 'perl' | 'python3', between: Cable): Promise<void> => {
       between.block('b', 'udp', 4789);
       between.block('b', 'tcp', 7946);
@@ -127,7 +127,7 @@ describe('members that ask one another', () => {
     await Promise.all([findBlocked('perl', cable), ...others.map((other) => findBlocked('python3', other))]);
   });
 
-  it('measure the MTU of a path that drops larger packets without a word, by UDP and by ICMP', async () => {
+  it('measure the MTU of a path that silently drops larger packets, by UDP and by ICMP', async () => {
     const measure = async (program: 'perl' | 'python3', answersAt: string): Promise<object> => {
       const between = await Cable.lay();
       others.push(between);
@@ -150,7 +150,7 @@ describe('members that ask one another', () => {
     expect(await Promise.all(ways)).toEqual(ways.map(() => ({ a: 1377, b: 1377 })));
   });
 
-  it.each(['perl', 'python3'] as const)('leave alone a port that something else has, %s', async (program) => {
+  it.each(['perl', 'python3'] as const)('leave alone a port that another program uses, %s', async (program) => {
     const [a] = await startBoth(program, program);
     const engine = await cable.start('b', 'perl');
     await engine.process.listen('other', 20, ['tcp/7946', 'udp/4789']);
@@ -169,7 +169,7 @@ describe('members that ask one another', () => {
     expect(await a.ask(asked, ADDRESSES)).toEqual([]);
   });
 
-  it.each(['perl', 'python3'] as const)('give every port back when the connection ends, %s', async (program) => {
+  it.each(['perl', 'python3'] as const)('release every port when the connection ends, %s', async (program) => {
     const { child, process } = await cable.start('a', program);
     await process.listen('token', 20, PORTS);
     expect(cable.listening('a').split('\n').length).toBeGreaterThanOrEqual(4);
@@ -178,7 +178,7 @@ describe('members that ask one another', () => {
     expect(cable.listening('a')).toBe('');
   });
 
-  it.each(['perl', 'python3'] as const)('give every port back when their time is over, %s', async (program) => {
+  it.each(['perl', 'python3'] as const)('release every port at their timeout, %s', async (program) => {
     const { process } = await cable.start('a', program);
     await process.listen('token', 1, PORTS);
     await until(() => cable.listening('a') === '');

@@ -16,7 +16,7 @@ const MANAGER = certificateOf('a'.repeat(25), 'b'.repeat(25));
 /** As much of one as tells its role. */
 const WORKER = `-----BEGIN CERTIFICATE-----\n${Buffer.from('swarm-worker').toString('base64')}\n-----END CERTIFICATE-----`;
 
-describe('the look at a machine', () => {
+describe('the preflight script', () => {
   /** @param before commands that make the machine one to look at */
   const lookAfter = (before: string, plans: Plans = {}): Promise<MachineState> => {
     const run = (_step: string, command: string, { stdin = '' }: { stdin?: string | Buffer } = {}): Promise<string> => {
@@ -28,7 +28,7 @@ describe('the look at a machine', () => {
     return readState({ run }, { ...settings, ...plans }, signal);
   };
 
-  it('tells what there is, and that all ports are free', async () => {
+  it('reports the facts of the machine, and that all ports are free', async () => {
     const state = await lookAfter('true');
     expect(state).toMatchObject({ kernel: release(), isRoot: true, clockAheadSeconds: 0, portOwners: new Map() });
     expect(state.diskFreeMegabytes).toBeGreaterThan(0);
@@ -37,13 +37,13 @@ describe('the look at a machine', () => {
     expect(state.controlGroups?.controllers).toContain('memory');
   });
 
-  it('tells its addresses, and the port that SSH comes by, also from behind sudo', async () => {
+  it('reports the addresses and the SSH port, also under sudo', async () => {
     const network = 'ip link add eth0 type veth; ip address add 10.0.0.7/24 dev eth0; ip link set eth0 up';
     const { addresses, sshPort } = await lookAfter(`${network}; unset SSH_CONNECTION`);
     expect([addresses, sshPort]).toEqual([[{ interface: 'eth0', address: '10.0.0.7' }], 2222]);
   });
 
-  it('tells the space where Docker is to store things, though the folder is still to be made', async () => {
+  it('reports the free space for Docker’s data folder, even if that doesn’t exist yet', async () => {
     const disk = 'mount -t tmpfs -o size=7m none /srv';
     expect(await lookAfter(disk, { dataRoot: '/srv/docker/data' })).toMatchObject({ dataRootFreeMegabytes: 7 });
   });
@@ -52,7 +52,7 @@ describe('the look at a machine', () => {
     ['a manager', MANAGER, '/var/lib/docker', '{}', true],
     ['a manager whose Docker is elsewhere', MANAGER, '/srv/docker', '{ "data-root": "/srv/docker" }', true],
     ['a worker', WORKER, '/var/lib/docker', '{}', false],
-  ])('tells %s of a swarm by its certificate', async (_what, certificate, root, daemon, managesSwarm) => {
+  ])('recognizes %s of a swarm by its certificate', async (_what, certificate, root, daemon, managesSwarm) => {
     const folder = `${root}/swarm/certificates`;
     const commands = [
       ...['/etc', '/var/lib', '/srv'].map((place) => `mount -t tmpfs none ${place}`),
@@ -69,7 +69,7 @@ describe('the look at a machine', () => {
     expect(portOwners).toEqual(new Map([['tcp/7946', 'perl']]));
   });
 
-  it('tells the names that have no address there', async () => {
+  it('reports the names that the machine can’t resolve', async () => {
     const { namesNotFound } = await lookAfter('true', { names: ['localhost', 'nowhere.invalid', 'gone.invalid'] });
     expect(namesNotFound?.toSorted()).toEqual(['gone.invalid', 'nowhere.invalid']);
   });
@@ -79,7 +79,7 @@ describe('the look at a machine', () => {
     `mount -t tmpfs none /boot; for name in ${names}; do printf '#!/bin/sh\\n%s\\n' '${script}' >/boot/$name; done; ` +
     'chmod +x /boot/*; export PATH=/boot:$PATH';
 
-  it('tells the free space with the df of uutils, which knows no -m', async () => {
+  it('reports the free space with the df of uutils, which knows no -m', async () => {
     const df = replacing('df', 'case $1 in -*m*) exit 1 ;; esac; exec /usr/bin/df "$@"');
     const state = await lookAfter(`mount -t tmpfs -o size=7m none /var/lib; ${df}`);
     expect(state.diskFreeMegabytes).toBe(7);
@@ -106,7 +106,7 @@ describe('the look at a machine', () => {
     expect(chooseAdvertiseAddress(state.addresses, 'node1', '10.0.0.7')).toEqual({ address: '10.0.0.7' });
   });
 
-  describe('tells how its kernel has what a swarm needs', () => {
+  describe('reports each kernel feature that a swarm needs', () => {
     /** @param configuration what `zcat` prints of it */
     const featuresOf = async (configuration: string): Promise<MachineState['features']> => {
       const programs = {
@@ -121,7 +121,7 @@ describe('the look at a machine', () => {
       return (await lookAfter([...commands, 'export PATH=/boot:$PATH'].join('; '))).features;
     };
 
-    it('loaded, as a module, built in, or not at all', async () => {
+    it('as loaded, a module, built in, or missing', async () => {
       const configuration = ['NET=y', 'IP_VS_NFCT=y', 'VXLAN=y', 'VETH=m'].map((line) => `echo CONFIG_${line}`);
       const features = await featuresOf(configuration.join('; '));
       const names = ['ip_vs', 'xt_mark', 'xt_nat', 'vxlan', 'IP_VS_NFCT', 'veth', 'IP_VS_PROTO_TCP'];
@@ -131,7 +131,7 @@ describe('the look at a machine', () => {
       ]);
     });
 
-    it('and what its configuration alone would tell is unknown without that', async () => {
+    it('as unknown if only the kernel’s configuration has it and that can’t be read', async () => {
       const features = await featuresOf('exit 1');
       expect([features?.get('IP_VS_NFCT'), features?.get('xt_nat'), features?.get('vxlan')]).toEqual([
         ...['unknown', 'builtin', 'missing'],

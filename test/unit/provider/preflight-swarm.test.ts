@@ -31,12 +31,12 @@ describe('the manager of a swarm that was made by hand', () => {
     await lan.close();
   });
 
-  it('is refused as a worker of others, who would form a second one', async () => {
+  it('is refused as a worker of other managers, which would form a second swarm', async () => {
     const refused = preflight.create(inputsOf('n2'), context);
     await expect(refused).rejects.toThrow(/found 1 error; no machine was changed[^]*n1 +error: it is a manager of an /);
   });
 
-  it('is welcome as a manager, also beside others, and may be a worker of others later', async () => {
+  it('is accepted as a manager, also beside others, and may become a worker later', async () => {
     await preflight.create(inputsOf('n1', 'n2', 'n3'), context);
     const inputs = inputsOf('n1');
     const { outputs } = await preflight.create(inputs, context);
@@ -46,7 +46,7 @@ describe('the manager of a swarm that was made by hand', () => {
     expect(later.found.n1).toMatchObject({ role: 'worker' });
   });
 
-  it('is not taken for gone while it is silent: a machine that is added is no second swarm’s beginning', async () => {
+  it('still counts while it is unreachable, so that an added machine can’t start a second swarm', async () => {
     const inputs = { machines: inputsOf('n1').machines.slice(0, 2) };
     const { outputs } = await preflight.create(inputs, context);
     const [first, , third] = simulation.machines;

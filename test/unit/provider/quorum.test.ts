@@ -41,7 +41,7 @@ describe('a swarm whose managers are lost for good', () => {
     expect(simulation.record.violations).toEqual([]);
   });
 
-  it('is left as it is unless the user says so, with the arithmetic', async () => {
+  it('is left unchanged without the user’s consent, and the error has the arithmetic', async () => {
     await begin('n1', 'n2', 'n3');
     lose('n2', 'n3');
     const before = steps();
@@ -64,7 +64,7 @@ describe('a swarm whose managers are lost for good', () => {
     expect(simulation.swarm.forced).toEqual([]);
   });
 
-  it('goes on from the one that is left, and what the file says is done', async () => {
+  it('is recovered from the remaining manager, and then changed as the file says', async () => {
     await begin('n1', 'n2', 'n3');
     const { id } = simulation.swarm;
     lose('n1', 'n2');
@@ -77,7 +77,7 @@ describe('a swarm whose managers are lost for good', () => {
     expect(simulation.swarm.forced).toEqual(['n3']);
   });
 
-  it('goes on though the file still names the lost ones, which join again if they come back', async () => {
+  it('is recovered though the file still names the lost ones, which join again if they come back', async () => {
     await begin('n1', 'n2', 'n3');
     lose('n1', 'n2');
     expect(await upWithout('n1', 'n2', 'n3')).toBe('');
@@ -89,7 +89,7 @@ describe('a swarm whose managers are lost for good', () => {
     expect(members()).toEqual(['n1 manager', 'n2 manager', 'n3 manager']);
   });
 
-  it('goes on from the one that knows most, and the others that live follow by themselves', async () => {
+  it('is recovered from the manager with the newest state, and other running ones follow by themselves', async () => {
     await begin('n1', 'n2', 'n3', 'n4', 'n5');
     lose('n1', 'n2', 'n3');
     simulation.machine('n5').commit = 101;
@@ -99,7 +99,7 @@ describe('a swarm whose managers are lost for good', () => {
   });
 
   it.each(['before', 'after'] as const)(
-    'is brought back by the next run when one is cut short %s that',
+    'is recovered by the next run if one is interrupted %s force-new-cluster',
     async (when) => {
       await begin('n1', 'n2', 'n3');
       lose('n2', 'n3');
@@ -114,19 +114,19 @@ describe('a swarm whose managers are lost for good', () => {
     },
   );
 
-  describe('but has quorum', () => {
+  describe('but which has quorum', () => {
     beforeEach(async () => {
       await begin('n1', 'n2', 'n3');
       lose('n3');
     });
 
-    it('lets a living manager go together with a dead one, which goes first', async () => {
+    it('removes a running manager together with a dead one, which goes first', async () => {
       expect(await up('n1')).toBe('');
       expect(members()).toEqual(['n1 manager']);
       expect(steps().filter((step) => step.startsWith('demote'))).toEqual(['demote n3', 'demote n2']);
     });
 
-    it('keeps the living one when the dead one can’t go', async () => {
+    it('keeps the running manager when the dead one can’t be removed', async () => {
       const refusal = new Refusal(400, 'not now');
       simulation.faults.add({ request: /^POST .nodes.\w+.update$/, refusal });
       const refusals = await up('n1');
@@ -136,7 +136,7 @@ describe('a swarm whose managers are lost for good', () => {
     });
   });
 
-  it('with quorum loses the silent ones first, where the wanted change would lose it', async () => {
+  it('and which has quorum removes the unreachable ones first, if the wanted change would lose it', async () => {
     await begin('n1', 'n2', 'n3', 'n4', 'n5');
     lose('n4', 'n5');
     const before = steps();

@@ -12,7 +12,7 @@ Gg4IABADGOkHIgXAXLEyTwAaAAAAAAAAhggDEL7ejaIFGhAIAxCQ5NCyh9Ou7v4BGOgHAAAAAAAAGAAA
 /FAaAAAAAAAAhggDEM2b37QIGhAIAxCQ5NCyh9Ou7v4BGOkHAAAAAAAAGAAAAAAAAAAIAhC6y4XdCxoOCAAQAxjrByIFZwKkFDUaAAAAAAAAhggDEIGg
 xpAEGhAIAxCQ5NCyh9Ou7v4BGOoH`;
 
-describe('the files of a manager', () => {
+describe('the raft files of a manager', () => {
   let root: string;
   const write = (file: string, content: string | Buffer): void => {
     const place = path.join(root, 'swarm', file);
@@ -31,11 +31,11 @@ describe('the files of a manager', () => {
     fs.rmSync(root, { recursive: true });
   });
 
-  it('tell how much of the log it knows to be committed', () => {
+  it('give the committed index of its log', () => {
     expect(read()).toBe('commit=1002\n');
   });
 
-  it('tell whether they are encrypted, as autolock wants it', () => {
+  it('show whether they are encrypted by autolock', () => {
     write('certificates/swarm-node.key', '-----BEGIN ENCRYPTED PRIVATE KEY-----\n');
     expect(read()).toBe('autolock=yes\ncommit=1002\n');
   });

@@ -34,12 +34,12 @@ describe('a refresh of a swarm of which no manager answers', () => {
     });
   });
 
-  it('tells the reason once', async () => {
+  it('reports the reason once', async () => {
     await read('Node', { nodeId: 'n1' });
     expect(context.said).toEqual(['showing the last known state']);
   });
 
-  it('takes the managers of a swarm with autolock for locked, which they are as soon as they run', async () => {
+  it('assumes that the managers of a swarm with autolock are locked, as they will be when they start', async () => {
     expect(await read('Cluster', { clusterId: 'ours', spec: { autolock: false } })).not.toHaveProperty('locked');
     const { locked } = (await read('Cluster', { clusterId: 'ours', spec: { autolock: true } })) ?? {};
     expect(locked).toEqual(['node1', 'node2', 'node3']);
@@ -62,7 +62,7 @@ describe('a refresh of a swarm whose machines are off', () => {
   const read = async (token: string, outputs: PropertyMap = { state: 'ready' }): Promise<PropertyMap | undefined> =>
     (await find(token)?.read({ id: 'an id', inputs: inputsOf(token), outputs }, context))?.outputs;
 
-  it('says nothing, and the update after it says it once, before anything else', async () => {
+  it('prints nothing; the update after it reports them once, before anything else', async () => {
     swarm.isOff = true;
     expect(await read('Node')).toMatchObject({ state: 'disconnected' });
     expect(await read('Engine')).toMatchObject({ answers: false });
@@ -103,7 +103,7 @@ describe('a removal from a swarm of which no manager answers', () => {
     delete process.env.SWARM_MACHINES_GO;
   });
 
-  it('fails, unless the machines go as well', async () => {
+  it('fails, unless the machines are deleted too', async () => {
     await expect(remove()).rejects.toThrow('node1: nothing answers');
     process.env.SWARM_MACHINES_GO = 'another';
     await expect(remove()).rejects.toThrow('node1: nothing answers');

@@ -5,7 +5,7 @@ import { type PropertyMap } from '../../../provider/protocol/values';
 const found = (value: PropertyMap, ...marked: string[]): string[] =>
   unmarkedSecrets({ value, secretPaths: new Set(marked) });
 
-it('are keys and passwords of machines, jump hosts and managers', () => {
+it('secret inputs include keys and passwords of machines, jump hosts and managers', () => {
   const connection = { host: 'a', user: 'root', privateKey: 'key', proxy: { host: 'b', password: 'word' } };
   expect(found({ connection, managers: [{ name: 'a', connection: { host: 'a', sudoPassword: 'word' } }] })).toEqual([
     'connection.privateKey',
@@ -14,7 +14,7 @@ it('are keys and passwords of machines, jump hosts and managers', () => {
   ]);
 });
 
-it('are the keys of users of a host, and the login in the provider’s configuration, as an object or as JSON', () => {
+it('secret inputs include the keys of a host’s users, and the provider’s login as an object or as JSON', () => {
   expect(found({ sshKeys: [{ user: 'me', publicKey: 'public', privateKey: 'key' }] })).toEqual([
     'sshKeys[0].privateKey',
   ]);
@@ -22,7 +22,7 @@ it('are the keys of users of a host, and the login in the provider’s configura
   expect(found({ login: '{"privateKey":"key"}' })).toEqual(['login']);
 });
 
-it('are passwords of registries, and what a stack is given as secrets', () => {
+it('secret inputs include passwords of registries, and the secrets of a stack', () => {
   const registries = { 'r.example.org:5000': { username: 'me', password: 'word' } };
   expect(found({ registries, secrets: { key: 'text' }, envFiles: {} })).toEqual([
     'registries["r.example.org:5000"].password',
@@ -30,7 +30,7 @@ it('are passwords of registries, and what a stack is given as secrets', () => {
   ]);
 });
 
-it('are not marked again within what is secret already, nor anything that only has such a name', () => {
+it('secret inputs are not marked again inside a secret, and other keys with such a name are not marked', () => {
   const connection = { host: 'a', privateKey: 'key' };
   expect(found({ connection }, 'connection.privateKey')).toEqual([]);
   expect(found({ connection }, 'connection')).toEqual([]);

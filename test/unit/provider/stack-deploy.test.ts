@@ -49,7 +49,7 @@ describe('a stack', () => {
     expect(left).not.toContain(one);
   });
 
-  it('loses services that it has no more only when the others run', async () => {
+  it('loses removed services only when the others run', async () => {
     await scene.deploy('services: {old: {image: web}}');
     scene.simulation.swarm.workload.brokenImages.add('broken:1');
     await expect(scene.deploy('services: {web: {image: "broken:1"}}')).rejects.toThrow('app_web');
@@ -58,13 +58,13 @@ describe('a stack', () => {
     expect(scene.services.map(({ Spec }) => Spec.Name)).toEqual(['app_web']);
   });
 
-  it('gives a port from a service that goes to one that comes', async () => {
+  it('passes a port from a removed service to a new one', async () => {
     await scene.deploy('services: {old: {image: web, ports: ["80:80"]}}');
     await scene.deploy(WEB);
     expect(scene.services.map(({ Spec }) => Spec.Name)).toEqual(['app_web']);
   });
 
-  it('gives a port from one service to another', async () => {
+  it('passes a port from one service to another', async () => {
     const two = (one: string, other: string): string => `services: {a: {image: web${one}}, b: {image: web${other}}}`;
     await scene.deploy(two('', ', ports: ["80:80"]'));
     await scene.deploy(two(', ports: ["80:80"]', ''));
@@ -86,7 +86,7 @@ describe('a stack', () => {
     expect(running).toEqual([0]);
   });
 
-  it('makes a service anew whose mode is another one', async () => {
+  it('creates a service again whose mode has changed', async () => {
     await scene.deploy(WEB);
     const { ID } = scene.service('app_web');
     expect(await scene.deploy('services: {web: {image: "web:1", deploy: {mode: global}}}')).toMatchObject({
@@ -95,7 +95,7 @@ describe('a stack', () => {
     expect(scene.service('app_web').ID).not.toBe(ID);
   });
 
-  it('gets a login again each time, as it may be another one, without a restart', async () => {
+  it('gets its registry login again in each deployment, without a restart', async () => {
     const text = 'services: {web: {image: "registry.lan/web:1"}}';
     const logins = { 'registry.lan': { username: 'me', password: 'a word' } };
     await scene.deploy(text, { logins });
@@ -107,7 +107,7 @@ describe('a stack', () => {
   });
 
   it.each(['replicated', 'replicated-job', 'global-job'])(
-    'is started once more where it had ended for good, though nothing has changed: %s',
+    'starts tasks again that had ended for good, though nothing has changed: %s',
     async (mode) => {
       const text = `services: {web: {image: "web:1", deploy: {mode: ${mode}, restart_policy: {condition: none}}}}`;
       const { brokenImages } = scene.simulation.swarm.workload;
@@ -118,7 +118,7 @@ describe('a stack', () => {
     },
   );
 
-  it('is gone but for a network that others are on, which it says', async () => {
+  it('is removed except for a network that others use, which is reported', async () => {
     await scene.deploy('services: {web: {image: web, networks: [front]}}\nnetworks: {front: {name: front}}');
     const other = 'services: {web: {image: web, networks: [front]}}\nnetworks: {front: {name: front, external: true}}';
     await scene.deploy(other, { name: 'other' });
@@ -135,7 +135,7 @@ describe('a stack', () => {
     expect(scene.warnings.join()).toContain('it is stuck');
   });
 
-  it('can be made again as soon as it is removed', async () => {
+  it('can be created again as soon as it is removed', async () => {
     const text = `services: {web: {image: web, configs: [site]}}\nconfigs: {site: {content: x}}`;
     await scene.deploy(text);
     await scene.remove();

@@ -26,7 +26,7 @@ const FILE = `
 
 const STACK_LABEL = { 'com.docker.stack.namespace': 'app' };
 
-describe('what is done to a stack by hand', () => {
+describe('drift of a stack', () => {
   let scene: Scene;
   let run: StackRun;
   // One for all tests, as each of them has put right what was done.
@@ -49,7 +49,7 @@ describe('what is done to a stack by hand', () => {
     return TaskTemplate.ContainerSpec;
   };
 
-  it('is nothing where nothing was done', async () => {
+  it('is empty if nothing was changed by hand', async () => {
     expect(await putRight()).toEqual([]);
   });
 
@@ -95,7 +95,7 @@ describe('what is done to a stack by hand', () => {
         'other["TaskTemplate.ContainerSpec.Groups"]': (spec) => (container(spec).Groups = ['admin']),
       },
     ],
-  ])('is seen and put right in a service: %s', async (_what, changes) => {
+  ])('is found and repaired in a service: %s', async (_what, changes) => {
     const before = structuredClone(scene.service('app_web').Spec);
     const { Version } = scene.service('app_db');
     changeByHand(scene, 'app_web', (spec) => {
@@ -107,7 +107,7 @@ describe('what is done to a stack by hand', () => {
     expect(scene.service('app_db').Version).toEqual(Version);
   });
 
-  it('is seen all at once', async () => {
+  it('is found all at once', async () => {
     changeByHand(scene, 'app_web', (spec) => {
       spec.Mode = { Replicated: { Replicas: 1 } };
       container(spec).Env = ['B=2'];
@@ -123,7 +123,7 @@ describe('what is done to a stack by hand', () => {
   });
 
   it.each(['app_more', 'web', 'stranger'])(
-    'a service is seen and removed that takes itself for one: %s',
+    'includes a foreign service with the stack’s label, which is removed: %s',
     async (name) => {
       const { swarm } = scene.simulation;
       const { TaskTemplate, Mode } = scene.service('app_db').Spec;
@@ -134,7 +134,7 @@ describe('what is done to a stack by hand', () => {
     },
   );
 
-  it('tasks that were made anew by force are left as they are, by other changes as well', async () => {
+  it('does not include tasks restarted by force, which other changes leave alone too', async () => {
     changeByHand(scene, 'app_web', ({ TaskTemplate }) => (TaskTemplate.ForceUpdate = 3));
     expect(await putRight()).toEqual([]);
     await run.up(FILE.replace('replicas: 2', 'replicas: 3'));
@@ -142,7 +142,7 @@ describe('what is done to a stack by hand', () => {
     await run.up(FILE);
   });
 
-  describe('to its networks', () => {
+  describe('in its networks', () => {
     const detach = (name: string) => {
       changeByHand(scene, name, ({ TaskTemplate }) => (TaskTemplate.Networks = []));
     };
@@ -152,7 +152,7 @@ describe('what is done to a stack by hand', () => {
       return found;
     };
 
-    it('is seen and put right: one was removed', async () => {
+    it('is found and repaired if one was removed', async () => {
       detach('app_web');
       detach('app_db');
       scene.simulation.swarm.objects.networks.delete(network().Id);
@@ -164,7 +164,7 @@ describe('what is done to a stack by hand', () => {
       expect(network()).toMatchObject({ Attachable: false, Labels: STACK_LABEL });
     });
 
-    it('is seen and put right: one was made anew, and otherwise', async () => {
+    it('is found and repaired if one was created again with other settings', async () => {
       const { Id } = network();
       scene.simulation.swarm.objects.networks.set(Id, { ...network(), Attachable: true });
       expect(await putRight()).toEqual(['observed["network app_front"].attachable']);

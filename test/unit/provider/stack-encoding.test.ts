@@ -15,12 +15,12 @@ const packed = (service: PropertyMap, ...secret: string[][]): Value | undefined 
 };
 
 describe('the state of a stack', () => {
-  it.each(Object.keys(corpus))('has all that its compose file comes to: %s', (file) => {
+  it.each(Object.keys(corpus))('is decoded to the whole model of its compose file: %s', (file) => {
     const properties = { model: modelOf(corpus[file] ?? ''), deployed: { web: { command: ['a', 'b'], user: '5' } } };
     expect(packing.decode(packing.encode(properties, new Set()))).toEqual(properties);
   });
 
-  it.each(Object.keys(corpus))('is read as it is where an earlier version wrote it: %s', (file) => {
+  it.each(Object.keys(corpus))('is read unchanged if an earlier version wrote it: %s', (file) => {
     const properties = { model: modelOf(corpus[file] ?? '') };
     expect(packing.decode(properties)).toEqual(properties);
   });
@@ -34,7 +34,7 @@ describe('the state of a stack', () => {
     });
   });
 
-  it('has apart what is secret and what is not known yet', () => {
+  it('keeps secret and unknown parts as separate values', () => {
     const labels = { a: 'x', b: 'y' };
     expect(packed({ labels }, ['labels', 'a'])).toEqual({ labels });
     expect(packed({ labels }, ['labels'])).toEqual({ labels: JSON.stringify(labels) });
@@ -44,12 +44,12 @@ describe('the state of a stack', () => {
     });
   });
 
-  it('doesn’t take a text for what it looks like', () => {
+  it('keeps a text that looks like JSON as text', () => {
     const service = { user: '[1]', hostname: '{', working_dir: '"' };
     expect(packing.decode(web(packed(service) as PropertyMap))).toMatchObject(web(service));
   });
 
-  it('is read where it has less, or other things', () => {
+  it('is decoded if parts are missing or unknown', () => {
     expect(packing.decode({ name: 'home' })).toEqual({ name: 'home' });
     const unknown: PropertyMap = { model: { services: { web: UNKNOWN } }, deployed: UNKNOWN };
     expect(packing.decode(packing.encode(unknown, new Set()))).toEqual(unknown);

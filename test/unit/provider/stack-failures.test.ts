@@ -63,7 +63,7 @@ function explain(error: string, says?: string, { logins = {}, lastFailed, at = r
   return done.then(({ message }) => ({ message, asked }));
 }
 
-it('asks the registry of an image that a node doesn’t have, and says what helps', async () => {
+it('the error for a missing image has the registry’s answer and the fix', async () => {
   const { message, asked } = await explain('No such image: registry.lan/app:1', 'no basic auth credentials');
   expect(asked).toEqual([['registry.lan/app:1', undefined]]);
   expect(message).toBe(
@@ -73,7 +73,7 @@ it('asks the registry of an image that a node doesn’t have, and says what help
   );
 });
 
-it('asks with the login that the stack has, which no message shows', async () => {
+it('the registry is asked with the stack’s login, which no message shows', async () => {
   const registries = { 'registry.lan': login };
   const { message, asked } = await explain('No such image: registry.lan/app:1', 'unauthorized', { logins: registries });
   const [header = ''] = asked.map(([, authentication]) => authentication);
@@ -82,17 +82,17 @@ it('asks with the login that the stack has, which no message shows', async () =>
   expect(message).not.toContain(login.password);
 });
 
-it('says no more when the registry gives the image by now', async () => {
+it('the error for a missing image adds nothing if the registry has the image by now', async () => {
   const { message } = await explain('No such image: registry.lan/app:1');
   expect(message).toMatch(/fix: fix these errors/);
 });
 
-it('asks no registry about anything else', async () => {
+it('no registry is asked about other failures', async () => {
   const { asked } = await explain('task: non-zero exit (1)');
   expect(asked).toEqual([]);
 });
 
-it('quotes the last words of the task that failed', async () => {
+it('the error of a deployment quotes the last log lines of the failed task', async () => {
   const { message } = await explain('task: non-zero exit (1)', undefined, { lastFailed: 't7' });
   expect(message).toContain('node2: task: non-zero exit (1); last log lines: t7: no such setting | it can not go on\n');
 });
@@ -104,13 +104,13 @@ describe('a service that an environment overrides', () => {
     ['the compose file', { image: 'web:9' }, 'task: non-zero exit (1)', 'home/compose.yaml:2: services.web'],
     ['its key there', { image: 'web:9' }, 'No such image: web:9', `${PLACE}.web.image`],
     ['the compose file', { image: digest }, `No such image: ${digest}`, 'home/compose.yaml:2: services.web'],
-  ])('has its place in %s, with %j, when it fails by %s', async (_, web, error, place) => {
+  ])('is reported at its place in %s, with %j, when it fails by %s', async (_, web, error, place) => {
     const { message } = await explain(error, undefined, { at: overridden(web) });
     expect(message).toContain(`failed: ${place}: home_web 0/1 running; node2: ${error}`);
   });
 });
 
-it('gives the fix that the tasks of a service suggest, instead of the general one', async () => {
+it('the error of a deployment has the fix that the service’s tasks suggest, instead of the general one', async () => {
   const { message } = await explain('replica 1 has ended with status 0', undefined, { fix: 'make it a job' });
   expect(message).toMatch(/: make it a job$/);
 });

@@ -35,12 +35,12 @@ describe('a deployment that is disturbed', () => {
     expect([scene.services.length, scene.simulation.swarm.objects.configs.size]).toEqual([1, 1]);
   });
 
-  it('stands beside another one of the same stack', async () => {
+  it('succeeds beside a concurrent deployment of the same stack', async () => {
     await Promise.all([scene.deploy(WEB), scene.deploy(WEB)]);
     expect(scene.services).toHaveLength(1);
   });
 
-  it('looks again when a service has been changed meanwhile', async () => {
+  it('reads a service again that has been changed meanwhile', async () => {
     await scene.deploy(WEB);
     const { ID, Spec } = scene.service('app_web');
     const { swarm } = scene.simulation;
@@ -66,7 +66,7 @@ describe('a deployment that is disturbed', () => {
         workload.remove(ID);
       },
     ],
-  ])('does not take for its own what runs when somebody else %s meanwhile', async (_what, disturb) => {
+  ])('fails instead of reporting success when somebody else %s meanwhile', async (_what, disturb) => {
     const { workload } = scene.simulation.swarm;
     const happens = (): void => {
       disturb(workload, scene.service('app_web'));
@@ -78,7 +78,7 @@ describe('a deployment that is disturbed', () => {
     );
   });
 
-  it('says so when somebody else goes on changing it', async () => {
+  it('fails with that cause when somebody else keeps changing the stack', async () => {
     await scene.deploy(WEB);
     const refusal = new Refusal(500, 'rpc error: code = Unknown desc = update out of sequence');
     scene.simulation.faults.add({ request: /^POST \/services\/.*\/update$/, times: 9, refusal });
@@ -102,25 +102,25 @@ describe('an update that fails', () => {
   it.each([
     ['nothing else', ''],
     ['the same, and swarm has not seen it fail in time', ', deploy: {update_config: {failure_action: rollback}}'],
-  ])('is taken back where the file says %s', async (_what, more) => {
+  ])('is rolled back if the file says %s', async (_what, more) => {
     expect(await refusalOf(scene.deploy(next(more)))).toContain('rolled back to the previous version: app_web');
     expect(image(scene)).toBe('web:1');
   });
 
-  it('is left as it is where the file says what is to be done', async () => {
+  it('is not rolled back if the file has another failure_action', async () => {
     const text = next(', deploy: {update_config: {failure_action: pause}}');
     expect(await refusalOf(scene.deploy(text))).not.toContain('rolled back');
     expect(image(scene)).toBe('broken:1');
   });
 
-  it('is history when the file goes back to what ran before', async () => {
+  it('is no obstacle when the file goes back to what ran before', async () => {
     await refusalOf(scene.deploy(next()));
     await scene.deploy('services: {web: {image: "web:1"}}');
     expect(scene.service('app_web').UpdateStatus?.State).toBe('rollback_completed');
   });
 });
 
-describe('what a swarm can’t take is refused before anything is changed:', () => {
+describe('before anything is changed, a deployment refuses', () => {
   it.each([
     [
       'a port of another stack',

@@ -12,7 +12,7 @@ jest.mock('node:timers/promises', () =>
 
 const on = (port: number): string => `services: {web: {image: web, ports: ["${port}:80"]}}`;
 
-describe('the port of a stack', () => {
+describe('a port that another stack owns', () => {
   let scene: Scene;
   let [one, other]: StackRun[] = [];
   beforeEach(async () => {
@@ -32,7 +32,7 @@ describe('the port of a stack', () => {
   const ports = (): object =>
     Object.fromEntries(scene.services.map(({ Spec }) => [Spec.Name, Spec.EndpointSpec?.Ports?.[0]?.PublishedPort]));
 
-  it('is waited for while that one moves to another port', async () => {
+  it('is waited for while the owner moves to another port', async () => {
     await Promise.all([other?.up(on(80)), one?.up(on(81))]);
     expect(ports()).toEqual({ one_web: 81, other_web: 80 });
     expect(scene.statuses.join()).toContain(
@@ -40,18 +40,18 @@ describe('the port of a stack', () => {
     );
   });
 
-  it('is waited for before that one begins to move', async () => {
+  it('is waited for before the owner begins to move', async () => {
     await Promise.all([other?.up(on(80)), sleep(1000).then(() => one?.up(on(81)))]);
     expect(ports()).toEqual({ one_web: 81, other_web: 80 });
   });
 
-  it('is waited for while it is not known yet what becomes of that one', async () => {
+  it('is waited for while the owner’s change is still unknown', async () => {
     one?.preview(on(80), { managers: UNKNOWN });
     await Promise.all([other?.up(on(80)), sleep(1000).then(() => one?.up(on(81)))]);
     expect(ports()).toEqual({ one_web: 81, other_web: 80 });
   });
 
-  it('is refused at once where that one has failed to move, and waited for when it does so in the next run', async () => {
+  it('is refused at once if the owner has failed to move, and waited for when it moves in the next run', async () => {
     scene.simulation.swarm.workload.brokenImages.add('broken:1');
     await expect(one?.up('services: {web: {image: broken:1, ports: ["81:80"]}}')).rejects.toThrow('rolled back');
     expect(await refusalOf(other?.up(on(80)) ?? Promise.resolve())).toContain(
@@ -62,26 +62,26 @@ describe('the port of a stack', () => {
     expect(ports()).toEqual({ one_web: 81, other_web: 80 });
   });
 
-  it('is waited for while that one is removed', async () => {
+  it('is waited for while the owner is removed', async () => {
     await Promise.all([one?.down(), other?.up(on(80))]);
     expect(ports()).toEqual({ other_web: 80 });
   });
 
-  it('is refused where that one stays as it is', async () => {
+  it('is refused if the owner stays unchanged', async () => {
     await one?.up(on(80));
     expect(await refusalOf(other?.up(on(80)) ?? Promise.resolve())).toContain(
       '80/tcp is already published by the service one_web',
     );
   });
 
-  it('is refused at once where that one depends on the other, by way of a third', async () => {
+  it('is refused at once if the owner depends on the waiting stack through a third one', async () => {
     beginRun({ one: ['third'], third: ['other'] });
     expect(await refusalOf(other?.up(on(80)) ?? Promise.resolve())).toContain(
       '80/tcp is already published by the service one_web',
     );
   });
 
-  it('is refused as soon as a stack has failed that that one depends on, as Pulumi passes over it then', async () => {
+  it('is refused as soon as a dependency of the owner has failed, as Pulumi skips the owner then', async () => {
     beginRun({ one: ['third'] });
     scene.simulation.swarm.workload.brokenImages.add('broken:1');
     const third = new StackRun(scene, 'third').up('services: {web: {image: broken:1}}');
@@ -90,14 +90,14 @@ describe('the port of a stack', () => {
     expect(await refused).toContain('80/tcp is already published by the service one_web');
   });
 
-  it('is refused in a preview as well where that one depends on the other', () => {
+  it('is refused in a preview too if the owner depends on the waiting stack', () => {
     const claim = { name: 'port 80/tcp', stack: 'other', stacks: {} };
     const outputs = { name: 'port 80/tcp', stack: 'one' };
     const preview = (): unknown => beginRun({ one: ['other'] }).preview(claim, { id: '', inputs: claim, outputs });
     expect(preview).toThrow(/one still uses it, but depends on other.*\n.*remove it from one in a separate run first/);
   });
 
-  it('is refused where each waits for the other', async () => {
+  it('is refused if each stack waits for the other', async () => {
     await other?.up(on(81));
     const refusals = await Promise.all(
       [one?.up(on(81)), other?.up(on(80))].map((run) => refusalOf(run ?? Promise.resolve())),

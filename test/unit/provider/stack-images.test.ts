@@ -13,7 +13,7 @@ const file = (replicas: number, more = ''): string => `
     db: {image: "db:1"}
     ${more}`;
 
-describe('a tag that stands for another image by now', () => {
+describe('a tag that points to a newer image', () => {
   let scene: Scene;
   let run: StackRun;
   beforeEach(async () => {
@@ -32,7 +32,7 @@ describe('a tag that stands for another image by now', () => {
     );
   const tasks = (): string[] => scene.simulation.swarm.workload.list().map(({ ID }) => ID);
 
-  it('changes nothing of a service that has it already', async () => {
+  it('doesn’t change a service that already runs the tag', async () => {
     const before = tasks();
     push('new');
     await run.up(file(2));
@@ -41,13 +41,13 @@ describe('a tag that stands for another image by now', () => {
     expect(tasks()).toHaveLength(before.length + 1);
   });
 
-  it('is what a new service runs, beside those that have had it', async () => {
+  it('gives the newer image to a new service, while existing ones keep theirs', async () => {
     push('new');
     await run.up(file(1, 'more: {image: "web:1"}'));
     expect(images()).toEqual({ app_web: 'old', app_db: 'old', app_more: 'new' });
   });
 
-  it('is taken by all where that is asked for, once, as the preview says', async () => {
+  it('is pulled by all services on request, once, as the preview says', async () => {
     push('new');
     expect(await run.up(file(1), { pull: '2026-11-21' })).toEqual(['pull']);
     expect(run.lines).toEqual(['images: looking up all tags again (tasks are replaced if a tag has a newer image)']);
@@ -57,7 +57,7 @@ describe('a tag that stands for another image by now', () => {
     expect(await run.up(file(1))).toEqual([]);
   });
 
-  it('is looked up again after a deployment that has failed: it may be what mends it', async () => {
+  it('is looked up again after a failed deployment, as the new image may be the fix', async () => {
     scene.simulation.swarm.workload.brokenImages.add('web:2@sha256:broken');
     scene.simulation.digests.set('web:2', 'sha256:broken');
     const next = file(1).replace('web:1', 'web:2');
@@ -67,14 +67,14 @@ describe('a tag that stands for another image by now', () => {
     expect(images()).toMatchObject({ app_web: 'mended' });
   });
 
-  it('leaves a service alone that is taken over as somebody has made it', async () => {
+  it('doesn’t change a service that is adopted from a manual deployment', async () => {
     const before = tasks();
     push('new');
     await new StackRun(scene).up(file(1));
     expect(tasks()).toEqual(before);
   });
 
-  it('is not what a change by hand is put right with', async () => {
+  it('is not used to repair drift, which gets the deployed image back', async () => {
     changeByHand(scene, 'app_db', ({ TaskTemplate }) => {
       if (TaskTemplate.ContainerSpec) TaskTemplate.ContainerSpec.Image = 'db:2';
     });

@@ -26,7 +26,7 @@ describe('jobs', () => {
   it.each([
     ['replicated-job, replicas: 2', 2],
     ['global-job', 5],
-  ])('have ended when what depends on them is started: %s', async (mode, times) => {
+  ])('have completed before their dependents are started: %s', async (mode, times) => {
     const before: object[] = [];
     scene.simulation.faults.add({
       request: 'POST /services/create',
@@ -37,7 +37,7 @@ describe('jobs', () => {
     expect(before).toEqual([{}, { 'migrate:1': times }]);
   });
 
-  it('are what a service is by default if another waits until it has completed', async () => {
+  it('are the default mode of a service whose completion another waits for', async () => {
     const web = '{image: "web:1", depends_on: {job: {condition: service_completed_successfully}}}';
     const text = `services: {job: {image: "migrate:1", restart: "no"}, web: ${web}}`;
     await scene.deploy(text);

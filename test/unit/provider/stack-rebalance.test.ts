@@ -13,7 +13,7 @@ const FILE = `
     db: {image: "db:1"}
     agent: {image: "agent:1", deploy: {mode: global}}`;
 
-describe('a stack that is spread anew', () => {
+describe('a stack that is rebalanced', () => {
   let scene: Scene;
   let run: StackRun;
   beforeEach(async () => {
@@ -29,7 +29,7 @@ describe('a stack that is spread anew', () => {
   const forced = (): number[] =>
     ['app_web', 'app_db', 'app_agent'].map((name) => scene.service(name).Spec.TaskTemplate.ForceUpdate ?? 0);
 
-  it('has its tasks made anew, once, and not those that run on every node', async () => {
+  it('has its tasks restarted once, except those of global services', async () => {
     await run.up(FILE, { rebalance: { n4: 'id-4' } });
     expect(forced()).toEqual([0, 0, 0]);
     expect(await run.up(FILE, { rebalance: { n4: 'id-4', n5: 'id-5' } })).toEqual(['rebalance.n5']);
@@ -40,7 +40,7 @@ describe('a stack that is spread anew', () => {
     expect(tasks()).toEqual(after);
   });
 
-  it('is told in the preview, service by service', async () => {
+  it('is announced in the preview, service by service', async () => {
     await run.up(FILE);
     run.preview(FILE, { rebalance: { asked: '2026-11-21' } });
     expect(run.lines).toEqual([
@@ -49,7 +49,7 @@ describe('a stack that is spread anew', () => {
     ]);
   });
 
-  it('stays as it is when a node goes, and is spread when that one is back', async () => {
+  it('is unchanged when a node leaves, and is rebalanced when that node is back', async () => {
     const [both, one] = [{ n4: 'id-4', n5: 'id-5' }, { n4: 'id-4' }];
     await run.up(FILE, { rebalance: both });
     const before = tasks();
@@ -61,7 +61,7 @@ describe('a stack that is spread anew', () => {
     expect(forced()).toEqual([2, 2, 0]);
   });
 
-  it('goes on from what was restarted by hand, and other changes leave it at that', async () => {
+  it('counts on from a forced restart by hand, and other changes don’t restart it again', async () => {
     await run.up(FILE);
     changeByHand(scene, 'app_web', ({ TaskTemplate }) => (TaskTemplate.ForceUpdate = 3));
     await run.up(FILE, { rebalance: { asked: 'once' } });
@@ -70,7 +70,7 @@ describe('a stack that is spread anew', () => {
     expect(forced()).toEqual([4, 1, 0]);
   });
 
-  it('changes and is spread in one go', async () => {
+  it('is changed and rebalanced in one update', async () => {
     await run.up(FILE);
     const { workload } = scene.simulation.swarm;
     const seen = workload.list().length;
@@ -78,7 +78,7 @@ describe('a stack that is spread anew', () => {
     expect(workload.list().length - seen).toBe(4 + 1);
   });
 
-  it('is spread by the next run where this one failed', async () => {
+  it('is rebalanced by the next run if this one failed', async () => {
     await run.up(FILE);
     const rebalance = { asked: 'once' };
     scene.simulation.swarm.workload.brokenImages.add('db:2');
@@ -102,7 +102,7 @@ describe('a stack that is spread anew', () => {
     expect(forced()).toEqual([0, 0, 0]);
   });
 
-  it('is spread once though the manager dies in the middle of it', async () => {
+  it('is rebalanced once though the manager dies in the middle of it', async () => {
     await run.up(FILE);
     scene.simulation.faults.add({
       request: /^POST \/services\/.*\/update$/,

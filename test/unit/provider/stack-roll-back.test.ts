@@ -10,7 +10,7 @@ jest.mock('node:timers/promises', () =>
 const WEB = 'services: {web: {image: "web:1", ports: ["80:80"]}}';
 const image = (scene: Scene, service: string): unknown => scene.service(service).Spec.TaskTemplate.ContainerSpec?.Image;
 
-describe('a stack that runs', () => {
+describe('a running stack', () => {
   let scene: Scene;
   beforeEach(async () => {
     scene = await Scene.start();
@@ -24,7 +24,7 @@ describe('a stack that runs', () => {
       .filter(({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running')
       .map(({ Spec }) => Spec.ContainerSpec?.Image);
 
-  it('gets back what an update has stopped whose tasks find no node', async () => {
+  it('is rolled back if an update has stopped tasks and the new ones find no node', async () => {
     const text = 'services: {web: {image: "web:2", deploy: {resources: {reservations: {memory: 64G}}}}}';
     const refusal = await refusalOf(scene.deploy(text, { limitSeconds: 10 }));
     expect(refusal).toContain('app_web 0/1 running, 1 pending (no suitable node (insufficient resources on 5 nodes))');
@@ -33,13 +33,13 @@ describe('a stack that runs', () => {
     expect(running()).toEqual(['web:1']);
   });
 
-  it('is given another try where its tasks came to their node before their network', async () => {
+  it('is retried if its tasks started on a node before their network', async () => {
     scene.simulation.swarm.workload.earlyTasks.set('web:2', 3);
     await scene.deploy(WEB.replace('web:1', 'web:2'));
     expect(running()).toEqual(['web:2']);
   });
 
-  it('is rolled back where the network has no address left for them', async () => {
+  it('is rolled back if the network has no address left for its tasks', async () => {
     scene.simulation.swarm.workload.earlyTasks.set('web:2', 100);
     const refusal = await refusalOf(scene.deploy(WEB.replace('web:1', 'web:2')));
     expect(refusal).toMatch(/ip addresses may be exhausted; rolled back to the previous version: app_web/);
@@ -68,13 +68,13 @@ describe('a stack that runs', () => {
     };
     const text = 'services: {www: {image: "broken:1", ports: ["80:80"]}}';
 
-    it('runs again once swarm has given its port free', async () => {
+    it('runs again once swarm has released its port', async () => {
       refuseNext(3, "port '80' is already in use by service 'app_www' (x) as an ingress port");
       expect(await refusalOf(scene.deploy(text))).toContain('rolled back to the previous version: app_web');
       expect(running()).toEqual(['web:1']);
     });
 
-    it('is not told instead of the cause when swarm doesn’t take it back', async () => {
+    it('reports the original cause and the failed rollback when swarm refuses the rollback', async () => {
       refuseNext(1, 'no such network');
       const refusal = await refusalOf(scene.deploy(text));
       expect(refusal).toMatch(/app_www.*; the rollback failed too: .*no such network/);
@@ -89,7 +89,7 @@ describe('a stack that runs', () => {
     expect(running()).toEqual(['web:1']);
   });
 
-  it('gets a service back whose successor swarm doesn’t take', async () => {
+  it('gets a service back whose successor swarm refuses', async () => {
     const refusal = new Refusal(
       400,
       'rpc error: code = InvalidArgument desc = name must be valid as a DNS name component',
@@ -100,14 +100,14 @@ describe('a stack that runs', () => {
     expect(running()).toEqual(['web:1']);
   });
 
-  it('is left without it where the file says that a failed update stays', async () => {
+  it('is not rolled back if its failure_action is pause', async () => {
     const stays = 'deploy: {mode: global, update_config: {failure_action: pause}}';
     expect(await refusalOf(scene.deploy(`services: {web: {image: "broken:1", ${stays}}}`))).not.toContain('rolled');
     expect(image(scene, 'app_web')).toBe('broken:1');
   });
 });
 
-it('does not lose a service whose port swarm has chosen to another such one', async () => {
+it('a service with a port that swarm has chosen is not removed early for a successor with such a port', async () => {
   const scene = await Scene.start();
   scene.simulation.swarm.workload.brokenImages.add('broken:1');
   await scene.deploy('services: {web: {image: web, ports: ["80"]}}');
@@ -116,7 +116,7 @@ it('does not lose a service whose port swarm has chosen to another such one', as
   expect(scene.service('app_web').ID).toBe(ID);
 });
 
-it('does not take a new service for one that runs when it crashes soon after its start', async () => {
+it('a new service that crashes soon after its start fails the deployment', async () => {
   const scene = await Scene.start();
   scene.simulation.swarm.workload.crashes.set('web:1', 2000);
   expect(await refusalOf(scene.deploy(WEB))).toMatch(/replica 1 failed 3 times; n\d: task: non-zero exit \(1\)/);

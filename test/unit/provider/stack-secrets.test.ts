@@ -116,7 +116,7 @@ describe('a secret variable of a stack', () => {
     );
   });
 
-  it('shows in nothing that is said of a change', () => {
+  it('shows in no description of a change', () => {
     fc.assert(
       fc.property(file, file, word, word, (before, after, old, next) => {
         const [was, is] = [check(before, old), check(after, next)];
@@ -134,7 +134,7 @@ describe('a secret variable of a stack', () => {
     );
   });
 
-  it('hides all that was observed where the last deployment has failed: it may be of other inputs', () => {
+  it('makes all observed values secret after a failed deployment, as they may come from other inputs', () => {
     const outputs = { deployed: {}, observed: {} };
     expect([...resource.secretOutputs(new Set(), outputs)]).toEqual(['nameKey', 'deployed', 'observed']);
     const ended = { deployed: { web: {} }, observed: {} };

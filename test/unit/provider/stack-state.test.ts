@@ -12,7 +12,7 @@ beforeEach(async () => {
   scene = await Scene.start();
 });
 
-it('a stack that has moved in the program goes on when its old resource is removed', async () => {
+it('a stack that has moved in the program keeps running when its old resource is deleted', async () => {
   const before = new StackRun(scene);
   await before.up(WEB);
   scene.beginRun();
@@ -24,7 +24,7 @@ it('a stack that has moved in the program goes on when its old resource is remov
   expect(scene.services).toEqual([]);
 });
 
-it('a deployment that has failed is done again, also after a refresh', async () => {
+it('a failed deployment is repeated by the next run, also after a refresh', async () => {
   const run = new StackRun(scene);
   await run.up(WEB);
   const { brokenImages } = scene.simulation.swarm.workload;

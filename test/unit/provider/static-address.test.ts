@@ -16,7 +16,7 @@ const inputs: StaticAddressInputs = {
 const existing = { id: 'node1', inputs, outputs: { name: 'node1', address: '10.0.0.5' } };
 
 describe('a fixed address', () => {
-  it('is known in a preview, with everything that is reached at it', () => {
+  it('is known in a preview, with all outputs that depend on it', () => {
     expect(addresses.preview(inputs)).toEqual({ name: 'node1', address: '10.0.0.5' });
   });
 
@@ -36,18 +36,18 @@ describe('a fixed address', () => {
     expect(changesOf({ connection: { ...connection, hostKey: 'ssh-ed25519 BBBB' } })).toEqual(['connection.hostKey']);
   });
 
-  it('does not depend on where the machine was found once, nor on how one logs in', () => {
+  it('is not changed by another former address, nor by another login', () => {
     const elsewhere = { ...inputs, foundAt: undefined, connection: { ...connection, user: 'odroid', port: 2222 } };
     expect(addresses.diff(existing, elsewhere).changes).toEqual({});
   });
 
-  it('stays with the machine when the environment no longer cares for it', async () => {
+  it('stays on the machine when its resource is deleted', async () => {
     await expect(addresses.delete()).resolves.toBeUndefined();
     expect(await addresses.read(existing)).toEqual(existing);
   });
 });
 
-describe('another address', () => {
+describe('a change of the fixed address', () => {
   let root: MachineRoot;
   beforeEach(() => {
     root = new MachineRoot();
@@ -75,7 +75,7 @@ describe('another address', () => {
     await new StaticAddressResource(access).create({ ...inputs, interface: 'lo' }, contextOf('dev'));
   };
 
-  it('is refused to a living manager before anything is changed', async () => {
+  it('is refused for a running manager before anything is changed', async () => {
     await expect(give('10.0.0.77')).rejects.toThrow(
       /^node1: changing its advertise address failed: it is a running manager at 10\.0\.0\.77, .*\n {2}fix: replace the node/,
     );

@@ -28,13 +28,13 @@ function engineThatTries({ certificate = '', getsInAfter = Infinity } = {}): {
   return { machine, left: () => hasLeft };
 }
 
-describe('an engine whose join was cut short', () => {
+describe('an engine whose join was interrupted', () => {
   beforeEach(() => {
     let now = 0;
     jest.spyOn(Date, 'now').mockImplementation(() => (now += 1000));
   });
 
-  it('is given the time to get in by itself', async () => {
+  it('gets time to complete the join by itself', async () => {
     const { machine, left } = engineThatTries({ getsInAfter: 5 });
     expect(await waitForMembership(machine, 40, operation('swarm:index:Node'))).toMatchObject({
       LocalNodeState: 'active',
@@ -42,7 +42,7 @@ describe('an engine whose join was cut short', () => {
     expect(left()).toBe(false);
   });
 
-  it('gives up what never came to be', async () => {
+  it('is made to leave if the join never completes', async () => {
     const { machine, left } = engineThatTries();
     expect(await waitForMembership(machine, 40, operation('swarm:index:Node'))).toMatchObject({
       LocalNodeState: 'inactive',
@@ -50,7 +50,7 @@ describe('an engine whose join was cut short', () => {
     expect(left()).toBe(true);
   });
 
-  it('is not told to leave where a single question has failed, and it is in no swarm', async () => {
+  it('is not made to leave after a single failed request, if it is in no swarm', async () => {
     const Swarm = { LocalNodeState: 'inactive' };
     const info = jest.fn().mockResolvedValue({ Swarm });
     info.mockRejectedValueOnce(new StepError({ machine: 'node5', step: 'reading its state', cause: 'no answer' }));
@@ -59,7 +59,7 @@ describe('an engine whose join was cut short', () => {
     expect(await waitForMembership(machine, 40, operation('swarm:index:Node'))).toEqual(Swarm);
   });
 
-  it('is left alone where it has been in a swarm before', async () => {
+  it('is left alone if it has been in a swarm before', async () => {
     const { machine, left } = engineThatTries({
       certificate: certificateOf('3tuk03w6qhu7hoxpicz9z2bc5', 'n5sihbkpuz953dbduw9qkemfg'),
     });
@@ -72,7 +72,7 @@ describe('an engine whose join was cut short', () => {
   });
 });
 
-describe('the entries that a join leaves behind where it failed here, but the engine went on by itself', () => {
+describe('the stale entries of a join that failed here while the engine went on', () => {
   const entry = (ID: string, State: string, secondsAgo: number, Hostname?: string): object => ({
     ...{ ID, Status: { State }, Description: { Hostname } },
     CreatedAt: new Date(Date.now() - secondsAgo * 1000).toISOString(),

@@ -67,14 +67,14 @@ describe('property values', () => {
     );
   });
 
-  it('tell the texts of secrets, and of what is worked out only those that are secret as a whole', () => {
+  it('yield the texts of secrets for masking, and of derived properties only those that are secret as a whole', () => {
     const value = { login: { user: 'ann', word: 'hunter2' }, port: 80, model: { name: 'a', list: ['b'] }, plain: 'c' };
     const secretPaths = new Set(['login', 'port', 'model.name', 'model.list']);
     expect(secretTexts({ value, secretPaths })).toEqual(['ann', 'hunter2', 'a', 'b']);
     expect(secretTexts({ value, secretPaths }, ['model'])).toEqual(['ann', 'hunter2', 'a']);
   });
 
-  it('do not count as secret where a connection goes, and as whom, when the whole of it is secret', () => {
+  it('don’t mask the host and user of a connection that is secret as a whole', () => {
     const proxy = { host: 'gate.lan', user: 'root' };
     const connection = { host: 'node1.lan', user: 'root', password: 'hunter2', proxy };
     expect(secretTexts({ value: { connection }, secretPaths: new Set(['connection']) })).toEqual(['hunter2']);

@@ -13,7 +13,7 @@ describe('a version pin', () => {
     ['5:27.3.1-1~debian.12~bookworm', '27.3.1', true],
     ['5:27.3.1-1~debian.12~bookworm', '5:27.3.1', true],
     ['5:27.3.1-1~debian.12~bookworm', '4:27.3.1', false],
-  ])('%s fits %s: %s', (installed, pin, fits) => {
+  ])('%s matches %s: %s', (installed, pin, fits) => {
     expect(matchesPin(installed, pin)).toBe(fits);
   });
 });

@@ -32,7 +32,7 @@ describe('a pulumi on PATH', () => {
     expect(added()).toMatch(/release-.*\/bin$/);
   });
 
-  it('is asked for its version once, and again when it has become another', () => {
+  it('is asked for its version once, and again when the file has changed', () => {
     const asked = join(clone.base, 'asked');
     const install = (version: string): void => {
       clone.program('pulumi', `echo >>'${asked}'; echo ${version}`);

@@ -34,7 +34,7 @@ describe('connecting to a machine', () => {
     expect(await connect()).toBe('hello\n');
   });
 
-  it('takes the pinned key as ssh-keyscan prints it, and trusts no one less for a comment', async () => {
+  it('accepts the pinned key as ssh-keyscan prints it, also with a comment', async () => {
     const hostKey = `127.0.0.1 ${server.hostKeys[0]?.public ?? ''} root@node2\n`;
     expect(await connect({ hostKey })).toBe('hello\n');
   });
@@ -76,12 +76,12 @@ describe('connecting to a machine', () => {
     expect(await connect({ hostKey: hostKeys[pinned]?.public })).toBe('hello\n');
   });
 
-  it('tells the fingerprint of a machine that has no key of the pinned type', async () => {
+  it('reports the fingerprint of a machine that has no key of the pinned type', async () => {
     const attempt = connect({ hostKey: generateKey('ecdsa').public });
     await expect(attempt).rejects.toThrow(fingerprintOf(server.hostKeys[0]?.public ?? ''));
   });
 
-  it('refuses a pinned key that is none', async () => {
+  it('refuses an invalid pinned key', async () => {
     const attempt = connect({ hostKey: 'ssh-ed25519 nonsense' });
     await expect(attempt).rejects.toThrow('node2: connecting over SSH failed: hostKey is not a public key');
   });
@@ -106,13 +106,13 @@ describe('connecting to a machine', () => {
     await expect(attempt).rejects.toThrow('(tried: keys of the SSH agent; no SSH agent answers at /nowhere/agent)');
   });
 
-  it('says when the private key is no key, and quotes nothing of it', async () => {
+  it('says when the private key is invalid, and quotes nothing of it', async () => {
     const attempt = connect({ privateKey: '-----BEGIN secret-----' });
     await expect(attempt).rejects.toMatchObject({ kind: 'credentials' });
     await expect(attempt).rejects.not.toThrow('secret');
   });
 
-  it('counts its tries while the port refuses, and tells each', async () => {
+  it('reports each attempt while the port refuses', async () => {
     const { connection } = server;
     await server.stop();
     const lines: string[] = [];
@@ -154,7 +154,7 @@ describe('connecting to a machine', () => {
     );
   });
 
-  describe('to something else than an SSH server', () => {
+  describe('that is no SSH server', () => {
     let listener: Server;
     let connection: Partial<Connection>;
 

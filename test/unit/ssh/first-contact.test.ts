@@ -5,7 +5,7 @@ import { formatHostKey, parseHostKey } from '../../../core/ssh/host-key';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { generateKey, SshServer } from './server';
 
-describe('the host key of a machine that nobody has told', () => {
+describe('reading the host key at the first contact', () => {
   let server: SshServer;
   let pool: ConnectionPool;
   const place = (): Connection => ({ host: '127.0.0.1', port: server.connection.port, dialErrorLimit: 2 });
@@ -19,27 +19,27 @@ describe('the host key of a machine that nobody has told', () => {
     await server.stop();
   });
 
-  it('is what the machine shows, to whom nobody logs in', async () => {
+  it('returns the key that the machine shows, without a login', async () => {
     server = await new SshServer().start();
     const key = formatHostKey(await pool.hostKeyOf('node1', place()));
     expect(key).toBe(plain(server.hostKeys[0]?.public ?? ''));
     expect(server.logins).toBe(0);
   });
 
-  it('is, of several, the one that the command plugin will be shown', async () => {
+  it('returns, of several, the one that the command plugin will be shown', async () => {
     const [ed25519, ecdsa] = [generateKey('ed25519'), generateKey('ecdsa')];
     server = await new SshServer({ hostKeys: [ed25519, ecdsa] }).start();
     expect(formatHostKey(await pool.hostKeyOf('node1', place()))).toBe(plain(ecdsa.public));
   });
 
-  it('is the one asked for, where the machine has it', async () => {
+  it('returns the requested type if the machine has it', async () => {
     const [ed25519, ecdsa] = [generateKey('ed25519'), generateKey('ecdsa')];
     server = await new SshServer({ hostKeys: [ed25519, ecdsa] }).start();
     const known = parseHostKey(ed25519.public);
     expect(formatHostKey(await pool.hostKeyOf('node1', place(), {}, known))).toBe(plain(ed25519.public));
   });
 
-  it('is looked at through a jump host', async () => {
+  it('works through a jump host', async () => {
     const jumpHost = await new SshServer().start();
     server = await new SshServer().start();
     const key = await pool.hostKeyOf('node1', { ...place(), proxy: jumpHost.connection });
@@ -56,7 +56,7 @@ describe('the host key of a machine that nobody has told', () => {
     expect(server.openConnections).toBe(0);
   });
 
-  it('cannot be had from a machine that does not answer, which is said as ever', async () => {
+  it('fails with the usual error for a machine that does not answer', async () => {
     server = await new SshServer().start();
     const silent = place();
     await server.stop();
@@ -65,7 +65,7 @@ describe('the host key of a machine that nobody has told', () => {
     );
   });
 
-  it('cannot be had from what is no SSH server', async () => {
+  it('fails for a port that is no SSH server', async () => {
     server = await new SshServer().start();
     const listener = createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(0, '127.0.0.1');
     await once(listener, 'listening');

@@ -18,8 +18,8 @@ class Wire extends Duplex {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-describe('a stream that gathers', () => {
-  it('sends the pieces of a packet together, and packets of different turns apart', async () => {
+describe('a stream that batches writes', () => {
+  it('sends the writes of one turn of the event loop together, and those of different turns apart', async () => {
     const wire = new Wire();
     const stream = withBatchedWrites(wire);
     for (const piece of ['length ', 'payload ', 'tag']) stream.write(piece);
@@ -30,7 +30,7 @@ describe('a stream that gathers', () => {
     expect(wire.calls).toEqual(['length payload tag', 'next']);
   });
 
-  it('loses nothing when it ends at once, and tells when a piece has gone', async () => {
+  it('loses nothing when it ends at once, and reports when a write is done', async () => {
     const wire = new Wire();
     const stream = withBatchedWrites(wire);
     const gone = new Promise<void>((resolve) => {
@@ -43,7 +43,7 @@ describe('a stream that gathers', () => {
     expect(wire.calls.join('')).toBe('last words');
   });
 
-  it('says when it is full', () => {
+  it('signals backpressure when it is full', () => {
     const stream = withBatchedWrites(new Wire({ highWaterMark: 4 }));
     expect(stream.write('12')).toBe(true);
     expect(stream.write('34')).toBe(false);

@@ -39,7 +39,7 @@ describe('a host key in known_hosts', () => {
     expect(findHostKeys(file, '10.0.0.1', 22)).toEqual(['ecdsa-sha2-nistp256 P', 'ssh-ed25519 E', 'ssh-rsa R']);
   });
 
-  it('is found for each of many machines, without a look at all lines for each', () => {
+  it('is found for each of many machines without scanning all lines for each', () => {
     const addresses = Array.from({ length: 20_000 }, (_, index) => `10.1.${index >> 8}.${index & 255}`);
     const file = new KnownHosts(addresses.map((address) => `${address} ssh-ed25519 ${address}\n`).join(''));
     const before = process.cpuUsage().user;

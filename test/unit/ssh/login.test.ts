@@ -18,7 +18,7 @@ const withoutSameLogin = <T extends Login>(one: T, other: Login): T =>
   isSameLogin(one, other) ? withoutLogin(one) : one;
 
 describe('a login that connections share', () => {
-  it('comes back as it was, whatever was left out', () => {
+  it('is restored as it was, whatever was left out', () => {
     fc.assert(
       fc.property(pair, ({ one, other }) => {
         fc.pre(Object.keys(one).some((key) => !['host', 'port'].includes(key)));
@@ -35,7 +35,7 @@ describe('a login that connections share', () => {
     expect(withoutSameLogin(more, own)).toEqual(more);
   });
 
-  it('is no login where neither has one', () => {
+  it('changes nothing in a connection if neither has a login', () => {
     expect(withoutSameLogin({ port: 22, password: undefined }, {})).toEqual({ port: 22, password: undefined });
   });
 });

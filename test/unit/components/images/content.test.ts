@@ -29,24 +29,24 @@ const sent = (dockerfile = 'Dockerfile'): string[] =>
 const tag = (): string =>
   contentTag({ ...readContext(folder, 'Dockerfile'), args: {}, platforms: ['linux/amd64', 'linux/arm64'] });
 
-describe('what an engine is sent for a build', () => {
-  it('is every file of the context', () => {
+describe('the build context that is sent to an engine', () => {
+  it('has every file of the folder', () => {
     expect(sent()).toEqual(['Dockerfile', 'www/cgi-bin/lbtest', 'www/index.html']);
   });
 
-  it('is not what .dockerignore names, unless that takes it back', () => {
+  it('lacks what .dockerignore names, unless a rule includes it again', () => {
     write('.dockerignore', '# all but one\nwww\n!www/index.html\n');
     expect(sent()).toEqual(['.dockerignore', 'Dockerfile', 'www/index.html']);
     write('.dockerignore', '**/lbtest\n.dockerignore\nWWW\n');
     expect(sent()).toEqual(['Dockerfile', 'www/index.html']);
   });
 
-  it('is what a rule with blanks around it takes back', () => {
+  it('follows an exception in .dockerignore that has blanks around it', () => {
     write('.dockerignore', 'www\n !www/index.html \r\n');
     expect(sent()).toEqual(['.dockerignore', 'Dockerfile', 'www/index.html']);
   });
 
-  it('goes by the ignore file of the Dockerfile, if that has its own', () => {
+  it('follows the Dockerfile’s own ignore file, if it has one', () => {
     write('.dockerignore', 'Dockerfile*\n');
     write('Dockerfile.small', 'FROM scratch\n');
     write('Dockerfile.small.dockerignore', '.dockerignore\nDockerfile*\nwww\n');
@@ -65,7 +65,7 @@ describe('what an engine is sent for a build', () => {
 });
 
 describe('the tag of an image', () => {
-  it('is the same as long as nothing changes that goes into it', () => {
+  it('stays the same while none of its inputs changes', () => {
     const before = tag();
     expect(before).toMatch(/^[0-9a-f]{16}$/);
     fs.utimesSync(path.join(folder, 'www/index.html'), 0, 0);
@@ -116,7 +116,7 @@ describe('the tag of an image', () => {
     expect(tag()).not.toBe(before);
   });
 
-  it('does not change with what stays out of the build', () => {
+  it('does not change with files that are ignored', () => {
     write('.dockerignore', 'notes\n');
     const before = tag();
     write('notes/today', 'nothing');
@@ -151,7 +151,7 @@ describe('the tag of an image', () => {
     );
   });
 
-  it('is another for another content', () => {
+  it('differs for different contents', () => {
     const sorted = ({ files, args, platforms, dockerfile }: ImageContent): unknown => [
       [...files].sort((one, other) => (one.path < other.path ? -1 : 1)),
       Object.entries(args).sort(),

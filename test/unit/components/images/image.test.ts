@@ -78,7 +78,7 @@ describe('an image', () => {
     expect(await valueOf(recording.result.reference)).toBe(`${REPOSITORY}:${tag}@${digest('a')}`);
   });
 
-  it('is built once Docker is as it should be on the machine, and what it depends on runs', async () => {
+  it('is built after Docker is set up on the machine, and after its dependencies run', async () => {
     const recording = await record(image, { outputs: pushed });
     expect(recording.get('index/image:Image httpd').dependsOn).toEqual(
       expect.arrayContaining(['Engine node1', 'Stack registry']),
@@ -98,7 +98,7 @@ describe('an image', () => {
     });
   });
 
-  it('tells the builder what else it is told, and is another image by that', async () => {
+  it('passes target, network and extra hosts to the builder, and gets another tag for them', async () => {
     const told = { target: 'final', network: 'host', extraHosts: ['db:10.0.0.9'] };
     const recording = await record(() => image(() => told), { outputs: pushed });
     expect(recording.get('index/image:Image httpd').inputs.build).toMatchObject({
@@ -108,7 +108,7 @@ describe('an image', () => {
     expect(tagOf(recording, 'index/image:Image httpd')).not.toBe(tagOf(plain, 'index/image:Image httpd'));
   });
 
-  it('is tagged as it is to be, besides, once its content is pushed', async () => {
+  it('also gets the requested tag, once its content is pushed', async () => {
     const recording = await record(() => image(() => ({ tag: '1.2' })), { outputs: pushed });
     const part = `${REPOSITORY}:${tagOf(recording, 'index/image:Image httpd-arm64')}-arm64`;
     expect(recording.get('index/image:Image httpd-arm64').inputs.imageName).toBe(part);
@@ -118,7 +118,7 @@ describe('an image', () => {
     expect(await valueOf(recording.result.reference)).toBe(`${REPOSITORY}:1.2@${digest('c')}`);
   });
 
-  it('is pushed with the registry’s login, whose password nobody sees', async () => {
+  it('is pushed with the registry’s login, whose password is secret', async () => {
     const login = () => ({ login: { username: 'me', password: pulumi.secret('hunter2') } });
     const recording = await record(() => image(login), { outputs: pushed });
     expect(recording.get('index/image:Image httpd').inputs.registry).toEqual({
@@ -136,7 +136,7 @@ describe('an image', () => {
     expect(fs.existsSync(path.join(folder, 'ssh'))).toBe(false);
   });
 
-  it('names its folder when that is not there', async () => {
+  it('fails with the name of its folder if that is missing', async () => {
     await record(() => {
       expect(() => image(() => ({ context: '/nowhere' }))).toThrow(/^image httpd: context \/nowhere: .*no such file/);
     });
@@ -167,7 +167,7 @@ describe('an image for two platforms', () => {
     expect(tagOf(one, 'index/image:Image httpd')).not.toBe(tagOf(two, 'index/image:Image httpd-arm64'));
   });
 
-  it('keeps the registry’s password out of sight of the command, too', async () => {
+  it('keeps the registry’s password secret in that command, too', async () => {
     const login = { login: { username: 'me', password: pulumi.secret('hunter2') } };
     const recording = await record(() => image((builders) => ({ ...both(builders), ...login })), { outputs: pushed });
     const { stdin, create } = recording.get('remote:Command httpd').inputs;
@@ -184,7 +184,7 @@ describe('an image for two platforms', () => {
 });
 
 describe('a builder', () => {
-  it('is reached by ssh, with the host key that is pinned, and without being asked in a preview', async () => {
+  it('is reached by ssh with the pinned host key, and is not contacted in a preview', async () => {
     const recording = await record(() => builder('node1', '10.0.0.1', { user: 'odroid', port: 2222 }));
     const { host, sshOpts, disableDockerDaemonCheck } = recording.get('providers:docker node1').inputs;
     expect(host).toBe('ssh://odroid@10.0.0.1:2222');
@@ -203,7 +203,7 @@ describe('a builder', () => {
     expect(JSON.stringify(up.get('providers:docker node1').inputs)).toContain('jump.lan');
   });
 
-  it('asks first whether a login that has sudo may use Docker without, and no other login', async () => {
+  it('first checks whether a login with sudo may use Docker without it, and checks no other login', async () => {
     const make = () => builder('node1', '10.0.0.1', { user: 'deploy', sudo: true, sudoPassword: 'hunter2' });
     const recording = await record(make);
     const { inputs, dependsOn } = recording.get('remote:Command node1-login');
@@ -223,7 +223,7 @@ describe('a builder', () => {
   it.each([
     [1, "permission denied while trying to connect to Docker's socket", 'usermod --append --groups docker root'],
     [0, '', ''],
-  ])('takes a login for one that may when docker answers with status %i', (status, said, fix) => {
+  ])('decides whether the login may use Docker when docker exits with status %i', (status, said, fix) => {
     fs.writeFileSync(path.join(folder, 'docker'), `#!/bin/sh\necho "${said}"\nexit ${status}\n`, { mode: 0o755 });
     const script = joinScripts('node1', [{ script: mayUseDocker }]);
     const run = spawnSync('bash', ['-s'], {

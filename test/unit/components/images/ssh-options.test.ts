@@ -37,7 +37,7 @@ async function ssh(connection: Connection): Promise<string> {
 }
 
 describe('the program ssh, with the options of a builder', () => {
-  it('logs in with the key, and with none of the person’s own settings', async () => {
+  it('logs in with the key, and with none of the user’s own settings', async () => {
     expect(await ssh(server.connection)).toBe('hello\n');
   });
 
@@ -51,7 +51,7 @@ describe('the program ssh, with the options of a builder', () => {
     expect(await ssh({ ...server.connection, hostKey: undefined })).toMatch(/host key verification failed/i);
   });
 
-  it('asks for nothing when the key is not the right one', async () => {
+  it('doesn’t prompt when the key is refused', async () => {
     expect(await ssh({ ...server.connection, privateKey: generateKey().private })).toMatch(/permission denied/i);
   });
 

@@ -5,7 +5,7 @@ const problems = (file: Record<string, unknown>, surroundings?: UsedAddresses): 
   checkDaemonFile(file, 'daemon', surroundings).map(({ path, message }) => `${path}: ${message}`);
 
 describe('a daemon.json', () => {
-  it('can be right', () => {
+  it('without mistakes has no problems', () => {
     expect(
       problems({
         'insecure-registries': ['registry.lan:5000', '10.20.0.0/16', 'localhost:5000'],
@@ -47,7 +47,7 @@ describe('a daemon.json', () => {
     expect(problems(file)).toEqual([expect.stringMatching(message)]);
   });
 
-  it('can name what containerd’s image store keeps images with, and nftables where Docker adds no rules', () => {
+  it('may name a snapshotter of containerd as storage driver, and nftables if Docker adds no rules', () => {
     expect(problems({ 'storage-driver': 'overlayfs', 'firewall-backend': 'nftables', iptables: false })).toEqual([]);
   });
 
@@ -57,7 +57,7 @@ describe('a daemon.json', () => {
     ]);
   });
 
-  describe('cuts the networks of containers from pools', () => {
+  describe('with address pools for containers', () => {
     const pools = (...bases: [string, number][]) => ({
       'default-address-pools': bases.map(([base, size]) => ({ base, size })),
     });
@@ -72,21 +72,21 @@ describe('a daemon.json', () => {
       ],
       [pools(['10.99.0.0/16', 24]), /\[0\]\.base: .* overlaps 10\.0\.0\.0\/8, which overlay networks use/],
       [pools(['192.168.0.0/16', 24]), /\[0\]\.base: .* contains 192\.168\.1\.100, the address of a node/],
-    ])('that go with each other, the overlay networks and the nodes: %j', (file, message) => {
+    ])('needs them not to overlap each other, the overlay networks or the nodes: %j', (file, message) => {
       expect(problems(file, surroundings)).toEqual([expect.stringMatching(message)]);
     });
   });
 });
 
 describe('the rotation of logs', () => {
-  it('is on unless something is said of logs', () => {
+  it('is added unless daemon.json has log settings', () => {
     expect(withLogRotation({ debug: true })).toEqual({
       ...{ debug: true, 'log-driver': 'json-file' },
       'log-opts': { 'max-size': '10m', 'max-file': '3' },
     });
   });
 
-  it.each([{ 'log-driver': 'journald' }, { 'log-opts': { 'max-size': '1g' } }])('is left to %j', (file) => {
+  it.each([{ 'log-driver': 'journald' }, { 'log-opts': { 'max-size': '1g' } }])('is not added to %j', (file) => {
     expect(withLogRotation(file)).toBe(file);
   });
 });

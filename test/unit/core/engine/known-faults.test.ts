@@ -1,6 +1,6 @@
 import { faultOf } from '../../../../core/engine/known-faults';
 
-describe('a version of Docker with faults that hurt a swarm', () => {
+describe('the warning of known faults of Docker', () => {
   it.each([
     [
       '5:28.2.2-1~debian.12~bookworm',
@@ -17,7 +17,7 @@ describe('a version of Docker with faults that hurt a swarm', () => {
       /^with Docker 29\.1, encrypted networks .*, and managers .*: set engine\.version to 29\.5 or later$/,
     ],
     ['26.1.5+dfsg1-9', 50, /^with Docker 26\.1, managers of a large swarm .*: set engine\.version to 29\.5 or later/],
-  ])('is told with the version to take: %s on %i nodes', (version, nodes, warning) => {
+  ])('names the version to take for %s on %i nodes', (version, nodes, warning) => {
     expect(faultOf(version, nodes)).toMatch(warning);
   });
 
@@ -31,7 +31,7 @@ describe('a version of Docker with faults that hurt a swarm', () => {
     ['29.2', 5],
     ['29.5.0', 200],
     ['29', 200],
-  ])('is not %s on %i nodes', (version, nodes) => {
+  ])('is not given for %s on %i nodes', (version, nodes) => {
     expect(faultOf(version, nodes)).toBeUndefined();
   });
 });

@@ -18,30 +18,30 @@ const choose = (facts: SoftwareFacts, source?: EngineSource, packages?: string[]
   return choice;
 };
 
-describe('without a source', () => {
+describe('without engine.source', () => {
   it.each([
     ['debian 13', ['docker.io', 'docker-cli']],
     ['debian 12', ['docker.io']],
     ['debian ', ['docker.io', 'docker-cli']],
     ['ubuntu 24.04', ['docker.io']],
     ['raspbian 12', ['docker.io']],
-  ])('%s gets the packages of its own', (distribution, packages) => {
+  ])('%s gets the distribution’s own packages', (distribution, packages) => {
     expect(choose(debian({ distribution }))).toEqual({ manager: 'apt', packages, conflicts: [] });
   });
 
-  it('Fedora and Amazon Linux get theirs, by dnf', () => {
+  it('Fedora and Amazon Linux get their own packages, by dnf', () => {
     expect(choose(rocky({ distribution: 'fedora 42' })).packages).toEqual(['moby-engine', 'docker-cli']);
     expect(choose(rocky({ distribution: 'amzn 2023' }))).toMatchObject({ manager: 'dnf', packages: ['docker'] });
   });
 
-  it('a Docker that is there is used, whoever made it, and nothing gives way to it', () => {
+  it('an installed Docker is used, whatever its source, and no package is removed', () => {
     const packages = { 'docker-ce': '5:28.0.0-1', 'docker-ce-cli': '5:28.0.0-1', 'docker-compose': '1.29' };
     const expected = { manager: 'apt', packages: ['docker-ce', 'docker-ce-cli'], conflicts: [] };
     expect(choose(debian({ packages }))).toEqual(expected);
     expect(choose(debian({ packages: { 'docker-cli': '26.1' } })).packages).toEqual(['docker.io', 'docker-cli']);
   });
 
-  it('a distribution that has no Docker is refused in one line that says which have', () => {
+  it('a distribution without Docker packages is refused in one line that lists those with them', () => {
     expect(() => choose(rocky())).toThrow(
       'rocky 9.4 has no Docker package of its own that is known here; ' +
         'set engine.source or engine.packages; known distributions: debian, ubuntu, raspbian, fedora, amzn',
@@ -55,10 +55,10 @@ describe('without a source', () => {
   });
 });
 
-describe('from Docker’s own repositories', () => {
+describe('with Docker’s own repositories as source', () => {
   const docker: EngineSource = { kind: 'docker' };
 
-  it('Debian’s kind gets them signed by the one key, under the release’s code name', () => {
+  it('apt systems get the repository of their code name, with Docker’s apt key', () => {
     const { packages, repository } = choose(debian({ packageArchitecture: 'arm64' }), docker);
     expect(packages).toEqual(['docker-ce', 'docker-ce-cli', 'containerd.io']);
     expect(repository).toEqual({
@@ -80,7 +80,7 @@ Signed-By: /etc/apt/keyrings/docker.gpg
     });
   });
 
-  it('Fedora’s kind gets them signed by the other, each distribution in its folder', () => {
+  it('dnf systems get the folder of their distribution, with Docker’s rpm key', () => {
     const { repository } = choose(rocky(), docker);
     expect(repository?.text).toBe(`# From engine.source of the environment file.
 # Key: 060A61C51B558A7F742B77AAC52FEB6B621E9F35
@@ -101,26 +101,26 @@ gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-docker-ce
     ]);
   });
 
-  it.each(['rocky', 'almalinux', 'ol'])('are RHEL’s for %s 8, as those of CentOS 8 have ended', (id) => {
+  it.each(['rocky', 'almalinux', 'ol'])('%s 8 gets RHEL’s repository, as that of CentOS 8 has ended', (id) => {
     const textOf = (release: string): string | undefined =>
       choose(rocky({ distribution: `${id} ${release}` }), docker).repository?.text;
     expect(textOf('8.10')).toContain('baseurl=https://download.docker.com/linux/rhel/8/aarch64/stable\n');
     expect(textOf('9.4')).toContain('baseurl=https://download.docker.com/linux/centos/9/aarch64/stable\n');
   });
 
-  it('are Debian’s for Raspbian 13, which has none of its own', () => {
+  it('Raspbian 13 gets Debian’s repository, as it has none of its own', () => {
     const facts = debian({ distribution: 'raspbian 13', codename: 'trixie', packageArchitecture: 'armhf' });
     const { repository } = choose(facts, docker);
     expect(repository?.text).toContain('URIs: https://download.docker.com/linux/debian\nSuites: trixie\n');
     expect(repository?.key.url).toBe('https://download.docker.com/linux/debian/gpg');
   });
 
-  it.each(['amd64', 'arm64', 'armhf', 's390x'])('are there for Debian and Ubuntu on %s', (packageArchitecture) => {
+  it.each(['amd64', 'arm64', 'armhf', 's390x'])('Debian and Ubuntu are supported on %s', (packageArchitecture) => {
     expect(choose(debian({ packageArchitecture }), docker).repository).toBeDefined();
     expect(choose(debian({ distribution: 'ubuntu 24.04', packageArchitecture }), docker).repository).toBeDefined();
   });
 
-  it('can come from a mirror, with another channel', () => {
+  it('a mirror and another channel can be used', () => {
     const mirror: EngineSource = { kind: 'docker', url: 'http://mirror.lan/docker/', channel: 'test' };
     const { repository } = choose(debian({ distribution: 'raspbian 12', packageArchitecture: 'armhf' }), mirror);
     expect(repository?.text).toMatch(/URIs: http:\/\/mirror\.lan\/docker\/raspbian\n[^]*Components: test\n/);
@@ -131,7 +131,7 @@ gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-docker-ce
     ['linuxmint 22', 'amd64'],
     ['debian 10', 'amd64'],
     ['debian 13', 'mips64el'],
-  ])('are not there for %s on %s, which is said in one line with what they support', (distribution, architecture) => {
+  ])('%s on %s is refused in one line that lists what is supported', (distribution, architecture) => {
     expect(() => choose(debian({ distribution, packageArchitecture: architecture }), docker)).toThrow(
       new RegExp(
         `^Docker’s own repositories do not support ${distribution} on ${architecture}; .*debian 11\\+ \\(amd64`,
@@ -139,13 +139,13 @@ gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-docker-ce
     );
   });
 
-  it('replace what can’t be there beside them, and only that', () => {
+  it('conflicting packages are removed, and no others', () => {
     const packages = { 'docker.io': '26.1', 'docker-cli': '26.1', containerd: '1.7', runc: '1.1', podman: '5' };
     expect(choose(debian({ packages }), docker).conflicts).toEqual(['docker.io', 'docker-cli', 'containerd', 'runc']);
     expect(choose(debian({ packages: { 'docker-ce': '5:28' } }), docker).conflicts).toEqual([]);
   });
 
-  it('give way when the distribution’s are asked for again', () => {
+  it('a change back to the distribution’s packages removes Docker’s', () => {
     const packages = {
       'docker-ce': '5:28',
       'docker-ce-cli': '5:28',
@@ -159,7 +159,7 @@ gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-docker-ce
   });
 });
 
-describe('from a repository of one’s own', () => {
+describe('with a custom repository as source', () => {
   const apt: EngineSource = {
     kind: 'apt',
     url: 'http://mirror.lan/debian',
@@ -174,28 +174,28 @@ describe('from a repository of one’s own', () => {
     expect(choose(debian(), { ...apt, suite: './' }).repository?.text).not.toMatch(/Components/);
   });
 
-  it('takes other packages than Docker’s', () => {
+  it('other package names than Docker’s can be given', () => {
     expect(choose(debian(), apt, ['docker.io']).packages).toEqual(['docker.io']);
     expect(choose(debian(), apt).packages[0]).toBe('docker-ce');
   });
 
-  it('is refused where the package manager is another', () => {
+  it('a machine with another package manager is refused', () => {
     expect(() => choose(rocky(), apt)).toThrow(
       'rocky 9.4 installs packages with dnf, but engine.source has the kind apt; set engine.source.kind to rpm',
     );
   });
 });
 
-it('asks the machine about every package that a decision may depend on', () => {
+it('the query of a machine covers every package that the choice of software may depend on', () => {
   expect(PACKAGES_OF_INTEREST).toEqual(expect.arrayContaining(['docker-ce', 'docker.io', 'moby-engine', 'runc']));
 });
 
-describe('a source is checked before any machine is', () => {
+describe('the check of engine.source in preview', () => {
   const problems = (source: EngineSource) =>
     checkSource(source, 'source').map(({ path, message }) => `${path}: ${message}`);
   const rpm = { kind: 'rpm', url: 'https://mirror.lan/rpm/$basearch', keyFingerprint: FINGERPRINT } as const;
 
-  it('and may be right', () => {
+  it('accepts a valid source', () => {
     expect(problems({ kind: 'docker' })).toEqual([]);
     expect(problems({ ...rpm, keyUrl: 'https://mirror.lan/key' })).toEqual([]);
   });
@@ -213,7 +213,7 @@ describe('a source is checked before any machine is', () => {
       { ...rpm, kind: 'apt', keyUrl: 'file:/k', suite: './', components: ['main'] },
       /^source\.components: .*has no components/,
     ],
-  ])('%j is refused', (source, message) => {
+  ])('refuses %j', (source, message) => {
     expect(problems(source)[0]).toMatch(message);
   });
 });

@@ -5,7 +5,7 @@ const problems = (settings: ClusterSettings): string[] =>
   checkClusterSettings(settings, (setting) => `cluster.${setting}`).map(({ path, message }) => `${path}: ${message}`);
 
 describe('the settings of a swarm', () => {
-  it('are right when nothing is said, and at the ends of what Docker takes', () => {
+  it('are accepted when empty, and at the limits of Docker’s ranges', () => {
     expect(problems({})).toEqual([]);
     expect(
       problems({
@@ -41,7 +41,7 @@ describe('the settings of a swarm', () => {
     expect(problems(settings)).toEqual([expect.stringMatching(problem)]);
   });
 
-  it('take two pools together exactly when they have no address in common', () => {
+  it('accept two address pools if and only if they don’t overlap', () => {
     const pool = fc.tuple(fc.nat(255), fc.integer({ min: 8, max: 24 })).map(([second, prefix]) => {
       const size = 2 ** (32 - prefix);
       const first = Math.floor((10 * 2 ** 24 + second * 2 ** 16) / size) * size;

@@ -37,11 +37,11 @@ describe('a placement constraint', () => {
     ['node.ip == 10.0.0.0/33', false],
     ['node.ip != 10.0.0.0/33', false],
     ['nonsense', false],
-  ])('%s is %s for the node', (constraint, expected) => {
+  ])('%s evaluates to %s for the node', (constraint, expected) => {
     expect(matchesConstraints(node, [constraint])).toBe(expected);
   });
 
-  it('must hold along with all others', () => {
+  it('matches only if all others in the list match too', () => {
     expect(matchesConstraints(node, ['node.role == worker', 'node.labels.zone == a'])).toBe(true);
     expect(matchesConstraints(node, ['node.role == worker', 'node.labels.zone == b'])).toBe(false);
     expect(matchesConstraints(node, [])).toBe(true);
@@ -56,7 +56,7 @@ describe('a placement constraint', () => {
     ['node.labels.a/b == a', 'contains characters that swarm does not allow in a key'],
     ['node.labels.zone ==', 'the value is missing'],
     ['node.labels.zone == a,b', 'a,b contains characters that swarm does not allow in a value'],
-  ])('%s is refused, with why', (constraint, why) => {
+  ])('%s is refused, with the reason', (constraint, why) => {
     expect(parseConstraint(constraint)).toMatchObject({ problem: expect.stringContaining(why) as string });
   });
 });

@@ -3,7 +3,7 @@ import { judgeConvergence } from '../../../../core/swarm/services/convergence';
 import { aNode, aService, aTask, type TaskTraits } from './builders';
 import { judge, nodes, running } from './judge';
 
-describe('a service that will not come up', () => {
+describe('a failing service', () => {
   const web = aService();
   const failures = (count: number, traits: TaskTraits = {}): ApiTask[] =>
     Array.from({ length: count }, () => {
@@ -12,7 +12,7 @@ describe('a service that will not come up', () => {
     });
   const next = aTask(web, { slot: 1, node: 'node2', state: 'starting' });
 
-  it('is known after three failures of one replica, with each error once', () => {
+  it('is detected after three failures of one replica, with each error once', () => {
     expect(judge(web, [...failures(2), next])).toMatchObject({
       failed: false,
       errors: ['node2: task: non-zero exit (1)'],
@@ -23,25 +23,25 @@ describe('a service that will not come up', () => {
     });
   });
 
-  it('is known when nodes reject its tasks, as with an image that nobody has', () => {
+  it('is detected when nodes reject its tasks, as for a missing image', () => {
     const error = 'No such image: web:1';
     const tasks = [...failures(3, { state: 'rejected', error }), next];
     expect(judge(web, tasks)).toMatchObject({ failed: true, errors: ['replica 1 failed 3 times', `node2: ${error}`] });
   });
 
-  it('is not taken for one because of failures of the old version, or from before the deployment', () => {
+  it('is not inferred from failures of the old version, or from before the deployment', () => {
     expect(judge(web, [...failures(5, { image: 'web:0' }), next]).failed).toBe(false);
     const history = failures(3);
     const before = new Set(history.map(({ ID }) => ID));
     expect(judgeConvergence([web], [...history, next], nodes, { before }).failed).toBe(false);
   });
 
-  it('is not taken for one because different replicas failed once', () => {
+  it('is not inferred from different replicas that each failed once', () => {
     const tasks = [1, 2, 3].flatMap((slot) => [...failures(1, { slot }), aTask(web, { slot, node: 'node1' })]);
     expect(judge(web, tasks)).toMatchObject({ converged: true, failed: false });
   });
 
-  it('is known at once when its restart policy starts no other task', () => {
+  it('is detected at once when its restart policy starts no other task', () => {
     expect(judge(web, failures(1))).toMatchObject({
       failed: true,
       errors: expect.arrayContaining(['replica 1 has ended, and its restart policy does not restart it']) as string[],
@@ -60,7 +60,7 @@ describe('a service that will not come up', () => {
     expect([judge(web, [completed, ...failures(1)]).fix, judge(web, [next]).fix]).toEqual([undefined, undefined]);
   });
 
-  it('is not taken for one because of a replica that was scaled away after a failure', () => {
+  it('is not inferred from a replica that was scaled away after a failure', () => {
     const ended = failures(1, { slot: 4 });
     expect(judge(web, [...running(web, 'node1', 'node2', 'node3'), ...ended])).toMatchObject({
       ...{ failed: false, ended: false, converged: true },
@@ -69,13 +69,13 @@ describe('a service that will not come up', () => {
     expect(judge(web, [...failures(1), ...others])).toMatchObject({ failed: true, ended: true });
   });
 
-  it('is not taken for one because of a node that its constraints exclude by now', () => {
+  it('is not inferred from a node that its constraints now exclude', () => {
     const everywhere = aService({ mode: { Global: {} }, constraints: ['node.labels.zone == b'] });
     const ended = aTask(everywhere, { node: 'node1', state: 'failed', wanted: 'shutdown' });
     expect(judge(everywhere, [ended, aTask(everywhere, { node: 'node3' })])).toMatchObject({ ended: false });
   });
 
-  it('is known at once when no node could ever take it, though one that is down may come back', () => {
+  it('is detected at once when no node fits it, but not while a fitting node is down', () => {
     const placed = aService({ constraints: ['node.labels.zone == b'] });
     const pending = [aTask(placed, { slot: 1, state: 'pending', error: 'no suitable node' })];
     const down = nodes.map((node) =>
@@ -88,7 +88,7 @@ describe('a service that will not come up', () => {
     });
   });
 
-  it('fails the whole, while the others are judged by themselves', () => {
+  it('fails the deployment, while the other services keep their own result', () => {
     const db = aService({ name: 'home_db', mode: { Replicated: { Replicas: 1 } } });
     const verdict = judgeConvergence([web, db], [...failures(3), next, ...running(db, 'node1')], nodes);
     expect(verdict).toMatchObject({ converged: false, failed: true });

@@ -22,7 +22,7 @@ describe('a replicated service', () => {
     expect(verdict.all).toEqual({ converged: true, failed: false });
   });
 
-  it('is as it should be between two turns that are a minute or more apart', () => {
+  it('has converged between two scheduled restarts that are a minute or more apart', () => {
     const every = (delay: number): ApiService => {
       const service = aService({ mode: { Replicated: { Replicas: 1 } } });
       service.Spec.TaskTemplate.RestartPolicy = { Condition: 'any', Delay: delay * 1e9 };
@@ -139,7 +139,7 @@ describe('a job', () => {
     expect(judge(job, both)).toMatchObject({ line: 'home_job 2/2 complete', converged: true, failed: false });
   });
 
-  it('is known to fail when its first replica does, wherever that runs', () => {
+  it('has failed when its first replica fails, on whichever node', () => {
     const job = aService({ mode: { ReplicatedJob: { TotalCompletions: 1 } } });
     const tasks = ['node1', 'node2', 'node3'].map((node) => aTask(job, { node, state: 'failed', wanted: 'shutdown' }));
     expect(judge(job, [...tasks, aTask(job, { node: 'node1', wanted: 'complete' })]).errors).toContain(

@@ -39,7 +39,7 @@ describe('an update', () => {
     expect(back).toMatchObject({ failed: true, converged: false, errors: ['rolled back: rollback completed'] });
   });
 
-  it('that swarm has taken back still says what went wrong with its tasks', () => {
+  it('that swarm has rolled back still reports the errors of its tasks', () => {
     const error = 'task: non-zero exit (3)';
     const failed = aTask(web, { slot: 1, node: 'node2', state: 'failed', wanted: 'shutdown', image: 'web:9', error });
     const back = { ...web, UpdateStatus: { State: 'rollback_completed', Message: 'rollback completed' } };
@@ -61,7 +61,7 @@ describe('an update', () => {
     );
   });
 
-  it('from before the deployment is history, unless it goes on', () => {
+  it('from before the deployment is ignored, unless it is still running', () => {
     const tasks = running(web, 'node1', 'node2', 'node3');
     const judgeOld = (State: string) => judge({ ...web, UpdateStatus: { State } }, tasks, nodes, new Map());
     expect(judgeOld('rollback_completed')).toMatchObject({ failed: false, converged: true });
@@ -75,7 +75,7 @@ describe('an update', () => {
     expect(judge(next, tasks, nodes, new Map([[next.ID, next.Version.Index - 1]])).converged).toBe(true);
   });
 
-  it('of ports has not converged before swarm has given them', () => {
+  it('of ports has not converged before swarm has published them', () => {
     const ports = [{ Protocol: 'tcp' as const, TargetPort: 80, PublishedPort: 8080 }];
     const published = aService({ ports });
     const tasks = running(published, 'node1', 'node2', 'node3');

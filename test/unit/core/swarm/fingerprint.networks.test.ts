@@ -19,7 +19,7 @@ describe('the fingerprint of a network', () => {
     );
   };
 
-  it('tells of all that a compose file can say of it', () => {
+  it('covers every setting that a compose file can give it', () => {
     expect(drift({ Attachable: true, Internal: true, Options: {} })).toEqual([
       'networks.front.attachable: true => none (was changed by hand)',
       'networks.front.driver_opts.encrypted: none => "" (was changed by hand)',
@@ -27,7 +27,7 @@ describe('the fingerprint of a network', () => {
     ]);
   });
 
-  it('tells of subnets where it was asked for some, and of none that swarm has chosen', () => {
+  it('covers subnets that were declared, but none that swarm has chosen', () => {
     const other = {
       Options: { encrypted: '', 'com.docker.network.driver.overlay.vxlanid_list': '4098' },
       IPAM: { Config: [{ Subnet: '10.0.9.0/24' }] },

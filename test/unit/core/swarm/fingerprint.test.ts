@@ -43,7 +43,7 @@ function driftAfter(change: (spec: ServiceSpec, container: Service) => void): st
 }
 
 describe('the fingerprint of a service', () => {
-  it('says everything at its place in the compose file, in words', () => {
+  it('has each setting as text, at its place in the compose file', () => {
     expect(printOf(shown(everything).Spec)).toMatchObject({
       image: 'web:1',
       command: ['run', '--fast'],
@@ -67,7 +67,7 @@ describe('the fingerprint of a service', () => {
     expect(printOf(everything)).not.toHaveProperty('other');
   });
 
-  it('is that of the service as it was made, whatever swarm has filled in', () => {
+  it('ignores the values that swarm fills in', () => {
     const services = fc.subarray(Object.entries(EVERYTHING)).map((some) => ({
       image: 'web:1',
       ...Object.fromEntries(some),
@@ -79,19 +79,19 @@ describe('the fingerprint of a service', () => {
     fc.assert(fc.property(services, isStable), { numRuns: 60 });
   });
 
-  it.each(Object.keys(EVERYTHING).filter((key) => key !== 'image'))('tells of %s', (key) => {
+  it.each(Object.keys(EVERYTHING).filter((key) => key !== 'image'))('changes with %s', (key) => {
     const others = without(EVERYTHING, key);
     const drift = diffTrees(printOf(specOf(others)), printOf(everything), () => false);
     expect(drift.map(({ keys }) => keys[0])).toContain(key);
   });
 
-  it.each(Object.keys(EVERYTHING.deploy).filter((key) => !USUAL.includes(key)))('tells of deploy.%s', (key) => {
+  it.each(Object.keys(EVERYTHING.deploy).filter((key) => !USUAL.includes(key)))('changes with deploy.%s', (key) => {
     const others = specOf({ ...EVERYTHING, deploy: without(EVERYTHING.deploy, key) });
     const drift = diffTrees(printOf(others), printOf(everything), () => false);
     expect(drift.map(({ keys }) => keys.slice(0, 2).join('.'))).toContain(`deploy.${key}`);
   });
 
-  it('is the same for what swarm does anyway and for that said in full', () => {
+  it('is the same whether swarm’s defaults are written out or not', () => {
     const usual = {
       update_config: { parallelism: 1, failure_action: 'pause', monitor: '5s', order: 'stop-first' },
       restart_policy: { condition: 'any', delay: '5s' },
@@ -104,7 +104,7 @@ describe('the fingerprint of a service', () => {
     expect(driftAfter(({ TaskTemplate }) => (TaskTemplate.ForceUpdate = 7))).toEqual([]);
   });
 
-  it('is the same whatever the order of what has none', () => {
+  it('is the same for any order of unordered lists', () => {
     const turned = driftAfter((spec, container) => {
       for (const key of ['Env', 'Mounts', 'CapabilityAdd', 'Hosts']) (container[key] as unknown[]).reverse();
       spec.EndpointSpec?.Ports?.reverse();
@@ -113,7 +113,7 @@ describe('the fingerprint of a service', () => {
   });
 });
 
-describe('what was changed by hand', () => {
+describe('drift of a service', () => {
   type Change = Parameters<typeof driftAfter>[0];
   it.each<[string, Change, string]>([
     [
@@ -201,11 +201,11 @@ describe('what was changed by hand', () => {
       (_, on) => (on.Groups = ['admin']),
       'services.web.other.TaskTemplate.ContainerSpec.Groups: ["admin"] => none (was changed by hand)',
     ],
-  ])('is told with its place: %s', (_what, change, line) => {
+  ])('is reported with its place: %s', (_what, change, line) => {
     expect(driftAfter(change)).toContain(line);
   });
 
-  it('is told of the environment without its values', () => {
+  it('is reported for the environment without its values', () => {
     const lines = driftAfter((_, container) => (container.Env = ['A=hunter2', 'C=hunter3', 'EMPTY=']));
     expect(lines).toEqual([
       'services.web.environment.A: changes (was changed by hand)',
@@ -214,7 +214,7 @@ describe('what was changed by hand', () => {
     ]);
   });
 
-  it('includes services that came or went', () => {
+  it('includes services that were added or removed', () => {
     const [print, nothing] = [{ services: { web: printOf(everything) } }, { services: {} }];
     expect(driftLines(print, nothing, [], [])).toEqual(['services.web: created (was removed by hand)']);
     expect(driftLines(nothing, print, [], [])).toEqual(['services.web: removed (was added by hand)']);

@@ -19,11 +19,11 @@ const managerOf = (name: string, id: string) =>
   says(name, { LocalNodeState: 'active', ControlAvailable: true, Cluster: { ID: id, CreatedAt: '' } });
 
 describe('forming the swarm', () => {
-  it('begins on the first machine when all say that they are in none', () => {
+  it('initializes the first machine if no machine is in a swarm', () => {
     expect(decideFormation([says('node1'), says('node2'), says('node3')])).toEqual({ kind: 'init', on: 'node1' });
   });
 
-  it('adopts the swarm it finds, on whichever machine, even while others are silent', () => {
+  it('adopts the swarm it finds, on whichever machine, even while others are unreachable', () => {
     expect(decideFormation([silent('node1'), says('node2'), managerOf('node3', 'abc')])).toEqual({
       kind: 'adopt',
       clusterId: 'abc',
@@ -43,7 +43,7 @@ describe('forming the swarm', () => {
     });
   });
 
-  it('refuses while one machine is silent and no other is in a swarm: it may hold the swarm', () => {
+  it('refuses while one machine is unreachable and no other is in a swarm, as it may hold the swarm', () => {
     expect(decideFormation([says('node1'), silent('node2'), says('node3')])).toMatchObject({
       kind: 'refuse',
       cause: 'cannot reach node2, which may already be in a swarm; the other managers are in none',
@@ -65,7 +65,7 @@ describe('forming the swarm', () => {
     expect(formation).toMatchObject({ kind: 'refuse', cause: expect.stringContaining(cause) as string });
   });
 
-  it('is not kept from adopting by a member that is locked', () => {
+  it('adopts the swarm although one member is locked', () => {
     const formation = decideFormation([managerOf('node1', 'abc'), says('node2', { LocalNodeState: 'locked' })]);
     expect(formation.kind).toBe('adopt');
   });
@@ -79,7 +79,7 @@ describe('forming the swarm', () => {
     expect(decideFormation([managerOf('node1', 'abc')], 'abc').kind).toBe('adopt');
   });
 
-  it('begins a swarm only when every machine says that it is in none', () => {
+  it('initializes a swarm only if every machine reports that it is in none', () => {
     const state = fc.constantFrom('inactive', 'active', 'pending', 'error', 'locked', 'silent', 'a', 'b');
     fc.assert(
       fc.property(fc.array(state, { minLength: 1, maxLength: 7 }), (states) => {

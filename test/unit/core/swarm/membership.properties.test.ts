@@ -108,7 +108,7 @@ const wanted = fc.record({ index: fc.nat(9), role, availability, labels }).map((
   ...rest,
 }));
 
-describe('whatever the swarm and the wish, a plan', () => {
+describe('for any swarm and desired state, a plan', () => {
   it('for a removal never loses quorum and removes nothing that is neither drained nor Down', () => {
     fc.assert(
       fc.property(swarm, fc.nat(7), fc.boolean(), fc.boolean(), (nodes, index, reachable, force) => {
@@ -152,7 +152,7 @@ describe('whatever the swarm and the wish, a plan', () => {
     );
   });
 
-  it('for taking down a healthy swarm node by node, workers first, always comes to its end', () => {
+  it('for removing a healthy swarm node by node, workers first, always completes', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(4), (managers, workers) => {
         let nodes = [

@@ -35,8 +35,8 @@ function steps(plan: MembershipPlan): string[] {
   );
 }
 
-describe('joining', () => {
-  it('goes drained, then labels and availability at once, so that no task lands before the labels are there', () => {
+describe('the plan for joining a node', () => {
+  it('joins it drained, then sets labels and availability together, so that no task lands before the labels', () => {
     expect(steps(planJoin(three, wanted({ labels: { zone: 'a' } }), outside))).toEqual([
       'join worker drain',
       'setSpec {"zone":"a"} active',
@@ -47,7 +47,7 @@ describe('joining', () => {
     expect(steps(planJoin(three, wanted({ availability: 'drain' }), outside))).toEqual(['join worker drain']);
   });
 
-  it('goes on with what is left when the machine is a node already', () => {
+  it('has only the remaining steps if the machine is a node already', () => {
     const half = aNode({ name: 'node4', address: '10.0.0.4', availability: 'drain' });
     const plan = planJoin([...three, half], wanted({ labels: { zone: 'a' } }), {
       LocalNodeState: 'active',
@@ -56,7 +56,7 @@ describe('joining', () => {
     expect(steps(plan)).toEqual(['setSpec id-node4 {"zone":"a"} active']);
   });
 
-  it('removes what an earlier life of the machine left behind, by id: the same name or the same address', () => {
+  it('removes stale entries with the same name or address, by id', () => {
     const byName = aNode({ id: 'old1', name: 'NODE4', address: '10.0.0.9', state: 'down' });
     const byAddress = aNode({ id: 'old2', name: 'node9', address: '10.0.0.4', state: 'down' });
     expect(steps(planJoin([...three, byName, byAddress], wanted(), outside)).slice(0, 2)).toEqual([
@@ -65,20 +65,20 @@ describe('joining', () => {
     ]);
   });
 
-  it('removes what joins have left behind that were cut short before their machine had said its name', () => {
+  it('removes nameless entries of interrupted joins', () => {
     const nameless = aNode({ name: '', id: 'cut-short', address: '', state: 'down' });
     const coming = aNode({ name: '', id: 'coming', address: '', state: 'unknown' });
     const first = steps(planJoin([...three, nameless, coming], wanted(), outside));
     expect(first).toEqual(['removeEntry cut-short false', 'join worker drain', 'setSpec active']);
   });
 
-  it('demotes a left-over manager before removing it', () => {
+  it('demotes a stale manager entry before removing it', () => {
     const stale = aNode({ id: 'old', name: 'node3', address: '10.0.0.3', role: 'manager', state: 'down' });
     const plan = planJoin([...three.slice(0, 2), stale], wanted({ name: 'node3', address: '10.0.0.3' }), outside);
     expect(steps(plan).slice(0, 2)).toEqual(['setRole old worker', 'removeEntry old false']);
   });
 
-  it('demotes several left-over managers one after another, each judged by what is left', () => {
+  it('demotes several stale managers one at a time, checking quorum for each', () => {
     const stale = ['old1', 'old2'].map((id) =>
       aNode({ id, name: 'node4', address: '10.0.0.4', role: 'manager', state: 'down' }),
     );
@@ -90,14 +90,14 @@ describe('joining', () => {
     ]);
   });
 
-  it('waits for a left-over entry that the managers still take for Ready to go Down', () => {
+  it('waits for a stale entry that is still Ready to go Down', () => {
     expect(steps(planJoin([...three, worker], wanted(), outside)).slice(0, 2)).toEqual([
       'waitDown id-node4',
       'removeEntry id-node4 false',
     ]);
   });
 
-  it('is refused while another living machine has the host name', () => {
+  it('is refused while another running machine has the host name', () => {
     const twin = aNode({ name: 'node4', address: '10.0.0.9' });
     expect(planJoin([...three, twin], wanted(), outside)).toMatchObject({
       allowed: false,
@@ -105,7 +105,7 @@ describe('joining', () => {
     });
   });
 
-  it('leaves first what is left of a membership whose entry was removed', () => {
+  it('first makes a machine leave whose entry was removed from the swarm', () => {
     expect(steps(planJoin(three, wanted(), { LocalNodeState: 'active', NodeID: 'forgotten' }))[0]).toBe('leave true');
   });
 
@@ -118,7 +118,7 @@ describe('joining', () => {
   });
 });
 
-describe('updating', () => {
+describe('the plan for updating a node', () => {
   it('does nothing to a node that is as it should be', () => {
     expect(steps(planUpdate([...three, worker], worker.ID, wanted()))).toEqual([]);
   });
@@ -142,7 +142,7 @@ describe('updating', () => {
     expect(steps(plan)).toEqual(['setRole id-node1 worker', 'waitLeader']);
   });
 
-  it('refuses a demotion that would lose quorum, with the arithmetic, unless the silent go first', () => {
+  it('refuses a demotion that would lose quorum, with the arithmetic, unless unreachable managers go first', () => {
     const oneDead = [...three.slice(0, 2), aNode({ name: 'node3', role: 'manager', state: 'down' })];
     expect(planUpdate(oneDead, 'id-node1', wanted({ name: 'node1' }))).toEqual({
       allowed: false,
@@ -156,7 +156,7 @@ describe('updating', () => {
     });
   });
 
-  it('does not count what the provider itself keeps among the labels', () => {
+  it('ignores the labels that the provider itself manages', () => {
     const marked = aNode({ name: 'node4', address: '10.0.0.4', labels: { [AVAILABILITY_LABEL]: 'active' } });
     expect(steps(planUpdate([...three, marked], marked.ID, wanted()))).toEqual([]);
   });
@@ -167,20 +167,20 @@ describe('updating', () => {
   });
 });
 
-describe('who steps down', () => {
+describe('a manager that is to be demoted', () => {
   const wish = (n: number) => ({ name: `node${n}`, address: `10.0.0.${n}` });
 
-  it('waits for those that are to be managers and are none yet', () => {
+  it('waits for new managers that aren’t promoted yet', () => {
     expect(missingManagers([...three, worker], [wish(1), wish(4), wish(5)])).toEqual(['node4', 'node5']);
   });
 
-  it('does not wait for a manager that is only out of reach: the quorum rule judges that', () => {
+  it('does not wait for a manager that is only unreachable, which the quorum rule handles', () => {
     const dead = aNode({ name: 'node3', address: '10.0.0.3', role: 'manager', state: 'down' });
     expect(missingManagers([...three.slice(0, 2), dead], [wish(1), wish(3)])).toEqual([]);
   });
 });
 
-describe('removing', () => {
+describe('the plan for removing a node', () => {
   const gone = ['waitEmpty id-node4', 'leave false', 'waitDown id-node4', 'removeEntry id-node4 false'];
 
   it('drains, waits until empty, leaves, waits until Down, removes', () => {
@@ -231,7 +231,7 @@ describe('removing', () => {
     );
   });
 
-  it('ends the swarm with its last manager, and with nobody left behind', () => {
+  it('ends the swarm with its last manager, but only if no other node is left', () => {
     const last = aNode({ name: 'node1', role: 'manager', leader: true });
     expect(steps(planRemoval([last], last.ID, { reachable: true }))).toEqual(['endSwarm']);
     expect(planRemoval([last, worker], last.ID, { reachable: true })).toMatchObject({

@@ -33,30 +33,30 @@ const GOOD = { done: expect.objectContaining({ converged: true, failed: false })
 describe('a deployment', () => {
   const service = web(2);
 
-  it('is over when new tasks have run for as long as swarm watches those of an update', () => {
+  it('is complete when new tasks have run for the update’s monitor period', () => {
     expect(follow(service, () => tasks(service, 2))).toEqual({ after: 5, outcome: GOOD });
     const watched = web(2, { Monitor: 20 * SECOND });
     expect(follow(watched, () => tasks(watched, 2))).toEqual({ after: 20, outcome: GOOD });
   });
 
-  it('begins to watch anew when another task has taken the place of one', () => {
+  it('restarts the monitor period when a task is replaced', () => {
     const crashing = (second: number): ApiTask[] => tasks(service, 2, second < 4 ? 'first' : 'second');
     expect(follow(service, crashing).after).toBe(4 + 5);
   });
 
-  it('does not watch what ran before it, nor services on which others wait', () => {
+  it('has no monitor period for tasks from before it, nor for services that others wait for', () => {
     const before = new Set(tasks(service, 2).map(({ ID }) => ID));
     expect(follow(service, () => tasks(service, 2), { before })).toEqual({ after: 1, outcome: GOOD });
     expect(follow(service, () => tasks(service, 2), { lasting: false })).toEqual({ after: 1, outcome: GOOD });
   });
 
-  it('may take as long as it likes while one task after another comes up', () => {
+  it('has no time limit while further tasks keep coming up', () => {
     const many = web(30, { Delay: 10 * SECOND });
     const rolling = (second: number): ApiTask[] => tasks(many, Math.min(30, Math.floor(second / 15)));
     expect(follow(many, rolling, { limitSeconds: 20 })).toEqual({ after: 30 * 15 + 5, outcome: GOOD });
   });
 
-  it('has failed when no further task comes up within the limit, beside the pauses that swarm makes', () => {
+  it('has failed when no further task comes up within the limit, not counting swarm’s update delays', () => {
     const stuck = follow(service, () => tasks(service, 1), { limitSeconds: 60 });
     expect(stuck.after).toBe(60 + 5 + 1);
     const errors = ['no progress for 60 s (convergeTimeoutSeconds)'];

@@ -23,7 +23,7 @@ describe('quorum', () => {
     expect([quorumOf(count), tolerates(count)]).toEqual([quorum, losses]);
   });
 
-  it('says its arithmetic', () => {
+  it('is described with its arithmetic', () => {
     const verdict = afterStep(managers(true, true, false), { kind: 'stop', id: 'm1' });
     expect(verdict).toEqual({ allowed: false, reason: '3 managers, 1 reachable after this step, 2 needed' });
   });
@@ -34,7 +34,7 @@ describe('quorum', () => {
     expect(afterStep(apply(three, { kind: 'stop', id: 'm1' }), { kind: 'stop', id: 'm2' }).allowed).toBe(false);
   });
 
-  it('lets a dead manager be demoted where a living one is needed', () => {
+  it('lets a dead manager be demoted where demoting a running one is refused', () => {
     const oneDead = managers(true, true, false);
     expect(afterStep(oneDead, { kind: 'demote', id: 'm3' }).allowed).toBe(true);
     expect(afterStep(oneDead, { kind: 'demote', id: 'm1' })).toEqual({
@@ -43,7 +43,7 @@ describe('quorum', () => {
     });
   });
 
-  it('once lost lets nobody be demoted or promoted: that would have to be decided', () => {
+  it('once lost allows no demotion or promotion', () => {
     const lost = managers(true, false, false);
     expect(hasQuorum(lost).allowed).toBe(false);
     expect(afterStep(lost, { kind: 'demote', id: 'm3' }).reason).toContain('3 managers, 1 reachable now, 2 needed');

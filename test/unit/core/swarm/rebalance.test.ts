@@ -4,14 +4,14 @@ import { modelOf } from './compose/read';
 
 const reasons = fc.dictionary(fc.constantFrom('n1', 'n2', 'n3', 'n4'), fc.constantFrom('a', 'b'));
 
-describe('a reason to spread tasks anew', () => {
-  it('is a node that was not there, or is another one, and never one that is gone', () => {
+describe('a trigger for rebalancing', () => {
+  it('is an added or replaced node, never a removed one', () => {
     expect(changedTriggers({ n1: 'a', n2: 'b' }, { n1: 'a', n2: 'c', n3: 'd' })).toEqual(['n2', 'n3']);
     expect(changedTriggers({ n1: 'a', n2: 'b' }, { n1: 'a' })).toEqual([]);
     expect(changedTriggers(undefined, undefined)).toEqual([]);
   });
 
-  it('are unchanged when a node is renamed, but not when its name goes to another machine', () => {
+  it('is not a renamed node, but is a name that goes to another machine', () => {
     const [before, renamed] = [
       { n1: 'a', n2: 'b' },
       { n1: 'a', renamed: 'b' },
@@ -21,7 +21,7 @@ describe('a reason to spread tasks anew', () => {
     expect(changedTriggers(before, { n1: 'a', n2: 'c', renamed: 'b' })).toContain('n2');
   });
 
-  it('is none a second time, for as long as it is not withdrawn', () => {
+  it('fires only once while it stays the same', () => {
     fc.assert(
       fc.property(reasons, reasons, (before, wanted) => {
         expect(changedTriggers(commonTriggers(wanted, wanted), wanted)).toEqual([]);
@@ -32,7 +32,7 @@ describe('a reason to spread tasks anew', () => {
   });
 });
 
-it('services are spread that have replicas; jobs and what runs on every node stay', () => {
+it('replicated services are rebalanced; jobs and global services are not', () => {
   const model = modelOf(`services:
     web: {image: web, deploy: {replicas: 3}}
     one: {image: web}

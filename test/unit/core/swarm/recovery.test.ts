@@ -10,19 +10,19 @@ const survivor = (index: number, size: number, more: Partial<Survivor> = {}): Su
 });
 
 describe('a swarm that has lost quorum', () => {
-  it('goes on from the one manager that is left', () => {
+  it('is recovered from the only manager that is left', () => {
     expect(planRecovery([survivor(2, 3)])).toEqual({
       ...{ allowed: true, on: 'node2', reason: '3 managers, 1 reachable now, 2 needed' },
     });
   });
 
-  it('goes on from the one that knows most', () => {
+  it('is recovered from the manager with the newest state', () => {
     expect(planRecovery([survivor(1, 5, { commit: 41 }), survivor(4, 5, { commit: 43 })])).toMatchObject({
       on: 'node4',
     });
   });
 
-  it('is not recovered from one of several if it is unknown which knows most', () => {
+  it('is not recovered if it is unknown which of several managers has the newest state', () => {
     expect(planRecovery([survivor(1, 5, { commit: undefined }), survivor(4, 5)])).toMatchObject({
       cause: expect.stringContaining("the log of node1 can't be read") as string,
     });
@@ -36,7 +36,7 @@ describe('a swarm that has lost quorum', () => {
     });
   });
 
-  it('can’t go on with autolock', () => {
+  it('can’t be recovered with autolock', () => {
     expect(planRecovery([survivor(1, 3, { autolock: true })])).toMatchObject({
       cause: '3 managers, 1 reachable now, 2 needed; with autolock, Docker cannot recover the swarm from node1 alone',
     });
@@ -54,7 +54,7 @@ const anySurvivors = fc
     survivors: managers.flatMap((traits, index) => (traits ? [survivor(index + 1, managers.length, traits)] : [])),
   }));
 
-it('whatever is left, one manager is chosen, which knows as much as any, and only where there is no other way', () => {
+it('for any remaining managers, recovery chooses one with the newest state, and only if there is no other way', () => {
   fc.assert(
     fc.property(anySurvivors, ({ size, survivors }) => {
       const [first, ...others] = survivors;

@@ -23,24 +23,24 @@ const look = (tasks: ApiTask[], services: ApiService[] = [web], among = nodes): 
 const running = (service: ApiService, ...names: string[]): ApiTask[] =>
   names.map((node, index) => aTask(service, { node, slot: index + 1 }));
 
-describe('the services at strength', () => {
+describe('the fully replicated services', () => {
   it('are those with all their replicas', () => {
     const api = aService({ name: 'api', mode: { Replicated: { Replicas: 3 } } });
     const seen = look([...running(web, 'node1', 'node2'), ...running(api, 'node1')], [web, api]);
     expect(fullyReplicatedServices(seen)).toEqual(new Set([web.ID]));
   });
 
-  it('are no jobs, and none that are meant to have no replicas', () => {
+  it('exclude jobs and services scaled to zero', () => {
     const job = aService({ name: 'job', mode: { ReplicatedJob: { TotalCompletions: 1 } } });
     const off = aService({ name: 'off', mode: { Replicated: { Replicas: 0 } } });
     expect(fullyReplicatedServices(look([aTask(job, { state: 'complete' })], [job, off])).size).toBe(0);
   });
 });
 
-describe('a drained node', () => {
+describe('the drain of a node', () => {
   const atStrength = new Set([web.ID]);
 
-  it('is not done while a task of it has not ended', () => {
+  it('is not done while a task on it has not ended', () => {
     const ending = aTask(web, { node: 'node1', slot: 1, wanted: 'shutdown' });
     const seen = look([ending, ...running(web, 'node2', 'node3')], [web], drained);
     expect(judgeDrained(seen, 'id-node1', atStrength)).toEqual({
@@ -49,7 +49,7 @@ describe('a drained node', () => {
     });
   });
 
-  it('is not done until what ran there runs elsewhere', () => {
+  it('is not done until its tasks run elsewhere', () => {
     const starting = aTask(web, { node: 'node3', slot: 2, state: 'starting' });
     const seen = look([...running(web, 'node2'), starting], [web], drained);
     expect(judgeDrained(seen, 'id-node1', atStrength)).toEqual({
@@ -60,25 +60,25 @@ describe('a drained node', () => {
     expect(judgeDrained(moved, 'id-node1', atStrength)).toEqual({ done: true });
   });
 
-  it('does not wait for what no other node may take', () => {
+  it('does not wait for tasks that no other node may take', () => {
     const homeless = aTask(web, { slot: 2, state: 'pending', error: NO_NODE });
     const seen = look([...running(web, 'node2'), homeless], [web], drained);
     expect(judgeDrained(seen, 'id-node1', atStrength)).toEqual({ done: true });
   });
 
-  it('does not wait for what was short of replicas before', () => {
+  it('does not wait for services that lacked replicas before', () => {
     const seen = look(running(web, 'node2'), [web], drained);
     expect(judgeDrained(seen, 'id-node1', new Set())).toEqual({ done: true });
   });
 
-  it('that is not Ready is not asked about tasks it can’t tell of', () => {
+  it('that is not Ready does not wait for its tasks to end', () => {
     const among = drained.map((node) => (node.ID === 'id-node1' ? aNode({ name: 'node1', state: 'down' }) : node));
     const orphan = aTask(web, { node: 'node1', slot: 1, wanted: 'shutdown' });
     const seen = look([orphan, ...running(web, 'node2', 'node3')], [web], among);
     expect(judgeDrained(seen, 'id-node1', atStrength)).toEqual({ done: true });
   });
 
-  it('needs one task less of a global service', () => {
+  it('expects one task less of a global service', () => {
     const everywhere = aService({ name: 'all', mode: { Global: {} } });
     const tasks = ['node2', 'node3'].map((node) => aTask(everywhere, { node }));
     expect(judgeDrained(look(tasks, [everywhere], drained), 'id-node1', new Set([everywhere.ID]))).toEqual({
@@ -89,8 +89,8 @@ describe('a drained node', () => {
   });
 });
 
-describe('a node given back', () => {
-  it('is done only when services have found their places again', () => {
+describe('reactivating a node', () => {
+  it('is done only when services have their tasks again', () => {
     const homeless = aTask(web, { slot: 2, state: 'pending', error: NO_NODE });
     const verdict = judgeRestored(look([...running(web, 'node2'), homeless]), new Set([web.ID]));
     expect(verdict).toMatchObject({ done: false });
@@ -111,7 +111,7 @@ describe('services that would pause', () => {
   });
 });
 
-describe('any swarm', () => {
+describe('in any swarm, a rolling update', () => {
   const anyTask = fc.record({
     node: fc.option(fc.constantFrom('node1', 'node2', 'node3'), { nil: undefined }),
     state: fc.constantFrom('pending', 'preparing', 'starting', 'running', 'shutdown', 'failed', 'complete'),
@@ -136,7 +136,7 @@ describe('any swarm', () => {
     );
   });
 
-  it('has after the change at least the strength it had before', () => {
+  it('ends with at least as many replicas as it began with', () => {
     fc.assert(
       fc.property(fc.array(anyTask, { maxLength: 6 }), fc.array(anyTask, { maxLength: 6 }), (before, after) => {
         const strong = fullyReplicatedServices(look(before.map((trait) => aTask(web, trait))));

@@ -17,23 +17,23 @@ const LONG_AGO = { sinceArrival: 1e6, sinceProgress: 1e6, begun: true };
 const JUST_NOW = { sinceArrival: 0, sinceProgress: 0, begun: true };
 const ago = (seconds: number, begun = true) => ({ sinceArrival: seconds, sinceProgress: seconds, begun });
 
-describe('whose turn it is in a roll', () => {
-  it('is nobody’s while somebody has it', () => {
+describe('the next turn in a rolling update', () => {
+  it('is not given while a node is being changed', () => {
     const decision = nextNode([taker('node1', 'worker', 'changing'), taker('node2', 'worker')], LONG_AGO);
     expect(decision).toEqual({ kind: 'hold', reason: 'node1 is being changed' });
   });
 
-  it('is nobody’s until all that have come are prepared, as a refusal there stops the roll', () => {
+  it('is not given until all nodes that have arrived are prepared, as a refusal stops the update', () => {
     const decision = nextNode([taker('node1', 'manager', 'preparing'), taker('node2', 'worker')], LONG_AGO);
     expect(decision).toEqual({ kind: 'hold', reason: 'node1 is being prepared' });
   });
 
-  it('is nobody’s while others keep coming', () => {
+  it('is not given while further nodes keep arriving', () => {
     const decision = nextNode([taker('node1', 'worker')], ago(0.5));
     expect(decision).toMatchObject({ kind: 'hold', seconds: SETTLE_SECONDS - 0.5 });
   });
 
-  it('is first that of the node at which an earlier roll stopped, then the workers’, the managers’, the leader’s', () => {
+  it('goes to the node at which an earlier update stopped, then to workers, managers and the leader', () => {
     const rest = [
       taker('node1', 'manager'),
       taker('node2', 'manager'),
@@ -53,7 +53,7 @@ describe('whose turn it is in a roll', () => {
     expect(order).toEqual(['node4', 'node3', 'node2', 'node1']);
   });
 
-  it('waits a while for nodes that should go first, and not for ever', () => {
+  it('waits for nodes that should go first, but only for a limited time', () => {
     const waiting = [taker('node1', 'manager'), taker('node2', 'worker', 'expected')];
     expect(nextNode(waiting, ago(5))).toEqual({
       kind: 'hold',
@@ -68,13 +68,13 @@ describe('whose turn it is in a roll', () => {
     expect(nextNode(waiting, ago(2))).toEqual({ kind: 'begin', name: 'node1' });
   });
 
-  it('waits a while for all before the first turn, as a refusal at any of them stops the roll', () => {
+  it('waits a limited time for all nodes before the first one, as a refusal stops the update', () => {
     const waiting = [taker('node1', 'worker'), taker('node2', 'manager', 'expected')];
     expect(nextNode(waiting, ago(2, false)).kind).toBe('hold');
     expect(nextNode(waiting, ago(PATIENCE_SECONDS, false))).toEqual({ kind: 'begin', name: 'node1' });
   });
 
-  it('tells each how many go before it', () => {
+  it('comes with the number of nodes that go before each waiting one', () => {
     const takers = [
       taker('node1', 'manager'),
       taker('node2', 'worker', 'changing'),
@@ -86,7 +86,7 @@ describe('whose turn it is in a roll', () => {
   });
 });
 
-describe('any roll', () => {
+describe('any rolling update', () => {
   const anyTakers = fc
     .array(
       fc.record({
@@ -112,7 +112,7 @@ describe('any roll', () => {
     throw new Error('it never ends');
   };
 
-  it('begins, whether or not those expected come', () => {
+  it('begins, whether or not the expected nodes arrive', () => {
     fc.assert(
       fc.property(anyTakers, (takers) => {
         const ready = takers.filter(({ state }) => state !== 'preparing');
@@ -122,7 +122,7 @@ describe('any roll', () => {
     );
   });
 
-  it('ends, with a turn for each that waited, though those expected never come', () => {
+  it('ends with a turn for each waiting node, even if expected nodes never arrive', () => {
     fc.assert(
       fc.property(anyTakers, (takers) => {
         const came = takers.filter(({ state }) => state !== 'expected');
@@ -148,7 +148,7 @@ describe('any roll', () => {
     );
   });
 
-  it('never gives a turn while somebody is being changed or prepared, or has just come', () => {
+  it('never gives a turn while a node is being changed or prepared, or has just arrived', () => {
     fc.assert(
       fc.property(anyTakers, fc.constantFrom<UpdateCandidate['state']>('changing', 'preparing'), (takers, state) => {
         const busy = [...takers, taker('busy', 'worker', state)];

@@ -16,7 +16,7 @@ const node = (name: string, address: string, role: DeclaredNode['role'] = 'worke
 });
 
 describe('the nodes of a swarm', () => {
-  it('are taken when names and addresses differ and the managers are an odd number', () => {
+  it('are accepted when names and addresses differ and the managers are an odd number', () => {
     const nodes = [node('node1', '10.0.0.1', 'manager'), node('node2', '10.0.0.2'), node('node3', 'fd00::3')];
     expect(checkNodes(nodes)).toEqual([]);
   });
@@ -51,7 +51,7 @@ describe('the nodes of a swarm', () => {
     ]);
   });
 
-  it('are all looked at: every problem comes out in one go', () => {
+  it('have all their problems reported at once', () => {
     const problems = checkNodes(
       [{ ...node('-x', '10.0.0.256'), labels: { 'com.docker.x': '1' } }],
       'environment.nodes',

@@ -7,7 +7,7 @@ const change = (before: string[], after: string[], more?: Partial<ApiService>): 
   changeOf(shown(specOf(...before), more), specOf(...after), NETWORKS);
 
 describe('a service', () => {
-  it('is created where there is none', () => {
+  it('is created if it doesn’t exist', () => {
     expect(changeOf(undefined, specOf(), NETWORKS)).toBe('create');
   });
 
@@ -18,7 +18,7 @@ describe('a service', () => {
     [['deploy: {restart_policy: {delay: 5s}}']],
     [['environment: {A: ""}', 'labels: {a: ""}', 'init: false', 'volumes: ["data:/d"]', 'sysctls: {a: ""}']],
     [['healthcheck: {test: [CMD, "true"], interval: 10s}', 'ports: ["80", "81:81"]', 'logging: {options: {a: ""}}']],
-  ])('is kept where it is what the file says: %j', (lines) => {
+  ])('is kept if it matches the file: %j', (lines) => {
     expect(change(lines, lines)).toBe('keep');
   });
 
@@ -38,23 +38,23 @@ describe('a service', () => {
     ['deploy: {placement: {constraints: [node.role == manager]}}'],
     ['ports: ["80:80"]'],
     ['stop_grace_period: 1s'],
-  ])('is updated where the file says something else, and back: %s', (line) => {
+  ])('is updated if the file differs, in either direction: %s', (line) => {
     expect(change([], [line])).toBe('update');
     expect(change([line], [])).toBe('update');
   });
 
-  it('is updated when its last update has come to a stop, as nothing else makes swarm go on', () => {
+  it('is updated if its last update is paused, as nothing else makes swarm continue', () => {
     expect(change([], [], { UpdateStatus: { State: 'paused' } })).toBe('update');
     expect(change([], [], { UpdateStatus: { State: 'rollback_paused' } })).toBe('update');
     expect(change([], [], { UpdateStatus: { State: 'completed' } })).toBe('keep');
   });
 
-  it('is made anew where its mode is another one', () => {
+  it('is created again if its mode changes', () => {
     expect(change([], ['deploy: {mode: global}'])).toBe('replace');
     expect(change(['deploy: {mode: replicated-job}'], [])).toBe('replace');
   });
 
-  it('keeps what somebody has restarted by force as it is', () => {
+  it('is kept after somebody has restarted it by force', () => {
     const spec = specOf();
     const forced = shown({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: 3 } });
     expect(changeOf(forced, spec, NETWORKS)).toBe('keep');

@@ -32,10 +32,10 @@ function network(traits: Partial<ApiNetwork>): ApiNetwork {
   return { ...base, Labels: null, Options: null, ...traits };
 }
 
-describe('a port', () => {
+describe('before a deployment, a published port', () => {
   const published = (port: string): string => serviceWith(`ports: [${port}]`);
 
-  it('is taken by any other service that has it in the routing mesh, under its protocol', () => {
+  it('is taken if another service has it in the routing mesh with the same protocol', () => {
     expect(refusals(published('"80:80"'), { services: [other({})] })).toEqual([
       'services.web.ports: 80/tcp is already published by the service other_web of the stack other; publish another port, or free this one first',
     ]);
@@ -48,7 +48,7 @@ describe('a port', () => {
     expect(refusals(published('"80:80"'), { services: [other({}, 'home_old', 'home')] })).toEqual([]);
   });
 
-  it('in host mode is in the way of the mesh only', () => {
+  it('in host mode conflicts only with a port of the routing mesh', () => {
     const services = [other({ PublishMode: 'host' })];
     expect(refusals(published('{target: 80, published: 80, mode: host}'), { services })).toEqual([]);
     expect(refusals(published('"80:80"'), { services })).toHaveLength(1);
@@ -63,7 +63,7 @@ describe('a port', () => {
   });
 });
 
-it('a key that an engine ignores is told with the node', () => {
+it('a key that a node’s Docker version ignores is reported with that node', () => {
   const text = `${serviceWith(
     'oom_score_adj: 100',
     'volumes: [{type: volume, source: data, target: /d, volume: {subpath: a}}]',
@@ -79,17 +79,17 @@ it('a key that an engine ignores is told with the node', () => {
   expect(refusals(text, { nodes: [node('node1', '28.2.2'), node('old', '20.10.24', 'down')] })).toEqual([]);
 });
 
-describe('a constraint', () => {
+describe('before a deployment, a constraint', () => {
   const placed = (deploy: string): string =>
     serviceWith(`deploy: {${deploy}placement: {constraints: [node.role == manager]}}`);
 
-  it('needs a node that takes tasks', () => {
+  it('needs an active node that matches', () => {
     expect(refusals(placed(''))).toHaveLength(1);
     const manager = aNode({ name: 'node1', role: 'manager' });
     expect(refusals(placed(''), { nodes: [manager] })).toEqual([]);
   });
 
-  it('names the nodes that would do, did they take tasks', () => {
+  it('names the matching nodes that take no tasks', () => {
     const nodes = [aNode({ name: 'node2', role: 'manager', state: 'down' }), aNode({ name: 'node3' })];
     expect(refusals(placed(''), { nodes })).toEqual([
       'services.web.deploy.placement.constraints: only nodes that accept no tasks match node.role == manager: ' +
@@ -97,7 +97,7 @@ describe('a constraint', () => {
     ]);
   });
 
-  it('lets a service wait for a node that is set aside, or that it has run on before', () => {
+  it('lets a service wait for a node that is drained or paused, or that it has run on before', () => {
     const waiting = (nodes: ApiNode[], services: ApiService[] = []): object => {
       expect(refusals(placed(''), { nodes, services })).toEqual([]);
       return Object.fromEntries(waitingServices(modelOf(placed('')), 'home', { nodes, services }));
@@ -113,33 +113,33 @@ describe('a constraint', () => {
     expect(waiting([aNode({ name: 'node1', role: 'manager' })])).toEqual({});
   });
 
-  it('is not told of what a join that was cut short has left', () => {
+  it('is reported without the stale entries of interrupted joins', () => {
     const left = aNode({ name: '', state: 'down' });
     const worker = placed('').replace('manager', 'worker');
     expect(refusals(worker, { nodes: [left] })).toEqual([expect.stringContaining('no node that is Ready and active')]);
   });
 
-  it('needs none for a service without tasks, nor for one that runs on all that fit', () => {
+  it('needs no matching node for a service without replicas, nor for a global one', () => {
     expect(refusals(placed('replicas: 0, '))).toEqual([]);
     expect(refusals(placed('mode: global, '))).toEqual([]);
   });
 });
 
-describe('a network', () => {
+describe('before a deployment, a network', () => {
   const external = `${serviceWith('networks: [front]')}networks: {front: {external: true, name: shared}}\n`;
 
-  it('from elsewhere must reach over all nodes', () => {
+  it('that is external must have swarm scope', () => {
     expect(refusals(external, { networks: [network({})] })).toEqual([]);
     expect(refusals(external, { networks: [network({ Scope: 'local' })] })).toEqual([
       'networks.front: the network shared only exists on one node; create it with `docker network create --driver overlay shared`',
     ]);
   });
 
-  it('that every node has of its own is always there', () => {
+  it('that Docker predefines on every node always counts as existing', () => {
     expect(refusals(external.replace('shared', 'host'))).toEqual([]);
   });
 
-  it('that no service is on is not looked at', () => {
+  it('that no service uses is not checked', () => {
     expect(refusals(`${serviceWith()}networks: {front: {external: true, name: shared}}\n`)).toEqual([]);
   });
 

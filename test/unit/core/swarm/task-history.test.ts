@@ -23,7 +23,7 @@ describe('a crash loop', () => {
     expect(verdicts).toEqual([false, false, false, true]);
   });
 
-  it('is none where tasks were told to go', () => {
+  it('is not assumed for tasks that swarm has shut down on purpose', () => {
     const history = new TaskHistory();
     const web = aService({ mode: { Replicated: { Replicas: 1 } } });
     const stopping = [1, 2, 3].map((count) =>

@@ -18,7 +18,7 @@ const group = (...reachable: boolean[]): ApiNode[] =>
   reachable.map((answers, index) => aNode({ ...manager(index + 1), role: 'manager', reachable: answers }));
 
 describe('a change of the managers as a whole', () => {
-  it('lets new ones in before old ones go', () => {
+  it('adds new managers before it removes old ones', () => {
     expect(planTransition(group(true, true, true), managers(1, 4, 5), managers(2, 3))).toEqual({
       allowed: true,
       steps: [
@@ -30,7 +30,7 @@ describe('a change of the managers as a whole', () => {
     });
   });
 
-  it('lets those that do not answer go before the living', () => {
+  it('removes unreachable managers before running ones', () => {
     expect(planTransition(group(true, true, false), managers(1), managers(2, 3))).toEqual({
       allowed: true,
       steps: [
@@ -40,7 +40,7 @@ describe('a change of the managers as a whole', () => {
     });
   });
 
-  it('is refused with the arithmetic when the living go and the dead stay', () => {
+  it('is refused with the arithmetic when running managers go and dead ones stay', () => {
     expect(planTransition(group(true, true, false), managers(3), managers(1, 2))).toEqual({
       allowed: false,
       node: 'm1',
@@ -58,7 +58,7 @@ describe('a change of the managers as a whole', () => {
     });
   });
 
-  it('takes away first what a machine that was made anew has left behind, and lets it in again', () => {
+  it('first removes the stale entry of a machine that was created again, then lets it join', () => {
     const anew = [{ ...manager(1), isReplaced: true }];
     expect(planTransition(group(false, true, true), anew, managers(2, 3))).toEqual({
       allowed: true,
@@ -96,7 +96,7 @@ const change = fc
     };
   });
 
-describe('whatever the managers and the wish, a change of the managers', () => {
+describe('for any current and desired managers, a change', () => {
   it('keeps quorum at every step, and ends with the managers that are wanted', () => {
     fc.assert(
       fc.property(change, ({ observed, wanted, removed }) => {

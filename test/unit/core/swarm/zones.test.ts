@@ -81,7 +81,7 @@ describe('managers that have to be in other zones', () => {
     return managers.map(({ name, zone }) => ({ name, zone: targets.get(name) ?? zone }));
   };
 
-  it('are the youngest of a zone that has too many, and go where the fewest are', () => {
+  it('are those with the highest numbers in a zone that has too many, and go to the zone with the fewest', () => {
     const managers = [
       { name: 'manager2', zone: 'b' },
       { name: 'manager3', zone: 'c' },

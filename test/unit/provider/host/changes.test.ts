@@ -63,7 +63,7 @@ const anyParts: fc.Arbitrary<HostParts> = fc.record({
 });
 const seeded = { seed: 7, numRuns: 100 };
 
-describe('a preview', () => {
+describe('the preview text of a host', () => {
   it('names a kernel parameter with its old and new value', () => {
     const old = existing({ sysctl: { 'vm.max_map_count': 65530 } });
     const news = { sysctl: { 'vm.max_map_count': 262144 } };
@@ -92,7 +92,7 @@ describe('a preview', () => {
     ]);
   });
 
-  it('has a line for each change, and none without', () => {
+  it('has a line for each change, and is empty without one', () => {
     fc.assert(
       fc.property(anyParts, anyParts, (before, after) => {
         const old = existing(before);
@@ -103,7 +103,7 @@ describe('a preview', () => {
     );
   });
 
-  it('says that a part goes away which another resource of the machine had', () => {
+  it('announces the removal of a part that another resource of the machine had set up', () => {
     const news = { hostname: 'node1', firewall: { policy: 'none' as const } };
     expect(linesOf(existing({ hostname: 'node1' }), news)).toEqual(['firewall: removing the existing settings']);
   });
@@ -116,7 +116,7 @@ describe('a preview', () => {
     ]);
   });
 
-  it('says that a host is looked at whose machine could not be reached when it was created', () => {
+  it('announces a check of a host whose machine was unreachable when it was created', () => {
     expect(linesOf(existing({ hostname: 'node1' }, { isUnchecked: true }), { hostname: 'node1' })).toEqual([
       'the machine could not be reached before: checking its host',
     ]);
@@ -145,7 +145,7 @@ describe('values that would mean something else on the machine', () => {
     return copy;
   };
 
-  it('are refused, wherever they stand; all others are taken', () => {
+  it('are refused in every setting, and all others are accepted', () => {
     fc.assert(
       fc.property(anyParts, fc.nat(), (parts, choice) => {
         expect(hostFailures({ ...own, ...parts })).toEqual([]);
@@ -157,7 +157,7 @@ describe('values that would mean something else on the machine', () => {
     );
   });
 
-  it('are named by their place; what is unknown yet keeps no other from being checked', () => {
+  it('are named by their place, also while other values are unknown', () => {
     const inputs = { ...own, sysctl: { swappiness: 1 }, packages: UNKNOWN, kernelModules: ['a b'] } as const;
     expect(hostFailures(inputs as never)).toEqual([
       { property: 'kernelModules[0]', reason: expect.stringContaining('kernel module') as string },
@@ -166,7 +166,7 @@ describe('values that would mean something else on the machine', () => {
   });
 });
 
-describe('what a host is told of the others', () => {
+describe('the digest of what a host knows of other hosts', () => {
   const members: MemberHost[] = [1, 2, 3].map((number) => ({
     ...{ name: `node${number}`, address: `10.0.0.${number}`, hostKey: `key ${number}` },
   }));
@@ -175,7 +175,7 @@ describe('what a host is told of the others', () => {
   const rules = { policy: 'accept', dataPathPort: 4789, allow: [] } satisfies HostFirewall;
   const mounting = { nfs: { server: 'node2', exports: [], mounts: [{ source: '/a', target: '/b', options: [] }] } };
 
-  it('is short, however many they are, and nothing where it needs to know nothing', () => {
+  it('is short for any number of hosts, and absent if no setting needs them', () => {
     expect(digest({ entries: true })).toMatch(/^[0-9a-f]{12}$/);
     expect([digest({ hostname: 'node1', entries: false }), digest({ firewall: { policy: 'none' } })]).toEqual([
       undefined,
@@ -183,7 +183,7 @@ describe('what a host is told of the others', () => {
     ]);
   });
 
-  it('changes only with what it needs to know', () => {
+  it('changes only with the facts that its settings need', () => {
     const otherKey = [first, second, { ...third, hostKey: 'another' }];
     const key = { user: 'root', publicKey: 'public', privateKey: 'private' };
     const changed = (parts: HostParts, all: MemberHost[]): boolean => digest(parts, all) !== digest(parts);
@@ -195,20 +195,20 @@ describe('what a host is told of the others', () => {
     expect(changed(mounting, [first, { ...second, address: '10.0.0.9' }, third])).toBe(true);
   });
 
-  it('is unknown in a preview while one of them is', () => {
+  it('is unknown in a preview while one of the hosts is', () => {
     expect(otherHostsDigest({ ...own, entries: true }, UNKNOWN)).toBe(UNKNOWN);
     expect(otherHostsDigest({ ...own, entries: true }, undefined)).toBeUndefined();
   });
 });
 
 describe('the failure of a script', () => {
-  it('is told with the part, the cause and the fix', () => {
+  it('is reported with the part, the cause and the fix', () => {
     const words =
       'node1: load the kernel modules of hosts.kernelModules failed: the kernel has no module flux\n  fix: correct it\n';
     expect(failureIn('node1', `noise\n${words}`, 1).message).toBe(words.trim());
   });
 
-  it('that nobody has foreseen comes with what was said before', () => {
+  it('that is unexpected is reported with the output before it', () => {
     const words =
       'modprobe: Exec format error\n' +
       'node1: load kernel modules: failed with exit status 1 at: modprobe --all\n  fix: see the lines above\n';

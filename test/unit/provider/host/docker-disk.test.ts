@@ -106,7 +106,7 @@ it('a disk that is mounted is left alone', () => {
   expect([status, stderr]).toEqual([1, expect.stringContaining(`mounted at ${root.folder}/mounted`)]);
 });
 
-it('a disk that is not there is an error that lists those that are', () => {
+it('a missing disk is an error that lists the existing ones', () => {
   const { status, stderr } = apply('/dev/nowhere');
   expect([status, stderr]).toEqual([
     1,
@@ -128,14 +128,14 @@ it.each([
   expect(root.log('made')).toEqual([]);
 });
 
-it('storage that is on another disk is not made a second time', () => {
+it('a disk is refused if Docker’s storage is already on another one', () => {
   root.install('vgs', 'echo "  /dev/null"');
   const { status, stderr } = apply();
   expect([status, stderr]).toEqual([1, expect.stringContaining(`Docker's storage is on /dev/null, not on ${disk}`)]);
   expect(root.log('made')).toEqual([]);
 });
 
-it('an empty disk becomes a volume, without a state in between that would not be taken for empty', () => {
+it('an empty disk becomes a volume group in one step, so that an interruption leaves it usable', () => {
   apply();
   expect(root.log('made').slice(0, 2)).toEqual([
     `vgcreate --quiet --quiet pulumi_swarm ${disk}`,
@@ -143,7 +143,7 @@ it('an empty disk becomes a volume, without a state in between that would not be
   ]);
 });
 
-describe('a disk that is Docker’s', () => {
+describe('the disk for Docker', () => {
   const containerd = (): string => path.join(root.folder, 'lib/containerd');
   const mountUnits = (): string[] =>
     fs.readdirSync(root.etc('systemd/system')).filter((name) => name.endsWith('.mount'));
@@ -170,7 +170,7 @@ describe('a disk that is Docker’s', () => {
     expect(needs('containerd')).toBe('[Unit]\nRequiresMountsFor=/var/lib/containerd\n');
   });
 
-  it('leaves containerd’s data where it is, if Docker has worked without that', () => {
+  it('leaves containerd’s existing data on the system disk', () => {
     fs.mkdirSync(containerd());
     fs.writeFileSync(path.join(containerd(), 'data'), '');
     expect(apply()).toEqual(SILENT_SUCCESS);
@@ -179,7 +179,7 @@ describe('a disk that is Docker’s', () => {
   });
 });
 
-describe('the volume on it', () => {
+describe('the logical volume for Docker', () => {
   /** A /dev in which the volume is the disk itself: there is no LVM here. */
   const ownDevices = (): HostScript => ({
     script: `mkdir -p $LOG/dev/; mount -t tmpfs none $LOG/dev

@@ -14,18 +14,18 @@ const node = (number: number) => ({ name: `node${number}`, address: `10.0.0.${nu
 const OTHERS = '127.0.0.1 localhost\n10.0.0.9 printer\n';
 const BLOCK = '# begin hosts of the swarm\n10.0.0.2 node2\n10.0.0.3 node3\n# end hosts of the swarm\n';
 
-it('adds the names and addresses of the other hosts, and keeps what was there', () => {
+it('/etc/hosts gets the names and addresses of the other hosts, and keeps its other lines', () => {
   expect(root.apply(entries([node(2), node(3)]))).toEqual(SILENT_SUCCESS);
   expect(root.read('hosts')).toBe(OTHERS + BLOCK);
 });
 
-it('takes out a host that is no longer one of them', () => {
+it('/etc/hosts loses the entry of a host that has left', () => {
   root.apply(entries([node(2), node(3), node(4)]));
   root.apply(entries([node(2), node(3)]));
   expect(root.read('hosts')).toBe(OTHERS + BLOCK);
 });
 
-it('keeps what somebody has added since, before and after', () => {
+it('/etc/hosts keeps lines that somebody has added before and after our block', () => {
   root.write('hosts', `# mine\n${BLOCK}10.0.0.8 scanner\n`);
   root.apply(entries([node(4)]));
   expect(root.read('hosts')).toBe(
@@ -33,13 +33,13 @@ it('keeps what somebody has added since, before and after', () => {
   );
 });
 
-it('leaves nothing behind when it is no longer wanted', () => {
+it('/etc/hosts keeps nothing of ours when entries is turned off', () => {
   root.apply(entries([node(2)]));
   root.apply(entries([]));
   expect(root.read('hosts')).toBe(OTHERS);
 });
 
-it('does the same with what cloud-init makes /etc/hosts of at every boot, where user-data says so', () => {
+it('cloud-init’s template of /etc/hosts gets the same entries, if user-data lets it manage the file', () => {
   const template = '## template:jinja\n127.0.1.1 {{fqdn}} {{hostname}}\n';
   fs.mkdirSync(root.etc('cloud/templates'), { recursive: true });
   root.write('cloud/templates/hosts.debian.tmpl', template);
@@ -50,13 +50,13 @@ it('does the same with what cloud-init makes /etc/hosts of at every boot, where 
   expect(root.read('cloud/templates/hosts.debian.tmpl')).toBe(template);
 });
 
-it('loses no line when somebody has removed the end of its block', () => {
+it('/etc/hosts loses no line when somebody has removed the end marker of our block', () => {
   root.write('hosts', '# begin hosts of the swarm\n10.0.0.2 node2\n10.0.0.8 scanner\n');
   root.apply(entries([node(3)]));
   expect(root.read('hosts')).toContain('10.0.0.8 scanner\n');
 });
 
-it('keeps a last line without an end whole', () => {
+it('/etc/hosts keeps a last line without a line break intact', () => {
   root.write('hosts', '10.0.0.8 scanner');
   root.apply(entries([node(2)]));
   expect(root.read('hosts')).toMatch(/^10\.0\.0\.8 scanner\n# begin /);

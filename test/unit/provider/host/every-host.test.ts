@@ -32,11 +32,11 @@ const run = (name: string) => {
   );
 };
 
-it('prepares a machine without a word', () => {
+it('the basic set-up of a host succeeds without output', () => {
   expect(run('node1')).toEqual(SILENT_SUCCESS);
 });
 
-it('gives the machine its name, now and after a restart, and keeps the other entries of /etc/hosts', () => {
+it('the basic set-up sets the host name, now and after a restart, and keeps the other entries of /etc/hosts', () => {
   run('node1');
   expect(root.log('hostname')).toEqual(['node1']);
   expect(root.read('hostname')).toBe('node1\n');
@@ -45,19 +45,19 @@ it('gives the machine its name, now and after a restart, and keeps the other ent
   );
 });
 
-it('leaves one entry when the machine gets another name', () => {
+it('the basic set-up leaves one entry in /etc/hosts when the machine gets another name', () => {
   run('node1');
   run('node2');
   expect(root.read('hosts').match(/127\.0\.1\.1 .*/g)).toEqual(['127.0.1.1 node2 # this machine, see /etc/hostname']);
 });
 
-it('keeps cloud-init from putting its own name and hosts file back', () => {
+it('the basic set-up keeps cloud-init from restoring its own host name and /etc/hosts', () => {
   fs.mkdirSync(root.etc('cloud/cloud.cfg.d'), { recursive: true });
   run('node1');
   expect(root.read('cloud/cloud.cfg.d/99-swarm.cfg')).toBe('preserve_hostname: true\nmanage_etc_hosts: false\n');
 });
 
-it('has its entry also in what cloud-init makes /etc/hosts of, where user-data says so', () => {
+it('the basic set-up adds its entry to cloud-init’s template too, if user-data lets it manage /etc/hosts', () => {
   fs.mkdirSync(root.etc('cloud/templates'), { recursive: true });
   root.write('cloud/templates/hosts.debian.tmpl', '## template:jinja\n127.0.1.1 {{fqdn}} {{hostname}}\n');
   for (const name of ['node1', 'node2']) expect(run(name)).toEqual(SILENT_SUCCESS);
@@ -66,19 +66,19 @@ it('has its entry also in what cloud-init makes /etc/hosts of, where user-data s
   );
 });
 
-it('loads the modules that the kernel has, now and at every boot', () => {
+it('the basic set-up loads the modules that the kernel has, now and at every boot', () => {
   run('node1');
   const modules = ['overlay', 'bridge', 'br_netfilter', 'ip_vs', 'vxlan'];
   expect(root.log('loaded')).toEqual(modules);
   expect(root.read('modules-load.d/swarm.conf').trim().split('\n').slice(1)).toEqual(modules);
 });
 
-it('turns forwarding on, now and at every boot', () => {
+it('the basic set-up turns forwarding on, now and at every boot', () => {
   run('node1');
   expect(root.read('sysctl.d/90-swarm.conf')).toContain('net.ipv4.ip_forward=1\n');
 });
 
-it('touches no file when run again', () => {
+it('the basic set-up touches no file when run again', () => {
   run('node1');
   const files = ['hostname', 'hosts', 'modules-load.d/swarm.conf', 'sysctl.d/90-swarm.conf'];
   const inodes = () => files.map((name) => fs.statSync(root.etc(name)).ino);
@@ -87,7 +87,7 @@ it('touches no file when run again', () => {
   expect(inodes()).toEqual(before);
 });
 
-it('stops at the first failure and says which machine, which step, and the cause', () => {
+it('the basic set-up stops at the first failure, and names the machine, the step and the cause', () => {
   installModprobe('echo "modprobe: ERROR: could not insert: Exec format error" >&2; exit 1');
   const { status, stderr } = run('node1');
   expect(status).not.toBe(0);
@@ -99,7 +99,7 @@ it('stops at the first failure and says which machine, which step, and the cause
   expect(fs.existsSync(root.etc('sysctl.d/90-swarm.conf'))).toBe(false);
 });
 
-it('takes a name literally', () => {
+it('the basic set-up takes a host name literally', () => {
   run(`it's $(reboot)`);
   expect(root.read('hostname')).toBe(`it's $(reboot)\n`);
 });

@@ -53,7 +53,7 @@ table inet pulumi_swarm {
 `);
 });
 
-it('iptables has two chains of ours, which never accept: what was there before has its say', () => {
+it('iptables has two chains of ours, which never accept, so that existing rules still apply', () => {
   expect(iptablesRules(rules, 4)).toBe(`*filter
 :PULUMI-SWARM - [0:0]
 :PULUMI-SWARM-MEMBERS - [0:0]
@@ -75,7 +75,7 @@ COMMIT
 `);
 });
 
-it('with policy accept nothing but the swarm’s ports is dropped, ESP of others neither', () => {
+it('with policy accept, only the swarm’s ports are dropped, and not ESP from other machines', () => {
   const open: FirewallRules = { ...rules, policy: 'accept', sshFrom: undefined };
   expect(nftablesRules(open).match(/.*drop$/gm)).toEqual([
     '    tcp dport { 2377, 7946 } drop',
@@ -85,7 +85,7 @@ it('with policy accept nothing but the swarm’s ports is dropped, ESP of others
   expect(`${nftablesRules(open)}${iptablesRules(open, 6)}`).not.toMatch(/esp|ssh/);
 });
 
-describe('whatever is listed', () => {
+describe('for any firewall settings', () => {
   const address = fc.oneof(fc.ipV4(), fc.ipV6());
   const network = fc.oneof(
     address,
@@ -129,7 +129,7 @@ describe('whatever is listed', () => {
     return status === 0 ? 'accepted' : `${stderr}\n${input}`;
   };
 
-  it('the tools take the rules', () => {
+  it('nft, iptables and ip6tables accept the rules', () => {
     fc.assert(
       fc.property(anyRules, (any) => {
         expect(isAccepted(['nft', '--check', '--file', '-'], filled(nftablesRules(any), undefined))).toBe('accepted');
@@ -140,7 +140,7 @@ describe('whatever is listed', () => {
     );
   });
 
-  it('a machine of the swarm is a member in either tool, once', () => {
+  it('each machine of the swarm is listed once as a member, for both tools', () => {
     fc.assert(
       fc.property(anyRules, (any) => {
         const chains = [...iptablesRules(any, 4).split('\n'), ...iptablesRules(any, 6).split('\n')];

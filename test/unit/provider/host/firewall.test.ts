@@ -49,13 +49,13 @@ function run(...concerns: HostScript[]): RunResult {
   return root.apply(...concerns);
 }
 
-describe.each(['nftables', 'iptables'])('by %s', (backend) => {
+describe.each(['nftables', 'iptables'])('the firewall with %s', (backend) => {
   beforeEach(() => {
     // A kernel that can't do nftables.
     if (backend === 'iptables') root.install('nft', 'exit 1');
   });
 
-  it('members reach the swarm’s ports, strangers do not, and other ports and ESP are left alone', () => {
+  it('lets only members reach the swarm’s ports, and leaves other ports and ESP alone', () => {
     const ports = ['tcp 2377', 'tcp 7946', 'udp 7946', 'udp 4789'];
     const all = ['member', 'stranger'].flatMap((who) => ports.map((port) => `${who} ${port}`));
     const others = ['stranger tcp 2377 v6', 'member tcp 2377 v6', 'stranger tcp 80'];
@@ -69,7 +69,7 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
     ]);
   });
 
-  it('with policy drop only what is listed is let in besides, and SSH at the port it comes by', () => {
+  it('with policy drop only lets in what is listed, and SSH at its actual port', () => {
     const allow = [{ port: 80 }, { port: '8000-8001', protocol: 'udp' as const, from: ['10.9.0.4/32'] }];
     const probes = ['stranger tcp 80', 'stranger tcp 81', 'stranger tcp 2222', 'stranger tcp 22', 'stranger tcp 2377'];
     const more = ['admin udp 8001', 'stranger udp 8001', 'member tcp 2377', 'stranger tcp 80 v6', 'stranger tcp 81 v6'];
@@ -91,7 +91,7 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
     ]);
   });
 
-  it('nobody shuts himself out: the address that SSH comes from is let in, listed or not', () => {
+  it('always lets in the address that SSH comes from, listed or not', () => {
     const settings = rules({ policy: 'drop', sshFrom: ['10.9.0.2'] });
     expect(probe(['admin tcp 2222', 'member tcp 2222', 'stranger tcp 2222'], firewall(settings))).toEqual([
       'admin tcp 2222 open',
@@ -100,7 +100,7 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
     ]);
   });
 
-  it('a new member is let in, and one that is taken out for one more hour, so that it can leave the swarm', () => {
+  it('lets a new member in, and a removed one for one more hour, so that it can leave the swarm', () => {
     const [before, after] = [rules(), rules({ members: ['10.9.0.1', '10.9.0.3'] })];
     const probes = ['member tcp 2377', 'member tcp 2377 v6', 'stranger tcp 2377', 'admin tcp 2377'];
     expect(probe(probes, firewall(before), firewall(after))).toEqual([
@@ -121,7 +121,7 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
     ]);
   });
 
-  it('rules that were there before stay and count, also when ours are loaded twice and removed', () => {
+  it('keeps existing rules in force, also when ours are loaded twice and removed', () => {
     const own = { script: 'iptables -A INPUT -p tcp --dport 81 -j DROP\n' };
     const probes = ['member tcp 2377', 'stranger tcp 2377', 'stranger tcp 81', 'member tcp 81'];
     expect(probe(probes, own, firewall(rules()), firewall(rules()))).toEqual([
@@ -146,14 +146,14 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
     expect(fs.existsSync(root.etc('pulumi-swarm/firewall'))).toBe(false);
   });
 
-  it('the rules are loaded at boot, before the network and Docker, and after those who flush', () => {
+  it('loads its rules at boot, before the network and Docker, and after services that flush rules', () => {
     expect(run(firewall(rules())).status).toBe(0);
     expect(root.read(UNIT)).toMatch(/^Before=network-pre\.target docker\.service/m);
     expect(root.read(UNIT)).toMatch(/^After=.*nftables\.service/m);
     expect(root.log('systemctl')).toContain('enable --quiet pulumi-swarm-firewall.service');
   });
 
-  it('the rules are loaded again when a service that flushes is reloaded', () => {
+  it('loads its rules again when a service that flushes rules is reloaded', () => {
     expect(run(firewall(rules())).status).toBe(0);
     const commands = (key: string): string[] | null => root.read(UNIT).match(new RegExp(`(?<=^${key}=).*`, 'gm'));
     expect(commands('ReloadPropagatedFrom')).toEqual([expect.stringContaining('nftables.service')]);
@@ -161,7 +161,7 @@ describe.each(['nftables', 'iptables'])('by %s', (backend) => {
   });
 });
 
-it('a machine whose kernel learns nftables has its rules there only', () => {
+it('a machine whose kernel gains nftables has its rules there only', () => {
   root.install('nft', 'exit 1');
   const learn = { script: `rm ${root.folder}/bin/nft; hash -r\n` };
   const list = { script: 'iptables -S INPUT; nft list tables\n' };
@@ -178,13 +178,13 @@ it('the rules of the former tool stay in force until those of the new one are lo
   expect([status, stdout]).toEqual([0, expect.stringContaining('-A INPUT -j PULUMI-SWARM')]);
 });
 
-it('a removal that was cut off is finished', () => {
+it('an interrupted removal of the firewall is completed', () => {
   const cutOff = { script: `rm /etc/${UNIT}\n` };
   expect(run(firewall(rules()), cutOff, noFirewall)).toEqual(SILENT_SUCCESS);
   expect(fs.existsSync(root.etc('pulumi-swarm/firewall'))).toBe(false);
 });
 
-it('nothing is done on a machine that has had no firewall of ours', () => {
+it('removing the firewall does nothing on a machine that never had ours', () => {
   expect(run(noFirewall)).toEqual({ status: 0, stdout: '', stderr: '' });
   expect(root.log('systemctl')).toEqual([]);
 });

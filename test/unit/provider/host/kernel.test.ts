@@ -55,7 +55,7 @@ describe('kernel parameters', () => {
   it.each([
     ['that the kernel does not have', { 'vm.flux': 1 }, 'the kernel has no parameter vm.flux'],
     ['with a value it does not take', { 'net.ipv4.ip_default_ttl': 'high' }, 'rejects net.ipv4.ip_default_ttl = high'],
-  ])('%s are an error that says so', (_, values, cause) => {
+  ])('%s are an error that names the cause', (_, values, cause) => {
     const { status, stderr } = root.apply(kernelParameters(values));
     expect(status).toBe(1);
     expect(stderr).toMatch(/^node1: set the kernel parameters of hosts\.sysctl failed: /);

@@ -35,7 +35,7 @@ describe('a host that mounts a folder', () => {
   const apply = (...concerns: HostScript[]): RunResult => root.apply(...concerns);
   const units = (): string[] => fs.readdirSync(root.etc('systemd/system')).sort();
 
-  it('does so when it is first needed, before Docker, and at every boot', () => {
+  it('mounts it on first use, before Docker, and at every boot', () => {
     expect(apply(mounting(['noatime']))).toEqual(SILENT_SUCCESS);
     expect(units()).toEqual(UNITS);
     expect(root.read('systemd/system/mnt-share.mount')).toContain(
@@ -72,7 +72,7 @@ describe('a host that mounts a folder', () => {
     expect(root.read('systemd/system/mnt-share.mount')).toContain('Options=noatime\n');
   });
 
-  it('leaves it as it is while somebody works in it, and says who', () => {
+  it('keeps the mount while a process uses it, and names the process', () => {
     apply(mounting());
     const busy = { script: `mount --bind ${target} ${target}\ncd ${target}\nsleep 3 >/dev/null 2>&1 &\ncd /\n` };
     const { status, stderr } = apply(busy, mounting(['noatime']));
@@ -93,7 +93,7 @@ describe('a host that mounts a folder', () => {
     expect(units()).toEqual([]);
   });
 
-  it('finds the folders in it that it asks for, made where they are missing', () => {
+  it('creates the requested folders in it where they are missing', () => {
     const registry = path.join(target, 'registry/data');
     const mount = { source: '/srv/share', target, options: [], folders: ['registry/data', 'web'] };
     const concern = nfs(settings({ mounts: [mount] }), 'node2', members);
@@ -103,7 +103,7 @@ describe('a host that mounts a folder', () => {
     expect([fs.readdirSync(registry), fs.existsSync(path.join(target, 'web'))]).toEqual([['image'], true]);
   });
 
-  it('says that a server keeps it from making them', () => {
+  it('reports a server that doesn’t let it create those folders', () => {
     root.install(
       'mkdir',
       `case $* in *registry) echo 'mkdir: Permission denied' >&2; exit 1 ;; esac; exec /bin/mkdir "$@"`,
@@ -118,7 +118,7 @@ describe('a host that mounts a folder', () => {
     ]);
   });
 
-  it('gives a folder back that would hide the keys of the user who has mounted it', () => {
+  it('unmounts a folder that would hide the SSH keys of the login user', () => {
     const home = path.dirname(root.home('deploy'));
     root.addUser('deploy', 1234);
     fs.mkdirSync(path.join(root.home('deploy'), '.ssh'));
@@ -139,14 +139,14 @@ describe('a host that mounts a folder', () => {
     expect(units()).toEqual([]);
   });
 
-  it('waits for a server that was only just made', () => {
+  it('waits for a server that was only just created', () => {
     root.install('timeout', 'test -e $LOG/tried || { touch $LOG/tried; exit 1; }');
     const service = { server: 'fs-1.example.org', options: [] };
     const mounts = [{ source: '/', target, options: [] }];
     expect(apply(nfs({ exports: [], mounts }, 'node2', [], service))).toEqual(SILENT_SUCCESS);
   });
 
-  it('is told that nothing answers there', () => {
+  it('reports a server that doesn’t answer', () => {
     root.install('timeout', 'exit 124');
     const { status, stderr } = apply(mounting());
     expect([status, stderr]).toEqual([
@@ -163,7 +163,7 @@ describe('a host that mounts a folder', () => {
     expect(root.log('calls')).toContain('disable --quiet mnt-share.automount mnt-share.mount');
   });
 
-  it('does not export a folder that a disk is to be mounted at, without that disk', () => {
+  it('does not export a mount point whose disk isn’t mounted', () => {
     const disk = path.join(root.folder, 'disk');
     const exports = [{ path: disk, clients: ['members'], options: ['rw', 'mountpoint'] }];
     const server = nfs(settings({ exports, mounts: [] }), 'node1', members);
@@ -180,7 +180,7 @@ describe('a host that mounts a folder', () => {
     expect(root.read('exports.d/pulumi-swarm.exports')).toContain('(rw,mountpoint)');
   });
 
-  it('exports with exports of its own in a file of their own', () => {
+  it('writes its exports to a file of their own', () => {
     root.write('exports', '/theirs *(ro)\n');
     const shared = [{ path: path.join(root.folder, 'srv'), clients: ['members'], options: ['rw'] }];
     const server = nfs(settings({ exports: shared, mounts: [] }), 'node1', members);

@@ -37,7 +37,7 @@ describe('shared folders', () => {
     expect(variables('node1', { server: 'node2' })?.NFS_MOUNTS).toMatch(/^\[fd00::2\]:\/srv\/share /);
   });
 
-  it('are those of a service made along with the machines, where no member exports and no other server is named', () => {
+  it('come from the machines’ own file service if no member exports and no other server is named', () => {
     const service = { server: 'fs-1.example.org', options: ['nfsvers=4.1', 'hard'] };
     const mounts = [
       { source: '/', target: '/mnt/share', options: [] },
@@ -55,7 +55,7 @@ describe('shared folders', () => {
     expect(nfs(settings(), 'node2', members, service)).toEqual(nfs(settings(), 'node2', members));
   });
 
-  it('take the packages of a server or a client, by the names that each package manager has', () => {
+  it('need the packages of a server or a client, under the names of each package manager', () => {
     const client = 'nfs-common nfs-utils';
     expect(nfsPackages(settings(), 'node1')).toEqual(['nfs-kernel-server nfs-utils']);
     expect(nfsPackages(settings(), 'node2')).toEqual([client]);

@@ -54,7 +54,7 @@ const open = (...others: string[]): RunResult =>
 const inspect = (...addresses: string[]): HostState =>
   parseSettings(root.run(ADDRESS + settingsScript('node1', partsWith(addresses))).stdout);
 
-it('changes nothing where neither firewall is active', () => {
+it('openSwarmPorts changes nothing where neither firewall is active', () => {
   root.write('ufw/ufw.conf', 'ENABLED=no\n');
   expect(open(SECOND)).toEqual(SILENT_SUCCESS);
   expect([root.log('calls'), root.log('now'), inspect(OWN, SECOND)]).toEqual([[], [], { found: {}, wanted: {} }]);

@@ -13,7 +13,7 @@ afterEach(() => {
   root.remove();
 });
 
-describe('with apt', () => {
+describe('installing packages with apt', () => {
   /** @param failures what apt-get says at its first calls, one failure after the other */
   const install = (names: string[], ...failures: string[]): RunResult => {
     root.install(
@@ -31,7 +31,7 @@ describe('with apt', () => {
     return root.apply(packages(names));
   };
 
-  it('only those that are missing are installed, and nothing else is done', () => {
+  it('installs only the missing ones, and does nothing else', () => {
     expect(install(['curl', 'vim', 'nfs-common'])).toEqual({
       ...SILENT_SUCCESS,
       stdout: 'node1: installing vim nfs-common\n',
@@ -39,12 +39,12 @@ describe('with apt', () => {
     expect(root.log('calls')).toEqual(['install --no-install-recommends vim nfs-common']);
   });
 
-  it('nothing is done when all are there, also by another name', () => {
+  it('does nothing when all are installed, also under another name', () => {
     expect(install(['curl', 'dnsutils'])).toEqual(SILENT_SUCCESS);
     expect(root.log('calls')).toEqual([]);
   });
 
-  it('what another run has left half done is finished, and the repositories are read anew, when the first try fails', () => {
+  it('completes an interrupted installation and updates the package lists when the first try fails', () => {
     expect(install(['vim'], 'E: dpkg was interrupted').status).toBe(0);
     expect(root.log('calls')).toEqual([
       'install --no-install-recommends vim',
@@ -55,14 +55,14 @@ describe('with apt', () => {
     ]);
   });
 
-  it('another apt is waited for', () => {
+  it('waits for another apt', () => {
     const lock = 'E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 1';
     expect(install(['vim'], lock, lock).status).toBe(0);
     expect(root.log('slept')).toEqual(['5', '5']);
     expect(root.log('calls')).toHaveLength(3);
   });
 
-  it('a name that no repository has is an error in apt’s own words', () => {
+  it('fails with apt’s message for a name that no repository has', () => {
     const unknown = 'Reading package lists...\nE: Unable to locate package vimm';
     const { status, stderr } = install(['vimm'], unknown, '', '', unknown);
     expect(status).toBe(1);
@@ -73,7 +73,7 @@ describe('with apt', () => {
   });
 });
 
-describe('with dnf', () => {
+describe('installing packages with dnf', () => {
   /** Programs of a machine that has no apt. */
   const withoutApt = (): string => {
     const programs = path.join(root.folder, 'programs');
@@ -89,12 +89,12 @@ describe('with dnf', () => {
     return root.apply(path, packages(names), { script: 'PATH=$all\n' });
   };
 
-  it('only those that are missing are installed', () => {
+  it('installs only the missing ones', () => {
     expect(install(['curl', 'nfs-utils'], '')).toEqual({ ...SILENT_SUCCESS, stdout: 'node1: installing nfs-utils\n' });
     expect(root.log('calls')).toEqual(['-q -y install nfs-utils']);
   });
 
-  it('a name that no repository has is an error in its own words', () => {
+  it('fails with dnf’s message for a name that no repository has', () => {
     const { status, stderr } = install(['vimm'], 'echo "Error: Unable to find a match: vimm" >&2; exit 1');
     expect(status).toBe(1);
     expect(stderr).toContain('node1: install packages failed: Error: Unable to find a match: vimm\n  fix: ');

@@ -122,7 +122,7 @@ describe.each<[string, () => HostParts, string, string]>([
     'nfs.mounts.',
   ],
 ])('%s', (_, parts, change, changed) => {
-  it('is seen to be missing, to be there, and to have been changed by hand', () => {
+  it('is detected as missing, as set up, and as changed by hand', () => {
     const wanted = partsFor(parts());
     const [first, second, third] = looksAfter(wanted, ':', setUp(wanted), change);
     if (!first || !second || !third) throw new Error('not all looks have printed something');
@@ -134,7 +134,7 @@ describe.each<[string, () => HostParts, string, string]>([
   });
 });
 
-it('rules of iptables are looked at in the same way', () => {
+it('firewall rules of iptables are detected in the same states', () => {
   root.install('nft', 'exit 1');
   const wanted = partsFor({ firewall: rules });
   const [first, second] = looksAfter(wanted, setUp(wanted), 'iptables -D INPUT -j PULUMI-SWARM');
@@ -142,7 +142,7 @@ it('rules of iptables are looked at in the same way', () => {
   expect(second?.found.firewall).toMatch(/, not in force$/);
 });
 
-it('what a host is not to have any more is seen as well', () => {
+it('settings that are to be removed from a host are detected, too', () => {
   const before = partsFor({
     kernelModules: ['nbd'],
     sysctl: { 'net.ipv4.ip_default_ttl': 77 },
@@ -160,7 +160,7 @@ it('what a host is not to have any more is seen as well', () => {
   expect(second).toEqual({ found: {}, wanted: {} });
 });
 
-it('changes nothing', () => {
+it('reading the settings of a host changes no file', () => {
   const everything = partsFor({ hostname: 'node1', kernelModules: [], sysctl: {}, entries: true, firewall: rules });
   const files = (): string[] => fs.readdirSync(root.folder, { recursive: true, encoding: 'utf8' }).sort();
   const before = files();

@@ -33,7 +33,7 @@ const tree = (): string[] =>
 
 const authorities = { 'registry.lan:5000': 'PEM one\n', 'other.lan': 'PEM two\n' };
 
-it('stand where the engine looks for them at each pull', () => {
+it('registry certificates are stored where the engine looks for them at each pull', () => {
   expect(run(authorities)).toMatchObject({ status: 0, stdout: '', stderr: '' });
   expect(tree()).toEqual([
     'docker/certs.d/other.lan/pulumi-swarm.crt',
@@ -44,7 +44,7 @@ it('stand where the engine looks for them at each pull', () => {
   );
 });
 
-it('go when they are taken out, and those of others stay', () => {
+it('registry certificates are removed when they leave the file, and those of others stay', () => {
   run(authorities);
   fs.writeFileSync(path.join(etc, 'docker/certs.d/other.lan/ca.crt'), 'of somebody else');
   run({});
@@ -52,7 +52,7 @@ it('go when they are taken out, and those of others stay', () => {
   expect(fs.existsSync(path.join(etc, 'docker/certs.d/registry.lan:5000'))).toBe(false);
 });
 
-it('touch nothing where there are none, or nothing has changed', () => {
+it('no file is touched if there are no registry certificates, or none has changed', () => {
   expect(run({})).toMatchObject({ status: 0, stderr: '' });
   expect(tree()).toEqual([]);
   run(authorities);
@@ -62,7 +62,7 @@ it('touch nothing where there are none, or nothing has changed', () => {
   expect(inode()).toBe(before);
 });
 
-it('are the same whatever their order', () => {
+it('registry certificates give the same result in any order', () => {
   const reversed = Object.fromEntries(Object.entries(authorities).reverse());
   expect(registryCertificates(reversed)).toEqual(registryCertificates(authorities));
 });

@@ -27,7 +27,7 @@ const file = (user: string, name: string) => path.join(root.home(user), '.ssh', 
 const read = (user: string, name: string) => fs.readFileSync(file(user, name), 'utf8');
 const files = (user: string) => fs.readdirSync(path.join(root.home(user), '.ssh')).sort();
 
-it('gives each user a key of the environment’s, readable by the user alone', () => {
+it('sshKeys gives each user a key of the environment, readable only by that user', () => {
   expect(root.apply(BOTH)).toEqual(SILENT_SUCCESS);
   for (const [user, id] of [['root', 0] as const, ['odroid', 1234] as const]) {
     expect(read(user, 'id_ed25519_swarm')).toBe(key(user).privateKey);
@@ -37,7 +37,7 @@ it('gives each user a key of the environment’s, readable by the user alone', (
   }
 });
 
-it('lets the key in from the hosts alone', () => {
+it('sshKeys accepts the key only from the hosts', () => {
   root.apply(BOTH);
   expect(read('odroid', 'authorized_keys')).toBe(
     '# begin hosts of the swarm\n' +
@@ -46,7 +46,7 @@ it('lets the key in from the hosts alone', () => {
   );
 });
 
-it('makes the host keys of all known to everybody, and tells ssh where the key is', () => {
+it('sshKeys makes all host keys known to every user, and points ssh to the key', () => {
   root.apply(BOTH);
   expect(root.read('ssh/ssh_known_hosts')).toBe(
     '# begin hosts of the swarm\n' +
@@ -64,7 +64,7 @@ it('makes the host keys of all known to everybody, and tells ssh where the key i
   ]);
 });
 
-it('keeps a user’s own keys and settings', () => {
+it('sshKeys keeps a user’s own keys and settings', () => {
   fs.mkdirSync(file('root', '.'), { recursive: true });
   const own = { id_ed25519: 'mine\n', authorized_keys: 'ssh-ed25519 AAAAmine me\n', config: 'Host far\n  User me\n' };
   for (const [name, text] of Object.entries(own)) fs.writeFileSync(file('root', name), text);
@@ -76,7 +76,7 @@ it('keeps a user’s own keys and settings', () => {
   for (const [name, text] of Object.entries(own)) expect(read('root', name)).toBe(text);
 });
 
-it('changes nothing when run again', () => {
+it('sshKeys changes nothing when run again', () => {
   root.apply(BOTH);
   const inodes = () => files('odroid').map((name) => fs.statSync(file('odroid', name)).ino);
   const before = inodes();
@@ -84,7 +84,7 @@ it('changes nothing when run again', () => {
   expect(inodes()).toEqual(before);
 });
 
-it('takes the key of a user away who is no longer one of them', () => {
+it('sshKeys removes the key of a user who is no longer listed', () => {
   root.apply(BOTH);
   root.apply(sshKeys([key('root')], members));
   expect(fs.existsSync(file('odroid', 'id_ed25519_swarm'))).toBe(false);
@@ -92,7 +92,7 @@ it('takes the key of a user away who is no longer one of them', () => {
   expect(read('root', 'id_ed25519_swarm')).toBe(key('root').privateKey);
 });
 
-it('takes everything away when there are none any more, also when a user has been deleted meanwhile', () => {
+it('an empty sshKeys removes everything, also when a user has been deleted meanwhile', () => {
   root.apply(BOTH);
   root.write('passwd', root.read('passwd').replace(/^odroid.*\n/m, ''));
   expect(root.apply(sshKeys([], []))).toEqual(SILENT_SUCCESS);
@@ -101,7 +101,7 @@ it('takes everything away when there are none any more, also when a user has bee
   expect(fs.readdirSync(path.join(root.folder, 'lib/pulumi-swarm'))).toEqual([]);
 });
 
-it('writes nowhere but where the user may write', () => {
+it('sshKeys writes only where the user may write', () => {
   const secret = path.join(root.folder, 'home', 'of-root');
   fs.writeFileSync(secret, 'untouched\n', { mode: 0o600 });
   root.apply(BOTH);
@@ -111,7 +111,7 @@ it('writes nowhere but where the user may write', () => {
   expect(fs.readFileSync(secret, 'utf8')).toBe('untouched\n');
 });
 
-it('touches nothing when a user is missing, and says what to do', () => {
+it('sshKeys changes nothing when a user is missing, and says what to do', () => {
   const { status, stderr } = root.apply(sshKeys([key('root'), key('nobody-here')], members));
   expect(status).toBe(1);
   expect(stderr).toBe(

@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { contentBytes, contentText } from '../../../../../core/swarm/compose/objects/content';
 
 describe('the content of a config or secret', () => {
-  it('is the text itself where it is text', () => {
+  it('is encoded as the text itself if it is text', () => {
     expect(contentText(Buffer.from('grüß dich\n'))).toBe('grüß dich\n');
     expect(contentBytes('grüß dich\n')).toEqual(Buffer.from('grüß dich\n'));
   });
 
-  it('comes through unharmed, whatever its bytes are', () => {
+  it('is decoded to the same bytes that were encoded, whatever they are', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(contentBytes(contentText(Buffer.from(bytes)))).toEqual(Buffer.from(bytes));
@@ -16,7 +16,7 @@ describe('the content of a config or secret', () => {
   });
 
   it.each(['data:;base64,AAEC', 'data:image/png;base64,AAEC', 'data:text/plain;charset=utf-8;base64,AAEC'])(
-    'comes through unharmed where a file has the text %s, which stands for other bytes',
+    'is decoded unchanged if a file has the text %s, which looks like an encoding',
     (text) => {
       expect(contentBytes(contentText(Buffer.from(text)))).toEqual(Buffer.from(text));
     },

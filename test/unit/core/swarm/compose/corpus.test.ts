@@ -27,19 +27,19 @@ function readings(text: string, origin: Origin): [ours: unknown, theirs: unknown
   return [normalStack(dockerReads(compose), made), normalStack(dockerReads(text, origin))];
 }
 
-describeDocker('of what is deployed, docker reads what it reads of the compose file itself', () => {
-  it.each(Object.entries(corpus))('%s', (_, text) => {
+describeDocker('docker reads the same from the deployed file as from the original', () => {
+  it.each(Object.entries(corpus))('for the corpus file %s', (_, text) => {
     const [ours, theirs] = readings(text, { folder: CORPUS, variables: CORPUS_VARIABLES });
     expect(ours).toEqual(theirs);
   });
 
-  it.each(SHIPPED)('the stack %s that ships', (name) => {
+  it.each(SHIPPED)('for the shipped stack %s', (name) => {
     const origin = { folder: shippedFolder(name), variables: SHIPPED_VARIABLES };
     const [ours, theirs] = readings(shippedCompose(name), origin);
     expect(ours).toEqual(theirs);
   });
 });
 
-it.each(SHIPPED)('the stack %s that ships has no problems, nor anything to be warned of', (name) => {
+it.each(SHIPPED)('the shipped stack %s has neither problems nor warnings', (name) => {
   expect(problemsOf(shippedCompose(name), SHIPPED_VARIABLES)).toEqual([]);
 });

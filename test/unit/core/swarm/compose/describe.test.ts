@@ -22,7 +22,7 @@ function said(before: string[], after: string[], secret: string[] = []): string[
   return changeLines(diffStacks(old, next), { services: next.services, isSecret });
 }
 
-describe('a change of a service is said with its place, its values and what becomes of the tasks:', () => {
+describe('the preview line of a changed service has its place, its values and the effect on tasks:', () => {
   it.each<[string, string, string]>([
     ['deploy: {replicas: 3}', 'deploy: {replicas: 5}', 'deploy.replicas: 3 => 5 (tasks keep running)'],
     ['hostname: a', 'hostname: b', 'hostname: a => b (its tasks are replaced)'],
@@ -47,14 +47,14 @@ describe('a change of a service is said with its place, its values and what beco
     expect(lines).toEqual([`services.web.${line}`]);
   });
 
-  it('another mode, for which the service is made anew', () => {
+  it('another mode says that the service is created again', () => {
     expect(said([], ['deploy: {mode: global}'])).toEqual([
       'services.web.deploy.mode: replicated => global (the service is deleted and created again)',
       'services.web.deploy.replicas: 1 => none (tasks keep running)',
     ]);
   });
 
-  it('an environment, without its values', () => {
+  it('a changed environment shows no values', () => {
     expect(said(['environment: {A: a, B: b}'], ['environment: {B: c, C: c}'])).toEqual([
       'services.web.environment.A: removed (its tasks are replaced)',
       'services.web.environment.B: changes (its tasks are replaced)',
@@ -62,7 +62,7 @@ describe('a change of a service is said with its place, its values and what beco
     ]);
   });
 
-  it('what is secret, without its values, and what it is part of', () => {
+  it('a secret value is hidden, and so is what contains it', () => {
     const secret = ['services.web.hostname'];
     expect(said(['hostname: a'], ['hostname: b', 'user: c'], secret)).toEqual([
       'services.web.hostname: [secret] => [secret] (its tasks are replaced)',
@@ -70,7 +70,7 @@ describe('a change of a service is said with its place, its values and what beco
     ]);
   });
 
-  it('long and many values in short', () => {
+  it('long values and long lists are shortened', () => {
     const [line = ''] = said([], [`hostname: ${'a'.repeat(200)}`]);
     expect(line.length).toBeLessThan(160);
     const ports = Array.from({ length: 30 }, (_, index) => `"${index + 1}:${index + 1}"`);
@@ -78,7 +78,7 @@ describe('a change of a service is said with its place, its values and what beco
   });
 });
 
-describe('a change beside the services is said with whose tasks are replaced:', () => {
+describe('the preview line of a change outside services names the services whose tasks are replaced:', () => {
   const withRest = (text: string) => modelOf(`${serviceWith('configs: [site]', 'volumes: [data:/d]')}${text}`);
   const lines = (before: string, after: string): string[] => {
     const [old, next] = [withRest(before), withRest(after)];
@@ -106,7 +106,7 @@ describe('a change beside the services is said with whose tasks are replaced:', 
     expect(lines(before, after)).toEqual([line]);
   });
 
-  it('contents from elsewhere, known or not', () => {
+  it('contents of configs and secrets are shown as changed or unknown, never as values', () => {
     const telling = { services: withRest(rest).services, isSecret: () => false };
     expect(contentLine('configs', 'site', true, telling)).toBe(
       'configs.site: content changes (tasks of web are replaced)',
@@ -115,13 +115,13 @@ describe('a change beside the services is said with whose tasks are replaced:', 
   });
 });
 
-it('a new stack is said in one line', () => {
+it('the preview describes a new stack in one line', () => {
   expect(creationLine({ ...all('networks: [front, back]') }, (section) => section === 'secrets')).toBe(
     'creates service web; network front; volume data; config site; secrets [secret]',
   );
 });
 
-it('what isn’t known is said as that', () => {
+it('the preview shows a value that isn’t known yet as unknown', () => {
   const old = all('deploy: {replicas: 2}');
   const unknown = Symbol('later');
   const next = structuredClone(old) as unknown as { services: { web: { image: unknown } } };
@@ -131,12 +131,12 @@ it('what isn’t known is said as that', () => {
   ]);
 });
 
-describe('what was changed by hand', () => {
+describe('drift of a stack', () => {
   const secret = [['services', 'web', 'image']];
   const deploy = { replicas: '3', placement: { constraints: ['node.role == worker'] } };
   const web = { image: 'web:1', environment: { A: '1' }, networks: { front: ['web'] }, deploy };
 
-  it('is said as it would be in the file, with what it becomes', () => {
+  it('is shown by its place in the compose file, with the value that it gets back', () => {
     const changed = {
       image: 'web:2',
       environment: { A: '2', B: '1' },
@@ -161,14 +161,14 @@ describe('what was changed by hand', () => {
     );
   });
 
-  it('is not said where it changes anyway', () => {
+  it('is not shown for a key that the deployment changes anyway', () => {
     const keys = ['services', 'web', 'deploy', 'replicas'];
     const observed = { services: { web: { ...web, deploy: { ...deploy, replicas: '5' } } } };
     expect(driftLines({ services: { web } }, observed, [{ keys, kind: 'update' }], secret)).toEqual([]);
   });
 });
 
-it('of very many lines, some are said and the others counted', () => {
+it('a preview with very many lines shows the first ones and counts the rest', () => {
   const lines = Array.from({ length: 100 }, (_, index) => `line ${index}`);
   expect(limited(lines)).toHaveLength(41);
   expect(limited(lines).at(-1)).toBe('and 60 more changes; `pulumi preview --diff` shows all of them');

@@ -8,13 +8,13 @@ describe('the difference of two stacks', () => {
     expect(changes('services: {a: {image: x}, b: {image: y}}', 'services: {b: {image: y}, a: {image: x}}')).toEqual([]);
   });
 
-  it('names the finest place that changed, with both values', () => {
+  it('names the most specific place that changed, with both values', () => {
     expect(changes(serviceWith('deploy: {replicas: 3}'), serviceWith('deploy: {replicas: 5}'))).toEqual([
       { keys: ['services', 'web', 'deploy', 'replicas'], kind: 'update', effect: 'inPlace', old: 3, new: 5 },
     ]);
   });
 
-  it('shows a service that comes or goes as one', () => {
+  it('shows an added or removed service as one change', () => {
     const two = `${serviceWith()}  db: {image: db}\n`;
     const keys = ['services', 'db'];
     expect(changes(serviceWith(), two)).toMatchObject([{ keys, kind: 'add', effect: 'inPlace' }]);
@@ -37,14 +37,14 @@ describe('the difference of two stacks', () => {
     expect(changes(serviceWith(), serviceWith(line)).map((change) => change.effect)).toContain(effect);
   });
 
-  it('says that docker leaves a network that is there as it is', () => {
+  it('says that a change of an existing network is not applied', () => {
     const networks = (settings: string) => `${serviceWith('networks: [n]')}networks: {n: ${settings}}\n`;
     expect(changes(networks('{}'), networks('{attachable: true}'))).toEqual([
       { keys: ['networks', 'n', 'attachable'], kind: 'update', effect: 'notApplied', old: false, new: true },
     ]);
   });
 
-  it('tells a place as one that nobody should look into, with all that becomes of it', () => {
+  it('merges the changes below a hidden place into one, with their strongest effect', () => {
     const [old, next] = ['labels: {a: b}', 'labels: {c: d}'].map((line) => modelOf(serviceWith(line, 'init: true')));
     const found = old && next ? asWhole(diffStacks(old, next), [['services', 'web', 'labels']]) : [];
     expect(found).toEqual([{ keys: ['services', 'web', 'labels'], kind: 'update', effect: 'restartsTasks' }]);

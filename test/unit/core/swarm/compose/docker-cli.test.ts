@@ -36,7 +36,7 @@ describeDocker('docker stack config', () => {
     return dockerReads(deployable(text));
   };
 
-  it('gets every text through unharmed', () => {
+  it('keeps every text of the deployed file unchanged', () => {
     const word = fc.string({
       unit: fc.oneof(fc.constantFrom('$', '{', '"', '\\', ':', '#', '😀'), fc.string({ maxLength: 1 })),
     });
@@ -48,12 +48,12 @@ describeDocker('docker stack config', () => {
     );
   });
 
-  it('takes the characters that JSON leaves as they are and YAML does not allow so', () => {
+  it('accepts the characters that JSON doesn’t escape and YAML forbids unescaped', () => {
     const words = ['\u007f', '\u0080', '\u0085', '\ufeff', '\ufffe'].map((character) => `a${character}b`);
     expect(commandThrough(words)).toMatchObject({ services: { web: { command: words } } });
   });
 
-  it('takes lines between digits for nothing', () => {
+  it('ignores underscores between digits in the same cases as our reader', () => {
     const text = serviceWith(
       'environment:',
       ...['.69_3', '.6__9', '._6', '1_0.5_'].map((said, at) => `  V${at}: ${said}`),

@@ -10,7 +10,7 @@ it('has an answer of docker compose for each application, which only refuses tho
   expect(names.filter((name) => verdicts[name] === 'refused')).toEqual(names.filter((name) => name.includes('refuse')));
 });
 
-it.each(Object.entries(APPLICATIONS))('%s, as in docker compose', (name, application) => {
+it.each(Object.entries(APPLICATIONS))('reads the application %s as docker compose does', (name, application) => {
   const [ours, theirs] = readings(application, verdicts[name] ?? {});
   expect(ours).toEqual(theirs);
 });

@@ -37,7 +37,7 @@ describe('a service with env_file', () => {
   it.each([
     ['a mapping', 'environment: { B: own, D: 5 }'],
     ['a list', 'environment: [B=own, D=5]'],
-  ])('has its own environment above them: %s', (_, line) => {
+  ])('lets its own environment override the files: %s', (_, line) => {
     const text = serviceWith('env_file: a.env', line);
     expect(environmentOf(text, files)).toEqual({ A: '1', B: 'own', D: '5' });
   });
@@ -46,7 +46,7 @@ describe('a service with env_file', () => {
     ['KEY="one\nc2Vjb25k\nlast"\nB=2', 'a.env:1: the value continues until line 3, but must be on one line'],
     ["KEY='one\nc2Vjb25k='\nB=2", 'a.env:1: the value continues until line 2, but must be on one line'],
     ['KEY=one\nc2Vjb25k\nB=2', 'a.env:2: no value; add one after =, or set a variable of that name'],
-  ])('tells nothing of a secret over several lines but where it begins', (text, problem) => {
+  ])('reports only the first line of a multi-line secret, without its text', (text, problem) => {
     expect(problemsOf(serviceWith('env_file: a.env'), { 'a.env': text })).toEqual([
       `compose.yaml:4: services.web.env_file: ${problem}`,
     ]);
@@ -57,7 +57,7 @@ describe('a service with env_file', () => {
     expect(environmentOf(serviceWith('env_file: a.env'), { 'a.env': text })).toEqual({ A: '"', B: 'it"', C: '3' });
   });
 
-  it('takes what has no value, or an empty one, from the variables of the stack', () => {
+  it('takes a variable without a value, or with an empty one, from the variables of the stack', () => {
     const file = { 'a.env': 'A\nB=\nC=' };
     expect(environmentOf(serviceWith('env_file: a.env'), file, { A: 'a', B: 'b' })).toEqual({ A: 'a', B: 'b', C: '' });
     expect(problemsOf(serviceWith('env_file: a.env'), file)).toEqual([
@@ -65,7 +65,7 @@ describe('a service with env_file', () => {
     ]);
   });
 
-  it('does without a file that is not required', () => {
+  it('accepts a missing file that is not required', () => {
     const text = serviceWith('env_file: [a.env, { path: none.env, required: false }]');
     const envFiles: Referenced['envFiles'] = {
       ...asRead(files),
@@ -85,14 +85,14 @@ describe('a service with env_file', () => {
     ['another format', '[{ path: a.env, format: dotenv }]', files, '"dotenv" is not one of raw'],
     ['no path', '[{ required: true }]', files, 'path is missing'],
     ['another form', '{ path: a.env }', files, 'must be a path, or a list'],
-  ])('is complained of, and no value is shown: %s', (_, line, given, message) => {
+  ])('reports an invalid file without showing a value: %s', (_, line, given, message) => {
     const problems = problemsOf(serviceWith(`env_file: ${line}`), given).join('\n');
     expect(problems).toContain(message);
     expect(problems).toMatch(/^compose\.yaml:4: services\.web\.env_file/);
     expect(problems).not.toContain('hunter2');
   });
 
-  it('tells which lines docker compose would read otherwise, unless it is said that it is meant', () => {
+  it('warns of lines that docker compose would read differently, unless the format is raw', () => {
     const file = { 'a.env': 'A="quoted"\nB=b # comment\nC=${X}\nD=p$5#word' };
     const warnings = warningsOf(serviceWith('env_file: a.env'), file);
     expect(warnings.map((line) => /a\.env:\d+/.exec(line)?.[0])).toEqual(['a.env:1', 'a.env:2', 'a.env:3']);
@@ -103,7 +103,7 @@ describe('a service with env_file', () => {
   });
 });
 
-describe('files of variables', () => {
+describe('env files', () => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(path.join(tmpdir(), 'env-files-'));
@@ -114,7 +114,7 @@ describe('files of variables', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('are found beside the first compose file, and missed by name and place', () => {
+  it('are found beside the first compose file, and a missing one is reported with name and place', () => {
     const text = serviceWith('env_file: [web.env, none.env, latin.env]');
     const compose = { text, file: path.join(folder, 'compose.yaml') };
     const layers = [{ text: serviceWith('env_file: ./web.env'), file: '/elsewhere/more.yaml' }];
@@ -126,14 +126,14 @@ describe('files of variables', () => {
     ]);
   });
 
-  describeDocker('are read as docker reads them', () => {
+  describeDocker('compared with docker', () => {
     const readByDocker = (text: string): unknown => {
       writeFileSync(path.join(folder, 'any.env'), text);
       const read = dockerReads(serviceWith('env_file: any.env'), { folder });
       return (read as { services: { web: { environment: unknown } } }).services.web.environment;
     };
 
-    it('whatever stands in them', () => {
+    it('with any content give the same variables as in docker', () => {
       const name = fc.stringMatching(/^[A-Za-z0-9_.-]{1,3}$/);
       const blank = fc.constantFrom('', '', ' ', '\t', '\u00a0', '\v\f', '\u2003', '\u0085');
       const part = fc.constantFrom('a', ' ', '=', '#', '"', "'", '$', '${A}', '\\', '\\n', '\t', 'é', '😀', '\ufeff');
@@ -158,12 +158,12 @@ describe('files of variables', () => {
       );
     });
 
-    it.each(['A B=1', 'export A=1', '=1', ' =1', 'A =1'])('also where they are refused: %j', (text) => {
+    it.each(['A B=1', 'export A=1', '=1', ' =1', 'A =1'])('are refused where docker refuses them: %j', (text) => {
       expect(() => readByDocker(text)).toThrow('invalid env file');
       expect(parseEnvFile(text)).toEqual([{ line: 1, problem: expect.any(String) as string }]);
     });
 
-    it('and laid over one another as it does: what a file has goes with the compose file that names it', () => {
+    it('are layered as in docker: each belongs to the compose file that names it', () => {
       const [below, above] = [
         serviceWith(`env_file: ${folder}/web.env`, 'environment: { A: below, B: below }'),
         serviceWith(`env_file: ${folder}/above.env`, 'environment: { C: above }'),

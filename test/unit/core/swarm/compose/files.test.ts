@@ -16,7 +16,7 @@ function disk(...files: string[]): (file: string) => Read {
 
 const load = (places: string | string[], ...files: string[]) => loadComposeFiles(places, disk(...files));
 
-it('are the one that is named', () => {
+it('a path to a compose file loads that file', () => {
   expect(load('stacks/home/web.yaml', 'stacks/home/web.yaml')).toEqual({
     files: { text: 'stacks/home/web.yaml', file: 'stacks/home/web.yaml', layers: [] },
   });
@@ -27,14 +27,14 @@ it.each<[string[], string]>([
   [['docker-compose.yaml', 'docker-compose.yml', 'compose.yml'], 'compose.yml'],
   [['docker-compose.yaml', 'docker-compose.yml'], 'docker-compose.yml'],
   [['docker-compose.yaml'], 'docker-compose.yaml'],
-])('of a folder with %j are %s', (names, taken) => {
+])('a folder with %j loads %s', (names, taken) => {
   const files = names.map((name) => `stacks/home/${name}`);
   for (const folder of ['stacks/home', 'stacks/home/']) {
     expect(load(folder, ...files)).toMatchObject({ files: { file: `stacks/home/${taken}` } });
   }
 });
 
-it('are not the others of a folder, which are told where they say something else', () => {
+it('a folder loads one compose file, and lists others in it that differ', () => {
   const files = ['home/compose.yaml', 'home/compose.yml'];
   expect(load('home', ...files)).toMatchObject({ passedOver: ['home/compose.yml'] });
   const read = disk(...files);
@@ -42,7 +42,7 @@ it('are not the others of a folder, which are told where they say something else
   expect(loadComposeFiles('home', alike)).not.toHaveProperty('passedOver');
 });
 
-it('are layered in the order of a list, of files and folders', () => {
+it('a list of compose files and folders is layered in its order', () => {
   const files = ['stacks/home/compose.yaml', 'more.yaml', 'last.yaml'];
   expect(load(['stacks/home', 'more.yaml', 'last.yaml'], ...files)).toEqual({
     files: {
@@ -56,7 +56,7 @@ it('are layered in the order of a list, of files and folders', () => {
   });
 });
 
-it('are missed by name', () => {
+it('a missing compose file is reported by its name', () => {
   expect(load(['a.yaml', 'b.yaml'], 'a.yaml')).toEqual({ failure: 'b.yaml: no such file' });
   expect(load('stacks/home', 'stacks/home/readme.md')).toEqual({
     failure:
@@ -64,14 +64,14 @@ it('are missed by name', () => {
   });
 });
 
-it('are not passed over where they can’t be read', () => {
+it('an unreadable compose file is an error, and is not skipped', () => {
   const read = disk('home/compose.yml');
   const denied = (file: string): Read =>
     file === 'home/compose.yaml' ? { failure: 'not readable by this user' } : read(file);
   expect(loadComposeFiles('home', denied)).toEqual({ failure: 'home/compose.yaml: not readable by this user' });
 });
 
-it('are found on the disk', () => {
+it('compose files are read from the real disk', () => {
   const root = path.resolve(__dirname, '../../../../..');
   expect(loadComposeFiles(path.join(root, 'stacks/home'), readText)).toMatchObject({
     files: { file: path.join(root, 'stacks/home/compose.yaml'), layers: [] },
@@ -79,7 +79,7 @@ it('are found on the disk', () => {
   expect(readText(path.join(root, 'README.md/x'))).toEqual({ failure: 'no such file', kind: 'missing' });
 });
 
-it('have what they name beside them, beside the lowest of several', () => {
+it('files that compose files name are found beside the first compose file', () => {
   expect(besideCompose({ file: 'stacks/home/compose.yaml' }, './site.conf')).toBe(
     path.resolve('stacks/home/site.conf'),
   );

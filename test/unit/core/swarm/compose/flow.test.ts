@@ -34,13 +34,13 @@ const places = (compose: Partial<ComposeFile>, ...names: string[]): string[] =>
     .map((place) => place.join('.'))
     .sort();
 
-describe('the places that a variable shows in', () => {
+describe('the places that depend on a variable', () => {
   const all: [string, string, readonly string[]][] = [
     ...LINES.map(([line, values]): [string, string, readonly string[]] => [line, fileWith([line], []), values]),
     ...BESIDE.map(([line, values]): [string, string, readonly string[]] => [line, fileWith([], [line]), values]),
   ];
 
-  it.each(all)('are all that changes with it: %s', (_line, text, values) => {
+  it.each(all)('include everything that changes with it: %s', (_line, text, values) => {
     const read = values.map((value) => parse({ text, variables: { X: value } }));
     const [first] = read;
     for (const { model, problems, dependents } of read) {
@@ -53,7 +53,7 @@ describe('the places that a variable shows in', () => {
     expect(read.some(({ model }) => !isDeepStrictEqual(model, first?.model))).toBe(true);
   });
 
-  it('are all that changes with it, in several files laid over one another as well', () => {
+  it('include everything that changes with it, also in layered files', () => {
     const layer = fc.array(fc.nat(LINES.length - 1), { minLength: 1, maxLength: 3 });
     fc.assert(
       fc.property(layer, layer, fc.nat(9), fc.nat(9), (lower, upper, one, other) => {
@@ -76,7 +76,7 @@ describe('the places that a variable shows in', () => {
     );
   });
 
-  it('are the smallest that are sure', () => {
+  it('are single keys of a mapping, but whole lists', () => {
     const text = fileWith(['environment: {A: "${X}", B: "${Y}"}', 'command: "run ${Y}"', 'ports: ["${X}:80"]'], []);
     const compose = { text, variables: { X: '1', Y: '2' } };
     expect(places(compose, 'X')).toEqual(['services.web.environment.A', 'services.web.ports']);
@@ -84,7 +84,7 @@ describe('the places that a variable shows in', () => {
     expect(places(compose, 'Z')).toEqual([]);
   });
 
-  it('do not include what another file, or an override, says in its place', () => {
+  it('exclude values that another file or an override replaces', () => {
     const text = 'services: {web: {image: "${X}", user: "${X}"}}';
     const layers = [{ text: 'services: {web: {user: root}}', file: 'g' }];
     const overrides = { web: { image: 'web:2', replicas: 2 } };
@@ -95,7 +95,7 @@ describe('the places that a variable shows in', () => {
     ]);
   });
 
-  it('are, of a file of variables, those that a service takes from it', () => {
+  it('are, for an env file, the variables that a service takes from it', () => {
     const text = fileWith(['env_file: [a.env, x.env]', 'environment: {B: own}'], []);
     const compose = { text, variables: { X: 'x' } };
     expect(places(compose, envFileName('a.env'))).toEqual(['services.web.environment.A']);
@@ -104,13 +104,13 @@ describe('the places that a variable shows in', () => {
     expect(places({ ...compose, layers }, envFileName('a.env'))).toEqual([]);
   });
 
-  it('are none of what an image is built from', () => {
+  it('exclude the settings of build', () => {
     const text = fileWith(['build: {context: "${X}", args: [X]}'], []);
     const overrides = { web: { image: 'web:2' } };
     expect(places({ text, overrides, variables: { X: 'x' } }, 'X')).toEqual([]);
   });
 
-  it('are those of a value that is given by its place', () => {
+  it('can also be traced for a value that is given by its path', () => {
     const text = JSON.stringify({ services: { web: { image: 'w', environment: { A: 'a' }, ports: ['80:80'] } } });
     const given = [
       { name: 'a', path: ['services', 'web', 'environment', 'A'] },
@@ -123,13 +123,13 @@ describe('the places that a variable shows in', () => {
   });
 });
 
-describe('what is not known yet', () => {
+describe('a value that is unknown in a preview', () => {
   const all = [
     ...LINES.map(([line]): [string, string] => [line, fileWith([line], [])]),
     ...BESIDE.map(([line]): [string, string] => [line, fileWith([], [line])]),
   ];
 
-  it.each(all)('is no problem, and stays out of the rest: %s', (line, text) => {
+  it.each(all)('causes no problem, and leaves the other values known: %s', (line, text) => {
     const { model, problems, dependents } = parse({ text, unknown: ['X'] });
     expect(problems.map(formatProblem)).toEqual([]);
     const rest = without(model, dependents(['X']));
@@ -138,7 +138,7 @@ describe('what is not known yet', () => {
     expect(rest).toEqual(without(parse({ text, variables: { X: known } }).model, dependents(['X'])));
   });
 
-  it('hides no problem of what is known', () => {
+  it('hides no problem of the known values', () => {
     const text = fileWith(['environment: {A: "${X}"}', 'ports: ["${X}:80"]', 'user: "${NONE}"', 'init: perhaps'], []);
     expect(parse({ text, unknown: ['X'] }).problems.map(({ path }) => path)).toEqual([
       'services.web.user',
@@ -154,7 +154,7 @@ describe('what is not known yet', () => {
     ]);
   });
 
-  it('can be a file of variables: then a service’s whole environment is, and no more', () => {
+  it('can be an env file, which makes the service’s whole environment unknown and nothing else', () => {
     const unknown = [envFileName('a.env')];
     const text = fileWith(['env_file: a.env', 'environment: {B: own}'], []);
     const { model, problems, dependents } = parse({ text, unknown, envFiles: {} });
@@ -163,7 +163,7 @@ describe('what is not known yet', () => {
     expect(model?.services.web?.image).toBe('web:1');
   });
 
-  it('can be an override, as of an image that is still to be built', () => {
+  it('can be an override, such as an image that is still to be built', () => {
     const compose = {
       text: 'services: {web: {image: "${IMAGE}", ports: ["80:80"]}}',
       overrides: { web: { image: '?' } },

@@ -54,7 +54,7 @@ describe('variables in a compose file', () => {
     expect(interpolate(template, variables)).toMatchObject({ text: expected, errors: [], warnings: [] });
   });
 
-  it('are asked about where a default has nearly the name of one', () => {
+  it('get a suggestion where a default contains a mistyped variable', () => {
     const near = ['a default contains $ followed by an unknown variable; did you mean $EMPTY?'];
     expect(interpolate('${NONE:-$EMTPY/x}', variables)).toMatchObject({ text: '$EMTPY/x', warnings: near });
   });
@@ -83,7 +83,7 @@ describe('variables in a compose file', () => {
     expect(interpolate(template, variables).errors).toEqual([message]);
   });
 
-  it('do not take names that every object has for variables', () => {
+  it('do not include inherited properties of JavaScript objects', () => {
     expect(interpolate('$constructor', {}).errors).toHaveLength(1);
   });
 

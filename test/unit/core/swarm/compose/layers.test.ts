@@ -6,20 +6,20 @@ import { serviceWith } from './read';
 
 const problemsOf = (...files: readonly unknown[]): string[] => parsed(files).problems.map(formatProblem);
 
-describe('what is read', () => {
+describe('the cache of parsed compose files', () => {
   const file = { text: 'services: { web: { image: $A } }', file: 'a.yaml', variables: { A: 'web:1' } };
 
   it.each([
     ['variables', { variables: { A: 'web:2' } }],
     ['files', { layers: [{ text: 'services: { web: { image: "web:2" } }', file: 'b.yaml' }] }],
     ['overrides', { overrides: { web: { image: 'web:2' } } }],
-  ])('is read anew with other %s', (_, change) => {
+  ])('is not used with other %s', (_, change) => {
     expect(parseCompose(file).model?.services.web?.image).toBe('web:1');
     expect(parseCompose({ ...file, ...change }).model?.services.web?.image).toBe('web:2');
   });
 });
 
-describe('problems of files that are layered', () => {
+describe('problems of layered compose files', () => {
   const below = serviceWith('environment:', '  - A=1', '  - B=${MISSING}', 'container_name: x');
   const above = [
     'services:',
@@ -43,19 +43,19 @@ describe('problems of files that are layered', () => {
     ]);
   });
 
-  it('are warned of in the same way', () => {
+  it('include warnings, which name their file and line too', () => {
     const warned = parsed([web({ image: 'x' }), 'services:\n  web:\n    expose: [80]']).warnings.map(formatProblem);
     expect(warned).toEqual([expect.stringMatching(/^b\.yaml:3: services\.web\.expose: /)]);
   });
 
-  it('are those of one file, where one is no YAML', () => {
+  it('are limited to those of a file that is not YAML, if there is one', () => {
     const [problem, ...more] = problemsOf(below, 'services: [');
     expect(problem).toMatch(/^a\.yaml:6: .*MISSING/);
     expect(more).toHaveLength(1);
     expect(more[0]).toMatch(/^b\.yaml:1: not valid YAML/);
   });
 
-  it('tell of a form that is wrong in either file', () => {
+  it('include a value of the wrong form in either file', () => {
     expect(problemsOf(web({ image: 'x', labels: 'a' }), web({ labels: { a: 'b' } }))).toEqual([
       'a.yaml:1: services.web.labels: must be a mapping',
     ]);
@@ -65,7 +65,7 @@ describe('problems of files that are layered', () => {
     expect(problemsOf(web({ image: 'x' }), '[1]')).toContain('b.yaml:1: must be a mapping');
   });
 
-  it('never show what a variable holds', () => {
+  it('never show the value of a variable', () => {
     const { problems } = parsed([web({ image: 'x' }), web({ user: 'a', init: '${SECRET}' })], { SECRET: 'hunter2' });
     expect(problems.map(formatProblem)).toEqual(['b.yaml:1: services.web.init: must be true or false']);
   });

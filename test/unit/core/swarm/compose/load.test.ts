@@ -14,7 +14,7 @@ const WEB = 'services:\n  web: {image: web, depends_on: [db]}\n';
 const extending = (what: string): string => `services:\n  web:\n    extends: ${what}\n`;
 const BASE = '{file: lib/base.yaml, service: base}';
 
-describe('a stack has one problem, at its place, with', () => {
+describe('a stack gets exactly one problem, with file and line, for', () => {
   it.each<[string, Application, string]>([
     ['a missing include', of(`include: [db.yaml]\n${WEB}`), 'compose.yaml:1: include[0]: db.yaml: no such file'],
     ['an include that is no list', of(`include: db.yaml\n${WEB}`), 'compose.yaml:1: include: must be a list'],
@@ -110,7 +110,7 @@ describe('a stack has one problem, at its place, with', () => {
   });
 });
 
-describe('there is a warning of', () => {
+describe('loading a stack warns of', () => {
   const warningsIn = (application: Application): string[] => parseApplication(application).warnings.map(formatProblem);
 
   it('a service that two included files declare differently, but not of one that is included twice', () => {

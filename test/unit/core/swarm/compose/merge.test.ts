@@ -89,7 +89,7 @@ const OTHER_REST = {
 };
 
 describeDocker('docker stack config', () => {
-  it('merges every key of a file and of one over it in the same way', () => {
+  it('merges every key of two layered files as we do', () => {
     const files = [
       { services: { web: ONE, old: { image: 'o' } }, ...REST },
       { services: { web: OTHER, new: { image: 'n' } }, ...OTHER_REST },
@@ -97,14 +97,14 @@ describeDocker('docker stack config', () => {
     expect(layered(...files)).toEqual(docker(...files));
   });
 
-  it('merges options of a logging driver, and leaves out those of another driver', () => {
+  it('keeps or drops the options of a logging driver as we do, when the driver changes', () => {
     for (const logging of [{ options: { b: '1' } }, { driver: 'syslog', options: { b: '1' } }, { driver: 'syslog' }]) {
       const files = [web({ image: 'x', logging: ONE.logging }), web({ logging })];
       expect(layered(...files)).toEqual(docker(...files));
     }
   });
 
-  it('agrees on any parts of a service, in up to three files', () => {
+  it('merges random parts of a service, in up to three files, as we do', () => {
     const part = fc.subarray(Object.keys(ONE) as (keyof typeof ONE)[]);
     const pick = (keys: string[], from: object) =>
       Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key)));
@@ -122,10 +122,10 @@ describeDocker('docker stack config', () => {
   });
 });
 
-describe('files that are layered', () => {
+describe('layered compose files', () => {
   const everything = { services: { web: ONE }, ...REST };
 
-  it('are changed by none that is empty, wherever it lies', () => {
+  it('are not changed by an empty file at any position', () => {
     const emptiness = fc.constantFrom(
       '',
       '{}',
@@ -144,7 +144,7 @@ describe('files that are layered', () => {
     );
   });
 
-  it('say the same in the short form and in the long one', () => {
+  it('merge in the same way in the short form and in the long one', () => {
     const forms: [object, object][] = [
       [{ environment: ['A=9'] }, { environment: { A: '9' } }],
       [{ ports: ['8080:9/tcp'] }, { ports: [{ published: 8080, target: 9 }] }],
@@ -159,7 +159,7 @@ describe('files that are layered', () => {
 
   const over = (below: object, above: object) => layered(web({ image: 'x', ...below }), web(above)).services.web;
 
-  it('say no as well as yes', () => {
+  it('override a value with false or 0s, too', () => {
     expect(over({ init: true, tty: true }, { init: false, tty: false })).toMatchObject({ init: false, tty: false });
     const delays = over(
       { deploy: { update_config: { delay: '10s' } } },
@@ -173,7 +173,7 @@ describe('files that are layered', () => {
     expect(test).toEqual(['CMD-SHELL', 'b']);
   });
 
-  it('lose no port to another protocol, nor to another one without a number', () => {
+  it('keep the same port for another protocol, and several ports without a published number', () => {
     const { ports } = over({ ports: ['53:53/udp', '80'] }, { ports: ['53:53', '81'] }) ?? {};
     expect(ports?.map(({ target, protocol }) => `${target}/${protocol}`)).toEqual([
       '80/tcp',
@@ -186,11 +186,11 @@ describe('files that are layered', () => {
   it.each<[string, object, object]>([
     ['restart', { restart: 'always' }, { deploy: { restart_policy: { condition: 'none' } } }],
     ['its long form', { deploy: { restart_policy: { condition: 'any', delay: '9s' } } }, { restart: 'no' }],
-  ])('replace %s in the one way or the other', (_, below, above) => {
+  ])('replace %s, whichever key each file uses for it', (_, below, above) => {
     expect(over(below, above)?.deploy.restart_policy).toEqual({ condition: 'none' });
   });
 
-  it('replace the number of replicas in the one way or the other', () => {
+  it('replace the number of replicas, whichever key each file uses for it', () => {
     expect(over({ scale: 2 }, { deploy: { replicas: 3 } })?.deploy.replicas).toBe(3);
     expect(over({ deploy: { replicas: 2 } }, { scale: 3 })?.deploy.replicas).toBe(3);
   });

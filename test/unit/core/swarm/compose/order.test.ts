@@ -19,8 +19,8 @@ const order = needs.map((all) =>
   Object.fromEntries(Object.entries(all).map(([name, list]) => [name, list.filter((need) => need < name)])),
 );
 
-describe('the waves of a stack', () => {
-  it('have every service once, each in the first wave after all it waits for', () => {
+describe('the deployment waves of a stack', () => {
+  it('have every service once, each in the first wave after all its dependencies', () => {
     fc.assert(
       fc.property(order, (all) => {
         const waves = wavesOf(servicesOf(all));
@@ -33,7 +33,7 @@ describe('the waves of a stack', () => {
     );
   });
 
-  it('leave out only services that wait for a circle, or are in one', () => {
+  it('leave out only services that are in a dependency cycle or depend on one', () => {
     fc.assert(
       fc.property(needs, (all) => {
         const services = servicesOf(all);
@@ -47,7 +47,7 @@ describe('the waves of a stack', () => {
     );
   });
 
-  it('are one where nothing depends on anything', () => {
+  it('are a single wave if no service depends on another', () => {
     expect(wavesOf(servicesOf({ b: [], a: [] }))).toEqual([['a', 'b']]);
   });
 });
@@ -64,7 +64,7 @@ describe('depends_on', () => {
       '',
     ].join('\n');
 
-  it('is a list, or a mapping with conditions', () => {
+  it('is accepted as a list, or as a mapping with conditions', () => {
     expect(modelOf(file('depends_on: [migrate, db]')).services.web?.depends_on).toEqual({
       db: { condition: 'service_started' },
       migrate: { condition: 'service_started' },
@@ -100,7 +100,7 @@ describe('depends_on', () => {
     expect(modelOf(awaiting(line)).services.db?.deploy.mode).toBe('replicated-job');
   });
 
-  it('says which services wait for one another in a circle, and where', () => {
+  it('reports the services of a dependency cycle, with its place', () => {
     const text = file('depends_on: [api]').replace(
       '  db:',
       '  api:\n    image: a\n    depends_on:\n      web:\n        condition: service_started\n  db:',
@@ -110,7 +110,7 @@ describe('depends_on', () => {
     ]);
   });
 
-  it('does not take a condition that nobody knows', () => {
+  it('refuses an unknown condition', () => {
     expect(problemsOf(file('depends_on: {db: {condition: ready}}'))).toEqual([
       'compose.yaml:6: services.web.depends_on.db.condition: "ready" is not one of service_started, service_healthy, service_completed_successfully',
     ]);

@@ -39,7 +39,7 @@ it('the image, the replicas and the constraints of a service are overridden, and
   });
 });
 
-it('an empty list of constraints takes all of them away', () => {
+it('an override with an empty list of constraints removes all constraints', () => {
   expect(overridden({ web: { constraints: [] } })?.deploy.placement.constraints).toEqual([]);
 });
 
@@ -52,11 +52,11 @@ it('overrides win over every file', () => {
   expect(overridden({ web: { replicas: 7 } }, layers)).toMatchObject({ image: 'web:3', deploy: { replicas: 7 } });
 });
 
-it('an image is taken as it is given, dollar signs included', () => {
+it('an overriding image is taken literally, dollar signs included', () => {
   expect(problemsOf({ web: { image: '$IMAGE' } })).toEqual(['overrides.web.image: "$IMAGE" is not an image reference']);
 });
 
-it('an image can be missing in the file', () => {
+it('the compose file needs no image for a service whose image is overridden', () => {
   const { model } = parseCompose({ text: 'services: { web: }', file: 'c', overrides: { web: { image: 'web:1' } } });
   expect(model?.services.web?.image).toBe('web:1');
 });
@@ -74,17 +74,17 @@ it.each<[string, Overrides, string]>([
     { web: { constraints: ['node.role == worker', 'node.labels.a'] } },
     'overrides.web.constraints[1]: a constraint must contain == or !=, such as node.role == worker',
   ],
-])('names the place of %s', (_, overrides, problem) => {
+])('a problem of an override names the override’s place: %s', (_, overrides, problem) => {
   expect(problemsOf(overrides)).toEqual([problem]);
 });
 
-it('calls that place what those who give them call it', () => {
+it('the place of an override is named as the caller names it', () => {
   const overrides = { web: { image: 'Web:' } };
   const { problems } = parseCompose({ text, file: 'c', overrides, overridesPlace: 'stacks.home.services' });
   expect(problems.map(formatProblem)).toEqual(['stacks.home.services.web.image: "Web:" is not an image reference']);
 });
 
-it('leaves the place of the service as a whole, and of what is around a value', () => {
+it('the service and the mappings around an overridden value keep their place in the compose file', () => {
   const { root } = parse({ web: { image: 'web:2', replicas: 5, constraints: [] } });
   const placesOf = (...paths: string[]) =>
     paths.map((path) =>
@@ -103,20 +103,20 @@ it('leaves the place of the service as a whole, and of what is around a value', 
   expect(placesOf('services.web.deploy.replicas')).toEqual(['overrides.web.replicas: here']);
 });
 
-it('needs no variable for what is overridden', () => {
+it('a variable in an overridden value needs no value', () => {
   const override = { image: 'web:1', constraints: [] };
   const file = 'services: { web: { image: $A, user: $B, deploy: { placement: { constraints: [$C] } } } }';
   const { problems } = parseCompose({ text: file, file: 'c', overrides: { web: override } });
   expect(problems.map(formatProblem)).toEqual([expect.stringMatching(/^c:1: services\.web\.user: variable B/)]);
 });
 
-it('leaves the places of what it does not override', () => {
+it('problems of keys that aren’t overridden keep their file and line', () => {
   const bad = text.replace('command', 'comand');
   const { problems } = parseCompose({ text: bad, file: 'c', overrides: { web: { image: 'x' } } });
   expect(problems.map(formatProblem)).toEqual(['c:5: services.web.comand: unknown key; did you mean command?']);
 });
 
-it('has nothing to say of a file that is no YAML', () => {
+it('overrides add no problem to a file that is not YAML', () => {
   const { problems } = parseCompose({ text: 'services: [', file: 'c', overrides: { web: {} } });
   expect(problems).toHaveLength(1);
 });

@@ -64,11 +64,11 @@ describe('a compose file becomes a model', () => {
     expect(Object.keys(model.services.web ?? {})).not.toContain('x-note');
   });
 
-  it('with services whatever they are called', () => {
+  it('with services of any name', () => {
     expect(Object.keys(modelOf('services: {x-ray: {image: a}}').services)).toEqual(['x-ray']);
   });
 
-  it('the same, whatever the order of lists that have none and of keys', () => {
+  it('that is the same for any order of keys and of unordered lists', () => {
     const lines = [
       ['ports', ['"80:80"', '"443:443"', '53:53/udp']],
       ['networks', ['front', 'back']],
@@ -129,7 +129,7 @@ describe('short forms are written out', () => {
     expect(modelOf(text).services.web?.volumes).toEqual([expected]);
   });
 
-  it('words that YAML takes for numbers are texts as they are typed', () => {
+  it('words that YAML takes for numbers stay the text that was typed', () => {
     const { command, hostname, user, deploy, environment } = serviceOf(
       'command: [install, --version, 1.10, --umask, 0022, 1_000, True]',
       'hostname: 010',
@@ -142,7 +142,7 @@ describe('short forms are written out', () => {
     expect([hostname, user, deploy.replicas, environment]).toEqual(['010', '01000', 8, { A: '1.1' }]);
   });
 
-  it('tmpfs, which docker stack deploy would leave out', () => {
+  it('tmpfs becomes a mount, although docker stack deploy would drop it', () => {
     expect(serviceOf('tmpfs: [/run, "/tmp:size=64m"]').volumes).toEqual([
       { type: 'tmpfs', target: '/run', read_only: false },
       { type: 'tmpfs', target: '/tmp', read_only: false, tmpfs: { size: 67_108_864 } },
@@ -156,7 +156,7 @@ describe('short forms are written out', () => {
     ['unless-stopped', { condition: 'any' }],
     ['on-failure', { condition: 'on-failure' }],
     ['on-failure:5', { condition: 'on-failure', max_attempts: 5 }],
-  ])('restart: %s, of which docker stack deploy would get no wrong', (restart, expected) => {
+  ])('restart: %s becomes the matching restart policy', (restart, expected) => {
     expect(serviceOf(`restart: ${restart}`).deploy.restart_policy).toEqual(expected);
   });
 
@@ -233,7 +233,7 @@ describe('short forms are written out', () => {
     expect(placement.constraints).toEqual(['node.labels.zone != a', 'node.role == manager']);
   });
 
-  it('the same, whatever the order of generic resources', () => {
+  it('generic resources give the same model in any order', () => {
     const spec = (kind: string, value: number) => `{discrete_resource_spec: {kind: ${kind}, value: ${value}}}`;
     const render = (...resources: string[]) =>
       serviceOf(`deploy: {resources: {reservations: {generic_resources: [${resources.join(', ')}]}}}`);

@@ -37,7 +37,7 @@ it.each([
   ['localhost/web:1', 'localhost/web', '1'],
   ['other.lan:5000/web', 'other.lan:5000/web', undefined],
   ['other.lan:5000/web:2', 'other.lan:5000/web', '2'],
-])('an image that is called %j is %s with the tag %s', (image, repository, tag) => {
+])('the image name %j of a build becomes the repository %s with the tag %s', (image, repository, tag) => {
   const { images, problems } = plan([{ stack: 'shop', service: 'web', context: '.', image }]);
   expect({ problems, tag: images[0]?.tag, repository: images[0]?.repository }).toEqual({
     problems: [],
@@ -53,12 +53,12 @@ it.each([
   ['../shared', 'stacks/shared'],
   ['.', 'stacks/shop'],
   ['/srv/web', '/srv/web'],
-])('a context %s is taken from beside the compose file: %s', (context, expected) => {
+])('the build context %s is resolved from the compose file’s folder: %s', (context, expected) => {
   const [image] = plan([{ stack: 'shop', service: 'web', context, image: '' }]).images;
   expect(image?.build.context).toBe(expected);
 });
 
-it('a service without a name for its image takes the one that another has for the same', () => {
+it('a service without an image name shares the image of another service with the same build', () => {
   const { images, runs } = plan([
     { stack: 'a', service: 'one', context: '/web', image: '' },
     { stack: 'b', service: 'two', context: '/web', image: 'named:1' },
@@ -68,7 +68,7 @@ it('a service without a name for its image takes the one that another has for th
   expect(runs).toEqual({ a: { one: 'b.two' }, b: { two: 'b.two', three: 'b.three' } });
 });
 
-it('the same tag is not for two that are built from something else; without one, each has that of its content', () => {
+it('one tag for two different builds is refused; without a tag, each gets that of its content', () => {
   const two = (image: string): BuildPlan =>
     plan([
       { stack: 'a', service: 'one', context: '/web', image },
@@ -81,7 +81,7 @@ it('the same tag is not for two that are built from something else; without one,
   expect(two('app').images.map(({ repository }) => repository)).toEqual(Array(2).fill('registry.lan:5000/swarm/app'));
 });
 
-describe('of any services', () => {
+describe('in the build plan of random services', () => {
   const one = fc.record({
     stack: fc.constantFrom('a', 'b'),
     service: fc.constantFrom('x', 'y', 'z'),
@@ -91,7 +91,7 @@ describe('of any services', () => {
   const any = fc.uniqueArray(one, { selector: ({ stack, service }) => `${stack}.${service}` });
   const contextOf = ({ stack, context }: Said): string => (context === '.' ? `stacks/${stack}` : context);
 
-  it('each runs an image that is built from its own context, or is complained of', () => {
+  it('each service runs an image built from its own context, or gets a problem', () => {
     fc.assert(
       fc.property(any, (said) => {
         const { images, runs, problems } = plan(said);
@@ -105,7 +105,7 @@ describe('of any services', () => {
     );
   });
 
-  it('no two images have the same name for the same, and none is built that nobody runs', () => {
+  it('no image is planned twice, and none that no service runs', () => {
     fc.assert(
       fc.property(any, (said) => {
         const { images, runs } = plan(said);

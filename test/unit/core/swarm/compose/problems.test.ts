@@ -4,14 +4,14 @@ import { formatProblem } from '../../../../../core/swarm/compose/yaml/source';
 import { problemsOf, serviceWith } from './read';
 
 describe('a compose file that swarm cannot honour', () => {
-  it('is told by file, line, key, cause and fix', () => {
+  it('is reported with file, line, key, cause and fix', () => {
     const { problems } = parseCompose({ text: serviceWith('container_name: www'), file: 'stacks/home/compose.yaml' });
     expect(problems.map(formatProblem)).toEqual([
       'stacks/home/compose.yaml:4: services.web.container_name: swarm chooses the names of containers; remove the key',
     ]);
   });
 
-  it('has all its problems told in one go, in the order of the file', () => {
+  it('has all its problems reported at once, in the order of the file', () => {
     const text = serviceWith('privileged: true', 'depends_on: [db]', 'deploy:', '  replicas: many', 'ports: ["80:x"]');
     expect(problemsOf(text)).toEqual([
       'compose.yaml:4: services.web.privileged: swarm does not support privileged containers; add the needed capabilities with cap_add',
@@ -28,7 +28,7 @@ describe('a compose file that swarm cannot honour', () => {
     ...['network_mode', 'pid', 'privileged', 'security_opt', 'shm_size', 'userns_mode', 'container_name'],
     ...['volume_driver', 'volumes_from', 'cpu_quota', 'cpu_shares', 'cpuset', 'mem_limit', 'memswap_limit'],
     ...['env_file', 'platform', 'runtime', 'group_add'],
-  ])('because of the service key %s is refused', (key) => {
+  ])('is refused for the service key %s', (key) => {
     const [problem, ...others] = problemsOf(serviceWith(`${key}: x`));
     expect(others).toEqual([]);
     expect(problem).toMatch(new RegExp(`^compose.yaml:4: services.web.${key}: .*(;|,|: | instead|use|declare)`));
@@ -51,7 +51,7 @@ describe('a compose file that swarm cannot honour', () => {
     ['healthcheck: {intervall: 5s}', 'services.web.healthcheck.intervall: unknown key; did you mean interval?'],
     ['deploy: {replica: 3}', 'services.web.deploy.replica: unknown key; did you mean replicas?'],
     ['constructor: x', 'services.web.constructor: unknown key'],
-  ])('because of a mistyped key is told what was meant: %s', (line, message) => {
+  ])('gets a suggestion for a mistyped key: %s', (line, message) => {
     expect(problemsOf(serviceWith(line))).toEqual([`compose.yaml:4: ${message}`]);
   });
 
@@ -67,7 +67,7 @@ describe('a compose file that swarm cannot honour', () => {
       'compose.yaml:2: services.web.1: not a valid name; use letters, digits, - and _, with a letter or digit at both ends',
     ],
     ['servces: {}\n', 'compose.yaml:1: servces: unknown key; did you mean services?'],
-  ])('because of %j', (text, problem) => {
+  ])('gets the expected problem for the text %j', (text, problem) => {
     expect(problemsOf(text)).toContain(problem);
   });
 
@@ -87,24 +87,24 @@ describe('a compose file that swarm cannot honour', () => {
       'compose.yaml:2: \u00a0 web: starts with a no-break space, perhaps copied from a web page; use common spaces',
     ],
     ['services: &s\n  web: {image: x, labels: *s}', 'services.web.labels'],
-  ])('is told so when it is not even a compose file: %j', (text, message) => {
+  ])('is reported as not being a compose file: %j', (text, message) => {
     expect(problemsOf(text).join('\n')).toContain(message);
   });
 
-  it('may end in the mark of another document', () => {
+  it('is accepted if it only ends with a YAML document marker', () => {
     for (const end of ['---\n', '---\n# end\n', '...\n']) expect(problemsOf(`${serviceWith()}${end}`)).toEqual([]);
   });
 
   it.each([
     ['environment: [{DEBUG: 1}]', 'environment[0]: must be text, not a mapping: write DEBUG=…'],
     ['labels: [{a: b}]', 'labels[0]: must be text, not a mapping: write a=…'],
-  ])('is told how a list of pairs is written: %s', (line, message) => {
+  ])('gets an explanation of how a list of pairs is written: %s', (line, message) => {
     expect(problemsOf(serviceWith(line))).toEqual([
       `compose.yaml:4: services.web.${message}, or remove the hyphens of the list`,
     ]);
   });
 
-  it('cannot make a few lines unfold to billions of values', () => {
+  it('is refused if its aliases expand to billions of values', () => {
     const levels = Array.from({ length: 12 }, (_, level) => {
       const aliases = Array<string>(10).fill(level === 0 ? 'a' : `*x${level - 1}`);
       return `  l${level}: &x${level} [${aliases.join(', ')}]`;
@@ -115,7 +115,7 @@ describe('a compose file that swarm cannot honour', () => {
   });
 });
 
-describe('what a compose file refers to', () => {
+describe('a network, volume, config or secret that a service refers to', () => {
   it.each([
     ['networks: [front]', 'networks: front is not declared under networks'],
     ['volumes: ["data:/data"]', 'volumes: data is not declared under volumes'],
@@ -125,7 +125,7 @@ describe('what a compose file refers to', () => {
     expect(problemsOf(serviceWith(line))).toEqual([`compose.yaml:4: services.web.${message}`]);
   });
 
-  it('has no settings when it is external, which is a warning for a network', () => {
+  it('may have no settings if it is external; for a network, that is only a warning', () => {
     const external = '{external: true, driver: local}';
     expect(problemsOf(`${serviceWith()}volumes: {data: ${external}}\n`)).toEqual([
       'compose.yaml:4: volumes.data.driver: not allowed together with external',
@@ -137,7 +137,7 @@ describe('what a compose file refers to', () => {
     expect([problems, warnings.map(({ path }) => path)]).toEqual([[], ['networks.front.driver']]);
   });
 
-  it('is not a secret written into the file', () => {
+  it('is refused if it is a secret whose content stands in the file', () => {
     const [problem] = problemsOf(`${serviceWith()}secrets: {key: {content: hunter2}}\n`);
     expect(problem).toContain('a secret must not be in the compose file');
     expect(problem).not.toContain('hunter2');
@@ -146,7 +146,7 @@ describe('what a compose file refers to', () => {
 
 describe('a bind mount', () => {
   it.each(['./data:/data', 'data/x:/data', '~/data:/data', '../x:/data'])(
-    'from the relative path %s is refused, with why',
+    'from the relative path %s is refused, with the reason',
     (mount) => {
       const [problem] = problemsOf(`${serviceWith(`volumes: ["${mount}"]`)}volumes: {data/x: {}}\n`);
       expect(problem).toMatch(/is a relative path|not a valid name/);
@@ -165,18 +165,18 @@ describe('a bind mount', () => {
       '{type: bind, source: /x, target: /data, bind: {selinux: z}}',
       'bind.selinux: swarm does not relabel files; remove the key',
     ],
-  ])('or another in the long form is checked: %s', (mount, message) => {
+  ])('or another mount in the long form is validated: %s', (mount, message) => {
     const found = problemsOf(`${serviceWith(`volumes: [${mount}]`)}volumes: {v: {}}\n`);
     expect(found).toHaveLength(1);
     expect(found[0]).toContain(message);
   });
 
-  it('in the long form is taken', () => {
+  it('in the long form is accepted', () => {
     const line = 'volumes: [{type: bind, source: /x, target: /data, bind: {propagation: rslave}}]';
     expect(problemsOf(serviceWith(line))).toEqual([]);
   });
 
-  it('from an absolute path is taken', () => {
+  it('from an absolute path is accepted', () => {
     expect(problemsOf(serviceWith('volumes: ["/srv/data:/data:ro"]'))).toEqual([]);
   });
 });
@@ -199,7 +199,7 @@ describe('combinations that swarm refuses', () => {
     ['command: echo "open', 'command: a quote is not closed'],
     ['networks: {default: {ipv4_address: 10.0.0.9}}', 'networks.default.ipv4_address: swarm assigns addresses itself'],
     ['stop_grace_period: 10', 'stop_grace_period: 10 is not a duration such as 10s or 1m30s'],
-  ])('are told: %s', (line, message) => {
+  ])('are reported: %s', (line, message) => {
     expect(problemsOf(serviceWith(line)).join('\n')).toContain(message);
   });
 
@@ -217,18 +217,18 @@ describe('combinations that swarm refuses', () => {
       'deploy: {mode: replicated-job, update_config: {parallelism: 1}}',
       'deploy.update_config: swarm does not update jobs',
     ],
-  ])('by its managers, at deployment, are told before: %s', (line, message) => {
+  ])('are reported in preview, although only managers would notice them: %s', (line, message) => {
     expect(problemsOf(serviceWith(line)).join('\n')).toContain(`services.web.${message}`);
   });
 
-  it('are told for a name that is too long with the name of the stack', () => {
+  it('include a name that is too long together with the name of the stack', () => {
     const text = `services: {${'x'.repeat(60)}: {image: x}}`;
     expect(parseCompose({ text, file: 'f', stack: 'ab' }).problems).toEqual([]);
     const [problem] = parseCompose({ text, file: 'f', stack: 'abc' }).problems;
     expect(problem?.message).toContain('has 64 characters, but swarm allows 63; shorten the name');
   });
 
-  it('are told for published ports without the virtual address', () => {
+  it('include published ports without a virtual IP', () => {
     const text = serviceWith('ports: ["80:80"]', 'deploy: {endpoint_mode: dnsrr}');
     expect(problemsOf(text)).toEqual([
       'compose.yaml:4: services.web.ports: with endpoint_mode dnsrr a port needs mode: host',

@@ -12,7 +12,7 @@ function rendered(text: string, contents = nothing, key = 'key'): Deployable & {
 }
 
 describe('the file that is deployed', () => {
-  it('says what the model says, without empty parts', () => {
+  it('has the content of the model, without empty parts', () => {
     const text = `${serviceWith('ports: ["80:80"]', 'networks: [home-net]', 'deploy: {replicas: 3}')}networks: {home-net: {}}\n`;
     expect(rendered(text).file).toEqual({
       services: {
@@ -42,7 +42,7 @@ describe('the file that is deployed', () => {
     expect(rendered(other).compose).toBe(rendered(one).compose);
   });
 
-  it('names what is external and says nothing else of it', () => {
+  it('has only the name of what is external', () => {
     const text = `${serviceWith('networks: [front]')}networks: {front: {external: true, name: shared}}\nvolumes: {v: {external: true}}\n`;
     expect(rendered(text).file).toMatchObject({
       networks: { front: { external: true, name: 'shared' } },
@@ -59,7 +59,7 @@ describe('configs and secrets', () => {
   const nameOf = (given: Contents, which: string, key = 'key'): string =>
     rendered(text, given, key).objects.find(({ name }) => name.startsWith(`home_${which}-`))?.name ?? '';
 
-  it('are made beforehand under names that end in a hash, and are external in the file', () => {
+  it('are created beforehand under names that end in a hash, and are external in the file', () => {
     const { file, objects } = rendered(text, contents);
     expect(objects.map(({ kind, name }) => `${kind} ${name.replace(/[0-9a-f]{12}$/, 'HASH')}`)).toEqual([
       'config home_motd-HASH',
@@ -84,7 +84,7 @@ describe('configs and secrets', () => {
     expect(nameOf({ ...contents }, 'key')).toBe(nameOf(contents, 'key'));
   });
 
-  it('do not let anybody who sees a secret’s name try contents against it: the hash needs the stack’s key', () => {
+  it('have names that can’t be used to guess a secret, as the hash needs the stack’s key', () => {
     expect(nameOf(contents, 'key', 'another key')).not.toBe(nameOf(contents, 'key'));
     expect(nameOf(contents, 'site', 'another key')).toBe(nameOf(contents, 'site'));
   });
@@ -93,14 +93,14 @@ describe('configs and secrets', () => {
     expect(rendered(text, contents).compose).not.toContain('hunter2');
   });
 
-  it('have names that swarm takes, however long theirs are', () => {
+  it('get names within swarm’s limit, however long their own are', () => {
     const long = `${serviceWith()}configs: {${'c'.repeat(80)}: {content: x}}\n`;
     const [object] = rendered(long).objects;
     expect(object?.name).toMatch(/^[a-z0-9]+(?:[a-z0-9-_.]*[a-z0-9])?$/i);
     expect(object?.name.length).toBeLessThanOrEqual(64);
   });
 
-  it('tell which contents have to be given, and which are missing', () => {
+  it('report which contents have to be given, and which are missing', () => {
     expect(neededContents(modelOf(text))).toEqual([
       { kind: 'config', key: 'site', file: './site.conf' },
       { kind: 'secret', key: 'key' },

@@ -83,7 +83,7 @@ const anyWay = fc
   );
 
 describe('a compose file that is written in another way', () => {
-  it('changes nothing', () => {
+  it('results in no change', () => {
     fc.assert(
       fc.property(anyWay, anyWay, (one, other) => {
         const [before, after] = [one, other].map((lines) => modelOf(serviceWith(...lines) + REST));
@@ -111,7 +111,7 @@ describe('a compose file that is written in another way', () => {
       'deploy: {resources: {limits: {memory: 1024m, cpus: .5}}}',
     ],
     ['networks: ', 'networks: [default]'],
-  ])('as a mapping, a list or under another key: %s', (one, other) => {
+  ])('results in no change as a mapping, a list or under another key: %s', (one, other) => {
     expect(diffStacks(modelOf(serviceWith(one) + REST), modelOf(serviceWith(other) + REST))).toEqual([]);
   });
 
@@ -122,7 +122,7 @@ describe('a compose file that is written in another way', () => {
       'deploy: {placement: {preferences: [{spread: node.labels.a}, {spread: node.labels.b}]}}',
       'deploy: {placement: {preferences: [{spread: node.labels.b}, {spread: node.labels.a}]}}',
     ],
-  ])('is another one where order counts: %s', (one, other) => {
+  ])('results in a change where order matters: %s', (one, other) => {
     expect(diffStacks(modelOf(serviceWith(one)), modelOf(serviceWith(other)))).toHaveLength(1);
   });
 });

@@ -20,7 +20,7 @@ describe('a suggestion for a mistyped word', () => {
     expect(suggest(word, known)).toBeUndefined();
   });
 
-  it('finds a word after any one slip', () => {
+  it('finds the word after any single typo', () => {
     const slip = fc.tuple(
       fc.constantFrom(...known),
       fc.nat(),

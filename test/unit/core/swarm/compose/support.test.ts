@@ -19,7 +19,7 @@ describe('the support table', () => {
     expect(Object.keys(SUPPORT).filter((level) => !(level in SPECIFICATION))).toEqual([]);
   });
 
-  it('is what a reader asks, on every level: a key that no level has is unknown there', () => {
+  it('is used by the reader on every level, so a key that isn’t in it is unknown there', () => {
     const unasked = Object.keys(SUPPORT).filter(
       (level) =>
         !problemsOf(fileWith(`${level}.nonsense_key`))
@@ -41,8 +41,8 @@ function fileWith(path: string): string {
   return JSON.stringify(value);
 }
 
-describe('a key that swarm ignores and nobody misses', () => {
-  it('is a warning with file, line and why, and no problem', () => {
+describe('a harmless key that swarm ignores', () => {
+  it('is a warning with file, line and reason, not an error', () => {
     const text = serviceWith('expose: [80]', 'links: [db]');
     expect(problemsOf(text)).toEqual([]);
     expect(warningsOf(text)).toEqual([
@@ -66,14 +66,14 @@ describe('a key that swarm ignores and nobody misses', () => {
       'volumes: [{type: bind, source: /a, target: /a, bind: {create_host_path: true}}]',
       'volumes[0].bind.create_host_path',
     ],
-  ])('is told where it stands: %s', (line, path) => {
+  ])('is warned of with its path: %s', (line, path) => {
     expect(problemsOf(serviceWith(line))).toEqual([]);
     expect(warningsOf(serviceWith(line))).toEqual([
       expect.stringMatching(`^compose.yaml:4: services.web.${path.replace(/[[\]]/g, '\\$&')}: `),
     ]);
   });
 
-  it('is a policy for restarts that deploy says as well', () => {
+  it('can be restart, if deploy has a restart policy too', () => {
     const text = serviceWith('restart: always', 'deploy: {restart_policy: {condition: on-failure}}');
     expect(parseCompose({ text, file: 'a' }).model?.services.web?.deploy.restart_policy).toEqual({
       condition: 'on-failure',
@@ -81,7 +81,7 @@ describe('a key that swarm ignores and nobody misses', () => {
     expect(warningsOf(text)).toEqual([expect.stringContaining('services.web.restart: has no effect')]);
   });
 
-  it('is a build beside an image where nothing is built', () => {
+  it('can be build beside an image, if the environment builds nothing', () => {
     const text = serviceWith('build: {context: ., tags: [a], ssh: [default]}');
     expect(problemsOf(text)).toEqual([]);
     expect(warningsOf(text)).toEqual([
@@ -89,7 +89,7 @@ describe('a key that swarm ignores and nobody misses', () => {
     ]);
   });
 
-  it('is the name of a container that is the service’s own, as others find it by that; another is refused', () => {
+  it('can be a container_name equal to the service’s name; any other is refused', () => {
     expect(problemsOf(serviceWith('container_name: web'))).toEqual([]);
     expect(warningsOf(serviceWith('container_name: web'))).toHaveLength(1);
     expect(problemsOf(serviceWith('container_name: www'))).toEqual([
@@ -105,18 +105,18 @@ describe('a key that swarm ignores and nobody misses', () => {
     // As docker stack config prints 0440 and 0400.
     [288, []],
     [256, []],
-  ])('is not what the mode %s of a file says: it is warned of where it was meant to be octal', (mode, lines) => {
+  ])('does not include the file mode %s, which is warned of only if it was meant to be octal', (mode, lines) => {
     const text = `${serviceWith(`secrets: [{source: key, mode: ${mode}}]`)}secrets: {key: {external: true}}\n`;
     expect(warningsOf(text)).toEqual(lines);
   });
 
-  it('is told beside the problems of a file', () => {
+  it('is warned of even if the file has errors too', () => {
     const text = serviceWith('expose: [80]', 'privileged: true');
     expect(problemsOf(text)).toHaveLength(1);
     expect(warningsOf(text)).toHaveLength(1);
   });
 
-  it('is missed after all where a link gives a service another name: that is refused', () => {
+  it('does not include a link with an alias, which is refused', () => {
     expect(problemsOf(serviceWith('links: ["db:database"]'))).toEqual([
       'compose.yaml:4: services.web.links[0]: swarm ignores links, so the name database does not exist; add it as an alias of db under networks',
     ]);
@@ -124,6 +124,6 @@ describe('a key that swarm ignores and nobody misses', () => {
   });
 });
 
-it('nothing is warned of that swarm honours', () => {
+it('a file with only honoured keys gets no warning', () => {
   expect(warningsOf(serviceWith('restart: always', 'tmpfs: /tmp', 'scale: 2', 'x-note: y'))).toEqual([]);
 });

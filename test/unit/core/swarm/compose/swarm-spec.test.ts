@@ -132,7 +132,7 @@ describeDocker('a stack given to the Engine API', () => {
     'registry.lan:5000/tool:latest': { Descriptor: { digest: `sha256:${'c'.repeat(64)}` } },
   };
 
-  it.each(Object.keys(STACKS))('is what docker stack deploy would give it: %s', async (name) => {
+  it.each(Object.keys(STACKS))('equals what docker stack deploy sends to the engine: %s', async (name) => {
     const text = STACKS[name] ?? '';
     const model = modelOf(text, variables, { envFiles: corpusEnvFiles(text), builds: true });
     expect(made(model, distributions)).toEqual(await madeByDocker(model, distributions));

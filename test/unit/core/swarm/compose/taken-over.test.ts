@@ -44,7 +44,7 @@ async function madeByDocker(text: string): Promise<ServiceSpec> {
 }
 
 describeDocker('a service that docker stack deploy has made', () => {
-  it.each(Object.keys(STACKS))('is left alone by the same file, and its tasks by other replicas: %s', async (name) => {
+  it.each(Object.keys(STACKS))('is unchanged by the same file, and keeps its tasks when scaled: %s', async (name) => {
     const text = STACKS[name] ?? '';
     const running = shown(await madeByDocker(text));
     const { db: wanted } = serviceSpecs(modelOf(text), 'home', { configs: {}, secrets: {} });

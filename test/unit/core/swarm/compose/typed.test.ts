@@ -67,7 +67,7 @@ const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
   tmpfs: '/t',
 };
 
-it('everything that can be written in TypeScript can be read', () => {
+it('the reader accepts every key that the TypeScript types offer', () => {
   const { scale, ...web } = service;
   expect(scale).toBe(web.deploy.replicas);
   const specification: ComposeSpecification = {
@@ -93,7 +93,7 @@ it('every key of a service that has a meaning in a file can be written in TypeSc
   expect(meaningful.filter((key) => !Object.hasOwn(service, key))).toEqual([]);
 });
 
-it('has no line for a problem of what is no file', () => {
+it('a problem of a stack that is given as an object has no file or line', () => {
   const text = JSON.stringify({ services: { web: { image: 'x', container_name: 'x' } } });
   expect(parseCompose({ text, file: '' }).problems.map(formatProblem)).toEqual([
     'services.web.container_name: swarm chooses the names of containers; remove the key',

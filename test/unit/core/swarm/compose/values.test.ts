@@ -1,6 +1,6 @@
 import { problemsOf, serviceWith } from './read';
 
-describe('an image', () => {
+describe('the image name of a service', () => {
   const problems = (image: string) => problemsOf(`services:\n  web: {image: "${image}"}\n`);
 
   it.each([
@@ -14,11 +14,14 @@ describe('an image', () => {
     expect(problems(image)).toEqual([]);
   });
 
-  it.each(['Nginx', 'ghcr.io/Owner/app:1', 'team/App:Tag'])('has small letters, which is said of %s', (image) => {
-    expect(problems(image)).toEqual([
-      `compose.yaml:2: services.web.image: "${image}" is not an image reference: image names are lowercase, such as ghcr.io/owner/app`,
-    ]);
-  });
+  it.each(['Nginx', 'ghcr.io/Owner/app:1', 'team/App:Tag'])(
+    'must be in lower case, which the error for %s says',
+    (image) => {
+      expect(problems(image)).toEqual([
+        `compose.yaml:2: services.web.image: "${image}" is not an image reference: image names are lowercase, such as ghcr.io/owner/app`,
+      ]);
+    },
+  );
 
   it.each(['nginx:', 'a b', 'http://a/b', 'a//b', ':1', 'a@sha256:12', '-a'])('may not be %s', (image) => {
     expect(problems(image)).toEqual([`compose.yaml:2: services.web.image: "${image}" is not an image reference`]);
@@ -26,7 +29,7 @@ describe('an image', () => {
 });
 
 describe('a variable', () => {
-  it('that is missing is one problem, whatever follows from it', () => {
+  it('that is missing is one problem, without follow-up problems', () => {
     expect(problemsOf(serviceWith('deploy: {replicas: "$N"}').replace('web:1', '${IMAGE:?set the image}'))).toEqual([
       'compose.yaml:3: services.web.image: variable IMAGE is required: set the image',
       'compose.yaml:4: services.web.deploy.replicas: variable N has no value; set it, or write ${N:-default}',

@@ -22,7 +22,7 @@ describe('the advertise address of a machine that was given none', () => {
     expect(chooseAdvertiseAddress(addresses, sshHost)).toEqual({ address });
   });
 
-  it('is one of several only for whom it is told: the error lists them with their interfaces', () => {
+  it('is not chosen among several: the error lists them with their interfaces', () => {
     const several = [at('eth0', '10.0.2.15'), ...DOCKER, at('eth1', '10.0.0.5')];
     expect(chooseAdvertiseAddress(several, 'board.lan')).toEqual({
       cause: 'it has several addresses: 10.0.2.15 (eth0), 10.0.0.5 (eth1)',
@@ -30,7 +30,7 @@ describe('the advertise address of a machine that was given none', () => {
     });
   });
 
-  it('is missing where it has none but those of Docker', () => {
+  it('is missing if the machine has only Docker’s own addresses', () => {
     const cause = 'it has no address that other machines can reach: 172.17.0.1 (docker0)';
     expect(chooseAdvertiseAddress(DOCKER.slice(0, 1), 'board.lan')).toMatchObject({ cause });
   });
@@ -45,7 +45,7 @@ describe('the advertise address of a machine that was given none', () => {
   const addresses = fc.uniqueArray(fc.record({ interface: name, address }), { selector: (one) => one.address });
   const host = fc.oneof(address, fc.constant('board.lan'));
 
-  it('is always one that the machine has, and no other as long as it has that', () => {
+  it('is always one that the machine has, and stays the same while it has that one', () => {
     fc.assert(
       fc.property(addresses, addresses, host, host, (before, after, firstHost, laterHost) => {
         const first = chooseAdvertiseAddress(before, firstHost);
@@ -79,8 +79,8 @@ describe('the advertise address of a machine that was given none', () => {
   });
 });
 
-describe('what `ip -oneline address` prints', () => {
-  it('is read for the addresses that other machines may reach', () => {
+describe('the output of `ip -oneline address`', () => {
+  it('is parsed to the addresses that other machines may reach', () => {
     const output = [
       '1: lo    inet 127.0.0.1/8 scope host lo\\       valid_lft forever preferred_lft forever',
       '1: lo    inet6 ::1/128 scope host noprefixroute \\       valid_lft forever preferred_lft forever',

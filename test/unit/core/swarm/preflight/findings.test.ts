@@ -10,12 +10,12 @@ const findings = (changes: Partial<MachineState>, wanted: typeof settings & Plan
 const said = (changes: Partial<MachineState>, wanted: typeof settings & Plans = settings): string[] =>
   findings(changes, wanted).map(({ severity, what }) => `${severity}: ${what}`);
 
-describe('a machine', () => {
+describe('in preflight, a machine', () => {
   it('with nothing wrong has no findings', () => {
     expect(findings({}, encrypted)).toEqual([]);
   });
 
-  it('is told every kernel feature that it lacks, each with what it is for', () => {
+  it('gets a finding for every kernel feature that it lacks, with its purpose', () => {
     const lacking = findings({ features: featuresBut('ip_vs', 'vxlan') });
     expect(lacking.map(({ what, why }) => `${what}: ${why}`)).toEqual([
       'its kernel 6.1.0-43-amd64 lacks vxlan: needed for overlay networks between machines',
@@ -23,7 +23,7 @@ describe('a machine', () => {
     ]);
   });
 
-  it('needs one kind of iptables, whole', () => {
+  it('needs all features of one iptables backend', () => {
     const lacks = (...modules: string[]) => said({ features: featuresBut(...modules) });
     const error =
       'error: its kernel 6.1.0-43-amd64 lacks iptable_filter and iptable_nat and iptable_mangle ' +
@@ -42,14 +42,14 @@ describe('a machine', () => {
     },
   );
 
-  it('may have what hides addresses of containers by its old name', () => {
+  it('may have xt_MASQUERADE under its old name ipt_MASQUERADE', () => {
     expect(said({ features: featuresBut('xt_MASQUERADE') })).toEqual([]);
     expect(said({ features: featuresBut('xt_MASQUERADE', 'ipt_MASQUERADE') })).toEqual([
       'error: its kernel 6.1.0-43-amd64 lacks xt_MASQUERADE or ipt_MASQUERADE',
     ]);
   });
 
-  it('is told what its kernel was built without, as far as that can be known', () => {
+  it('gets a finding that names what its kernel was built without, if that is known', () => {
     const options = ['POSIX_MQUEUE', 'IP_VS_NFCT', 'IP_VS_PROTO_TCP', 'IP_VS_PROTO_UDP'];
     expect(said({ features: featuresBut(...options) })).toEqual(
       options.map((option) => `error: its kernel 6.1.0-43-amd64 lacks ${option}`),
@@ -58,7 +58,7 @@ describe('a machine', () => {
     expect(said({ features: new Map([...featuresBut(), ...unknown]) })).toEqual([]);
   });
 
-  it('with dnf is told the package of further modules, for what can be a module', () => {
+  it('with dnf gets the package of extra modules as the fix for a missing module', () => {
     const fixes = (...programs: string[]): string[] =>
       findings({ features: featuresBut('xt_addrtype', 'POSIX_MQUEUE'), programs: new Set(programs) }).map(
         ({ what, fix }) => `${what.split(' ').at(-1) ?? ''}: ${fix}`,
@@ -70,7 +70,7 @@ describe('a machine', () => {
     expect(fixes('apt-get')).toContainEqual(expect.stringMatching(/^xt_addrtype: boot a kernel/));
   });
 
-  it('without IP_VS is not told that its parts are missing too', () => {
+  it('without IP_VS gets no further findings for the parts of IP_VS', () => {
     expect(said({ features: featuresBut('ip_vs', 'IP_VS_NFCT', 'IP_VS_PROTO_TCP', 'IP_VS_PROTO_UDP') })).toEqual([
       'error: its kernel 6.1.0-43-amd64 lacks ip_vs',
     ]);
@@ -81,7 +81,7 @@ describe('a machine', () => {
     expect(said({ features: featuresBut('esp4') }, encrypted)).toEqual(['error: its kernel 6.1.0-43-amd64 lacks esp4']);
   });
 
-  it('of which nothing is known lacks everything, rather than nothing', () => {
+  it('whose features are unknown lacks all of them, rather than none', () => {
     const missing = findings({ features: new Map() }).map(({ what }) => what);
     expect(missing).toHaveLength(17);
     expect(missing).toEqual(
@@ -89,14 +89,14 @@ describe('a machine', () => {
     );
   });
 
-  it('without memory control, as many boards come, is warned of with what to add to the boot command', () => {
+  it('without the memory cgroup gets a warning with the kernel parameter to add', () => {
     const [warning, ...others] = findings({ controlGroups: { version: 2, controllers: new Set(['cpu', 'pids']) } });
     expect(others).toEqual([]);
     expect(warning).toMatchObject({ severity: 'warning', what: 'control groups lack memory' });
     expect(warning?.fix).toContain('cgroup_enable=memory');
   });
 
-  it('without control groups, or with the old ones without devices, can’t run Docker at all', () => {
+  it('without cgroups, or with cgroups v1 without devices, is refused', () => {
     expect(said({ controlGroups: undefined })).toEqual(['error: there are no control groups']);
     const old = { version: 1 as const, controllers: new Set(['cpu', 'memory', 'pids']) };
     expect(said({ controlGroups: old })).toEqual(['error: control groups lack devices']);
@@ -111,7 +111,7 @@ describe('a machine', () => {
     expect(said({ ...full, programs: new Set(['dockerd']) })).toEqual([]);
   });
 
-  it('needs space for Docker’s storage as well, wherever that is to be', () => {
+  it('needs free space in Docker’s data folder too, wherever that is', () => {
     const wanted = { ...settings, dataRoot: '/srv/docker' };
     expect(said({ dataRootFreeMegabytes: 20 }, wanted)).toEqual([
       'error: no space on disk: 20 MB free under /srv/docker',
@@ -120,7 +120,7 @@ describe('a machine', () => {
     expect(said({ dataRootFreeMegabytes: 20, programs: new Set(['dockerd']) }, wanted)).toEqual([]);
   });
 
-  it('is told who has a port that stacks publish, unless that is the swarm already', () => {
+  it('gets a finding with the program that uses a published port, unless that is the swarm', () => {
     const wanted = { ...settings, publishedPorts: ['tcp/80', 'tcp/8080', 'udp/53'] };
     const owners = [
       ['tcp/80', 'nginx'],
@@ -135,7 +135,7 @@ describe('a machine', () => {
     expect(said({ portOwners: new Map(owners) })).toEqual([]);
   });
 
-  it('may have the swarm’s ports in the hands of dockerd and of the kernel’s VXLAN, of nobody else', () => {
+  it('may have the swarm’s ports in use by dockerd and the kernel’s VXLAN, but by nothing else', () => {
     const member = new Map([
       ['tcp/2377', 'dockerd'],
       ['tcp/7946', 'dockerd'],
@@ -145,7 +145,7 @@ describe('a machine', () => {
     expect(said({ portOwners: new Map([['tcp/7946', 'consul']]) })).toEqual(['error: tcp 7946 is in use by consul']);
   });
 
-  it('has another port to be free when overlay networks have another', () => {
+  it('needs the configured data-path port to be free instead of 4789', () => {
     const owners = new Map([['udp/4789', 'flanneld']]);
     expect(said({ portOwners: owners }, { ...settings, dataPathPort: 5789 })).toEqual([]);
     expect(said({ portOwners: new Map([['udp/5789', 'flanneld']]) }, { ...settings, dataPathPort: 5789 })).toEqual([
@@ -159,7 +159,7 @@ describe('a machine', () => {
     expect(machineFindings(node, state, settings)).toHaveLength(1);
   });
 
-  it('has to be of the architecture that the environment says, and of one that Docker is built for', () => {
+  it('must have the environment’s architecture, and one that Docker supports', () => {
     expect(said({}, { ...settings, architecture: 'arm64' })).toEqual(['error: its architecture is amd64']);
     expect(said({ architecture: 'aarch64' }, { ...settings, architecture: 'arm64' })).toEqual([]);
     expect(said({ architecture: 'mips64' })).toEqual(['error: its architecture is mips64']);
@@ -169,11 +169,11 @@ describe('a machine', () => {
     expect(said({ isRoot: false })).toEqual(['error: commands do not run as root']);
   });
 
-  it('without a name server is only warned of, as it may be meant to have none', () => {
+  it('without a name server only gets a warning, as that may be intended', () => {
     expect(said({ hasNameServer: false })).toEqual(['warning: /etc/resolv.conf contains no name server']);
   });
 
-  it('is only warned of names without addresses, as a proxy may know them', () => {
+  it('only gets a warning for names that it can’t resolve, as a proxy may resolve them', () => {
     const namesNotFound = ['download.docker.com', 'registry-1.docker.io'];
     const [warning, ...others] = findings({ namesNotFound });
     expect(others).toEqual([]);
@@ -184,7 +184,7 @@ describe('a machine', () => {
   });
 });
 
-describe('clocks', () => {
+describe('in preflight, clocks', () => {
   const clocks = (ahead: Record<string, number>, concerned?: string[]): string[] => {
     const states = new Map(Object.entries(ahead).map(([name, seconds]) => [name, fit({ clockAheadSeconds: seconds })]));
     return clockFindings(states, concerned && new Set(concerned)).map(
@@ -192,7 +192,7 @@ describe('clocks', () => {
     );
   };
 
-  it('within five seconds of each other are right', () => {
+  it('within five seconds of each other pass', () => {
     expect(clocks({ a: -2, b: 3, c: 0 })).toEqual([]);
   });
 
@@ -203,17 +203,17 @@ describe('clocks', () => {
     ]);
   });
 
-  it('that agree with each other are right, and this computer’s is wrong', () => {
+  it('that agree with each other pass, and this computer’s differing clock is reported', () => {
     expect(clocks({ a: 100, b: 101, c: 100 })).toEqual([
       'this computer warning: its clock is 100 s behind those of the machines',
     ]);
   });
 
-  it('of a single machine is held against this computer’s', () => {
+  it('of a single machine are compared with this computer’s', () => {
     expect(clocks({ a: 60 })).toEqual(['a error: its clock is 60 s ahead of the others']);
   });
 
-  it('of machines that are not looked at now show what time it is, and are not judged', () => {
+  it('of machines that aren’t checked in this run serve as reference, and get no finding', () => {
     expect(clocks({ a: 0, b: 0, old: 90, fresh: 0 }, ['fresh'])).toEqual([]);
     expect(clocks({ a: 60, b: 60, c: 60, fresh: 0 }, ['fresh'])).toEqual([
       'this computer warning: its clock is 60 s behind those of the machines',
@@ -223,7 +223,7 @@ describe('clocks', () => {
 });
 
 describe('architectures', () => {
-  it('that are mixed are worth a note', () => {
+  it('that differ between machines get a note', () => {
     const states = new Map([
       ['pc', fit()],
       ['board', fit({ architecture: 'aarch64' })],

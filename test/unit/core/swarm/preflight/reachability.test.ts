@@ -26,8 +26,8 @@ const member = (name: string, changes: Partial<Member> = {}): Member => {
 };
 const asked = (questions: Probe[]): string[] => questions.map(({ from, to, port }) => `${from} → ${to} ${port}`);
 
-describe('the questions', () => {
-  it('are for each member from each other one, for managers on one port more', () => {
+describe('the reachability probes', () => {
+  it('go from each member to each other one, with one more port for managers', () => {
     expect(asked(probesOf([member('1', { role: 'manager' }), member('2')], plain))).toEqual([
       '1 → 2 tcp/7946',
       '1 → 2 udp/7946',
@@ -53,31 +53,31 @@ describe('the questions', () => {
     );
   });
 
-  it('are for ESP too where networks are encrypted', () => {
+  it('include ESP if networks are encrypted', () => {
     const questions = probesOf([member('1'), member('2')], { ...plain, encryptedNetworks: true });
     expect(asked(questions)).toContain('1 → 2 esp');
   });
 
-  it('leave out what only members are answered: UDP where an engine has the port', () => {
+  it('skip UDP ports that a running engine has, as it only answers members', () => {
     const running = member('1', { taken: new Set() });
     expect(asked(probesOf([running, member('2')], plain)).filter((question) => question.startsWith('2'))).toEqual([
       '2 → 1 tcp/7946',
     ]);
   });
 
-  it('are not between members that were looked at before', () => {
+  it('skip pairs of members that were checked before', () => {
     const questions = probesOf([member('1', { isNew: false }), member('2', { isNew: false }), member('3')], plain);
     expect(new Set(questions.map(({ from, to }) => `${from}${to}`))).toEqual(new Set(['13', '23', '31', '32']));
   });
 
-  it('are not for members whose firewall will be opened to the new one', () => {
+  it('skip members whose firewall will be opened for the new one', () => {
     const members = [member('1', { isNew: false }), member('2')];
     const questions = probesOf(members, { ...plain, setupOpensPorts: true });
     expect(new Set(questions.map(({ from, to }) => `${from}${to}`))).toEqual(new Set(['12']));
   });
 });
 
-describe('the silences', () => {
+describe('the findings for unanswered probes', () => {
   const three = [member('1', { role: 'manager' }), member('2'), member('3')];
   const questions = probesOf(three, plain);
   const rows = (isSilent: (question: Probe) => boolean, why = 'no answer'): string[] =>
@@ -91,7 +91,7 @@ describe('the silences', () => {
     expect(rows(() => false)).toEqual([]);
   });
 
-  it('between two are a row that names both, the port, the reason and what to do', () => {
+  it('between two machines are a row with both names, the port, the reason and the fix', () => {
     const silence = { from: '2', to: '1', port: 'udp/4789', why: 'no answer' };
     expect(reachabilityFindings(questions, [silence], plain)).toEqual([
       {
@@ -120,7 +120,7 @@ describe('the silences', () => {
     expect(rows(({ port }) => port === 'udp/7946')).toEqual(['every one → every other: udp 7946 gets no answer']);
   });
 
-  it('are told in groups, each exactly once', () => {
+  it('cover each unanswered probe exactly once', () => {
     const names = ['1', '2', '3', '4', '5'];
     const all = names.flatMap((from) =>
       names.filter((to) => to !== from).map((to) => ({ from, to, port: 'udp/4789' })),

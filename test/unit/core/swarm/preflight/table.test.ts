@@ -25,7 +25,7 @@ describe('the table of findings', () => {
     expect(lines[1]).toMatch(/^node1, node2 {2}error: its clock is wrong/);
   });
 
-  it('wraps long cells in their columns, and leaves what is to be copied whole', () => {
+  it('wraps long cells in their columns, but not commands that are to be copied', () => {
     const fingerprint = `SHA256:${'x'.repeat(43)}`;
     const what = `connecting to 10.0.0.2:22 failed: its host key is ${fingerprint}, not the one that is pinned`;
     const lines = findingsTable([finding({ what, why: 'nothing can be set up on it before' })]).split('\n');
