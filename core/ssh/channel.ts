@@ -94,7 +94,9 @@ export async function toStream(channel: Channel, failureOf: (result?: ExecResult
     if (ending?.code !== 0) throw failureOf(ending && { ...ending, stdout: '', stderr: stderr.text() });
     input.end();
   }
-  return Duplex.from({ readable: untilExit(), writable: input });
+  // Unlike a socket, such a stream emits an error when it is destroyed, as by an HTTP agent that has enough idle ones.
+  // Without a listener, that would end the process. Readers still get every error.
+  return Duplex.from({ readable: untilExit(), writable: input }).on('error', () => undefined);
 }
 
 /** Returns the standard input of a command. It drops what comes after the command's end, so that reading can tell why. */

@@ -1,4 +1,5 @@
 import { chmodSync, writeFileSync } from 'node:fs';
+import { type ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { type EngineApi } from '../../../core/docker/engine-api';
 import { until } from '../ssh/server';
@@ -77,6 +78,16 @@ describe('the Engine API where the socket can not be forwarded', () => {
       const api = await start({ 'POST /swarm/leave': () => undefined });
       for (let call = 0; call < 3; call++) api.swarmLeave(false).catch(() => undefined);
       expect(await api.info({ timeoutSeconds: 20 })).toEqual({ Version: '26.1.5' });
+    });
+
+    it('closes a fourth connection after slow calls, without an unhandled error', async () => {
+      const unanswered: ServerResponse[] = [];
+      const api = await start({ 'GET /info': (_request, response) => void unanswered.push(response) });
+      const calls = Promise.all([1, 2, 3, 4].map(() => api.info()));
+      await until(() => unanswered.length === 4);
+      for (const response of unanswered) response.end('{}');
+      await calls;
+      await until(() => scene.ssh.openSessions === 3);
     });
 
     it('sends a change over a new connection after the engine has ended the idle one, as at a restart', async () => {
