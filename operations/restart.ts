@@ -1,5 +1,6 @@
 /** Replaces the tasks of a service in a rolling update. */
 import { type ApiService } from '../core/docker/types';
+import { STACK_LABEL } from '../core/swarm/compose/objects';
 import { type ServiceConvergence } from '../core/swarm/services/convergence';
 import { forceUpdateOf } from '../core/swarm/services/rebalance';
 import { volumesText } from '../core/swarm/volumes/local';
@@ -16,7 +17,7 @@ import { hold, release, type Selection, servicesToHold } from '../provider/volum
  * @returns the final state, in which it has converged or failed; undefined if it was removed meanwhile
  */
 export async function restartService(
-  { ID: id, Spec: { Name: name } }: ApiService,
+  { ID: id, Spec: { Name: name, Labels } }: ApiService,
   limitSeconds: number,
   onManager: RunOnManager,
   context: OperationContext,
@@ -36,6 +37,7 @@ export async function restartService(
   }));
   const { services } = await waitForServices(
     {
+      stack: Labels?.[STACK_LABEL],
       services: new Set([name]),
       touched: new Map([[id, service.Version.Index]]),
       before: new Set(look.tasks.map(({ ID }) => ID)),

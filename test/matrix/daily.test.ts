@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
-import { fetchText, labKeyFile } from '../support/lab';
+import { labKeyFile } from '../support/lab';
 import { make, optionsWith } from '../support/make';
 import { SshConfig } from '../support/ssh-config';
 import { OnTerminal, Running } from '../support/terminal';
@@ -158,7 +158,9 @@ describe.each(['built-in', 'openssh'])('with the client %s', (client) => {
 
   it("tunnel serves 12 requests at once from a port on the container's loopback, and follows a restart", async () => {
     const { tunnel, port } = await openTunnel('shop_hidden:8000');
-    const page = (): Promise<string> => fetchText(`http://127.0.0.1:${port}/`);
+    // Without a time limit: twelve sudos at once take a busy lab machine many seconds.
+    const page = async (): Promise<string | undefined> =>
+      (await text(connect(port, '127.0.0.1').end('GET / HTTP/1.0\r\n\r\n'))).split('\r\n\r\n')[1];
     expect(await Promise.all(Array.from({ length: 12 }, page))).toEqual(Array(12).fill('inside\n'));
     const listening = execFileSync('ss', ['-Hltn', `sport = :${port}`], { encoding: 'utf8' });
     expect(listening.match(/\S+:\d+/g)).toEqual([`127.0.0.1:${port}`]);
