@@ -43,7 +43,7 @@ describe('`make`, which only a clone has,', () => {
     ['run `make up` again', true],
     ['scripts agree with `YES=1`', true],
     ['make sure that SWARM_DEBUG=1 is set', false],
-  ])('is looked for in %j with the result %s', (text, isFound) => {
+  ])('is detected in %j: %s', (text, isFound) => {
     expect(make.test(text)).toBe(isFound);
   });
 

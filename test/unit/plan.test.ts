@@ -42,7 +42,7 @@ it.each([
   ['odroid', 'odroid', 'Pulumi.odroid.yaml'],
   ['production', 'production', 'Pulumi.production.yaml'],
   ['virtualbox', 'virtualbox', 'Pulumi.virtualbox.yaml'],
-])('the plan of %s is as it was', async (golden, environment, file) => {
+])('the plan of %s equals its golden file', async (golden, environment, file) => {
   expectGolden(golden, await plan(environment, readValue(file)));
 });
 
@@ -57,7 +57,7 @@ describe('the plan of an environment on AWS', () => {
     small = await plan('aws', aws);
   });
 
-  it('is as it was', () => {
+  it('equals its golden file', () => {
     expectGolden('aws-small', small);
   });
 
@@ -74,7 +74,7 @@ describe('the plan of an environment on AWS', () => {
     expect(text).not.toContain('.privateKey>');
   });
 
-  it('has the same machines when there are more besides, listed in any order', async () => {
+  it('keeps its machines unchanged when further ones are added, in any order', async () => {
     const more = [4, 5].map((number) => ({ name: `manager${number}`, role: 'manager' }));
     const machines = ({ resources }: Plan) => resources.filter(({ resource }) => resource.startsWith('ec2.Instance'));
     const large = await plan('aws', { ...aws, nodes: [...more, ...aws.nodes].reverse() });

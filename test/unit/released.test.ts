@@ -46,13 +46,13 @@ const missing = (before: Iterable<string>, now: ReadonlySet<string>): string[] =
 describe.each(RELEASES)('what %s offered', (release) => {
   const from = path.join(RELEASED, release);
 
-  test('in environment files is there, every key and every fixed value', () => {
+  test('in environment files still exists, every key and every fixed value', () => {
     const before = placesIn(read(from, 'environment.schema.json'));
     expect(before.size).toBeGreaterThan(100);
     expect(missing(before, placesIn(read(ROOT, 'docs/environment.schema.json')))).toEqual([]);
   });
 
-  test('in the provider’s schema is there, and no further argument is required', () => {
+  test('in the provider’s schema still exists, and no further argument is required', () => {
     const [before, now] = [read(from, 'provider.schema.json'), JSON.parse(schema('0')) as Schema];
     // The first release named types without their package, and referred to them with it.
     const tokenOf = (name: string): string => (name.includes(':') ? name : `swarm:index:${name}`);

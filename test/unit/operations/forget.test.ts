@@ -22,7 +22,7 @@ describe('a state without its lost machines', () => {
     expect(withoutMachines([component, NODE])).toEqual([component]);
   });
 
-  it('has the rest, which refers to nothing that is gone', () => {
+  it('keeps the other resources, without references to removed ones', () => {
     expect(withoutMachines([KEY, HOST_KEY, INSTANCE, NODE])).toEqual([
       KEY,
       { ...INSTANCE, dependencies: [KEY.urn], propertyDependencies: { keyName: [KEY.urn], userData: [], tags: null } },

@@ -10,7 +10,7 @@ const blog = { name: 'blog', needs: ['registry'], startGroups: [['blog_database'
 const ALL = [...shop.startGroups.flat(), ...blog.startGroups.flat(), 'registry_registry'];
 
 describe('the order in which services stop', () => {
-  it('ends with what all others need', () => {
+  it('ends with the services that all others depend on', () => {
     expect(stopOrder([registry, shop, blog], ALL)).toEqual([
       ['blog_page', 'shop_page'],
       ['blog_database', 'shop_api'],
@@ -23,7 +23,7 @@ describe('the order in which services stop', () => {
     expect(stopOrder([blog], ['by-hand', 'blog_database', 'blog_page'])).toEqual([['blog_page'], ['blog_database']]);
   });
 
-  it('leaves out what does not run', () => {
+  it('leaves out services that don’t run', () => {
     expect(stopOrder([shop], ['shop_api'])).toEqual([['shop_api']]);
     expect(stopOrder([], [])).toEqual([]);
   });

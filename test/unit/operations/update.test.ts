@@ -6,7 +6,7 @@ const updates = parseUpdates(
 );
 
 describe('updates of a machine', () => {
-  it('are its packages with newer versions, and why it has to reboot', () => {
+  it('list its packages with newer versions, and the reasons for a reboot', () => {
     expect(updates).toEqual({
       packages: [
         { name: 'libc6', version: '2.41-13' },
@@ -17,7 +17,7 @@ describe('updates of a machine', () => {
     });
   });
 
-  it('are shown a line for each node', () => {
+  it('are shown as one line for each node', () => {
     const found = [
       { name: 'node1', updates },
       { name: 'node2', updates: { packages: [{ name: 'curl', version: '8' }], rebootFor: [] } },

@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { magicPacket, wakeOnLan } from '../../../operations/power/wake-on-lan';
 
-it('sends each network card its own address, sixteen times after six bytes of ones', async () => {
+it('Wake-on-LAN sends each network card its own address, sixteen times after six bytes of ones', async () => {
   const card = createSocket('udp4').bind(0, '127.0.0.1');
   await once(card, 'listening');
   const heard = once(card, 'message') as Promise<[Buffer]>;
@@ -12,6 +12,6 @@ it('sends each network card its own address, sixteen times after six bytes of on
   expect(packet.toString('hex')).toBe('f'.repeat(12) + '001e06330aff'.repeat(16));
 });
 
-it('refuses what is no hardware address', () => {
+it('Wake-on-LAN refuses an invalid hardware address', () => {
   expect(() => magicPacket('00:1e')).toThrow('00:1e is no hardware address');
 });

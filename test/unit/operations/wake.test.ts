@@ -19,13 +19,13 @@ function recording(name: string): () => string {
   return () => fs.readFileSync(`${file}.calls`, 'utf8');
 }
 
-it('starts only the group of the environment on VirtualBox', async () => {
+it('waking starts only the environment’s own group on VirtualBox', async () => {
   const calls = recording('components/machines/virtualbox/vm');
   await wake([{ inputs: { environment: { VM_GROUP: 'home' } } }], place, []);
   expect(calls()).toBe('start home\n');
 });
 
-it('broadcasts to the network card that the file names, in a network namespace', () => {
+it('waking broadcasts to the network card that the file names, in a network namespace', () => {
   const file = path.join(folder, 'Pulumi.home.yaml');
   fs.writeFileSync(
     file,

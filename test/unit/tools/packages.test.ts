@@ -27,13 +27,13 @@ describe.each(['tools/packages', 'lab/prepare/computer'])('%s', (script) => {
     return root.log('calls');
   };
 
-  it('first finishes what was cut off, and waits for another dpkg', () => {
+  it('first completes an interrupted installation, and waits for another dpkg', () => {
     writeFileSync(join(root.folder, UPDATES, '0001'), '');
     expect(install()).toEqual(['--configure -a', '--configure -a', 'install']);
     expect(root.log('waited')).toHaveLength(1);
   });
 
-  it('only installs where nothing was cut off', () => {
+  it('only installs if no installation was interrupted', () => {
     writeFileSync(join(root.folder, UPDATES, 'tmp.i'), '');
     expect(install()).toEqual(['install']);
   });

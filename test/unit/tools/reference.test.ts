@@ -10,7 +10,7 @@ const root = resolve(__dirname, '../../..');
 const environment = environmentJsonSchema();
 const keys = keysOf(environment);
 
-it('every reference is the one that the program makes', () => {
+it('every generated reference file is up to date', () => {
   const check = ['--import', 'tsx', 'tools/reference/main.ts', '--check'];
   expect(spawnSync(process.execPath, check, { cwd: root, encoding: 'utf8' }).stdout).toBe('');
 });
@@ -36,7 +36,7 @@ describe('the reference of environment files', () => {
     expect(wrong.map(({ path, example }) => ({ path, example }))).toEqual([]);
   });
 
-  it('lets editors accept what Pulumi has encrypted, where that can be', () => {
+  it('lets editors accept encrypted values where they are allowed', () => {
     const file = z.fromJSONSchema(fileJsonSchema() as never);
     const accepts = (more: object): boolean => {
       const nodes = [{ name: 'n1', role: 'manager', address: '10.0.0.1' }];
@@ -49,7 +49,7 @@ describe('the reference of environment files', () => {
     expect(accepts({ ssh: { user: secure } })).toBe(false);
   });
 
-  it('has no example of a key that there is not', () => {
+  it('has no example of a key that doesn’t exist', () => {
     const used = new Set(keys.map(({ example }) => example));
     expect(Object.entries(examples).filter(([, example]) => !used.has(example))).toEqual([]);
   });

@@ -65,7 +65,7 @@ describe('the set-up of backups', () => {
     expect(root.log('systemctl')).not.toContain('disable --quiet --now swarm-backup.timer');
   });
 
-  it('has a refresh see changes by hand, and removes everything but the backups', () => {
+  it('shows manual changes in a refresh, and its removal leaves only the backups', () => {
     const look = (): string[] =>
       root
         .run(settingsScript('node1', [backupPart(root.settings())]))

@@ -41,7 +41,7 @@ describe('snapshots to restore', () => {
     );
   });
 
-  it('are none where restic has none, which prints null', () => {
+  it('are none if restic prints null for an empty repository', () => {
     expect(parseSnapshots('null')).toEqual([]);
   });
 });
