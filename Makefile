@@ -21,6 +21,8 @@ JSON =
 WATCH =
 # For tunnel: the port on this computer.
 PORT =
+# For job.
+STOP =
 # For update.
 CHECK =
 # For backup and restore; NODE also for exec, tunnel, ssh and docker.
@@ -44,7 +46,7 @@ unexport SWARM_PROJECT
 # The revision that `make review` compares with.
 BASE = origin/main
 
-.PHONY: help up preview review drift down status logs tasks update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-all lint bench reliability reference clean clean-cache
+.PHONY: help up preview review drift down status logs tasks job update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-all lint bench reliability reference clean clean-cache
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -73,6 +75,9 @@ logs: ## print the logs of a service: SERVICE=home_httpd; SINCE=10m, TAIL=100, F
 
 tasks: ## show current and earlier tasks of a service, with the reasons for failures: SERVICE=home_httpd
 	@exec setup/command tasks '$(ENV)' "$$SERVICE"
+
+job: ## run a scheduled job now: SERVICE=shop_report; STOP=1 ends its run
+	@exec setup/command job '$(ENV)' "$$SERVICE" $(if $(STOP),--stop)
 
 update: ## update the operating systems of all nodes, one at a time, services going on; CHECK=1 only shows what, NODES= chooses
 	@exec setup/command update '$(ENV)' $(if $(CHECK),--check) --nodes "$$NODES"

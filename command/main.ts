@@ -11,6 +11,7 @@ import { addDown } from './down';
 import { addEnv } from './env';
 import { addExec } from './exec';
 import { addInit } from './init/subcommand';
+import { addJob } from './job';
 import { addLogs } from './logs';
 import { addOff } from './off';
 import { addOn } from './on';
@@ -35,7 +36,7 @@ import { addVolumes } from './volumes';
 
 const SUBCOMMANDS = [
   ...[addInit, addAdd, addSecret, addPreview, addUp, addDown],
-  ...[addStatus, addLogs, addTasks, addExec, addTunnel, addRestart],
+  ...[addStatus, addLogs, addTasks, addExec, addTunnel, addRestart, addJob],
   ...[addSsh, addDocker, addRun, addUpdate],
   ...[addOff, addOn, addVolumes, addBackup, addRestore],
   ...[addReview, addState, addOutputs, addEnv, addSetup, addCompletion],

@@ -1,5 +1,6 @@
 /** Compares what runs in the swarm with the state: an `up` without changes has asked no machine. */
 import { healthOf } from '../core/swarm/health';
+import { isScheduled, jobStateOf } from '../core/swarm/schedules/marks';
 import { matchesConstraints } from '../core/swarm/services/constraints';
 import { type SwarmLook } from '../core/swarm/services/replicas';
 import { groupTasks, lastOf } from '../core/swarm/services/tasks';
@@ -9,7 +10,7 @@ import type { StoredStack } from './stacks';
 export interface ServiceOutcome {
   stack: string;
   service: string;
-  /** Running and desired tasks, as in `1/2`; or `complete`, `missing` or `unknown`. */
+  /** Running and desired tasks, as in `1/2`; or `complete`, `scheduled`, `suspended`, `missing` or `unknown`. */
   tasks: string;
   problem?: string;
   /** Why it doesn't run, if the user wants it so. */
@@ -26,6 +27,12 @@ export function serviceOutcomes(stacks: readonly StoredStack[], view: SwarmLook 
     Object.entries(model?.services ?? {}).map(([service, { deploy }]): ServiceOutcome => {
       if (!view) return { stack, service, tasks: 'unknown' };
       const name = `${stack}_${service}`;
+      const job = view.services.find(({ Spec }) => Spec.Name === name && isScheduled(Spec));
+      if (job) {
+        if (!jobStateOf(job.Spec).isSuspended) return { stack, service, tasks: 'scheduled' };
+        const problem = deploy.replicas === 0 ? undefined : `${name}: its schedule is suspended`;
+        return { stack, service, tasks: 'suspended', problem };
+      }
       const found = byName.get(name);
       if (!found) return { stack, service, tasks: 'missing', problem: `${name}: is not in the swarm` };
       const { running, desired, problems } = found;

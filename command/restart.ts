@@ -1,8 +1,9 @@
 /** Restarts a service, and waits until its new tasks run. */
 import type { Command } from 'commander';
-import { dockerCommand, inspectCommand } from '../core/command-line';
+import { dockerCommand, inspectCommand, jobCommand } from '../core/command-line';
 import type { ApiService } from '../core/docker/types';
 import { STACK_LABEL } from '../core/swarm/compose/objects';
+import { isScheduled } from '../core/swarm/schedules/marks';
 import { isJob } from '../core/swarm/services/mode';
 import { operationContext } from '../operations/context';
 import { restartService } from '../operations/restart';
@@ -50,7 +51,10 @@ export function addRestart(program: Command): void {
   });
 }
 
-export function assertRestartable(environment: string, { Spec: { Name, Mode }, ServiceStatus }: ApiService): void {
+export function assertRestartable(environment: string, { Spec, ServiceStatus }: ApiService): void {
+  const { Name, Mode } = Spec;
+  if (isScheduled(Spec))
+    throw new Error(`${Name} is a scheduled job\n  fix: to run it now: ${jobCommand(environment, Name)}`);
   if (isJob(Mode)) {
     throw new Error(
       `${Name} is a job, which would run once more\n  fix: if you want that, run: ${dockerCommand(environment, `service update --force ${Name}`)}`,

@@ -1,11 +1,13 @@
-/** Shows nodes, quorum, services and backups of a running swarm, with reasons for problems. */
+/** Shows nodes, quorum, services, schedules and backups of a running swarm, with reasons for problems. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { messageOf } from '../core/errors';
 import { ConnectionPool } from '../core/ssh/pool';
-import { healthOf, type SwarmHealth } from '../core/swarm/health';
+import { healthOf } from '../core/swarm/health';
 import { healthText } from '../core/swarm/health/text';
+import { jobHealthText } from '../core/swarm/schedules/health';
 import { type BackupHealth, backupHealthText } from '../operations/backup/health';
+import { readJobHealth } from '../operations/jobs';
 import type { ConnectedMachine, RunOnManager } from '../provider/shared/access';
 import { readSwarm } from '../provider/shared/services';
 import { backupNodesAmong, readBackupHealth } from './backup-nodes';
@@ -22,7 +24,11 @@ const WATCH_MILLISECONDS = 2000;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 export function addStatus(program: Command): void {
-  environmentCommand(program, 'status', 'show nodes, quorum, services and backups, with the reasons for problems')
+  environmentCommand(
+    program,
+    'status',
+    'show nodes, quorum, services, schedules and backups, with the reasons for problems',
+  )
     .option('--json', 'print the status as JSON')
     .option('--watch', 'refresh every two seconds')
     .action(async (name: string | undefined, { json, watch }: { json?: true; watch?: true }) => {
@@ -34,7 +40,7 @@ export function addStatus(program: Command): void {
         Promise.all(backupNodesAmong(resources).map((node) => readBackupHealth(pool, node, signal)));
       const work = async (onManager: RunOnManager): Promise<void> => {
         const show = (): Promise<boolean> =>
-          showStatus(target.environment, onManager, readBackups(), json ? 'json' : 'text');
+          showStatus(target.environment, onManager, readBackups(), json ? 'json' : 'text', signal);
         if (watch) await repeat(show, signal);
         else if (!(await show())) process.exitCode = 1;
       };
@@ -58,20 +64,27 @@ async function showStatus(
   onManager: RunOnManager,
   pendingBackups: Promise<BackupHealth[]>,
   format: 'text' | 'json',
+  signal: AbortSignal,
 ): Promise<boolean> {
-  const { swarm, logs } = await onManager(async (manager) => {
-    const seen = healthOf(await readSwarm((work) => work(manager)));
-    return { swarm: seen, logs: format === 'text' ? await failureLogs(manager, seen) : undefined };
+  const { swarm, jobs, logs } = await onManager(async (manager) => {
+    const look = await readSwarm((work) => work(manager));
+    const seen = { swarm: healthOf(look), jobs: await readJobHealth(manager, look, signal) };
+    const all = [...seen.swarm.services, ...seen.jobs];
+    return { ...seen, logs: format === 'text' ? await failureLogs(manager, all) : undefined };
   });
   const backups = await pendingBackups;
-  const isHealthy = swarm.isHealthy && backups.every(({ problems }) => problems.length === 0);
-  const health = { ...swarm, isHealthy, ...(backups.length > 0 && { backups }) };
+  const isHealthy = swarm.isHealthy && [...jobs, ...backups].every(({ problems }) => problems.length === 0);
+  const health = { ...swarm, isHealthy, ...(jobs.length > 0 && { jobs }), ...(backups.length > 0 && { backups }) };
   console.log(logs ? healthText(environment, health, logs) : JSON.stringify(health, undefined, 2));
+  if (logs && jobs.length > 0) console.log(`\n${jobHealthText(environment, jobs, logs)}`);
   if (logs && backups.length > 0) console.log(`\n${backupHealthText(environment, backups)}`);
   return isHealthy;
 }
 
-async function failureLogs({ api }: ConnectedMachine, { services }: SwarmHealth): Promise<Map<string, string>> {
+async function failureLogs(
+  { api }: ConnectedMachine,
+  services: readonly { name: string; failedTask?: string }[],
+): Promise<Map<string, string>> {
   const failed = services.flatMap(({ name, failedTask }) => (failedTask === undefined ? [] : [{ name, failedTask }]));
   const logs = failed.map(async ({ name, failedTask }): Promise<[string, string]> => {
     const log = api.taskLogs(failedTask, { tail: LOG_LINES, timeoutSeconds: LOG_SECONDS });

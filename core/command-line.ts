@@ -31,6 +31,12 @@ export function inspectCommand(action: 'tasks' | 'logs', environment: string, se
     : `make ${action} ENV=${environment} SERVICE=${service}`;
 }
 
+/** Returns the command that runs a scheduled job now, or with `stop`, ends its run. */
+export function jobCommand(environment: string, job: string, { stop = false } = {}): string {
+  if (isPackaged()) return `npx ${PACKAGE} job ${environment} ${job}${stop ? ' --stop' : ''}`;
+  return `make job ENV=${environment} SERVICE=${job}${stop ? ' STOP=1' : ''}`;
+}
+
 /** Returns the command that runs docker on a manager. @param args must need no quotes */
 export function dockerCommand(environment: string, args: string): string {
   return isPackaged()

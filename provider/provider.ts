@@ -23,6 +23,7 @@ import { type ProviderDefinition } from './protocol/definition';
 import { Progress } from './protocol/progress';
 import { type PropertyMap } from './protocol/values';
 import { schema } from './schema';
+import { SchedulerResource } from './scheduler/resource';
 import { ScriptResource } from './script/resource';
 import { Access } from './shared/access';
 import { withConnectionLines } from './shared/connection-encoding';
@@ -68,6 +69,7 @@ export function provider(
     new NodeResource(access, new Duplicates(), importer),
     new ClaimResource(access.run),
     new StackResource(access, importer),
+    new SchedulerResource(access),
   ];
   const wrap = (resource: AnyResource): AnyResource => {
     const wrapped = Object.assign(withSharedFailures(resource, access, power), {

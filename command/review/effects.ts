@@ -76,7 +76,10 @@ function isInGroups(change: ResourceChange): boolean {
 
 /** Returns true for the host, engine and so on of a node that joins or leaves. */
 function goesWithItsNode({ kind, resource }: ResourceChange, changes: readonly ResourceChange[]): boolean {
-  if (!['add', 'delete'].includes(kind) || !/^swarm:index:(Host|Engine|Backup|NodeImage)$/.test(resource.type))
+  if (
+    !['add', 'delete'].includes(kind) ||
+    !/^swarm:index:(Host|Engine|Backup|NodeImage|Scheduler)$/.test(resource.type)
+  )
     return false;
   return changes.some((node) => is('Node', kind)(node) && node.resource.name === resource.inputs.name);
 }

@@ -1,7 +1,7 @@
 /** Finds out what a changed property of a stack does to its services. */
 import { isRecord } from '../../core/records';
 import { effectOf } from '../../core/swarm/compose/diff';
-import { uses } from '../../core/swarm/compose/diff/describe';
+import { hasSchedule, uses } from '../../core/swarm/compose/diff/describe';
 import { type PropertyChange } from '../../provider/protocol/resource';
 import { stackEncoding } from '../../provider/stack/state-encoding';
 import { keysOf } from './changes';
@@ -13,6 +13,7 @@ const LINES = {
   restartsTasks: (names, stack) => md`**New tasks** for ${names} in stack ${stack}`,
   moves: (names, stack) => md`**Tasks may move**: ${names} in stack ${stack}`,
   scaled: (names, stack) => md`**Scaled**: ${names} in stack ${stack}`,
+  nextRun: (names, stack) => md`**Changed from their next run on**: ${names} in stack ${stack}`,
   add: (names, stack) => md`**New services** in stack ${stack}: ${names}`,
   delete: (names, stack) => md`**Removed services** of stack ${stack}: ${names}`,
   pull: (_, stack) => md`**Tags are looked up again** in stack ${stack}; services with a newer image get new tasks`,
@@ -41,7 +42,7 @@ export function serviceLines({ resource, diff }: ResourceChange): string[] {
 }
 
 /** @param keys a place in the compose file */
-function effectAt(keys: string[], kind: PropertyChange['kind'], services: object): Effect | undefined {
+function effectAt(keys: string[], kind: PropertyChange['kind'], services: Record<string, unknown>): Effect | undefined {
   const [section = '', name, ...inside] = keys;
   if (name === undefined) return undefined;
   const effect = effectOf({ keys, kind });
@@ -50,6 +51,7 @@ function effectAt(keys: string[], kind: PropertyChange['kind'], services: object
     return effect === 'restartsTasks' && users.length > 0 ? [effect, users.map(([user]) => user)] : undefined;
   }
   if (inside.length === 0) return kind === 'update' ? undefined : [kind, [name]];
+  if (effect !== 'replacesService' && hasSchedule(services[name])) return ['nextRun', [name]];
   if (inside.join('.') === 'deploy.replicas') return ['scaled', [name]];
   return effect === 'inPlace' || effect === 'notApplied' ? undefined : [effect, [name]];
 }

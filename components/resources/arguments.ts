@@ -270,6 +270,10 @@ export interface ServiceOverrideArgs {
   replicas?: pulumi.Input<number>;
   /** All placement constraints of the service; an empty list for none. Default: as in the compose file. */
   constraints?: pulumi.Input<pulumi.Input<string>[]>;
+  /** When to run a job, as in a crontab: minute, hour, day of the month, month and day of the week. A deployment then doesn’t run it. Default: none. */
+  schedule?: pulumi.Input<string>;
+  /** Time zone of the schedule. Default: UTC. */
+  timeZone?: pulumi.Input<string>;
 }
 
 /** Login of a container registry. */
@@ -592,5 +596,19 @@ export interface StackArgs {
   /** All managers of the swarm, in any order. */
   managers: readonly ManagerEndpoint[];
   /** How long to wait, in seconds. Only `quorumSeconds` is used. */
+  limits?: Limits;
+}
+
+/** Inputs of the resource `Scheduler`. */
+export interface SchedulerArgs {
+  /** Name of the machine. */
+  name: pulumi.Input<string>;
+  /** How to reach the machine. */
+  connection: ConnectionArgs;
+  /** Name of the stack. */
+  stack: pulumi.Input<string>;
+  /** Time zones of the schedules, which the machine has to know. Default: only UTC. */
+  timeZones?: pulumi.Input<pulumi.Input<string>[]>;
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
 }

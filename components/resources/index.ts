@@ -12,6 +12,7 @@ export * from './node';
 export * from './node-image';
 export * from './preflight';
 export * from './provider';
+export * from './scheduler';
 export * from './script';
 export * from './stack';
 export * from './static-address';

@@ -29,6 +29,7 @@ import {
   readContents,
   referencedTexts,
 } from './compose-file';
+import { addSchedulers } from './schedulers';
 import { type ComposeSpecificationArgs, literal, ownText, specificationText } from './specification';
 
 type Texts = Record<string, pulumi.Input<string>>;
@@ -133,6 +134,7 @@ export class ComposeStack extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn },
     );
+    addSchedulers(name, args, { parent: this, dependsOn, namePrefix: options?.namePrefix });
     this.endpoints = pulumi
       .all([stack.services, pulumi.output(args.endpoints)])
       // Mocks that only return a resource's inputs have no services.

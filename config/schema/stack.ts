@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { serviceOverride, stack as definition } from '../../core/settings/stack';
 import { about, file, inputs, text } from './values';
 
-const { replicas, constraints } = serviceOverride.properties;
+const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
 const { variables, profiles, pull, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
@@ -11,6 +11,8 @@ const service = z.strictObject({
   }),
   replicas: z.int().min(0).optional().meta(about(replicas)),
   constraints: z.array(text).optional().meta(about(constraints)),
+  schedule: text.optional().meta(about(schedule)),
+  timeZone: text.optional().meta(about(timeZone)),
 });
 
 export const stack = z.strictObject({

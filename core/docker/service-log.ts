@@ -30,7 +30,12 @@ export async function* logLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<L
   }
   if (rest.length > 0) yield { text: rest.toString('utf8').replace(/\r?\n$/, '') };
   yield* begun.values();
-  if (errors.length > 0) throw new Error(`the log is incomplete: ${errors.join('; ')}`);
+  if (!errors.every(lacksNoLines)) throw new Error(`the log is incomplete: ${errors.join('; ')}`);
+}
+
+/** True if the engine only misses tasks that never had a node, such as that of a scheduled job between its runs. */
+function lacksNoLines(error: string): boolean {
+  return /for the following reasons: (?:task \w+ has not been scheduled(?:, |$))+$/.test(error);
 }
 
 /** Returns the first frame, or the first line of plain text, if it has arrived completely. */

@@ -12,6 +12,7 @@ import { limitsType } from './limits';
 import { addressToCome, hostKey, keyPair, preflight, preflightMachine, staticAddress } from './machines';
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
 import { nodeImage } from './node-image';
+import { scheduler } from './scheduler';
 import { script } from './script';
 import { claim, composeLayer, registryLogin, serviceOverride, stack } from './stack';
 import { volumePolicy } from './volumes';
@@ -30,6 +31,7 @@ export const resources: Readonly<Record<string, ResourceDefinition>> = {
   Node: node,
   Claim: claim,
   Stack: stack,
+  Scheduler: scheduler,
 };
 
 /** Every type that settings refer to. */

@@ -26,6 +26,13 @@ export const serviceOverride = object(
       'All placement constraints of the service; an empty list for none. Default: as in the compose file.',
       { example: ['node.labels.disk == ssd'] },
     ),
+    schedule: setting(
+      text,
+      'When to run a job, as in a crontab: minute, hour, day of the month, month and day of the week. A deployment then ' +
+        'doesn’t run it. Default: none.',
+      { example: '15 4 * * 1-5' },
+    ),
+    timeZone: setting(text, 'Time zone of the schedule.', { default: 'UTC', example: 'Europe/Berlin' }),
   },
 );
 

@@ -303,6 +303,10 @@ export interface ServiceOverride {
   replicas?: number;
   /** All placement constraints of the service; an empty list for none. Default: as in the compose file. */
   constraints?: string[];
+  /** When to run a job, as in a crontab: minute, hour, day of the month, month and day of the week. A deployment then doesn’t run it. Default: none. */
+  schedule?: string;
+  /** Time zone of the schedule. Default: UTC. */
+  timeZone?: string;
 }
 
 /** Login of a container registry. */
@@ -625,5 +629,19 @@ export interface StackInputs {
   /** All managers of the swarm, in any order. */
   managers: ManagerEndpoint[];
   /** How long to wait, in seconds. Only `quorumSeconds` is used. */
+  limits?: Limits;
+}
+
+/** Inputs of the resource `Scheduler`. */
+export interface SchedulerInputs {
+  /** Name of the machine. */
+  name: string;
+  /** How to reach the machine. */
+  connection: Connection;
+  /** Name of the stack. */
+  stack: string;
+  /** Time zones of the schedules, which the machine has to know. Default: only UTC. */
+  timeZones?: string[];
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
 }

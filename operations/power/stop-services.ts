@@ -1,4 +1,5 @@
 import { type ServiceSpec } from '../../core/docker/types';
+import { isScheduled, suspended, withRunStopped } from '../../core/swarm/schedules/marks';
 import { isGlobal, isJob } from '../../core/swarm/services/mode';
 import { unfinished } from '../../core/swarm/services/tasks';
 import { type OperationContext } from '../../provider/protocol/resource';
@@ -51,6 +52,7 @@ export async function stopServices(
 
 /** Returns the specification of the same service with no tasks. */
 export function stopped(spec: ServiceSpec): ServiceSpec {
+  if (isScheduled(spec)) return suspended(withRunStopped(spec, Date.now() / 1000));
   if (!isGlobal(spec.Mode)) return { ...spec, Mode: { Replicated: { Replicas: 0 } } };
   const { Placement: placement, ...task } = spec.TaskTemplate;
   const constraints = placement?.Constraints ?? [];

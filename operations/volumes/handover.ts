@@ -4,6 +4,7 @@
  */
 import { type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
 import { isGlobal } from '../../core/swarm/services/mode';
 import { type SwarmLook } from '../../core/swarm/services/replicas';
 import { type Handover } from '../../core/swarm/volumes/handover';
@@ -67,7 +68,9 @@ export async function startUsers(swarm: RunningSwarm, handover: Handover): Promi
   }
   await release(onManager, among(handover), context);
   for (const { name, nodes } of convergence.services) {
-    context.info(nodes.length > 0 ? `${name} runs on ${nodes.join(', ')}` : `${name} has no replicas, as before`);
+    const isJob = handover.stopping.some(({ Spec }) => Spec.Name === name && isScheduled(Spec));
+    const idle = isJob ? 'runs on its schedule again' : 'has no replicas, as before';
+    context.info(`${name} ${nodes.length > 0 ? `runs on ${nodes.join(', ')}` : idle}`);
   }
 }
 
@@ -75,6 +78,7 @@ function started(spec: ServiceSpec): ServiceSpec {
   const replicas = replicasBeforeStop(spec);
   if (replicas === undefined) return spec;
   const unmarked = withReplicasBeforeStop(spec, undefined);
+  if (isScheduled(spec)) return resumed(unmarked);
   if (!isGlobal(spec.Mode)) return { ...unmarked, Mode: { Replicated: { Replicas: replicas } } };
   const Constraints = spec.TaskTemplate.Placement?.Constraints?.filter((constraint) => constraint !== NOWHERE);
   return withPlacement(unmarked, { Constraints });

@@ -3,8 +3,6 @@ import { joinScripts, shellWithin } from '../../core/hosts/script';
 import { checkBackup } from '../../core/hosts/backup-rules';
 import { restoreRequest } from '../../core/restore-request';
 import { type BackupInputs } from '../../core/settings/values';
-import { type Connection } from '../../core/ssh/connection';
-import { type SshConnection } from '../../core/ssh/session';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import {
@@ -27,14 +25,14 @@ import {
   deepDiff,
   getResolved,
   identityDiff,
-  SHORT_TIMEOUTS,
+  machineOf,
   toCheckFailure,
   valueDiff,
 } from '../shared/inputs';
 import { limitFailures, withDefaultLimits } from '../shared/limits';
 import { Mutex } from '../shared/mutex';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../shared/unchecked';
-import { isUnreachable } from '../shared/unreachable';
+import { connectIfReachable } from '../shared/unreachable';
 import { restoreMachine } from './restore';
 import { backupPackages, backupPart, noBackup, trySettings } from './settings';
 
@@ -123,7 +121,8 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     context: OperationContext,
   ): Promise<BackupOutputs> {
     const canWait = isOnlyUnchecked(this.diff(old, inputs, context));
-    if (canWait && !(await this.reach(inputs, 'its backups were not checked', context))) return old.outputs;
+    if (canWait && !(await connectIfReachable(this.access, inputs, 'its backups were not checked', context)))
+      return old.outputs;
     return this.converge(inputs, context, old.outputs.restored);
   }
 
@@ -149,7 +148,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
     // After a replacement, another resource has set up the same files. The script recognizes a rename by itself.
     if (this.declared.has(machineOf(inputs.connection))) return;
-    const ssh = await this.reach(inputs, 'its schedule of backups stays', context);
+    const ssh = await connectIfReachable(this.access, inputs, 'its schedule of backups stays', context);
     if (!ssh) return;
     const { installSeconds } = withDefaultLimits(inputs.limits);
     await ssh.run('ending its schedule of backups', shellWithin(installSeconds), {
@@ -166,17 +165,6 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   /** A storage that can't be reached keeps no other resource from its work. */
   isRequiredByOthers(): boolean {
     return false;
-  }
-
-  /** Connects to a machine; logs a warning and returns undefined if it can't be reached. */
-  private async reach(
-    { name, connection }: BackupInputs,
-    consequence: string,
-    context: OperationContext,
-  ): Promise<SshConnection | undefined> {
-    const machine = { name, connection: { ...connection, ...SHORT_TIMEOUTS } };
-    if (await isUnreachable(this.access, machine, consequence, context)) return undefined;
-    return this.access.ssh(machine, context);
   }
 
   /** @param restored the last restore of the machine */
@@ -198,9 +186,4 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const last = request?.id ?? restored;
     return { name, ...(last !== undefined && { restored: last }) };
   }
-}
-
-/** Returns a text that identifies a machine, whatever its node is called. Clones of one image may share a host key. */
-function machineOf(connection: Connection | undefined): string {
-  return JSON.stringify([connection?.host, connection?.port, connection?.hostKey]);
 }

@@ -83,6 +83,16 @@ export function connectionFailures(connection: WithUnknowns<Connection>, path: s
   return failures;
 }
 
+export function stackNameFailures(name: WithUnknowns<string>, property: string): CheckFailure[] {
+  if (name === UNKNOWN || /^[a-z0-9][a-z0-9_-]*$/.test(name)) return [];
+  return [{ property, reason: `${name} is not a valid stack name: use lower-case letters, digits, - and _` }];
+}
+
+/** Returns a text that identifies a machine, whatever its node is called. Clones of one image may share a host key. */
+export function machineOf(connection: Connection | undefined): string {
+  return JSON.stringify([connection?.host, connection?.port, connection?.hostKey]);
+}
+
 /** Checks the connections of a list of machines. */
 export function machineFailures(machines: WithUnknowns<{ connection: Connection }[]>, path: string): CheckFailure[] {
   if (machines === UNKNOWN) return [];

@@ -1,8 +1,10 @@
 /** Skips machines that can't be reached if nothing has to change on them, so that they do not block the others. */
 import { StepError, type FailureKind } from '../../core/errors';
+import { type SshConnection } from '../../core/ssh/session';
 import { type OperationContext } from '../protocol/resource';
 import { type Access } from './access';
 import { type MachineEndpoint } from './endpoints';
+import { SHORT_TIMEOUTS } from './inputs';
 
 /** Not among them: a different host key or a refused login, which are errors. */
 export const UNREACHABLE_KINDS: readonly FailureKind[] = ['unreachable', 'dropped', 'time-limit'];
@@ -23,6 +25,17 @@ export async function isUnreachable(
   run.failures.record('machine', machine.name, failure);
   context.warn(run.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
   return true;
+}
+
+/** Connects to a machine that may be gone; logs a warning and returns undefined if it can't be reached. */
+export async function connectIfReachable(
+  access: Access,
+  { name, connection }: MachineEndpoint,
+  consequence: string,
+  context: OperationContext,
+): Promise<SshConnection | undefined> {
+  const machine = { name, connection: { ...connection, ...SHORT_TIMEOUTS } };
+  return (await isUnreachable(access, machine, consequence, context)) ? undefined : access.ssh(machine, context);
 }
 
 async function connectionFailure(

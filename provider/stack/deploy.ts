@@ -97,6 +97,7 @@ async function deployOnce(
     specs,
     logins,
     waiting,
+    limitSeconds: deployment.limitSeconds,
     forced: forceUpdateValues(found, deployment),
     previousVersions: new Map(),
     created: new Set(),

@@ -31,7 +31,13 @@ export interface ParsedStack {
 }
 
 /** Valid placeholders for unknown values. */
-const PLACEHOLDERS: Required<ServiceOverride> = { image: 'unknown', replicas: 1, constraints: [] };
+const PLACEHOLDERS: Required<ServiceOverride> = {
+  image: 'unknown',
+  replicas: 1,
+  constraints: [],
+  schedule: '@daily',
+  timeZone: 'UTC',
+};
 const PLACEHOLDER = '?';
 
 const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];

@@ -22,7 +22,7 @@ import {
 } from '../protocol/resource';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../protocol/values';
 import { type Access } from '../shared/access';
-import { isComplete, isResolved, machineFailures, valueDiff } from '../shared/inputs';
+import { isComplete, isResolved, machineFailures, stackNameFailures, valueDiff } from '../shared/inputs';
 import { DEFAULT_CONVERGE_SECONDS, limitFailures } from '../shared/limits';
 import { uncheckedDiff } from '../shared/unchecked';
 import { describeStack, stackChanges } from './changes';
@@ -54,13 +54,11 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   check(inputs: PreviewInputs<StackInputs>, { secretPaths, urn }: CheckContext): CheckResult {
     if (isResolved(inputs.name)) this.access.run.registerResource(idOf(inputs.name), urn);
     const { configs = {}, secrets = {}, managers } = inputs;
-    const failures = [...machineFailures(managers, 'managers'), ...limitFailures(inputs.limits)];
-    if (isResolved(inputs.name) && !/^[a-z0-9][a-z0-9_-]*$/.test(inputs.name)) {
-      failures.push({
-        property: 'name',
-        reason: `${inputs.name} is not a valid stack name: use lower-case letters, digits, - and _`,
-      });
-    }
+    const failures = [
+      ...machineFailures(managers, 'managers'),
+      ...limitFailures(inputs.limits),
+      ...stackNameFailures(inputs.name, 'name'),
+    ];
     const read = parseDeclared(inputs, secretPaths);
     const { model, complete, hiddenValues = [] } = read;
     for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });

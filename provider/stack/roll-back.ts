@@ -2,7 +2,7 @@
 import { type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { excludes } from '../../core/swarm/services/change';
-import { isJob } from '../../core/swarm/services/mode';
+import { isAnyJob } from '../../core/swarm/services/mode';
 import { type OperationContext } from '../protocol/resource';
 import { type RunOnManager } from '../shared/access';
 import { ignoreConflict } from './networks';
@@ -75,11 +75,11 @@ function planRollBack(
   const fresh = failing.filter(({ Spec }) => created.has(Spec.Name));
   const updated = failing.filter(
     (service) =>
-      !fresh.includes(service) && previousVersions.has(service.ID) && service.PreviousSpec && !isJob(service.Spec.Mode),
+      !fresh.includes(service) && previousVersions.has(service.ID) && service.PreviousSpec && !isAnyJob(service.Spec),
   );
   const staying = services.filter((service) => !updated.includes(service) && !fresh.includes(service));
   const back = [...removed.values()].filter(
-    (old) => !isJob(old.Mode) && !staying.some(({ Spec }) => excludes(Spec, old)),
+    (old) => !isAnyJob(old) && !staying.some(({ Spec }) => excludes(Spec, old)),
   );
   const replacing = fresh.filter(({ Spec }) => back.some((old) => excludes(Spec, old)));
   return { updated, replacing, removed: back };

@@ -4,13 +4,16 @@ import { ApiError, isNotFound, type EngineApi } from '../../core/docker/engine-a
 import { type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { STACK_LABEL } from '../../core/swarm/compose/objects';
+import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
 import { changeOf, storageOf, updateFor } from '../../core/swarm/services/change';
 import { isJob } from '../../core/swarm/services/mode';
 import { canonical, unfinished } from '../../core/swarm/services/tasks';
 import { type OperationContext } from '../protocol/resource';
 import { type ConnectedMachine } from '../shared/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../shared/limits';
+import { isRace } from '../shared/versioned';
 import { waitUntil, type Observation } from '../shared/wait';
+import { changeBetweenRuns } from './between-runs';
 import { authenticationFor, type Logins } from './images';
 import { stackFilter, viewServices, viewStack, type ServicesView } from './observe';
 
@@ -21,6 +24,8 @@ export interface Wave {
   logins: Logins;
   /** Services that can't run until a node is back, by their names in the compose file. */
   waiting: ReadonlySet<string>;
+  /** Time for the run of a scheduled job to end before the job is changed. */
+  limitSeconds: number;
   /** New values of `ForceUpdate`, which restarts all tasks, by service name. */
   forced: ReadonlyMap<string, number>;
   /** Previous versions of updated services, by service id; extended during the deployment. */
@@ -80,6 +85,10 @@ async function applyService(
   view: ServicesView,
   context: OperationContext,
 ): Promise<void> {
+  if (view.services.some(({ Spec }) => Spec.Name === spec.Name && isScheduled(Spec))) {
+    await changeBetweenRuns(manager.api, spec, wave, context, (now) => change(manager, spec, wave, now, context));
+    return;
+  }
   try {
     await change(manager, spec, wave, view, context);
   } catch (error) {
@@ -106,7 +115,9 @@ async function change(
   // But it overwrites the previous spec, which a service that this run has updated may need for a rollback.
   const isUntouched = running !== undefined && !previousVersions.has(running.ID);
   const renewsLogin = kind === 'keep' && authentication !== undefined && !isJob(spec.Mode) && isUntouched;
-  if (running && (kind === 'update' || renewsLogin)) {
+  if (renewsLogin && jobStateOf(running.Spec).isRunning) {
+    context.warn(`${spec.Name} is running, so it keeps its registry login until the stack is deployed again`);
+  } else if (running && (kind === 'update' || renewsLogin)) {
     if (kind === 'update') context.status(`changing the service ${spec.Name}`);
     previousVersions.set(running.ID, running.Version.Index);
     unchangedChecks.set(spec.Name, ({ PreviousSpec }) => canonical(PreviousSpec) === canonical(running.Spec));
@@ -175,13 +186,6 @@ export async function removeService(
 ): Promise<void> {
   context.status(`removing the service ${Spec.Name}`);
   await api.serviceRemove(ID, { signal: context.signal }).catch(ignoreNotFound);
-}
-
-/** Returns true if another run was faster, or this run itself through a manager that failed before its answer. */
-function isRace(error: unknown): boolean {
-  if (!(error instanceof ApiError)) return false;
-  const { status, parts } = error;
-  return status === 409 || status === 404 || parts.cause.includes('update out of sequence');
 }
 
 function concurrentChangeError(stack: string, service: string): StepError {

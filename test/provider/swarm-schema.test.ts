@@ -18,6 +18,7 @@ import {
   KeyPair,
   Node,
   Preflight,
+  Scheduler,
   Stack,
   StaticAddress,
 } from '../../components/resources';
@@ -62,6 +63,7 @@ describe('the schema of the provider swarm', () => {
       'Node',
       'NodeImage',
       'Preflight',
+      'Scheduler',
       'Script',
       'Stack',
       'StaticAddress',
@@ -101,10 +103,19 @@ describe('the schema of the provider swarm', () => {
         ...{ name, connection, environment: 'home', repository: '/mnt/backups', password: 'secret', credentials: {} },
         ...{ keep: { daily: 1 }, volumes: { data: {} }, folders: {}, schedule: 'hourly', hostKey: 'ssh-ed25519 A' },
       }),
+      new Scheduler('t', { name, connection, stack: 'home', timeZones: ['Europe/Berlin'] }),
       new Claim('port 80/tcp', { name: 'port 80/tcp', stack: 'home', stacks: { home: [] } }),
     ]);
     const first = { KeyPair: 'k', HostKey: 'h', StaticAddress: 'f', Preflight: 'p', Host: 'o' };
-    const last = { Engine: 'e', Cluster: 'c', Node: 'n', Stack: 's', Backup: 'b', Claim: 'port 80/tcp' };
+    const last = {
+      Engine: 'e',
+      Cluster: 'c',
+      Node: 'n',
+      Stack: 's',
+      Backup: 'b',
+      Scheduler: 't',
+      Claim: 'port 80/tcp',
+    };
     for (const [type, id] of Object.entries({ ...first, ...last })) {
       const sent = Object.keys(recording.get(`${type} ${id}`).inputs);
       const described = schema.resources[`swarm:index:${type}`];

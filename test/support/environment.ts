@@ -15,7 +15,19 @@ import { keeperVariables, SECRETS_PROVIDER } from './secrets-keeper';
 
 /** Targets of the Makefile that act on an environment. */
 type Action =
-  'up' | 'run' | 'status' | 'logs' | 'tasks' | 'update' | 'off' | 'on' | 'volumes' | 'backup' | 'restore' | 'down';
+  | 'up'
+  | 'run'
+  | 'status'
+  | 'logs'
+  | 'tasks'
+  | 'job'
+  | 'update'
+  | 'off'
+  | 'on'
+  | 'volumes'
+  | 'backup'
+  | 'restore'
+  | 'down';
 
 export interface ExportedState {
   deployment: { resources: { urn: string; type: string }[]; secrets_providers?: object };

@@ -48,6 +48,8 @@ export const DURATIONS: Durations = {
   power: 600,
   registry: 360,
   reliability: 330,
+  'schedule-faults': 1000,
+  schedules: 600,
   simulation: 250,
   'stack-faults': 260,
   stacks: 520,

@@ -42,6 +42,9 @@ export interface ServiceModel {
   cap_drop: string[];
   sysctls: Record<string, string>;
   ulimits: Record<string, { soft: number; hard: number }>;
+  /** When a job runs, as in a crontab, and in which time zone. Only overrides set them. */
+  schedule?: string;
+  timeZone?: string;
   /** Services that must be started before; absent if there are none. */
   depends_on?: Record<string, { condition: DependencyCondition; required?: false }>;
 }

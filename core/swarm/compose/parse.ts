@@ -9,6 +9,7 @@ import type { Profiles } from './load/profiles';
 import { type ReadFile, Reading, type Referenced } from './load/reading';
 import type { Overrides } from './merge/overrides';
 import type { StackModel } from './model';
+import { withSchedules } from './read/schedules';
 import { readModel } from './read/stack';
 import { TOP_KEYS } from './support';
 import { LimitError } from './yaml/budget';
@@ -85,7 +86,7 @@ export function parseCompose(compose: ComposeFile, readFile?: ReadFile): ParsedC
   const reading = new Reading(compose.file, new Set(compose.unknown), readFile ?? compose);
   const { root, profiles, excess } = load(compose, reading);
   root.support(TOP_KEYS);
-  const model = readModel(root);
+  const model = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
   if (profiles) checkStack(root, model, profiles, compose, reading);
   const { isOpen, referenced, sources } = reading;
   const hiddenValues = hiddenValuesOf(root);

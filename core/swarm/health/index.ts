@@ -2,6 +2,7 @@
 import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { addressOf, compareNames, isManager, isReady, nameOf } from '../membership/nodes';
 import { quorumOf } from '../membership/quorum';
+import { isScheduled } from '../schedules/marks';
 import { judgeConvergence, type ServiceConvergence } from '../services/convergence';
 import { reasonToWait, type StatefulService, statefulServices } from '../volumes/location';
 import { replicasBeforeStop } from '../volumes/marks';
@@ -44,6 +45,7 @@ export interface SwarmHealth {
     spare: number;
   };
   nodes: NodeHealth[];
+  /** Without scheduled jobs. */
   services: ServiceHealth[];
 }
 
@@ -59,7 +61,11 @@ export function healthOf(look: {
   const members = look.nodes.filter(isManager);
   const reachable = members.filter(({ ManagerStatus }) => ManagerStatus?.Reachability === 'reachable').length;
   const updates = new Map(look.services.map(({ ID, UpdateStatus }) => [ID, UpdateStatus]));
-  const judged = judgeConvergence(look.services, look.tasks, look.nodes);
+  const judged = judgeConvergence(
+    look.services.filter(({ Spec }) => !isScheduled(Spec)),
+    look.tasks,
+    look.nodes,
+  );
   const stateful = new Map(statefulServices(look).map((one) => [one.service.ID, one]));
   const stopped = new Set(
     look.services.filter(({ Spec }) => replicasBeforeStop(Spec) !== undefined).map(({ ID }) => ID),

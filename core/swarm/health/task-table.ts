@@ -2,15 +2,16 @@
 import { align } from '../../columns';
 import type { ApiNode, ApiTask } from '../../docker/types';
 import { compareNames, isReady } from '../membership/nodes';
+import { isPlaceholder } from '../schedules/marks';
 import { isEnded, isWanted, nodeNameOf, reasonOf } from '../services/tasks';
 
 /** @param now milliseconds since 1970 */
 export function taskTable(tasks: readonly ApiTask[], nodes: readonly ApiNode[], now: number): string {
   const byId = new Map(nodes.map((node) => [node.ID, node]));
   const place = (task: ApiTask): string => String(task.Slot ?? nodeNameOf(task, byId) ?? '');
-  const sorted = [...tasks].sort(
-    (one, other) => compareNames(place(one), place(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1),
-  );
+  const sorted = tasks
+    .filter((task) => !isPlaceholder(task))
+    .sort((one, other) => compareNames(place(one), place(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1));
   // The swarm keeps the last state that a node has reported.
   const ready = new Set(nodes.filter(isReady).map(({ ID }) => ID));
   const isUnknown = (task: ApiTask): boolean => !isEnded(task) && !!task.NodeID && !ready.has(task.NodeID);

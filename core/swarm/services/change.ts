@@ -1,5 +1,6 @@
 /** Decides how to change a service to a new spec. */
 import type { ApiService, ServiceSpec, TaskSpec } from '../../docker/types';
+import { withReportOf } from '../schedules/marks';
 import { withoutMarks } from '../volumes/marks';
 import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
 import { isJob, modeName } from './mode';
@@ -55,7 +56,7 @@ export function updateFor(
   const isSameTask = meansSame({ TaskTemplate: { ...task, Placement: now.TaskTemplate.Placement } });
   const isSamePlacement = meansSame({ TaskTemplate: { ...now.TaskTemplate, Placement } });
   return {
-    ...wanted,
+    ...withReportOf(now, wanted),
     TaskTemplate: {
       ...(isSameTask ? now.TaskTemplate : wanted.TaskTemplate),
       Placement: isSamePlacement ? now.TaskTemplate.Placement : Placement,

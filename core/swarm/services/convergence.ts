@@ -1,5 +1,6 @@
 import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { isReady, takesTasks } from '../membership/nodes';
+import { isScheduled } from '../schedules/marks';
 import { matchesConstraints } from './constraints';
 import {
   startedBeforeNetwork,
@@ -93,6 +94,7 @@ export function judgeConvergence(
 ): Convergence {
   const judged = services
     .map((service) => {
+      if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
       const own = tasks.filter((task) => task.ServiceID === service.ID);
       return judge(service, own, nodes, deployed);
     })
@@ -102,6 +104,11 @@ export function judgeConvergence(
     converged: judged.every(({ converged }) => converged),
     failed: judged.some(({ failed }) => failed),
   };
+}
+
+/** Nothing waits for the runs of a scheduled job, whose report tells how they went. */
+function withoutReplicas(service: ApiService): ApiService {
+  return { ...service, Spec: { ...service.Spec, Mode: { Replicated: { Replicas: 0 } } }, UpdateStatus: undefined };
 }
 
 function judge(

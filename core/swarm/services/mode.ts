@@ -1,6 +1,7 @@
 /** Modes of services in the Engine API. */
-import type { ServiceMode } from '../../docker/types';
+import type { ServiceMode, ServiceSpec } from '../../docker/types';
 import type { ServiceMode as ModeName } from '../compose/model';
+import { isScheduled } from '../schedules/marks';
 
 /** Returns the mode's name in a compose file. */
 export function modeName({ Global, GlobalJob, ReplicatedJob }: ServiceMode): ModeName {
@@ -12,6 +13,11 @@ export function modeName({ Global, GlobalJob, ReplicatedJob }: ServiceMode): Mod
 /** Returns true if the tasks run to completion. */
 export function isJob(mode: ServiceMode): boolean {
   return modeName(mode).endsWith('-job');
+}
+
+/** Returns true for swarm's jobs and for scheduled ones, which have the mode of a service. */
+export function isAnyJob(spec: ServiceSpec): boolean {
+  return isJob(spec.Mode) || isScheduled(spec);
 }
 
 /** Returns true if every node runs one task. */

@@ -2,7 +2,7 @@
 import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { isReady } from '../membership/nodes';
 import { judgeConvergence, type ServiceConvergence } from './convergence';
-import { isJob } from './mode';
+import { isAnyJob } from './mode';
 import { isEnded } from './tasks';
 
 /** The state of a swarm at one time. */
@@ -30,7 +30,7 @@ export function servicesOnlyOn(look: SwarmLook, nodeId: string): string[] {
     .filter(({ ID, Spec }) => {
       const running = look.tasks.filter((task) => task.ServiceID === ID && task.Status.State === 'running');
       const replicas = Spec.Mode.Replicated?.Replicas ?? 0;
-      return replicas > 1 && running.length > 0 && running.every(({ NodeID }) => NodeID === nodeId);
+      return replicas > 1 && !isAnyJob(Spec) && running.length > 0 && running.every(({ NodeID }) => NodeID === nodeId);
     })
     .map(({ Spec }) => Spec.Name)
     .sort();
@@ -58,7 +58,7 @@ export function judgeRestored(look: SwarmLook, replicated: ReadonlySet<string>):
 }
 
 function judge({ services, tasks, nodes }: SwarmLook, ids: ReadonlySet<string>): ServiceConvergence[] {
-  const lasting = services.filter(({ ID, Spec }) => ids.has(ID) && !isJob(Spec.Mode));
+  const lasting = services.filter(({ ID, Spec }) => ids.has(ID) && !isAnyJob(Spec));
   return judgeConvergence(lasting, tasks, nodes).services;
 }
 

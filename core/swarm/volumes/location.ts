@@ -2,7 +2,7 @@
 import type { ApiNode, ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { compareNames, isReady, nameOf, takesTasks } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
-import { isGlobal, isJob } from '../services/mode';
+import { isAnyJob, isGlobal } from '../services/mode';
 import type { SwarmLook } from '../services/replicas';
 import { groupTasks, isWanted, lastOf } from '../services/tasks';
 import { localNames, volumeMounts, volumesText, writesTo } from './local';
@@ -51,7 +51,7 @@ function lastStarted(tasks: readonly ApiTask[]): ApiTask | undefined {
 /** Returns the nodes with a live copy: where services write to it, else where it was pinned, else where a job wrote. */
 export function liveNodes(volume: string, look: SwarmLook): ApiNode[] {
   const writers = look.services.filter(({ Spec }) => writesTo(Spec, volume));
-  const lasting = writers.filter(({ Spec }) => !isJob(Spec.Mode));
+  const lasting = writers.filter(({ Spec }) => !isAnyJob(Spec));
   const answers = [
     lasting.flatMap((service) => nodesWithDataOf(service, look)),
     look.nodes.filter(({ Spec }) => Spec.Labels?.[liveLabel(volume)] !== undefined),
@@ -61,8 +61,8 @@ export function liveNodes(volume: string, look: SwarmLook): ApiNode[] {
 }
 
 /** True if swarm may start the service's tasks on other nodes than before. */
-export function mayBeRescheduled({ Mode }: ServiceSpec): boolean {
-  return !isGlobal(Mode) && !isJob(Mode);
+export function mayBeRescheduled(spec: ServiceSpec): boolean {
+  return !isGlobal(spec.Mode) && !isAnyJob(spec);
 }
 
 /**
@@ -72,7 +72,7 @@ export function mayBeRescheduled({ Mode }: ServiceSpec): boolean {
 export function servicesWithDataOnlyOn(nodeIds: readonly string[], look: SwarmLook): StatefulService[] {
   return statefulServices(look).filter(({ service: { Spec }, nodes }) => {
     const { length } = nodes.filter(({ ID }) => nodeIds.includes(ID));
-    return length > 0 && (pinOf(Spec) !== undefined || (length === nodes.length && !isJob(Spec.Mode)));
+    return length > 0 && (pinOf(Spec) !== undefined || (length === nodes.length && !isAnyJob(Spec)));
   });
 }
 

@@ -5,6 +5,7 @@
  * (swarmkit orchestrator.IsTaskDirty).
  */
 import type { ServiceSpec } from '../../docker/types';
+import { isRunConstraint } from '../schedules/marks';
 
 const PIN_PREFIX = 'pulumi-swarm.pin.';
 const LIVE_PREFIX = 'pulumi-swarm.volume.';
@@ -51,12 +52,12 @@ export function pinOf(spec: ServiceSpec): Pin | undefined {
 export function withPin(spec: ServiceSpec, { kind, hostnames }: Pin, volumes: readonly string[]): ServiceSpec {
   const pins = volumes.map((volume) => `node.labels.${pinLabel(spec.Name, volume)}==true`);
   const labelled = withLabel(withoutPin(spec), LABELS[kind], [...hostnames].sort().join());
-  return withPlacement(labelled, { Constraints: [...ownConstraints(spec), ...pins] });
+  return withPlacement(labelled, { Constraints: [...otherConstraints(spec), ...pins] });
 }
 
 export function withoutPin(spec: ServiceSpec): ServiceSpec {
   const unlabelled = withLabel(withLabel(spec, LABELS.pinned, undefined), LABELS.held, undefined);
-  return pinOf(spec) ? withPlacement(unlabelled, { Constraints: ownConstraints(spec) }) : unlabelled;
+  return pinOf(spec) ? withPlacement(unlabelled, { Constraints: otherConstraints(spec) }) : unlabelled;
 }
 
 export function pinConstraints({ TaskTemplate }: ServiceSpec): string[] {
@@ -64,7 +65,11 @@ export function pinConstraints({ TaskTemplate }: ServiceSpec): string[] {
 }
 
 /** Returns the constraints that the user has declared. */
-export function ownConstraints({ TaskTemplate }: ServiceSpec): string[] {
+export function ownConstraints(spec: ServiceSpec): string[] {
+  return otherConstraints(spec).filter((constraint) => !isRunConstraint(constraint));
+}
+
+function otherConstraints({ TaskTemplate }: ServiceSpec): string[] {
   return (TaskTemplate.Placement?.Constraints ?? []).filter((constraint) => !isPinConstraint(constraint));
 }
 

@@ -3,7 +3,7 @@ import type { ApiNode, ApiService, ApiVolume, ServiceSpec } from '../../docker/t
 import { grouped } from '../../records';
 import { isStaleJoin, nameOf } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
-import { isGlobal, isJob } from '../services/mode';
+import { isAnyJob, isGlobal } from '../services/mode';
 import { stackOf } from '../services/refusals';
 import type { SwarmLook } from '../services/replicas';
 import { isWanted } from '../services/tasks';
@@ -91,14 +91,14 @@ class Planner {
       const running = look.services.find(({ Spec }) => Spec.Name === spec.Name);
       const demand = { spec, volumes, running };
       if (volumes.some((volume) => policyOf(volume, policies) === 'pinned')) return [{ ...demand, kind: 'pinned' }];
-      return running && pinOf(running.Spec) && !isJob(spec.Mode) ? [{ ...demand, kind: 'held' }] : [];
+      return running && pinOf(running.Spec) && !isAnyJob(spec) ? [{ ...demand, kind: 'held' }] : [];
     });
   }
 
   plan(): PinPlan {
     const refusals: PinRefusal[] = [];
     // Services that exist are placed first, so that new ones follow them.
-    const isNew = ({ running, spec }: Demand): number => Number(!running || isJob(spec.Mode));
+    const isNew = ({ running, spec }: Demand): number => Number(!running || isAnyJob(spec));
     for (const demand of this.demands.toSorted((one, other) => isNew(one) - isNew(other))) {
       const lost = this.lostPin(demand);
       const nodes = lost ? [] : this.nodesFor(demand);
@@ -151,7 +151,7 @@ class Planner {
 
   /** Returns the nodes with the data of a volume, and which services use it there. None for a new volume. */
   private locate(volume: string, { spec, running }: Demand): { nodes: ApiNode[]; usedBy?: 'itself' | 'others' } {
-    const hasUsedIt = running && mounts(running.Spec, volume) && !isJob(spec.Mode);
+    const hasUsedIt = running && mounts(running.Spec, volume) && !isAnyJob(spec);
     const own = hasUsedIt ? nodesWithDataOf(running, this.look) : [];
     if (own.length > 0) return { nodes: own, usedBy: 'itself' };
     const placed = this.placements.filter(({ volumes }) => volumes.includes(volume));

@@ -23,7 +23,7 @@ type Alarm struct {
 // stateAlarms are the kinds of alarms that are found in the state of the swarm, so only while it can be read.
 // problemAlarms are the kinds of Problem.
 var (
-	stateAlarms   = []string{"node", "manager", "quorum", "service", "update", "disk", "certificate", "backup"}
+	stateAlarms   = []string{"node", "manager", "quorum", "service", "update", "job", "disk", "certificate", "backup"}
 	problemAlarms = []string{"engine", "not-manager", "locked", "no-quorum", "refused"}
 )
 
@@ -59,6 +59,9 @@ func (s *Snapshot) Alarms() []Alarm {
 			tasksMissing := alarm("service", service.Name, service.ID, "service %s: %d of %d tasks run",
 				service.Name, service.Running, service.Desired)
 			tasksMissing.progress = s.State.progress(service)
+		}
+		if service.Schedule != nil && service.Schedule.Problem != "" {
+			alarm("job", service.Name, service.ID, "job %s: %s", service.Name, service.Schedule.Problem)
 		}
 		if strings.HasSuffix(service.Update, "paused") {
 			alarm("update", service.Name, service.ID, "service %s: %s: %s", service.Name, service.Update, service.UpdateMessage)

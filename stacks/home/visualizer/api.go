@@ -9,8 +9,8 @@ import (
 
 // Objects contains all nodes, services and tasks of the swarm, as returned by a manager's Engine API.
 //
-// Only the fields of the types below are decoded. Environment variables, secrets, configs, mounts, commands and labels
-// of services are omitted on purpose, so that the visualizer can't reveal them.
+// Only the fields of the types below are decoded. Environment variables, secrets, configs, mounts, commands and own
+// labels of services are omitted on purpose, so that the visualizer can't reveal them.
 type Objects struct {
 	Nodes    []apiNode
 	Services []apiService
@@ -41,11 +41,13 @@ type apiNode struct {
 }
 
 type apiService struct {
-	ID   string
-	Spec struct {
+	ID        string
+	UpdatedAt time.Time
+	Spec      struct {
 		Name   string
 		Labels struct {
 			Stack string `json:"com.docker.stack.namespace"`
+			apiScheduleLabels
 		}
 		TaskTemplate apiTaskSpec
 		Mode         struct {
@@ -90,6 +92,8 @@ type apiTask struct {
 
 type apiTaskSpec struct {
 	ContainerSpec struct{ Image string }
+	Placement     struct{ Constraints []string }
+	ForceUpdate   uint64
 }
 
 type apiVersion struct{ Index uint64 }

@@ -74,3 +74,9 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The last backup of {{ $value }} nodes has failed, or is missing.'
+
+      - alert: SwarmJobFailed
+        expr: max without (instance) (swarm_alarms{kind="job"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last run of {{ $value }} scheduled jobs has failed, or was missed.'

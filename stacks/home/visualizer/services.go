@@ -18,6 +18,9 @@ func (s Service) job() bool { return s.Mode == "replicated-job" || s.Mode == "gl
 
 // isEarlierRun returns true if the task belongs to an earlier run of its job.
 func isEarlierRun(task apiTask, service apiService) bool {
+	if isScheduled(service) {
+		return task.Spec.ForceUpdate != service.Spec.TaskTemplate.ForceUpdate
+	}
 	return isJob(service) && service.JobStatus != nil && task.JobIteration != nil &&
 		task.JobIteration.Index < service.JobStatus.JobIteration.Index
 }
@@ -34,7 +37,7 @@ func serviceOf(
 		Ports: portsOf(object),
 	}
 	desiredPhase := Running
-	if isJob(object) {
+	if isJob(object) || isScheduled(object) {
 		desiredPhase = Complete
 	}
 	wanted, reached, newest := map[slot]bool{}, map[slot]bool{}, map[slot]Task{}
@@ -46,7 +49,8 @@ func serviceOf(
 		if task.Phase == desiredPhase {
 			reached[place] = true
 		}
-		if task.Phase != Lost && task.Desired != "shutdown" && task.Desired != "remove" {
+		if task.Phase == Complete && isScheduled(object) ||
+			task.Phase != Lost && task.Desired != "shutdown" && task.Desired != "remove" {
 			wanted[place] = true
 		}
 	}
@@ -71,6 +75,9 @@ func serviceOf(
 	}
 	service.Converged = service.Running >= service.Desired
 	service.Update, service.UpdateMessage = updateOf(object, now)
+	if isScheduled(object) {
+		service.addSchedule(object, now)
+	}
 	return service
 }
 

@@ -27,7 +27,7 @@ func NewState(objects Objects, now time.Time) *State {
 	for _, object := range objects.Tasks {
 		service, known := services[object.ServiceID]
 		// A task without a service is a normal container that is attached to an overlay network.
-		if object.ServiceID == "" || isEarlierRun(object, service) {
+		if object.ServiceID == "" || isEarlierRun(object, service) || object.Spec.isBetweenRuns() {
 			continue
 		}
 		task := taskOf(object, down[object.NodeID])

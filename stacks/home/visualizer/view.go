@@ -88,6 +88,8 @@ type Service struct {
 	// Update is empty, or one of updating, paused, rolling back, rollback paused, rolled back.
 	Update        string `json:"update,omitempty"`
 	UpdateMessage string `json:"updateMessage,omitempty"`
+	// Schedule is nil unless the service is a scheduled job.
+	Schedule *Schedule `json:"schedule,omitempty"`
 }
 
 // Port is a published port. Published is 0 until swarm has assigned a port.

@@ -5,7 +5,9 @@
 import { type ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { type RegistryLogin } from '../../../core/registries';
+import { type Overrides } from '../../../core/swarm/compose/merge/overrides';
 import { parseCompose } from '../../../core/swarm/compose/parse';
+import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type OperationContext } from '../../../provider/protocol/resource';
 import { deploy } from '../../../provider/stack/deploy';
 import { removeStack } from '../../../provider/stack/remove';
@@ -56,12 +58,20 @@ export class Scene {
 
   async deploy(
     text: string,
-    { name = 'app', previous = '', limitSeconds = 300, logins = {}, ...contents }: Traits = {},
+    { name = 'app', previous = '', limitSeconds = 300, logins = {}, overrides, volumes, ...contents }: Traits = {},
   ): Promise<object> {
     const { configs = {}, secrets = {} } = contents;
     const { root } = parseCompose({ text, file: 'compose.yaml' });
     const deployment = {
-      ...{ name, model: modelOf(text), root, nameKey: 'key', limitSeconds, registries: logins },
+      ...{
+        name,
+        model: modelOf(text, {}, { overrides }),
+        root,
+        volumes,
+        nameKey: 'key',
+        limitSeconds,
+        registries: logins,
+      },
       ...(previous !== '' && { previous: modelOf(previous) }),
       contents: { configs, secrets },
       ...{ deployed: {}, rebalance: false },
@@ -99,6 +109,8 @@ export interface Traits {
   logins?: Record<string, RegistryLogin>;
   configs?: Record<string, string>;
   secrets?: Record<string, string>;
+  overrides?: Overrides;
+  volumes?: VolumePolicies;
 }
 
 /** A stack with one service that publishes a port. */

@@ -58,3 +58,14 @@ it('fails if the engine reports that a part of the log is missing', async () => 
   const error = frame('Error grabbing logs: node n2 is not available\n', 3);
   await expect(linesIn([LOG, error])).rejects.toThrow(/^the log is incomplete: .*n2 is not available$/);
 });
+
+it('lacks nothing if the engine only misses tasks that never had a node', async () => {
+  const reasons = 'task a1 has not been scheduled, task b2 has not been scheduled';
+  const warning = (more: string): Buffer =>
+    frame(
+      `warning: incomplete log stream. some logs could not be retrieved for the following reasons: ${more}${reasons}\n`,
+      3,
+    );
+  expect(await linesIn([LOG, warning('')])).toEqual(LINES);
+  await expect(linesIn([LOG, warning('node n2 is not available, ')])).rejects.toThrow('the log is incomplete');
+});

@@ -1,5 +1,6 @@
 /** Restarts on a simulated swarm. Real ones: test/matrix/daily.test.ts. */
 import { assertRestartable } from '../../../command/restart';
+import { withSchedule } from '../../../core/swarm/schedules/marks';
 import { restartService } from '../../../operations/restart';
 import type * as simulatedTime from '../../support/simulated-time';
 import { database, on, VolumeScene } from '../../support/simulation/volume-scene';
@@ -45,4 +46,11 @@ it.each([
   expect(() => {
     assertRestartable('home', aService({ mode }));
   }).toThrow(message);
+});
+
+it('restart refuses a scheduled job, and names the command that runs it', () => {
+  const service = aService({});
+  expect(() => {
+    assertRestartable('home', { ...service, Spec: withSchedule(service.Spec, '@daily') });
+  }).toThrow(/is a scheduled job\n {2}fix: to run it now: make job ENV=home/);
 });

@@ -103,11 +103,14 @@ function lineOf(change: StackChange, context: ChangeContext): string {
   const path = keys.join('.') || 'its compose file';
   if (inside.length === 0) return `${path}: ${describeWhole(change)}`;
   if (isContent(keys)) return contentLine(section as 'configs', name, !isUnknown(change.new), context);
+  if (section === 'services' && effect !== 'replacesService' && hasSchedule(context.services[name]))
+    return `${path}: ${valuesOf(change, context)} (from its next run on)`;
+  const isUnscheduled = inside[0] === 'schedule' && change.kind === 'delete';
   const happens = {
     inPlace: 'tasks keep running',
     moves: 'tasks keep running, except on nodes that no longer match',
     restartsTasks: restartOf(section, name, context),
-    replacesService: 'the service is deleted and created again',
+    replacesService: `the service is deleted and created again${isUnscheduled ? ', and runs now' : ''}`,
     notApplied: 'not applied: swarm cannot change an existing network',
   }[effect];
   const kept = section === 'volumes' ? 'existing volumes do not change' : '';
@@ -125,8 +128,12 @@ function describeWhole({ keys: [section], kind, old, new: next }: StackChange): 
 
 function restartOf(section: string, name: string, { services }: ChangeContext): string {
   if (section === 'services') return 'its tasks are replaced';
-  const users = Object.entries(services).filter(([, service]) => uses(service, section, name));
+  const users = Object.entries(services).filter(([, service]) => uses(service, section, name) && !hasSchedule(service));
   return users.length === 0 ? '' : `tasks of ${listed(users.map(([user]) => user))} are replaced`;
+}
+
+export function hasSchedule(service: unknown): boolean {
+  return isRecord(service) && typeof service.schedule === 'string';
 }
 
 /** Returns true if a service uses a volume, config or secret, as far as it is known. */

@@ -101,6 +101,8 @@ function isRecordOrAbsent(value: unknown): value is Record<string, unknown> | un
 /** The parts of a service that its tasks don't depend on. */
 const BESIDE_TASKS: readonly (readonly string[])[] = [
   ['depends_on'],
+  ['schedule'],
+  ['timeZone'],
   ['deploy', 'replicas'],
   ['deploy', 'labels'],
   ['deploy', 'update_config'],
@@ -116,7 +118,7 @@ export function effectOf({ keys: [section, , ...inside], kind }: Pick<Change, 'k
   if (section === 'networks') return isWhole ? 'inPlace' : 'notApplied';
   if (section !== 'services') return isWhole && kind !== 'update' ? 'inPlace' : 'restartsTasks';
   if (isWhole) return 'inPlace';
-  if (inside.join('.') === 'deploy.mode') return 'replacesService';
+  if (inside.join('.') === 'deploy.mode' || (inside[0] === 'schedule' && kind !== 'update')) return 'replacesService';
   if (startsWith(inside, ['deploy', 'placement'])) return 'moves';
   return BESIDE_TASKS.some((prefix) => startsWith(inside, prefix)) ? 'inPlace' : 'restartsTasks';
 }

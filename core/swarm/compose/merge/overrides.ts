@@ -1,5 +1,6 @@
 import { isRecord } from '../../../records';
 import { type ServiceOverride } from '../../../settings/values';
+import { parseCron, timeZoneProblem } from '../../schedules/cron';
 import { Cursor } from '../yaml/cursor';
 import type { Source } from '../yaml/source';
 import { hintAt } from '../yaml/suggest';
@@ -19,6 +20,8 @@ const PLACES: Readonly<Record<keyof ServiceOverride, readonly string[]>> = {
   image: ['image'],
   replicas: ['deploy', 'replicas'],
   constraints: ['deploy', 'placement', 'constraints'],
+  schedule: ['schedule'],
+  timeZone: ['timeZone'],
 };
 
 /** Returns the name that an override has among the variables. */
@@ -40,6 +43,9 @@ export function applyOverrides(file: Layer, overrides: Overrides, source: Source
       return [];
     }
     retractReplaced(services.at(name), override);
+    for (const [key, problem] of scheduleProblems(override)) {
+      if (!source.unknown.has(overrideName(name, key))) source.report([place, name, key], problem);
+    }
     for (const [key, inside] of Object.entries(PLACES) as [keyof ServiceOverride, string[]][]) {
       if (override[key] !== undefined) source.use(['services', name, ...inside], [overrideName(name, key)]);
     }
@@ -47,6 +53,14 @@ export function applyOverrides(file: Layer, overrides: Overrides, source: Source
   });
   const root = { source, path: [] };
   return replaceIn(file, treeOf(root, { services: treeOf(root, over) }));
+}
+
+function scheduleProblems({ schedule, timeZone }: ServiceOverride): [keyof ServiceOverride, string][] {
+  if (schedule === undefined) return timeZone === undefined ? [] : [['timeZone', 'has no effect without a schedule']];
+  const times = parseCron(schedule);
+  const zone = timeZone === undefined ? undefined : timeZoneProblem(timeZone);
+  const problems: [keyof ServiceOverride, string][] = 'problem' in times ? [['schedule', times.problem]] : [];
+  return zone === undefined ? problems : [...problems, ['timeZone', zone]];
 }
 
 /** Removes problems about missing variables in values that are replaced anyway. */

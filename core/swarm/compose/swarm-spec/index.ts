@@ -4,6 +4,7 @@
  */
 import type { NetworkRequest } from '../../../docker/requests';
 import type { ServiceSpec } from '../../../docker/types';
+import { withSchedule } from '../../schedules/marks';
 import type { NetworkModel, StackModel } from '../model';
 import { STACK_LABEL } from '../objects';
 import { type FileIds, serviceSpec } from './service';
@@ -71,7 +72,8 @@ export function serviceSpecs(model: StackModel, stack: string, ids: FileIds): Re
           DriverOpts: driver_opts,
         };
       });
-      return [key, serviceSpec(`${stack}_${key}`, service, { stack, networks, volumes: model.volumes, ids })];
+      const spec = serviceSpec(`${stack}_${key}`, service, { stack, networks, volumes: model.volumes, ids });
+      return [key, service.schedule === undefined ? spec : withSchedule(spec, service.schedule, service.timeZone)];
     }),
   );
 }

@@ -37,6 +37,7 @@ export function taskError(task) {
 /** Returns the error of a paused update or of the newest failed task; '' if the service is fine or the cause unknown. */
 export function serviceError(service, tasks) {
   if (service.update?.endsWith('paused')) return service.updateMessage ?? '';
+  if (service.schedule?.problem) return service.schedule.problem;
   if (service.converged) return '';
   const newest = tasks
     .filter((task) => task.error || task.phase === 'complete')

@@ -68,7 +68,8 @@ function updateService(element, { service, tasks, selected }) {
   setText(part.reason, reason);
   part.reason.hidden = !reason;
   const mode = service.mode === 'replicated' ? '' : ` · ${service.mode.replace('-', ' ')}`;
-  setText(part.about, imageName(service.image) + mode);
+  const schedule = service.schedule ? ` · ${service.schedule.expression} ${service.schedule.timeZone}` : '';
+  setText(part.about, imageName(service.image) + mode + schedule);
   setAttribute(part.about, 'title', service.image.reference);
   drawPips(part.pips, service, tasks);
   sync(
@@ -80,7 +81,18 @@ function updateService(element, { service, tasks, selected }) {
   );
 }
 
+/** The phase whose icon and color stand for each state of a scheduled job. */
+const JOB_PHASES = {
+  scheduled: 'pending',
+  running: 'running',
+  complete: 'complete',
+  failed: 'failed',
+  missed: 'failed',
+  suspended: 'stopping',
+};
+
 function statusOf(service, tasks) {
+  if (service.schedule) return [JOB_PHASES[service.schedule.state], service.schedule.state];
   const has = (phase) => tasks.some((task) => task.phase === phase);
   if (service.update === 'paused' || service.update === 'rollback paused')
     return ['failed', `update ${service.update}`];

@@ -1,0 +1,111 @@
+/** Parses schedules in the format of crontab(5), and checks time zones. */
+
+/** The times of a schedule, as ascending numbers. */
+export interface CronTimes {
+  minutes: number[];
+  hours: number[];
+  days: number[];
+  months: number[];
+  /** 0 is Sunday. */
+  weekdays: number[];
+  /** Whether a date has to be among `days` and `weekdays`, or only among one of them. */
+  dayRule: 'and' | 'or';
+}
+
+interface Field {
+  name: string;
+  least: number;
+  most: number;
+  /** Names of the values, from `least` on. */
+  names?: readonly string[];
+}
+
+const FIELDS: readonly Field[] = [
+  { name: 'minute', least: 0, most: 59 },
+  { name: 'hour', least: 0, most: 23 },
+  { name: 'day of the month', least: 1, most: 31 },
+  { name: 'month', least: 1, most: 12, names: 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ') },
+  { name: 'day of the week', least: 0, most: 7, names: 'sun mon tue wed thu fri sat sun'.split(' ') },
+];
+
+const NICKNAMES = new Map([
+  ['@hourly', '0 * * * *'],
+  ['@daily', '0 0 * * *'],
+  ['@midnight', '0 0 * * *'],
+  ['@weekly', '0 0 * * 0'],
+  ['@monthly', '0 0 1 * *'],
+  ['@yearly', '0 0 1 1 *'],
+  ['@annually', '0 0 1 1 *'],
+]);
+
+const DAYS_IN_MONTH = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+const ITEM = /^(?:\*|(\w{1,9})(?:-(\w{1,9}))?)(?:\/(\d{1,9}))?$/;
+
+/** Returns the times of an expression such as `15 4 * * 1-5`, or what is wrong with it. */
+export function parseCron(expression: string): CronTimes | { problem: string } {
+  const text = expression.trim().toLowerCase();
+  const parts = (NICKNAMES.get(text) ?? text).split(/[ \t]+/);
+  if (parts.length !== FIELDS.length) {
+    const fields = FIELDS.map(({ name }) => name).join(', ');
+    return { problem: `must be five fields (${fields}) as in '15 4 * * 1-5', or @hourly, @daily, @weekly, @monthly` };
+  }
+  const values: number[][] = [];
+  for (const [index, field] of FIELDS.entries()) {
+    const items = (parts[index] ?? '').split(',').map((item) => parseItem(item, field));
+    const problem = items.find((item) => typeof item === 'string');
+    if (problem !== undefined) return { problem: `${field.name}: ${problem}` };
+    values.push(ascending(items.flat() as number[]));
+  }
+  const [minutes = [], hours = [], days = [], months = [], weekdays = []] = values;
+  // As in Vixie cron and cronie, a field that begins with * counts as unrestricted, even with a step.
+  const dayRule = [parts[2], parts[4]].some((part) => part?.startsWith('*')) ? 'and' : 'or';
+  if (dayRule === 'and' && !months.some((month) => days.some((day) => day <= (DAYS_IN_MONTH[month - 1] ?? 0)))) {
+    return { problem: 'would never run: its months have no such day' };
+  }
+  return { minutes, hours, days, months, weekdays: ascending(weekdays.map((day) => day % 7)), dayRule };
+}
+
+/** Returns the values of an entry of a list, or its problem. */
+function parseItem(item: string, { least, most, names = [] }: Field): number[] | string {
+  const match = ITEM.exec(item);
+  if (!match) return 'must be *, a number, a range such as 1-5, a step such as */2, or a list of these';
+  const [, first, last, step] = match;
+  const valueOf = (word: string, place: number): number => {
+    if (/^\d+$/.test(word)) return Number(word);
+    return place === -1 ? NaN : least + place;
+  };
+  const from = first === undefined ? least : valueOf(first, names.indexOf(first));
+  const openEnd = first === undefined || step !== undefined ? most : from;
+  const to = last === undefined ? openEnd : valueOf(last, last === first ? from - least : names.lastIndexOf(last));
+  if (![from, to].every((value) => value >= least && value <= most)) {
+    return `${item} is not within ${least}-${most}${names.length > 0 ? ` or ${names[0]}-${[...new Set(names)].at(-1)}` : ''}`;
+  }
+  if (from > to) return `${item} runs backwards; write two ranges, with a comma`;
+  const stride = Number(step ?? 1);
+  if (stride < 1 || stride > most) return `the step of ${item} is not within 1-${most}`;
+  return Array.from({ length: Math.floor((to - from) / stride) + 1 }, (_, index) => from + index * stride);
+}
+
+function ascending(values: readonly number[]): number[] {
+  return [...new Set(values)].sort((one, other) => one - other);
+}
+
+/** Returns the times as the managers' program takes them: `15 4 * * 1,2,3,4,5 and`, where * stands for all values. */
+export function formatTimes({ minutes, hours, days, months, weekdays, dayRule }: CronTimes): string {
+  const list = (values: readonly number[], count: number): string => (values.length === count ? '*' : values.join());
+  return [list(minutes, 60), list(hours, 24), list(days, 31), list(months, 12), list(weekdays, 7), dayRule].join(' ');
+}
+
+/** Returns what is wrong with the name of a time zone, if anything. Managers look it up as a file, so case matters. */
+export function timeZoneProblem(name: string): string | undefined {
+  const problem = 'must be UTC, or a name of the tz database such as Europe/Berlin';
+  if (!/^(?:UTC|[A-Z][a-z]+(?:\/[A-Z][\w+-]*){1,2})$/.test(name)) return problem;
+  try {
+    const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
+    const isMiswritten = timeZone !== name && timeZone.toLowerCase() === name.toLowerCase();
+    return isMiswritten ? `must be written ${timeZone}` : undefined;
+  } catch {
+    return problem;
+  }
+}
