@@ -305,6 +305,8 @@ export type VolumePolicy = 'pinned' | 'disposable';
 export interface KeyPairArgs {
   /** Comment at the end of the public key: who the key is for. A change creates a new key pair. */
   comment: pulumi.Input<string>;
+  /** With `authority`, the pair is the root of a certificate authority (ECDSA P-256) that has the comment as its name. A change creates a new key pair. Default: ssh. */
+  use?: pulumi.Input<'ssh' | 'authority'>;
 }
 
 /** Inputs of the resource `StaticAddress`. */

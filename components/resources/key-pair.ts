@@ -1,12 +1,12 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { KeyPairArgs } from './arguments';
 
-/** A pair of SSH keys (Ed25519), created once and kept in the state. */
+/** A pair of keys, by default for SSH (Ed25519), created once and kept in the state. */
 export class KeyPair extends pulumi.CustomResource {
   declare readonly comment: pulumi.Output<string>;
-  /** `ssh-ed25519 AAAA… comment`, as in authorized_keys and known_hosts. */
+  /** `ssh-ed25519 AAAA… comment`, as in authorized_keys and known_hosts; of an authority, its certificate as PEM. */
   declare readonly publicKey: pulumi.Output<string>;
-  /** Secret. Private key in OpenSSH format, without a passphrase. */
+  /** Secret. Private key without a passphrase, in OpenSSH format; of an authority, as PEM. */
   declare readonly privateKey: pulumi.Output<string>;
 
   constructor(name: string, args: KeyPairArgs, options?: pulumi.CustomResourceOptions) {

@@ -1,7 +1,7 @@
 /** Machines before they are in the swarm: keys, addresses, and what is checked first. */
 import { DATA_PATH_PORT } from './cluster';
 import { connection, firstContact, ownConnection } from './connection';
-import { any, boolean, integer, list, object, type ResourceDefinition, setting, text } from './definition';
+import { any, boolean, integer, list, object, oneOf, type ResourceDefinition, setting, text } from './definition';
 import { nodeRole } from './node';
 import { volumes } from './volumes';
 
@@ -11,7 +11,7 @@ export const DATA_ROOT = '/var/lib/docker';
 const machineName = setting(text, 'Name of the machine.');
 
 export const keyPair = {
-  description: 'A pair of SSH keys (Ed25519), created once and kept in the state.',
+  description: 'A pair of keys, by default for SSH (Ed25519), created once and kept in the state.',
   required: ['comment'],
   echoed: {
     comment: setting(
@@ -19,10 +19,21 @@ export const keyPair = {
       'Comment at the end of the public key: who the key is for. A change creates a new key pair.',
     ),
   },
-  inputs: {},
+  inputs: {
+    use: setting(
+      oneOf('ssh', 'authority'),
+      'With `authority`, the pair is the root of a certificate authority (ECDSA P-256) that has the comment as its name. A change creates a new key pair.',
+      { default: 'ssh' },
+    ),
+  },
   outputs: {
-    publicKey: setting(text, 'Public key as in authorized_keys, `ssh-ed25519 AAAA… comment`.'),
-    privateKey: setting(text, 'Private key in OpenSSH format, without a passphrase.', { secret: true }),
+    publicKey: setting(
+      text,
+      'Public key as in authorized_keys, `ssh-ed25519 AAAA… comment`; of an authority, its certificate as PEM.',
+    ),
+    privateKey: setting(text, 'Private key without a passphrase, in OpenSSH format; of an authority, as PEM.', {
+      secret: true,
+    }),
   },
 } satisfies ResourceDefinition;
 

@@ -1,6 +1,9 @@
-/** `swarm:index:KeyPair`: an SSH key pair that the program creates, such as a host key that is known in advance. */
+/** `swarm:index:KeyPair`: a key pair that the program creates, such as a host key that is known in advance. */
+import { X509Certificate } from 'node:crypto';
 import { utils } from 'ssh2';
 import { StepError } from '../../core/errors';
+import { createRoot } from '../../core/https/root-certificate';
+import { type KeyPairInputs } from '../../core/settings/values';
 import {
   type CheckResult,
   type Diff,
@@ -13,19 +16,14 @@ import {
 import { UNKNOWN, type PropertyPath } from '../protocol/values';
 import { valueDiff } from '../shared/inputs';
 
-export interface KeyPairInputs {
-  /** Owner of the key; appended to the public key. */
-  comment: string;
-}
-
-export interface KeyPairOutputs extends KeyPairInputs {
-  /** `ssh-ed25519 AAAA… comment`, as in authorized_keys and known_hosts. */
+export interface KeyPairOutputs extends Pick<KeyPairInputs, 'comment'> {
+  /** `ssh-ed25519 AAAA… comment`, as in authorized_keys and known_hosts; or the certificate of an authority. */
   publicKey: string;
-  /** Secret. In OpenSSH format, without a passphrase. */
+  /** Secret. Without a passphrase. */
   privateKey: string;
 }
 
-/** An Ed25519 key pair. The id of the resource is the public key without its comment. It exists in the state only. */
+/** The id is the public key without its comment, or the fingerprint of an authority. The pair exists in the state only. */
 export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> {
   readonly token = 'swarm:index:KeyPair';
 
@@ -34,15 +32,24 @@ export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> 
     return { failures: bad ? [{ property: 'comment', reason: 'must be a single line' }] : [] };
   }
 
-  diff({ outputs }: Existing<KeyPairInputs, KeyPairOutputs>, { comment }: PreviewInputs<KeyPairInputs>): Diff {
-    return { changes: valueDiff('comment', outputs.comment, comment, { replace: true }) };
+  diff({ inputs, outputs }: Existing<KeyPairInputs, KeyPairOutputs>, news: PreviewInputs<KeyPairInputs>): Diff {
+    const changes = {
+      ...valueDiff('comment', outputs.comment, news.comment, { replace: true }),
+      ...valueDiff('use', inputs.use ?? 'ssh', news.use ?? 'ssh', { replace: true }),
+    };
+    return { changes };
   }
 
   preview({ comment }: PreviewInputs<KeyPairInputs>): WithUnknowns<KeyPairOutputs> {
     return { comment, publicKey: UNKNOWN, privateKey: UNKNOWN };
   }
 
-  async create({ comment }: KeyPairInputs): Promise<{ id: string; outputs: KeyPairOutputs }> {
+  async create({ comment, use }: KeyPairInputs): Promise<{ id: string; outputs: KeyPairOutputs }> {
+    if (use === 'authority') {
+      const { certificate, privateKey } = createRoot(comment);
+      const id = new X509Certificate(certificate).fingerprint256;
+      return Promise.resolve({ id, outputs: { comment, publicKey: certificate, privateKey } });
+    }
     const { public: publicKey, private: privateKey } = generatePair(comment);
     const [type = '', key = ''] = publicKey.split(' ');
     return Promise.resolve({ id: `${type} ${key}`, outputs: { comment, publicKey, privateKey } });

@@ -1,4 +1,6 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { utils } from 'ssh2';
+import { createRoot } from '../../../core/https/root-certificate';
 import { KeyPairResource, type KeyPairOutputs } from '../../../provider/key-pair/resource';
 
 const keyPairs = new KeyPairResource();
@@ -41,5 +43,26 @@ describe('a key pair', () => {
       { property: 'comment', reason: 'must be a single line' },
     ]);
     expect(keyPairs.check({ comment: 'root@node1' }).failures).toEqual([]);
+  });
+});
+
+describe('the key pair of an authority', () => {
+  it.each([2026, 2040])('has a root certificate that signs itself for 20 years from %d', (year) => {
+    const { certificate, privateKey } = createRoot('ä'.repeat(100), new Date(Date.UTC(year, 5, 2)));
+    const root = new X509Certificate(certificate);
+    expect([root.ca, root.verify(root.publicKey), root.checkPrivateKey(createPrivateKey(privateKey))]).toEqual([
+      true,
+      true,
+      true,
+    ]);
+    expect([root.validFrom, root.validTo]).toEqual([`Jun  1 00:00:00 ${year} GMT`, `Jun  2 00:00:00 ${year + 20} GMT`]);
+  });
+
+  it('stays, unless it becomes a pair for SSH', async () => {
+    const [keys, inputs] = [new KeyPairResource(), { comment: 'home', use: 'authority' as const }];
+    const old = { ...(await keys.create(inputs)), inputs };
+    expect(new X509Certificate(old.outputs.publicKey).subject).toBe('CN=home');
+    expect(keys.diff(old, inputs).changes).toEqual({});
+    expect(keys.diff(old, { comment: 'home' }).changes).toMatchObject({ use: { replace: true } });
   });
 });
