@@ -48,3 +48,10 @@ config:
         variables:
           HTTPD_IMAGE: registry.lab:5000/swarm/httpd:1
           VISUALIZER_IMAGE: registry.lab:5000/swarm/visualizer:1
+    https:
+      issuer: internal
+      http: false # home has port 80
+      nodes: [node1]
+      image: registry.lab:5000/swarm/caddy:1
+      sites:
+        127.77.0.11: home_httpd:80 # where this computer reaches node1

@@ -38,15 +38,22 @@ export async function withoutAliases(
   endpoints: Outputs['endpoints'],
   connections: readonly Connection[],
 ): Promise<Outputs['endpoints']> {
-  const hostNames = new Map<string, string>();
   if (Object.keys(endpoints).length === 0) return endpoints;
+  const hostNames = await hostNamesOf(connections);
+  const inUrl = (host: string): string => (isIP(host) === 6 ? `[${host}]` : host);
+  const replaced = (url: string): string =>
+    url.replace(/(?<=:\/\/)[^:/]+/, (host) => inUrl(hostNames.get(host) ?? host));
+  return mapValues(endpoints, (services) => mapValues(services, (urls) => urls.map(replaced)));
+}
+
+/** Returns the host that each alias in the configuration of `ssh` stands for. */
+export async function hostNamesOf(connections: readonly Connection[]): Promise<Map<string, string>> {
+  const hostNames = new Map<string, string>();
   for (const connection of connections.filter((one) => usesOpenSsh(one) && !isIP(one.host))) {
     const settings = await readSettings(connection, AbortSignal.timeout(QUIET.timeout)).catch(() => undefined);
-    if (settings)
-      hostNames.set(connection.host, isIP(settings.hostName) === 6 ? `[${settings.hostName}]` : settings.hostName);
+    if (settings) hostNames.set(connection.host, settings.hostName);
   }
-  const replaced = (url: string): string => url.replace(/(?<=:\/\/)[^:/]+/, (host) => hostNames.get(host) ?? host);
-  return mapValues(endpoints, (services) => mapValues(services, (urls) => urls.map(replaced)));
+  return hostNames;
 }
 
 /**

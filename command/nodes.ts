@@ -24,6 +24,7 @@ export interface Target {
   /** Advertise address. */
   address: string;
   connection: Connection;
+  labels?: Record<string, string>;
   /** Longest waits, as the environment file has them. */
   limits?: Partial<Limits>;
 }

@@ -1,11 +1,13 @@
 import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
+import { HTTPS_STACK } from '../core/https/sites';
 import { usesOpenSsh } from '../core/ssh/connection';
 import { Access } from '../provider/shared/access';
 import { withDefaultLimits } from '../provider/shared/limits';
 import { readSwarm } from '../provider/shared/services';
 import { pollUntilDone } from '../provider/shared/wait';
 import type { Target } from './environment';
+import { summarizeHttps } from './https/summary';
 import { withoutAliases } from './local-ssh';
 import { nodesAmong, ofOneSwarm, outputsIn, resourcesIn, type Target as Node } from './nodes';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
@@ -26,7 +28,8 @@ interface Findings {
 }
 
 /** Prints the summary that is shown after `up`, and fails unless the services run; with `allNodes`, all nodes too. */
-export async function showSummary({ project, environment }: Target, { allNodes = false } = {}): Promise<void> {
+export async function showSummary(target: Target, { allNodes = false } = {}): Promise<void> {
+  const { project, environment } = target;
   const exported = exportState(project, environment);
   const stored: Outputs = { nodes: [], endpoints: {}, ...outputsIn(exported) };
   const resources = ofOneSwarm(resourcesIn(exported), environment) ?? [];
@@ -39,9 +42,12 @@ export async function showSummary({ project, environment }: Target, { allNodes =
     withoutAliases(stored.endpoints, connections),
   ]);
   const outputs = { ...stored, endpoints };
-  const answers = await askEndpoints(outputs);
-  const details = { services: findings.services };
+  const [answers, https] = await Promise.all([askEndpoints(outputs), summarizeHttps(target, resources)]);
+  // The proxies have a section of their own.
+  const details = { services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK) };
   console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
+  if (https) console.log(https.text);
+  for (const line of https?.warnings ?? []) console.error(`warning: ${line}`);
   assertRunning(environment, findings, allNodes);
 }
 

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { messageOf } from '../core/errors';
+import { type CertificateHealth, certificatesText } from '../core/https/certificate-health';
 import { ConnectionPool } from '../core/ssh/pool';
 import { healthOf } from '../core/swarm/health';
 import { healthText } from '../core/swarm/health/text';
@@ -12,6 +13,7 @@ import type { ConnectedMachine, RunOnManager } from '../provider/shared/access';
 import { readSwarm } from '../provider/shared/services';
 import { backupNodesAmong, readBackupHealth } from './backup-nodes';
 import { environmentCommand, targetOf } from './environment';
+import { httpsAmong, readCertificates } from './https/certificates';
 import { nodesOf, resourcesOf } from './nodes';
 import { interruption, withSwarm } from './swarm';
 
@@ -39,8 +41,10 @@ export function addStatus(program: Command): void {
       const readBackups = (): Promise<BackupHealth[]> =>
         Promise.all(backupNodesAmong(resources).map((node) => readBackupHealth(pool, node, signal)));
       const work = async (onManager: RunOnManager): Promise<void> => {
+        const certificates = (): Promise<CertificateHealth[]> =>
+          readCertificates(httpsAmong(resources), { pool, onManager, signal });
         const show = (): Promise<boolean> =>
-          showStatus(target.environment, onManager, readBackups(), json ? 'json' : 'text', signal);
+          showStatus(target.environment, onManager, readBackups(), certificates(), json ? 'json' : 'text', signal);
         if (watch) await repeat(show, signal);
         else if (!(await show())) process.exitCode = 1;
       };
@@ -63,6 +67,7 @@ async function showStatus(
   environment: string,
   onManager: RunOnManager,
   pendingBackups: Promise<BackupHealth[]>,
+  pendingCertificates: Promise<CertificateHealth[]>,
   format: 'text' | 'json',
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -73,11 +78,22 @@ async function showStatus(
     return { ...seen, logs: format === 'text' ? await failureLogs(manager, all) : undefined };
   });
   const backups = await pendingBackups;
-  const isHealthy = swarm.isHealthy && [...jobs, ...backups].every(({ problems }) => problems.length === 0);
-  const health = { ...swarm, isHealthy, ...(jobs.length > 0 && { jobs }), ...(backups.length > 0 && { backups }) };
+  const certificates = await pendingCertificates;
+  const isHealthy =
+    swarm.isHealthy &&
+    [...jobs, ...backups].every(({ problems }) => problems.length === 0) &&
+    certificates.every(({ state }) => state === 'valid');
+  const health = {
+    ...swarm,
+    isHealthy,
+    ...(jobs.length > 0 && { jobs }),
+    ...(backups.length > 0 && { backups }),
+    ...(certificates.length > 0 && { certificates }),
+  };
   console.log(logs ? healthText(environment, health, logs) : JSON.stringify(health, undefined, 2));
   if (logs && jobs.length > 0) console.log(`\n${jobHealthText(environment, jobs, logs)}`);
   if (logs && backups.length > 0) console.log(`\n${backupHealthText(environment, backups)}`);
+  if (logs && certificates.length > 0) console.log(`\n${certificatesText(certificates)}`);
   return isHealthy;
 }
 

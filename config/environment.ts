@@ -12,6 +12,7 @@ import type {
 } from '../components/resources';
 import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
 import { type VolumePolicies } from '../core/swarm/volumes/local';
+import type { HttpsSettings } from './https';
 import type { EnvironmentFile } from './schema';
 
 /**
@@ -40,6 +41,8 @@ export interface Environment {
   images: ImageDeclaration[];
   /** Sorted by name. */
   stacks: StackDeclaration[];
+  /** The proxies, whose stack is among `stacks`. Default: none. */
+  https?: HttpsSettings;
   /** Settings that are allowed but probably unintended, one line each with file and place. */
   warnings: string[];
 }

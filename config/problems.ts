@@ -2,6 +2,7 @@ import { RunError } from '@pulumi/pulumi';
 import * as z from 'zod';
 import { isLater } from '../components/later';
 import type { Problem } from '../core/problem';
+import { isRecord } from '../core/records';
 import { suggest } from '../core/swarm/compose/yaml/suggest';
 import { CONFIG_KEY } from './file/environment-file';
 import { NOT_LATER } from './schema/values';
@@ -34,6 +35,8 @@ export function placeIn(source: string, path: string): string {
 export function pathText(path: readonly PropertyKey[]): string {
   return path.reduce<string>((text, part) => {
     if (typeof part === 'number') return `${text}[${part}]`;
+    // As `pulumi config set --path` takes a domain.
+    if (text === 'https.sites') return `${text}["${String(part)}"]`;
     return text === '' ? String(part) : `${text}.${String(part)}`;
   }, '');
 }
@@ -45,14 +48,22 @@ export function pathText(path: readonly PropertyKey[]): string {
 export function schemaProblems(schema: z.ZodType, value: unknown): Problem[] {
   const result = schema.safeParse(value, { error: describeIssue });
   if (result.success) return [];
-  return result.error.issues.flatMap((issue) => {
-    if (issue.code !== 'unrecognized_keys') return [{ path: pathText(issue.path), message: messageOf(issue) }];
-    const known = knownKeys(schema, value, issue.path);
-    return issue.keys.map((key) => ({
-      path: pathText([...issue.path, key]),
-      message: `unknown key ${suggestion(key, known)}`.trim(),
-    }));
-  });
+  return result.error.issues
+    .flatMap((issue) => issuesWithin(issue, schema, value))
+    .flatMap((issue) => {
+      if (issue.code !== 'unrecognized_keys') return [{ path: pathText(issue.path), message: messageOf(issue) }];
+      const known = knownKeys(schema, value, issue.path);
+      return issue.keys.map((key) => ({
+        path: pathText([...issue.path, key]),
+        message: `unknown key ${suggestion(key, known)}`.trim(),
+      }));
+    });
+}
+
+/** For a mapping that could also have been written in a short form, returns what is wrong with it as a mapping. */
+function issuesWithin(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown): z.core.$ZodIssue[] {
+  if (issue.code !== 'invalid_union' || knownKeys(schema, value, issue.path).length === 0) return [issue];
+  return (issue.errors.at(-1) ?? [issue]).map((inner) => ({ ...inner, path: [...issue.path, ...inner.path] }));
 }
 
 /** For a setting that also takes outputs, returns what is wrong with the value as a text. */
@@ -143,7 +154,11 @@ function childSchema(schema: z.ZodType, part: PropertyKey): z.ZodType | undefine
 function unwrap(schema: z.ZodType, value: unknown): z.ZodType {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault)
     return unwrap(schema.unwrap() as z.ZodType, value);
-  if (!(schema instanceof z.ZodDiscriminatedUnion)) return schema;
+  if (!(schema instanceof z.ZodUnion)) return schema;
+  if (!(schema instanceof z.ZodDiscriminatedUnion)) {
+    const last = schema.options.at(-1);
+    return isRecord(value) && last instanceof z.ZodObject ? last : schema;
+  }
   const { discriminator } = schema.def;
   const kind = (value as Record<string, unknown>)[discriminator];
   const options = schema.options as z.ZodObject[];

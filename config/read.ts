@@ -16,6 +16,7 @@ import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './fil
 import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
 import { dockerDiskOf, hostSettings, unusualDataRoot } from './hosts';
+import { declareHttps } from './https';
 import { declareMachine } from './machines';
 import { EnvironmentError, placeIn, problemLine, schemaProblems } from './problems';
 import { ruleProblems } from './rules';
@@ -59,11 +60,12 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   if (invalid.length > 0) throw new EnvironmentError(invalid.map(lineOf));
 
   const written = withHomeFolder(environmentSchema.parse(given));
-  const load = composeLoader();
-  const builds = declareBuilds(written, encrypted, load);
-  const found = inspectStacks(builds.environment, load);
+  const loadFiles = composeLoader();
+  const builds = declareBuilds(written, encrypted, loadFiles);
+  const { load, https, ...proxies } = declareHttps(builds.environment, loadFiles);
+  const found = inspectStacks(proxies.environment, load);
   const { environment: entries, warnings: cycles } = withNetworkDependencies(
-    withRegistryDependencies(builds.environment, found.registryDependencies),
+    withRegistryDependencies(proxies.environment, found.registryDependencies),
     found.networkDependencies,
   );
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun());
@@ -78,6 +80,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       connections,
       secrets,
       ports: found.ports,
+      https,
       dataPathPort: entries.cluster.dataPathPort,
     });
     const { role, labels, packages } = node;
@@ -87,6 +90,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       labels,
       packages,
       dockerDisk: dockerDiskOf(entries, node),
+      ...(https?.nodes.includes(node.name) && { openPorts: https.ports }),
       otherLabels: entries.membership.otherLabels,
       availability: availabilityOf(entries, node),
       machine,
@@ -99,6 +103,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     ...connections.problems,
     ...imageProblems(written, nodes),
     ...found.problems,
+    ...proxies.problems,
     // A program's own environment has no file to put them in; the provider reports those.
     ...(fileText === undefined ? [] : found.missingSecrets.map((keys) => missingSecret(name, keys))),
   ];
@@ -138,12 +143,14 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
       .sort(byName),
     stacks: stacks.sort(byName),
+    https,
     warnings: [
       ...builds.warnings,
       ...found.warnings,
       ...cycles.map(formatProblem),
       ...[
         ...found.unused,
+        ...proxies.warnings,
         ...unusedRegistries(entries, found.images),
         ...addressWarnings(entries),
         ...(fileText === undefined ? [] : checkpointWarnings(entries)),

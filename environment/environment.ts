@@ -11,6 +11,7 @@ import { environmentOf, loadEnvironment } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
+import { serveHttps } from './https';
 import type { EnvironmentArgs } from './args';
 
 /** Outputs of an environment. */
@@ -27,7 +28,8 @@ export interface EnvironmentOutputs {
   dockerHosts: readonly pulumi.Output<string>[];
   /**
    * How to access created machines: their SSH key, host keys, load balancer and shared files. With `cluster.autolock`,
-   * also `unlockKey`, which managers need after a restart.
+   * also `unlockKey`, which managers need after a restart. With sites, `https`: the `addresses` of the proxies,
+   * and the `rootCertificate` of the internal authority.
    */
   access: Readonly<Record<string, unknown>>;
 }
@@ -88,10 +90,15 @@ export class Environment extends pulumi.ComponentResource {
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
     this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits, volumes, provider };
 
+    const { stacks, access: https } = serveHttps(
+      environment,
+      machines.map(({ machine }) => machine),
+      child,
+    );
     const applications = new Applications(
       {
         ...this.target,
-        stacks: environment.stacks,
+        stacks,
         images: environment.images,
         onNodes: references,
         hosts,
@@ -110,7 +117,7 @@ export class Environment extends pulumi.ComponentResource {
       endpoints: applications.endpoints,
       dockerHost: pulumi.all(dockerHosts).apply((all) => all.find(Boolean) ?? ''),
       dockerHosts,
-      access: { ...factory.access, ...(unlockKey && { unlockKey }) },
+      access: { ...factory.access, ...(unlockKey && { unlockKey }), ...(https && { https }) },
     };
     this.registerOutputs({ endpoints: this.outputs.endpoints });
   }

@@ -45,6 +45,8 @@ export interface OwnSettings {
   packages?: readonly string[];
   /** Separate disk for Docker's data. Default: the disk that holds the data root. */
   dockerDisk?: DockerDisk;
+  /** TCP ports that its firewall opens to everyone, if it has one. Default: none. */
+  openPorts?: readonly number[];
 }
 
 /** All settings that apply to one host. */
@@ -92,7 +94,7 @@ export class HostPlan {
     const memberParts: HostParts = {
       ...(entries && { entries }),
       ...(this.keys.length > 0 && { sshKeys: this.keys }),
-      ...(firewall && { firewall: this.firewallRules(firewall, isServer) }),
+      ...(firewall && { firewall: this.firewallRules(firewall, isServer, own) }),
       ...(openSwarmPorts && { openSwarmPorts }),
       ...(isServer && folders),
     };
@@ -142,12 +144,16 @@ export class HostPlan {
     return { ...nfs, exports: this.isServer(name) ? nfs.exports : [], ...service };
   }
 
-  /** Opens the NFS port for clients, and SSH for hosts that log in to each other. */
-  private firewallRules(rules: FirewallSettings, isServer: boolean): FirewallSettings {
+  /** Opens the host's own ports, the NFS port for clients, and SSH for hosts that log in to each other. */
+  private firewallRules(rules: FirewallSettings, isServer: boolean, { openPorts = [] }: OwnSettings): FirewallSettings {
     const sshFrom = rules.sshFrom && [...rules.sshFrom, ...(this.keys.length > 0 ? ['members'] : [])];
     const clients = isServer ? (this.settings.nfs?.exports ?? []).flatMap((entry) => entry.clients) : [];
     const allow = clients.length > 0 ? [{ port: NFS_PORT, from: [...new Set(clients)] }] : [];
-    return { ...rules, ...(sshFrom && { sshFrom }), allow: [...rules.allow, ...allow] };
+    return {
+      ...rules,
+      ...(sshFrom && { sshFrom }),
+      allow: [...rules.allow, ...allow, ...openPorts.map((port) => ({ port }))],
+    };
   }
 }
 

@@ -1,6 +1,7 @@
 /** Declares AWS machines, and checks their settings. */
 import type { MachineDeclaration } from '../../components/machines';
 import { IMAGES } from '../../components/machines/aws/images';
+import type { PublishedPort } from '../../components/machines/aws/security-groups';
 import type { PreflightArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { DATA_PATH_PORT } from '../../core/settings/cluster';
@@ -21,7 +22,7 @@ import type { DeclarationContext } from './context';
 export function declareAws(
   machines: AwsMachines,
   hosts: EnvironmentFile['hosts'],
-  { environment, node, names, dataPathPort = DATA_PATH_PORT }: DeclarationContext,
+  { environment, node, names, https, dataPathPort = DATA_PATH_PORT }: DeclarationContext,
 ): MachineDeclaration {
   const { region, publicAddresses, sshFrom, publish, loadBalancer, sharedFiles } = machines;
   const { name, role } = node;
@@ -38,7 +39,7 @@ export function declareAws(
       region,
       publicAddresses,
       sshFrom,
-      publish,
+      publish: withProxyPorts(publish, https),
       loadBalancer,
       sharedFiles,
       dataPathPort,
@@ -53,13 +54,22 @@ export function declareAws(
   };
 }
 
+/** Opens the ports of the proxies to everyone, unless `publish` has networks for them. */
+function withProxyPorts(publish: AwsMachines['publish'], https: DeclarationContext['https']): PublishedPort[] {
+  const ofProxies = (https?.ports ?? []).map((port) => {
+    const listed = publish.find((entry) => entry.port === port && entry.protocol === 'tcp');
+    return { port, protocol: 'tcp' as const, from: listed?.from ?? ['0.0.0.0/0'], machines: https?.nodes };
+  });
+  return [...publish.filter(({ port, protocol }) => protocol !== 'tcp' || !https?.ports.includes(port)), ...ofProxies];
+}
+
 /** Checks the settings of AWS machines. */
 export function awsProblems(file: EnvironmentFile, machines: AwsMachines): Problem[] {
   const { nodes, ssh } = file;
   return [
     ...vpcProblems(file, machines),
     ...sshProblems(machines),
-    ...publishProblems(machines),
+    ...publishProblems(machines, Object.keys(file.https?.sites ?? {}).length > 0),
     ...Object.keys(ssh).map((key) => unused(`ssh.${key}`)),
     ...nodes.flatMap((node, index) => nodeProblems(node, `nodes[${index}]`, machines)),
     ...quorumProblems(nodes, machines),
@@ -121,7 +131,7 @@ function reachesMachines(text: string, publicAddresses: boolean): boolean {
   return network !== undefined && !(publicAddresses && isPrivate(network));
 }
 
-function publishProblems({ publish, loadBalancer }: AwsMachines): Problem[] {
+function publishProblems({ publish, loadBalancer }: AwsMachines, hasSites: boolean): Problem[] {
   const seen = new Set<string>();
   const twice = publish.flatMap(({ port, protocol }, index) => {
     const name = `${port}/${protocol}`;
@@ -131,7 +141,7 @@ function publishProblems({ publish, loadBalancer }: AwsMachines): Problem[] {
     };
     return seen.size === seen.add(name).size ? [problem] : [];
   });
-  if (!loadBalancer || publish.some(({ protocol }) => protocol === 'tcp')) return twice;
+  if (!loadBalancer || hasSites || publish.some(({ protocol }) => protocol === 'tcp')) return twice;
   const message = 'forwards the TCP ports in publish, but none is listed; add one, or remove the load balancer';
   return [...twice, { path: 'machines.loadBalancer', message }];
 }

@@ -1,3 +1,4 @@
+import type { HttpsSettings } from '../https';
 import type { NodeEntry } from '../schema';
 import type { Connections } from '../ssh';
 import type { LoginSecrets } from '../ssh/secrets';
@@ -15,6 +16,8 @@ export interface DeclarationContext {
   secrets: LoginSecrets;
   /** TCP ports that the stacks publish. */
   ports: readonly number[];
+  /** The proxies. Default: none. */
+  https?: HttpsSettings;
   /** UDP port of overlay traffic. Default: Docker's. */
   dataPathPort?: number;
 }

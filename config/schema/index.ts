@@ -7,6 +7,7 @@ import { build } from './build';
 import { cluster, membership } from './cluster';
 import { engine } from './engine';
 import { hosts } from './hosts';
+import { https } from './https';
 import { image, imageName } from './image';
 import { limits } from './limits';
 import { ssh } from './login';
@@ -67,6 +68,9 @@ export const environmentSchema = z.strictObject({
     .record(stackName, stack)
     .default({})
     .meta({ description: 'Compose applications, by name of the stack on the swarm.' }),
+  https: https.optional().meta({
+    description: 'Domains that are served by HTTPS, and the proxies in front of their services. Default: none.',
+  }),
 });
 
 /** What an environment file says, as a person writes it. */

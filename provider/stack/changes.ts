@@ -1,4 +1,5 @@
 /** Compares stacks: as property changes for the Pulumi engine, and as lines for the preview. */
+import { newRouteLines } from '../../core/https/route-labels';
 import { asWhole, diffStacks, diffTrees, type StackChange } from '../../core/swarm/compose/diff';
 import {
   changeLines,
@@ -75,7 +76,8 @@ export function describeStack(
   const secret = secretPlaces(secretPaths);
   if (!old) {
     const hasSecretNames = (section: string): boolean => secret.some((place) => startsWith([section], place));
-    return [creationLine({ ...model }, hasSecretNames)].filter((line) => line !== undefined);
+    const routes = secret.length === 0 ? newRouteLines(model.services) : [];
+    return limited([creationLine({ ...model }, hasSecretNames), ...routes].filter((line) => line !== undefined));
   }
   const { inputs, outputs } = old;
   const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));

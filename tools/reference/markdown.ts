@@ -56,9 +56,9 @@ function partsOf({ path, schema }: Part): Part[] {
 function inner(schema: JsonSchema): { suffix: string; schemas: JsonSchema[] } | undefined {
   if (schema.properties) return { suffix: '', schemas: [schema] };
   if (schema.items?.properties) return { suffix: '[]', schemas: [schema.items] };
-  if (typeof schema.additionalProperties === 'object' && schema.additionalProperties.properties) {
-    return { suffix: '.<name>', schemas: [schema.additionalProperties] };
-  }
+  const others = typeof schema.additionalProperties === 'object' ? schema.additionalProperties : {};
+  const named = (others.anyOf ?? [others]).filter(({ properties }) => properties);
+  if (named.length > 0) return { suffix: '.<name>', schemas: named };
   const kinds = (schema.oneOf ?? []).filter(({ properties }) => properties);
   return kinds.length > 0 ? { suffix: '', schemas: kinds } : undefined;
 }

@@ -70,7 +70,7 @@ const ENCRYPTED: JsonSchema = {
 
 /** Allows encrypted values where the program accepts them. In paths, `*` stands for any name or index. */
 function allowEncrypted(schema: JsonSchema, path: string[]): JsonSchema {
-  const { properties, items, additionalProperties: others, oneOf, ...rest } = schema;
+  const { properties, items, additionalProperties: others, oneOf, anyOf, ...rest } = schema;
   if (rest.type === 'string') {
     return canBeSecret(path) ? { description: rest.description, anyOf: [rest, ENCRYPTED] } : rest;
   }
@@ -82,6 +82,7 @@ function allowEncrypted(schema: JsonSchema, path: string[]): JsonSchema {
     }),
     ...(items && { items: within(items, '*') }),
     ...(others !== undefined && { additionalProperties: typeof others === 'object' ? within(others, '*') : others }),
+    ...(anyOf && { anyOf: anyOf.map((one) => (one.properties ? allowEncrypted(one, path) : one)) }),
     ...(oneOf && { oneOf: oneOf.map((one) => allowEncrypted(one, path)) }),
   };
 }

@@ -4,8 +4,9 @@ import type { JsonSchema } from './schema';
 export function typeOf(schema: JsonSchema): string {
   if (schema.const !== undefined) return `\`${schema.const}\``;
   if (schema.enum) return schema.enum.map((word) => `\`${word}\``).join(', ');
+  if (schema.oneOf?.some(({ properties }) => properties)) return 'by kind';
   const choices = schema.oneOf ?? schema.anyOf;
-  if (choices) return choices.some(({ properties }) => properties) ? 'by kind' : choices.map(typeOf).join(' or ');
+  if (choices) return choices.map(typeOf).join(' or ');
   switch (schema.type) {
     case 'string':
       return 'text';

@@ -9,7 +9,7 @@ export interface AwsLoadBalancerArgs {
   /** Routes that make the subnets public, which AWS checks when it creates the load balancer. */
   routes: readonly pulumi.Resource[];
   securityGroupId: pulumi.Input<string>;
-  /** Each port is forwarded to the same port of every node, as the routing mesh answers on all nodes. */
+  /** Each port is forwarded to the same port of its machines; by default of all, as the routing mesh answers on all nodes. */
   ports: readonly PublishedPort[];
   /** True if it is reachable from the internet, false if only from inside the VPC. */
   isPublic: boolean;
@@ -33,7 +33,7 @@ function keepingName(name: string): pulumi.CustomResourceOptions {
 /** A network load balancer for the published TCP ports. Nodes that don't answer get no connections. */
 export class AwsLoadBalancer extends pulumi.ComponentResource {
   readonly dnsName: pulumi.Output<string>;
-  private readonly targetGroups: readonly (readonly [port: number, group: lb.TargetGroup])[];
+  private readonly targetGroups: readonly (readonly [port: PublishedPort, group: lb.TargetGroup])[];
 
   constructor(name: string, args: AwsLoadBalancerArgs, options: AwsChildOptions) {
     super('swarm:machines:AwsLoadBalancer', name, {}, options);
@@ -54,9 +54,9 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
       // Removing a subnet replaces the load balancer, and a target group can't belong to two of them.
       { ...child, ...keepingName(name), dependsOn: [...args.routes], deleteBeforeReplace: true },
     );
-    this.targetGroups = args.ports.map(({ port }) => [
-      port,
-      this.forward(`${name}-${port}`, port, balancer, args, child),
+    this.targetGroups = args.ports.map((published) => [
+      published,
+      this.forward(`${name}-${published.port}`, published.port, balancer, args, child),
     ]);
     this.dnsName = balancer.dnsName;
     this.registerOutputs({ dnsName: this.dnsName });
@@ -86,9 +86,13 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
     return group;
   }
 
-  /** Adds a machine to the targets of every port. */
-  attach(name: string, instanceId: pulumi.Input<string>, child: pulumi.CustomResourceOptions): void {
-    for (const [port, group] of this.targetGroups) {
+  /**
+   * Adds a machine to the targets of every port that it has.
+   * @param machine its name in the environment, if `name` has a prefix
+   */
+  attach(name: string, instanceId: pulumi.Input<string>, child: pulumi.CustomResourceOptions, machine = name): void {
+    for (const [{ port, machines }, group] of this.targetGroups) {
+      if (machines && !machines.includes(machine)) continue;
       const settings = { targetGroupArn: group.arn, targetId: instanceId };
       new lb.TargetGroupAttachment(`${name}-${port}`, settings, child);
     }

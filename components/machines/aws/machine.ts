@@ -73,11 +73,8 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
     const instance = this.launch(args, hostKey);
     // Outside the swarm, the machine has no routing mesh, and would refuse the load balancer's connections.
     this.afterJoin = (node) => {
-      network.loadBalancer?.attach(this.resourceName, instance.id, {
-        parent: this,
-        provider: network.provider,
-        dependsOn: node,
-      });
+      const child = { parent: this, provider: network.provider, dependsOn: node };
+      network.loadBalancer?.attach(this.resourceName, instance.id, child, name);
     };
 
     const joined = args.role === 'manager' ? this.joinManagers(network, instance) : instance.id;

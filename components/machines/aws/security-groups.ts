@@ -9,6 +9,8 @@ export interface PublishedPort {
   protocol: 'tcp' | 'udp';
   /** Networks in CIDR notation. */
   from: readonly string[];
+  /** Names of the machines to which a load balancer sends the connections. Default: all. */
+  machines?: readonly string[];
 }
 
 /** Services that nodes may reach on each other, in addition to the swarm's own ports. */

@@ -10,6 +10,10 @@ liveInHome({ '.ssh/id_ed25519': `${PRIVATE_KEY}mine`, '.ssh/known_hosts': boards
 
 describe('the environment dev', () => {
   const dev = environmentFile('dev');
+  const https = {
+    addresses: ['127.77.0.11'],
+    rootCertificate: 'ssh-ed25519 AAAA',
+  };
   let recording: Recording<Outputs>;
   beforeAll(async () => {
     recording = await run('dev', dev, { outputs: deployed });
@@ -23,7 +27,7 @@ describe('the environment dev', () => {
     );
     expect(recording.get('Stack home').inputs).toMatchObject({ name: 'home', clusterId: 'the-swarm' });
     expect(recording.get('local:Command node1-ports').inputs.environment).toMatchObject({
-      MACHINE_PORTS: '22 80 8080',
+      MACHINE_PORTS: '22 80 443 8080',
     });
   });
 
@@ -41,18 +45,18 @@ describe('the environment dev', () => {
       role: 'manager',
       address: '10.77.0.11',
       nodeId: 'id-of-node1',
-      labels: { zone: 'a' },
+      labels: { zone: 'a', 'pulumi-swarm.https': 'proxy' },
     });
     expect(await valueOf(managers)).toEqual(['10.77.0.11', '10.77.0.12', '10.77.0.13']);
     const urls = [11, 12, 13, 14, 15].map((last) => `http://127.77.0.${last}/`);
-    expect(await valueOf(endpoints)).toEqual({ home: { httpd: urls } });
+    expect(await valueOf(endpoints)).toEqual({ home: { httpd: urls }, https: expect.any(Object) as object });
     expect(await valueOf(dockerHost)).toBe('ssh://root@127.77.0.11');
-    expect(access).toEqual({});
+    expect(await valueOf(access)).toEqual({ https });
   });
 
   it('tells the key of a swarm that locks itself', async () => {
     const { access } = (await run('dev', { ...dev, cluster: { autolock: true } }, { outputs: deployed })).result;
-    expect(await valueOf(access)).toEqual({ unlockKey: 'SWMKEY-1-of-the-swarm' });
+    expect(await valueOf(access)).toEqual({ https, unlockKey: 'SWMKEY-1-of-the-swarm' });
   });
 
   it('has all machines looked at, together, before any of them is set up', () => {

@@ -27,8 +27,8 @@ function prepare(file?: string): string[] {
   return readdirSync(join(root, 'cache/lab')).flatMap((name) => /^(?:image-|(?=debian))(\w+)/.exec(name)?.[1] ?? []);
 }
 
-test('only httpd and the visualizer are built for dev', () => {
-  expect(prepare('Pulumi.dev.yaml')).toEqual(['httpd', 'visualizer']);
+test('only Caddy, httpd and the visualizer are built for dev', () => {
+  expect(prepare('Pulumi.dev.yaml')).toEqual(['caddy', 'httpd', 'visualizer']);
 });
 
 test('all images are built if no environment is given', () => {

@@ -2,6 +2,7 @@
  * Describes the changes of a stack, one per line, such as `services.web.deploy.replicas: 3 => 5 (tasks keep running)`.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { routeLine } from '../../../https/route-labels';
 import { MASK } from '../../../mask';
 import { isRecord } from '../../../records';
 import { byText } from '../yaml/cursor';
@@ -29,7 +30,10 @@ const LONGEST_VALUE = 80;
 /** Returns a line for each change. */
 export function changeLines(changes: readonly StackChange[], context: ChangeContext): string[] {
   const inOrder = ['', ...SECTIONS].flatMap((section) => changes.filter(({ keys }) => (keys[0] ?? '') === section));
-  return inOrder.map((change) => lineOf(change, context));
+  // Routes come first, as a long list is cut off.
+  const routes = inOrder.map((change) => (context.isSecret(change.keys) ? undefined : routeLine(change)));
+  const others = inOrder.filter((_, index) => routes[index] === undefined);
+  return [...routes.filter((line) => line !== undefined), ...others.map((change) => lineOf(change, context))];
 }
 
 /** Returns the line for new content of a config or secret whose content isn't in the compose file. */

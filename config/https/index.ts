@@ -1,0 +1,139 @@
+/** Turns the key `https` into ordinary settings: a stack, labels of nodes, a volume to back up, and open ports. */
+import { proxyCompose } from '../../core/https/compose';
+import { FILES, HTTPS_STACK, PROXY_LABEL, PROXY_VOLUME, type Proxies, publishedPorts } from '../../core/https/sites';
+import type { Problem } from '../../core/problem';
+import { hintAt } from '../../core/swarm/compose/yaml/suggest';
+import { compareNames } from '../../core/swarm/membership/nodes';
+import type { EnvironmentFile } from '../schema';
+import { type HttpsEntry, LETS_ENCRYPT } from '../schema/https';
+import { stack } from '../schema/stack';
+import { availabilityOf } from '../stacks/availability';
+import { composeOf, type LoadCompose } from '../stacks/files';
+import { certificatesIn } from './own-certificate';
+import type { Model, Models } from './routes';
+import { nameProblems, rateLimitWarnings, takenPorts } from './rules';
+import { readSites } from './sites';
+
+/** The proxies of an environment, besides their stack. */
+export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
+  /** Names of their nodes. */
+  nodes: string[];
+  /** True if a site uses the internal authority. */
+  hasAuthority: boolean;
+  /** TCP ports that the proxies have on their nodes. */
+  ports: number[];
+}
+
+export interface DeclaredHttps<File> {
+  environment: File;
+  /** Also returns the generated compose file. */
+  load: LoadCompose;
+  /** Undefined without sites. */
+  https?: HttpsSettings;
+  problems: Problem[];
+  warnings: Problem[];
+}
+
+/** Stands for the path of the proxies' compose file, also in messages. */
+const GENERATED = '(generated from https)';
+
+/** The environment replaces these contents by the outputs of the authority's key pair. */
+const AUTHORITY = { [FILES.rootCertificate]: 'to come', [FILES.rootKey]: 'to come' };
+
+const DEFAULT_PROXIES = 3;
+
+const VOLUME = `${HTTPS_STACK}_${PROXY_VOLUME}`;
+
+export function declareHttps<File extends EnvironmentFile>(file: File, load: LoadCompose): DeclaredHttps<File> {
+  const { https } = file;
+  if (!https || Object.keys(https.sites).length === 0) return { environment: file, load, problems: [], warnings: [] };
+  const models = modelsOf(file, load);
+  const { sites, secrets, ...found } = readSites(https, models);
+  const { directory = LETS_ENCRYPT, certificateAuthority: given } = https.acme;
+  const certificateAuthority = given && certificatesIn(given)?.join('');
+  const acme = { directory, email: https.email, certificateAuthority };
+  const nodes = proxyNodes(file, https);
+  const proxies: Proxies = { image: https.image, areSeveral: nodes.length > 1, http: https.http, sites, acme };
+  const problems = [
+    ...found.problems,
+    ...nameProblems(proxies),
+    ...takenPorts(proxies, models),
+    ...nodeProblems(file, nodes),
+  ];
+  if (given !== undefined && certificateAuthority === undefined) {
+    problems.push({ path: 'https.acme.certificateAuthority', message: 'must be a certificate in PEM format' });
+  }
+  if (Object.hasOwn(file.stacks, HTTPS_STACK)) {
+    problems.push({ path: `stacks.${HTTPS_STACK}`, message: 'is the name of the proxies’ stack; choose another one' });
+  }
+  const warnings = [...found.warnings, ...rateLimitWarnings(proxies, nodes.length)];
+  if (problems.length > 0 || [...models.values()].includes('invalid')) {
+    return { environment: file, load, problems, warnings };
+  }
+  const text = proxyCompose(proxies);
+  const hasAuthority = sites.some(({ issuer }) => issuer === 'internal');
+  return {
+    environment: withProxies(file, nodes, { ...secrets, ...(hasAuthority && AUTHORITY) }),
+    load: (places) => (places === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(places)),
+    https: { hasAuthority, nodes, addresses: https.addresses, ports: publishedPorts(proxies) },
+    problems,
+    warnings,
+  };
+}
+
+function modelsOf({ stacks, images, build }: EnvironmentFile, load: LoadCompose): Models {
+  return new Map(
+    Object.entries(stacks).map(([name, entry]): [string, Model] => {
+      const read = composeOf(name, entry, { load, images, builds: build !== undefined });
+      if ('failure' in read || !read.parsed.model) return [name, 'invalid'];
+      return [name, read.parsed.isOpen ? 'open' : read.parsed.model];
+    }),
+  );
+}
+
+/** DNS points at these nodes, so the default depends on neither roles nor a node's own, passing availability. */
+function proxyNodes(file: EnvironmentFile, { nodes }: HttpsEntry): string[] {
+  if (nodes) return [...new Set(nodes)].sort(compareNames);
+  const usable = file.nodes.filter((node) => node.availability === 'active' || !isDrainedManager(file, node));
+  return usable
+    .map(({ name }) => name)
+    .sort(compareNames)
+    .slice(0, DEFAULT_PROXIES);
+}
+
+function isDrainedManager(file: EnvironmentFile, node: EnvironmentFile['nodes'][number]): boolean {
+  return availabilityOf(file, { ...node, availability: undefined }) === 'drain';
+}
+
+function nodeProblems(file: EnvironmentFile, chosen: readonly string[]): Problem[] {
+  const names = file.nodes.map(({ name }) => name);
+  const messages = chosen.flatMap((name) => {
+    const node = file.nodes.find((one) => one.name === name);
+    if (!node) return [`there is no node ${name} (${hintAt(name, names)})`];
+    const isDrained = node.availability === undefined && isDrainedManager(file, node);
+    return isDrained ? [`${name} runs no tasks, because of membership.drainManagers; name a worker`] : [];
+  });
+  return messages.map((message) => ({ path: 'https.nodes', message }));
+}
+
+function withProxies<File extends EnvironmentFile>(
+  file: File,
+  proxies: readonly string[],
+  secrets: EnvironmentFile['stacks'][string]['secrets'],
+): File {
+  const { stacks, nodes, volumes, backup } = file;
+  return {
+    ...file,
+    // It joins the networks of other stacks, and so is deployed after these and removed before them.
+    stacks: { ...stacks, [HTTPS_STACK]: { ...stack.parse({ compose: GENERATED }), secrets } },
+    nodes: nodes.map((node) =>
+      proxies.includes(node.name)
+        ? { ...node, labels: { ...node.labels, [PROXY_LABEL.key]: PROXY_LABEL.value } }
+        : node,
+    ),
+    // A proxy on another node orders its own certificates, so the volume must not keep a node in the swarm.
+    volumes: { [VOLUME]: 'disposable', ...volumes },
+    // A pause would stop all sites, and Caddy only writes when it gets a certificate.
+    backup: backup && { ...backup, volumes: { [VOLUME]: { pause: false }, ...backup.volumes } },
+  };
+}

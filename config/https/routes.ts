@@ -1,0 +1,72 @@
+/** Finds the services that sites name, and the networks on which the proxies reach them. */
+import { PROXY_SERVICE, type Route } from '../../core/https/sites';
+import type { StackModel } from '../../core/swarm/compose/model';
+import { isUserDefined, networkName } from '../../core/swarm/compose/swarm-spec';
+import { hintAt } from '../../core/swarm/compose/yaml/suggest';
+
+/** `invalid`: the stack's problems are reported elsewhere. `open`: its services are only known later. */
+export type Model = StackModel | 'invalid' | 'open';
+
+/** By name of the stack. */
+export type Models = ReadonlyMap<string, Model>;
+
+/** Without a route, `problem` says why; it is absent if the cause is a problem of the stack. */
+export interface Resolved {
+  route?: Route;
+  problem?: string;
+}
+
+/** @param target such as `shop_web:8080` */
+export function resolveRoute(path: string, target: string, models: Models): Resolved {
+  const [service = '', digits] = target.split(':');
+  const port = Number(digits);
+  const services = [...models].flatMap(([stack, model]) =>
+    typeof model === 'string' ? [] : Object.keys(model.services).map((key) => ({ stack, model, key })),
+  );
+  const found = services.find(({ stack, key }) => `${stack}_${key}` === service);
+  if (!found) {
+    const unread = [...models].find(([stack, model]) => typeof model === 'string' && service.startsWith(`${stack}_`));
+    if (unread?.[1] === 'invalid') return {};
+    if (unread)
+      return { problem: `the services of stack ${unread[0]} depend on outputs; a site needs them in preview` };
+    const names = services.map(({ stack, key }) => `${stack}_${key}`);
+    // The usual mistake is to leave out the stack's prefix.
+    const meant = names.find((name) => name.endsWith(`_${service}`));
+    return {
+      problem: `there is no service ${service} (${meant ? `did you mean "${meant}"?` : hintAt(service, names)})`,
+    };
+  }
+  const { stack, model, key } = found;
+  const problem = serviceProblem(model, key, port);
+  if (problem !== undefined) return { problem: `${service} ${problem}` };
+  const network = networkFor(stack, model, key);
+  if (network !== undefined) return { route: { path, service, port, network } };
+  return { problem: `${service} is on no overlay network, so the proxies can’t reach it; give it one` };
+}
+
+function serviceProblem({ services }: StackModel, key: string, port: number): string | undefined {
+  const { deploy, ports = [] } = services[key] ?? {};
+  if (deploy?.mode.endsWith('-job')) return 'is a job, which doesn’t keep running; name another service';
+  const outer = ports.find(({ published }) => published === port);
+  if (outer && !ports.some(({ target }) => target === port)) {
+    return `publishes port ${port}, but the proxies connect to its containers; write port ${outer.target}`;
+  }
+  if (!Object.hasOwn(services, PROXY_SERVICE)) return undefined;
+  return `shares its stack with a service named ${PROXY_SERVICE}, as the proxies are; rename that service`;
+}
+
+/**
+ * The proxies join a network that the service has already: its tasks go on running, and it shares no network with another
+ * stack. Of several, they take the one on which they see the fewest other services.
+ */
+function networkFor(stack: string, { services, networks }: StackModel, key: string): string | undefined {
+  const candidates = Object.keys(services[key]?.networks ?? {}).flatMap((network) => {
+    const model = networks[network];
+    const name = model ? networkName(stack, network, model) : `${stack}_${network}`;
+    if (!isUserDefined(name) || (model?.driver ?? 'overlay') !== 'overlay') return [];
+    const members = Object.values(services).filter((service) => Object.hasOwn(service.networks, network)).length;
+    // Nothing is known of an external network's members, nor of its driver.
+    return [{ name, members: model?.external ? Number.MAX_SAFE_INTEGER : members }];
+  });
+  return candidates.sort((one, other) => one.members - other.members || (one.name < other.name ? -1 : 1))[0]?.name;
+}

@@ -1,0 +1,105 @@
+/** Rules for the key `https` that involve several of its parts, or the rest of the environment. */
+import { isIPv4 } from 'node:net';
+import { knownTexts } from '../../components/later';
+import { HTTP_PORT, isWildcard, namesIssuedBy, type Proxies, publishedPorts, type Site } from '../../core/https/sites';
+import type { Problem } from '../../core/problem';
+import { grouped } from '../../core/records';
+import { LETS_ENCRYPT, type SiteEntry } from '../schema/https';
+import type { Models } from './routes';
+
+/** Names that no public authority certifies. Sources: RFC 6761, 6762 (with appendix G) and 8375. */
+const PRIVATE_NAME = /^[^.]+$|\.(local|localhost|test|invalid|example|internal|lan|home|corp|home\.arpa)$/;
+
+/** New certificates in seven days. Source: https://letsencrypt.org/docs/rate-limits/ */
+const RATE_LIMITS = { eachName: 5, eachDomain: 50 };
+
+/** The rest of a password is ignored by bcrypt, or refused. */
+const LONGEST_PASSWORD_BYTES = 72;
+
+export function sitePath({ names: [key] }: Pick<Site, 'names'>): string {
+  return `https.sites["${key}"]`;
+}
+
+/** Reports names that are doubled, or that their issuer can't certify. */
+export function nameProblems(proxies: Proxies): Problem[] {
+  const all = proxies.sites.flatMap((site) => site.names.map((name) => ({ name, site })));
+  const address = all.find(({ name }) => isIPv4(name));
+  return all.flatMap((entry) => {
+    const { name, site } = entry;
+    const first = all.find((other) => other.name === name) ?? entry;
+    const problemOf = (): string | undefined => {
+      if (first !== entry) return `${name} is a name of ${first.site.names[0]} already; remove one of them`;
+      if (isIPv4(name) && address !== entry) {
+        return `only one name can be an address, as clients don’t say which they mean; ${address?.name} is one already`;
+      }
+      const refusal = site.issuer === 'acme' ? acmeRefusal(name, proxies) : undefined;
+      return refusal && `${refusal}; set issuer: internal, or give it a certificateFile`;
+    };
+    const message = problemOf();
+    return message === undefined ? [] : [{ path: sitePath(site), message }];
+  });
+}
+
+function acmeRefusal(name: string, { http, acme }: Proxies): string | undefined {
+  if (!http) return `ACME needs port ${HTTP_PORT} for ${name}, but https.http is false`;
+  if (isWildcard(name)) return `ACME only certifies ${name} by a challenge in DNS, which the proxies can’t answer`;
+  if (isIPv4(name)) return `${name} is an address, but the proxies only order certificates for domains`;
+  const isRefused = acme.directory === LETS_ENCRYPT && PRIVATE_NAME.test(name);
+  return isRefused ? `Let’s Encrypt doesn’t certify the private name ${name}` : undefined;
+}
+
+export function userProblems({ users }: SiteEntry, at: string): Problem[] {
+  if (users && Object.keys(users).length === 0) {
+    return [{ path: `${at}.users`, message: 'is empty; add a user, or remove the key to let everybody in' }];
+  }
+  return Object.entries(knownTexts(users ?? {}))
+    .filter(([, password]) => /\p{Cc}/u.test(password) || Buffer.byteLength(password) > LONGEST_PASSWORD_BYTES)
+    .map(([user]) => ({
+      path: `${at}.users.${user}`,
+      message: `a password must be one line of at most ${LONGEST_PASSWORD_BYTES} bytes, without a line break at its end`,
+    }));
+}
+
+/** Reports services that publish a port of the proxies. */
+export function takenPorts(proxies: Proxies, models: Models): Problem[] {
+  const needed = publishedPorts(proxies);
+  const canDoWithoutHttp = namesIssuedBy('acme', proxies.sites).length === 0;
+  return [...models].flatMap(([stack, model]) =>
+    Object.entries(typeof model === 'string' ? {} : model.services).flatMap(([service, { ports }]) =>
+      ports
+        .filter(({ published = 0, protocol }) => protocol === 'tcp' && needed.includes(published))
+        .map(({ published }) => ({
+          path: `stacks.${stack}`,
+          message:
+            `${stack}_${service} publishes port ${published}, which the proxies of https need; remove it from the ` +
+            `compose file, as a site needs no published port${published === HTTP_PORT && canDoWithoutHttp ? ', or set https.http: false' : ''}`,
+        })),
+    ),
+  );
+}
+
+/** Warns if the proxies, which each order their own certificates, would pass a limit of Let's Encrypt at their start. */
+export function rateLimitWarnings({ sites, acme }: Proxies, proxyCount: number): Problem[] {
+  const names = acme.directory === LETS_ENCRYPT ? namesIssuedBy('acme', sites) : [];
+  const counts = [
+    ...(names.length > 0 ? [{ what: 'each name', count: proxyCount, limit: RATE_LIMITS.eachName }] : []),
+    ...[...grouped(names, registeredDomain)].map(([what, { length }]) => ({
+      what,
+      count: length * proxyCount,
+      limit: RATE_LIMITS.eachDomain,
+    })),
+  ];
+  return counts
+    .filter(({ count, limit }) => count > limit)
+    .map(({ what, count, limit }) => ({
+      path: 'https',
+      message:
+        `${proxyCount} proxies need ${count} certificates for ${what}, but Let’s Encrypt issues ${limit} new ones a ` +
+        'week; name fewer https.nodes, or add names and proxies over several weeks',
+    }));
+}
+
+/** An estimate without the Public Suffix List: two labels, or three under the likes of co.uk. */
+function registeredDomain(name: string): string {
+  return /[^.]+\.((com?|org|net|ac|gov|edu)\.[a-z]{2}|[^.]+)$/.exec(name)?.[0] ?? name;
+}

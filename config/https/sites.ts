@@ -1,0 +1,65 @@
+/** Reads the sites of an environment. */
+import { FILES, loginsOf, type Site } from '../../core/https/sites';
+import type { Problem } from '../../core/problem';
+import type { HttpsEntry, SiteEntry } from '../schema/https';
+import type { StackEntry } from '../schema/stack';
+import { readOwnCertificate } from './own-certificate';
+import { type Models, resolveRoute } from './routes';
+import { sitePath, userProblems } from './rules';
+
+export interface Sites {
+  /** Sorted by name, so that the order in the file has no effect. */
+  sites: Site[];
+  /** Keys and passwords, by their names in the proxies' compose file. */
+  secrets: StackEntry['secrets'];
+  problems: Problem[];
+  warnings: Problem[];
+}
+
+export function readSites(https: HttpsEntry, models: Models): Sites {
+  const problems: Problem[] = [];
+  const warnings: Problem[] = [];
+  const secrets: Sites['secrets'] = {};
+  const passwords = new Map<Site, SiteEntry['users']>();
+  const sites = sorted(https.sites).map(([name, written]): Site => {
+    const entry: SiteEntry = typeof written === 'string' ? { service: written, names: [], paths: {} } : written;
+    const names = [name, ...entry.names.toSorted()] as const;
+    const at = sitePath({ names });
+    const targets = [['/', entry.service] as const, ...sorted(entry.paths)];
+    const routes = targets.flatMap(([path, target]) => {
+      const { route, problem } = resolveRoute(path, target, models);
+      if (problem !== undefined)
+        problems.push({ path: path === '/' ? at : `${at}.paths["${path}"]`, message: problem });
+      return route ?? [];
+    });
+    const own = readOwnCertificate(entry, names, at);
+    problems.push(...own.problems, ...userProblems(entry, at), ...doubledPaths(Object.keys(entry.paths), at));
+    warnings.push(...own.warnings);
+    if (own.privateKey !== undefined) secrets[FILES.key({ names })] = own.privateKey;
+    const site: Site = {
+      names,
+      routes,
+      issuer: entry.certificateFile === undefined ? (entry.issuer ?? https.issuer) : 'own',
+      chain: own.chain,
+      users: Object.keys(entry.users ?? {}).sort(),
+      allow: entry.allow?.toSorted() ?? [],
+    };
+    passwords.set(site, entry.users);
+    return site;
+  });
+  for (const { site, user, number } of loginsOf(sites))
+    secrets[FILES.password(number)] = passwords.get(site)?.[user] ?? '';
+  return { sites, secrets, problems, warnings };
+}
+
+function doubledPaths(paths: readonly string[], at: string): Problem[] {
+  return paths.flatMap((path) => {
+    const first = paths.find((other) => other.toLowerCase() === path.toLowerCase());
+    const message = `is the same as ${first}, as the proxy ignores case; remove one of them`;
+    return first === path ? [] : [{ path: `${at}.paths["${path}"]`, message }];
+  });
+}
+
+function sorted<Value>(record: Readonly<Record<string, Value>>): [string, Value][] {
+  return Object.entries(record).sort(([one], [other]) => (one < other ? -1 : 1));
+}

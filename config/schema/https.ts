@@ -1,0 +1,131 @@
+/** Domains that are served by HTTPS. No text here may have braces, which the proxy would read as placeholders. */
+import { isIPv4 } from 'node:net';
+import * as z from 'zod';
+import { network } from './hosts/places';
+import { file, host, input, text } from './values';
+
+export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
+
+/** Source: RFC 1123, section 2.1. The last label begins with a letter, so that a mistyped address is no domain. */
+const DOMAIN = /^(\*\.(?=.*\.))?([a-z\d]([a-z\d-]{0,61}[a-z\d])?\.)*[a-z]([a-z\d-]{0,61}[a-z\d])?$/;
+const LONGEST_DOMAIN = 253;
+
+const name = z.string().refine((value) => isIPv4(value) || (value.length <= LONGEST_DOMAIN && DOMAIN.test(value)), {
+  error:
+    'must be a domain in lower-case ASCII, such as shop.example.org, without https://, a port or a path; ' +
+    'or *.example.org, or an IPv4 address',
+});
+
+const SERVICE = 'must be <stack>_<service>:<port>, such as shop_web:8080, with the port inside the container';
+const service = z
+  .string()
+  .regex(/^[\w.-]+:[1-9]\d{0,4}$/, { error: SERVICE })
+  .refine((value) => !(Number(value.split(':')[1]) > 65535), { error: SERVICE });
+
+const path = z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.~@:+=,-]+)+$/, {
+  error: 'must be a path such as /api, without a slash or * at its end; it includes everything below it',
+});
+
+const user = z.string().regex(/^[\w.@+-]+$/, { error: 'a user’s name consists of letters, digits and . _ @ + -' });
+
+const issuer = z.enum(['acme', 'internal']);
+
+const site = z.strictObject({
+  service: service.meta({
+    description: 'The service that gets the requests, with the port on which its containers listen for HTTP.',
+    examples: ['shop_web:8080'],
+  }),
+  names: z
+    .array(name)
+    .default([])
+    .meta({ description: 'Further names of the site.', examples: [['www.example.org']] }),
+  paths: z
+    .record(path, service)
+    .default({})
+    .meta({
+      description: 'Services for a path and everything below it. The longest path counts; the service gets it whole.',
+      examples: [{ '/api': 'shop_api:3000' }],
+    }),
+  users: z
+    .record(user, input(text))
+    .optional()
+    .meta({
+      description: 'Passwords for basic authentication, by user. Encrypt them. Default: no login.',
+      examples: [{ alice: { secure: '…' } }],
+    }),
+  allow: z
+    .array(network)
+    .min(1)
+    .optional()
+    .meta({
+      description: 'Addresses and networks of the clients that are let in; others get status 403. Default: all.',
+      examples: [['192.168.1.0/24']],
+    }),
+  issuer: issuer.optional().meta({ description: 'Who issues the site’s certificates. Default: `https.issuer`.' }),
+  certificateFile: file.optional().meta({
+    description: 'Path of your own certificate for all names of the site, followed by its intermediates, PEM.',
+    examples: ['certificates/shop.pem'],
+  }),
+  privateKey: input(text).optional().meta({ description: 'The key of `certificateFile`, PEM. Encrypt it.' }),
+  privateKeyFile: file
+    .optional()
+    .meta({ description: 'Path of that key, instead of `privateKey`.', examples: ['~/keys/shop.key'] }),
+});
+
+const acme = z.strictObject({
+  directory: z
+    .string()
+    .regex(/^https:\/\/[^\s{}\\]+$/, { error: 'must be a URL that begins with https://' })
+    .optional()
+    .meta({
+      description: 'URL of the ACME server. Default: that of Let’s Encrypt.',
+      examples: ['https://acme-staging-v02.api.letsencrypt.org/directory'],
+    }),
+  certificateAuthority: text
+    .optional()
+    .meta({ description: 'Certificate of the authority that signed the ACME server’s own certificate, PEM.' }),
+});
+
+export const https = z.strictObject({
+  sites: z.record(name, z.union([service, site], { error: `${SERVICE}; or a mapping with the key service` })).meta({
+    description: 'The sites, by domain. `shop_web:8080` is short for `{ service: shop_web:8080 }`.',
+  }),
+  email: z
+    .string()
+    .regex(/^[\w.+'-]+@[\w-]+(\.[\w-]+)+$/, { error: 'must be a mail address' })
+    .optional()
+    .meta({ description: 'Contact of the accounts at the ACME server.', examples: ['ops@example.org'] }),
+  issuer: issuer.default('acme').meta({
+    description:
+      'Who issues certificates: an ACME server, or an authority of this environment that clients must trust.',
+  }),
+  acme: acme.default({}).meta({ description: 'Another ACME server than Let’s Encrypt.' }),
+  nodes: z
+    .array(text)
+    .min(1)
+    .optional()
+    .meta({
+      description: 'Names of the nodes that run a proxy. Default: the first three by name, without drained managers.',
+      examples: [['node1', 'node2']],
+    }),
+  addresses: z
+    .array(input(host))
+    .min(1)
+    .optional()
+    .meta({
+      description:
+        'Addresses at which clients reach the proxies, such as that of a router; `up` compares DNS with them. ' +
+        'Default: those of the nodes, or the load balancer.',
+      examples: [['203.0.113.7']],
+    }),
+  http: z.boolean().default(true).meta({
+    description: 'Whether the proxies have port 80, for redirects and ACME. With `false`, a stack can publish it.',
+  }),
+  image: text.default('caddy:2.11').meta({
+    description: 'Image of the proxies: Caddy 2.6 or later, with a shell.',
+    examples: ['registry.example.org/caddy:2.11'],
+  }),
+});
+
+export type HttpsEntry = z.output<typeof https>;
+export type SiteEntry = z.output<typeof site>;

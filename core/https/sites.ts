@@ -1,0 +1,106 @@
+/** The sites that the proxies serve, and the names that the proxies have in the swarm. */
+
+/** Name of the generated stack. */
+export const HTTPS_STACK = 'https';
+
+/** The proxies' service. Its name is an alias on each network that it joins, so it must not be a usual one like `proxy`. */
+export const PROXY_SERVICE = 'tls-proxy';
+
+/** The volume with a proxy's certificates and ACME account, by its name in the compose file. */
+export const PROXY_VOLUME = 'data';
+
+/** Label of the nodes that run a proxy. */
+export const PROXY_LABEL = { key: 'pulumi-swarm.https', value: 'proxy' } as const;
+
+export const HTTP_PORT = 80;
+export const HTTPS_PORT = 443;
+
+/** Where a certificate comes from: an ACME server, the environment's internal authority, or the user. */
+export type Issuer = 'acme' | 'internal' | 'own';
+
+/** Requests for a path and everything below it, and the service that gets them. */
+export interface Route {
+  /** `/`, or a path without a slash at its end. */
+  path: string;
+  /** Name in the swarm, `shop_web`. */
+  service: string;
+  port: number;
+  /** Name in the swarm of the network on which the proxies reach the service. */
+  network: string;
+}
+
+export interface Site {
+  /** Domains, wildcards like `*.example.org`, or an IPv4 address. The first one is the site's key in the environment. */
+  names: readonly [string, ...string[]];
+  /** One of them has the path `/`. */
+  routes: readonly Route[];
+  issuer: Issuer;
+  /** With the issuer `own`: the certificate and its intermediates, PEM. */
+  chain?: string;
+  /** Names for basic authentication; empty if the site needs no login. */
+  users: readonly string[];
+  /** Addresses and networks of the clients that are let in; empty for all. */
+  allow: readonly string[];
+}
+
+/** Everything that the proxies' stack is generated from. It has no secrets. */
+export interface Proxies {
+  image: string;
+  sites: readonly Site[];
+  /** True if there is more than one proxy. */
+  areSeveral: boolean;
+  /** False if port 80 is left to a stack. */
+  http: boolean;
+  acme: { directory: string; email?: string; certificateAuthority?: string };
+}
+
+/** The output `access.https` of an environment. */
+export interface HttpsAccess {
+  /** Addresses or host names that DNS has to point at. */
+  addresses: string[];
+  /** The certificate of the internal authority, PEM, if a site uses it. */
+  rootCertificate?: string;
+}
+
+export function publishedPorts({ http }: Pick<Proxies, 'http'>): number[] {
+  return http ? [HTTP_PORT, HTTPS_PORT] : [HTTPS_PORT];
+}
+
+export function namesIssuedBy(issuer: Issuer, sites: readonly Pick<Site, 'names' | 'issuer'>[]): string[] {
+  return sites.filter((site) => site.issuer === issuer).flatMap(({ names }) => names);
+}
+
+export function isWildcard(name: string): boolean {
+  return name.startsWith('*.');
+}
+
+/** Returns a name that clients can ask for: for a wildcard, one that it stands for. */
+export function hostFor(name: string): string {
+  return name.replace('*', 'any-name');
+}
+
+/** Names of the proxies' configs, which are mounted in `/`, and secrets, which are mounted in `/run/secrets`. */
+export const FILES = {
+  start: 'start.sh',
+  configuration: 'caddy.json',
+  relay: 'relay.json',
+  acmeAuthority: 'acme-authority.crt',
+  rootCertificate: 'root.crt',
+  rootKey: 'root.key',
+  chain: (site: Pick<Site, 'names'>): string => `site-${fileNameOf(site)}.crt`,
+  key: (site: Pick<Site, 'names'>): string => `site-${fileNameOf(site)}.key`,
+  /** @param number the position in {@link loginsOf}; names of users may have characters that swarm refuses here */
+  password: (number: number): string => `password-${number}`,
+};
+
+function fileNameOf({ names: [name] }: Pick<Site, 'names'>): string {
+  return name.replace('*', '_');
+}
+
+/** Lists the users of all sites. */
+export function loginsOf<Own extends Pick<Site, 'users'>>(
+  sites: readonly Own[],
+): { site: Own; user: string; number: number }[] {
+  const all = sites.flatMap((site) => site.users.map((user) => ({ site, user })));
+  return all.map((login, index) => ({ ...login, number: index + 1 }));
+}

@@ -1,0 +1,32 @@
+/** The parts of HTTPS that depend on resources: the internal authority, and the addresses of the proxies. */
+import * as pulumi from '@pulumi/pulumi';
+import type { Machine } from '../components/machines';
+import { resourceName, type ComponentOptions } from '../components/options';
+import { KeyPair } from '../components/resources';
+import type { StackDeclaration } from '../components/stacks';
+import type { Environment } from '../config';
+import { FILES, HTTPS_STACK, type HttpsAccess } from '../core/https/sites';
+
+/** @returns the environment's stacks, with the authority among the proxies' secrets; and the output `access.https` */
+export function serveHttps(
+  { name, https, stacks }: Pick<Environment, 'name' | 'https' | 'stacks'>,
+  machines: readonly Machine[],
+  options: ComponentOptions,
+): { stacks: StackDeclaration[]; access?: { [Key in keyof HttpsAccess]: pulumi.Input<HttpsAccess[Key]> } } {
+  if (!https) return { stacks };
+  const { nodes, hasAuthority } = https;
+  const endpoints = machines.filter((machine) => nodes.includes(machine.name)).map(({ endpoint }) => endpoint);
+  // A stopped instance has no address, and those behind a load balancer have the same.
+  const addresses = pulumi.all(https.addresses ?? endpoints).apply((all) => [...new Set(all.filter(Boolean))]);
+  if (!hasAuthority) return { stacks, access: { addresses } };
+
+  const comment = `Internal authority of ${name}`;
+  const root = new KeyPair(resourceName('https-authority', options), { comment, use: 'authority' }, options);
+  const authority = { [FILES.rootCertificate]: root.publicKey, [FILES.rootKey]: root.privateKey };
+  return {
+    stacks: stacks.map((stack) =>
+      stack.name === HTTPS_STACK ? { ...stack, secrets: { ...stack.secrets, ...authority } } : stack,
+    ),
+    access: { addresses, rootCertificate: root.publicKey },
+  };
+}

@@ -1,0 +1,137 @@
+/** What `up` and `status` say of HTTPS. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { createServer } from 'node:tls';
+import * as fc from 'fast-check';
+import { servedOn } from '../../../command/https/certificates';
+import { checkDns } from '../../../command/https/dns';
+import { renderHttps } from '../../../command/https/summary';
+import {
+  type CertificateHealth,
+  certificatesText,
+  judgeCertificate,
+  lastOrderError,
+  type Served,
+} from '../../../core/https/certificate-health';
+import { selfSigned } from '../../support/https/certificates';
+
+const DAY = 24 * 3600 * 1000;
+
+describe('a handshake', () => {
+  async function askServer(server: Server, limitMs = 20_000): Promise<Served> {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    return servedOn(socket, 'shop.test', AbortSignal.timeout(limitMs)).finally(() => {
+      socket.destroy();
+      server.close();
+    });
+  }
+
+  it('reads the times of a certificate that this computer doesn’t trust', async () => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'https-'));
+    const { certificate: cert, privateKey: key } = selfSigned(folder, 'shop', 'DNS:shop.test');
+    rmSync(folder, { recursive: true });
+    const { begin, end } = (await askServer(createServer({ cert, key }))) as { begin: number; end: number };
+    expect((end - begin) / DAY).toBe(90);
+  });
+
+  it('takes the alert "internal error" for a missing certificate', async () => {
+    const alert = Buffer.of(21, 3, 3, 0, 2, 2, 80);
+    expect(await askServer(createTcpServer((socket) => socket.resume().end(alert)))).toEqual({ missing: true });
+  });
+
+  it('fails if the server hangs up or says nothing', async () => {
+    await expect(askServer(createTcpServer((socket) => socket.resume().end()))).rejects.toThrow('disconnected');
+    await expect(
+      askServer(
+        createTcpServer((socket) => socket.resume()),
+        50,
+      ),
+    ).rejects.toThrow('doesn’t answer');
+  });
+});
+
+describe('a certificate', () => {
+  it.each([
+    [90, 15, 'valid'],
+    [90, 13, 'ending'],
+    [365, 20, 'valid'],
+    [0.5, 0.2, 'valid'],
+    [0.5, 0.05, 'ending'],
+    [90, -1, 'expired'],
+  ])('for %d days, with %d left, is %s', (lifetime, left, state) => {
+    expect(judgeCertificate({ begin: 0, end: lifetime * DAY }, (lifetime - left) * DAY).state).toBe(state);
+  });
+
+  it('is missing for the reason of its own last order, whatever else is in the log', () => {
+    const entry = (identifier: string, error: string): string => JSON.stringify({ level: 'error', identifier, error });
+    const orders = [entry('a.org', 'first'), entry('a.org', 'no\n\u001b[2J record'), entry('www.a.org', 'other')];
+    const noise = fc.oneof(fc.string(), fc.json()).map((text) => `${text}\na.org ${text}\n["a.org"]`);
+    const property = fc.property(
+      noise,
+      (text) => lastOrderError([text, ...orders, text].join('\n'), 'a.org') === 'no [2J record',
+    );
+    fc.assert(property, { seed: 32 });
+    expect(lastOrderError(orders.join('\n'), 'b.org')).toBeUndefined();
+  });
+});
+
+describe('DNS', () => {
+  const records: Record<string, string[]> = {
+    'here.org': ['11.0.0.2'],
+    'half.org': ['11.0.0.1', '2001:db8::9'],
+    'lb.org': ['11.0.0.2'],
+    'any-name.wild.org': ['11.0.0.1'],
+  };
+  const resolve = (name: string): Promise<string[]> =>
+    name === 'mute.org' ? Promise.reject(new Error('timeout')) : Promise.resolve(records[name] ?? []);
+
+  it('is fine if it points at some of the proxies and nowhere else, and unknown if it doesn’t answer', async () => {
+    const names = ['here.org', '*.wild.org', 'half.org', 'new.org', 'mute.org', '11.0.0.9'];
+    expect((await checkDns(names, ['11.0.0.1', '11.0.0.2'], resolve)).map(({ warning }) => warning)).toEqual([
+      undefined,
+      undefined,
+      expect.stringContaining('half.org points at 2001:db8::9, which is no proxy'),
+      'new.org is not in DNS yet',
+      'it is unknown where mute.org points: DNS doesn’t answer',
+    ]);
+  });
+
+  it('needs a CNAME for one host name, such as a load balancer’s, and addresses for several', async () => {
+    const recordsFor = async (targets: string[]): Promise<unknown> =>
+      (await checkDns(['new.org'], targets, resolve))[0]?.records;
+    expect(await recordsFor(['lb.org'])).toEqual([['new.org', 'CNAME', 'lb.org']]);
+    expect(await recordsFor(['lb.org', '2001:db8::1'])).toEqual([
+      ['new.org', 'A', '11.0.0.2'],
+      ['new.org', 'AAAA', '2001:db8::1'],
+    ]);
+  });
+
+  it('is in the summary with the URLs, and status says why a certificate is missing', async () => {
+    const nodes = ['node1', 'node2'];
+    const sites = ['here.org', 'new.org'].map((name) => ({ name, service: 'shop_web:8080', issuer: 'acme' as const }));
+    const certificates = nodes.flatMap((node): CertificateHealth[] => [
+      { name: 'here.org', node, issuer: 'acme', state: 'valid', end: '2027-03-26T00:00:00Z' },
+      { name: 'new.org', node, issuer: 'acme', state: 'missing', reason: 'NXDOMAIN' },
+    ]);
+    const dns = await checkDns(['here.org', 'new.org'], ['11.0.0.1', '11.0.0.2'], resolve);
+    const { text, warnings } = renderHttps({ sites, nodes }, certificates, dns);
+    expect(text.split('\n')).toEqual([
+      'HTTPS, through node1, node2:',
+      '  https://here.org/  shop_web:8080  ok',
+      '  https://new.org/   shop_web:8080  no valid certificate yet',
+      '',
+      'DNS records to set:',
+      '  new.org  A  11.0.0.1',
+      '  new.org  A  11.0.0.2',
+      '',
+    ]);
+    expect(warnings).toEqual(['new.org is not in DNS yet', 'new.org on node1, node2: no certificate: NXDOMAIN']);
+    expect(certificatesText(certificates)).toMatch(
+      /^here\.org +node2 +acme +valid +2027-03-26T00:00:00Z$[^]*NXDOMAIN$/m,
+    );
+  });
+});
