@@ -28,6 +28,8 @@ export const DURATIONS: Durations = {
   existing: 80,
   faults: 80,
   hosts: 90,
+  https: 1200,
+  'https-dev': 240,
   killed: 180,
   lab: 120,
   'lab-swarm': 90,

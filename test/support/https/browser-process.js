@@ -1,0 +1,54 @@
+// The process of browser.ts. It runs in the network namespace of a lab, as the lab's port forwards would accept every
+// connection, and hide the client's address.
+const http = require('node:http');
+const net = require('node:net');
+const tls = require('node:tls');
+
+/** Time after which the next address is tried. */
+const CONNECT_MS = 1000;
+const ANSWER_MS = 30_000;
+
+function connect(host, port) {
+  return new Promise((resolve, reject) => {
+    const socket = net.connect({ host, port, timeout: CONNECT_MS }, () => resolve(socket.setTimeout(0)));
+    socket.on('timeout', () => socket.destroy(new Error('timeout'))).on('error', reject);
+  });
+}
+
+/** Tries the next address only if no TCP connection is made, and never sends a request twice. */
+async function ask({ url, addresses, roots, method, body, headers }) {
+  const { protocol, hostname } = new URL(url);
+  const isPlain = protocol === 'http:';
+  for (const [detours, address] of addresses.entries()) {
+    const socket = await connect(address, isPlain ? 80 : 443).catch(() => undefined);
+    if (!socket) continue;
+    const servername = net.isIP(hostname) ? undefined : hostname;
+    const stream = isPlain ? socket : tls.connect({ socket, host: hostname, servername, ca: roots });
+    const options = { method, headers: { host: hostname, ...headers }, createConnection: () => stream };
+    const answer = await send(url.replace(/^https/, 'http'), options, body).catch((error) => ({
+      error: `${address}: ${error.code ?? error.message}`,
+    }));
+    socket.destroy();
+    return { ...answer, detours };
+  }
+  return { error: 'no address takes connections', detours: addresses.length };
+}
+
+function send(url, options, body) {
+  return new Promise((resolve, reject) => {
+    const request = http.request(url, { ...options, signal: AbortSignal.timeout(ANSWER_MS) }, (response) => {
+      const { statusCode: status, headers, socket } = response;
+      const serial = socket.getPeerCertificate?.().serialNumber;
+      let text = '';
+      response.on('data', (chunk) => (text += chunk)).on('error', reject);
+      response.on('end', () => resolve({ status, headers, text, serial }));
+    });
+    request.on('upgrade', ({ statusCode: status }, socket) => {
+      socket.on('error', reject).once('data', (chunk) => resolve({ status, text: String(chunk) }));
+      socket.write('there and back\n');
+    });
+    request.on('error', reject).end(body);
+  });
+}
+
+process.on('message', async ({ id, request }) => process.send({ id, answer: await ask(request) }));
