@@ -127,7 +127,7 @@ describe('the schema of the provider swarm', () => {
     }
   });
 
-  it('is one that Pulumi makes SDKs of other languages from', async () => {
+  it('lets Pulumi generate SDKs for other languages', async () => {
     const printed = await pulumi(['package', 'get-schema', './provider/pulumi-resource-swarm']);
     const { types, resources } = JSON.parse(printed) as {
       types: Record<string, { enum?: { value: string }[]; properties?: Properties }>;
@@ -143,13 +143,13 @@ describe('the schema of the provider swarm', () => {
     expect(secrets.filter(([, { secret }]) => secret !== true)).toEqual([]);
   });
 
-  it('has keys kept secret that a program in any language gives as plain text', async () => {
+  it('keeps keys secret that a program in any language gives as plain text', async () => {
     const connection = { host: 'a', hostKey: 'ssh-ed25519 AAAA', privateKey: 'the key' };
     const { inputs } = await plugin.check('swarm:index:Engine', { name: 'a', connection, managers: [] });
     expect([...inputs.secretPaths]).toEqual(['connection.privateKey']);
   });
 
-  it('has what services are given from such secrets kept secret as well', async () => {
+  it('keeps values of services secret that come from such secrets', async () => {
     const compose = 'services: {web: {image: "web:1", env_file: web.env}}';
     const { inputs } = await plugin.check('swarm:index:Stack', {
       ...stack,
@@ -163,13 +163,13 @@ describe('the schema of the provider swarm', () => {
     ]);
   });
 
-  it('has the login in the provider’s configuration kept secret', async () => {
+  it('keeps the login in the provider’s configuration secret', async () => {
     const request = new CheckRequest().setNews(encode({ login: { privateKey: 'the key' } }));
     const checked = await plugin.call<CheckResponse>(plugin.client.checkConfig.bind(plugin.client), request);
     expect([...decode(checked.getInputs()).secretPaths]).toEqual(['login.privateKey']);
   });
 
-  it('has no type any more that only earlier versions had, and lets go of what a state has of it', async () => {
+  it('has no types that only earlier versions had, and lets a state delete their resources', async () => {
     const urn = 'urn:pulumi:test::swarm::swarm:index:AdvertiseAddress::node1';
     const { client } = plugin;
     const found = await plugin.call<ReadResponse>(

@@ -36,7 +36,7 @@ describe('the environment dev', () => {
     expect(recording.get('Stack home').dependsOn).toEqual(expect.arrayContaining(joined));
   });
 
-  it('tells people and tools what is where', async () => {
+  it('has outputs for nodes, endpoints and Docker hosts', async () => {
     const { nodes, managers, endpoints, dockerHost, access } = recording.result;
     const listed = (await valueOf(nodes)) as object[];
     expect(listed).toHaveLength(5);
@@ -54,12 +54,12 @@ describe('the environment dev', () => {
     expect(await valueOf(access)).toEqual({ https });
   });
 
-  it('tells the key of a swarm that locks itself', async () => {
+  it('outputs the unlock key of a swarm with autolock', async () => {
     const { access } = (await run('dev', { ...dev, cluster: { autolock: true } }, { outputs: deployed })).result;
     expect(await valueOf(access)).toEqual({ https, unlockKey: 'SWMKEY-1-of-the-swarm' });
   });
 
-  it('has all machines looked at, together, before any of them is set up', () => {
+  it('checks all machines in one preflight before any of them is set up', () => {
     const looked = recording.get('Preflight dev').inputs.machines as { name: string; role: string }[];
     expect(looked.map(({ name, role }) => `${name} ${role}`)).toEqual([
       ...['node1 manager', 'node2 manager', 'node3 manager', 'node4 worker', 'node5 worker'],
@@ -69,7 +69,7 @@ describe('the environment dev', () => {
     }
   });
 
-  it('has no private key in plain sight', () => {
+  it('has no private key in a plain input', () => {
     const { registrations } = recording;
     expect(shown(registrations)).toContain('10.77.0.11');
     expect(shown(registrations)).not.toContain('PRIVATE KEY');
@@ -89,7 +89,7 @@ describe('the environment dev', () => {
     expect(byId(after)).toEqual(byId(recording));
   });
 
-  it('changes nothing about its other nodes when a worker is added in the middle: preflight looks at it, and it joins', async () => {
+  it('changes no other node when a worker is added in the middle of the list, which is checked and joins', async () => {
     const added = { name: 'node2b', role: 'worker', address: '10.77.0.20' };
     const more = { ...dev, nodes: [...dev.nodes.slice(0, 2), added, ...dev.nodes.slice(2)] };
     const after = await run('dev', more, { outputs: deployed });
@@ -104,7 +104,7 @@ describe('the environment dev', () => {
 describe('the environment odroid', () => {
   const odroid = environmentFile('odroid');
 
-  it('gives no board an address before all are found fit, and reaches each at its own for all that comes then', async () => {
+  it('gives no board an address before all pass preflight, and reaches each at its new address afterwards', async () => {
     const network = { gateway: '192.168.1.1', nameservers: ['192.168.1.1'] };
     const hosts = { ...(odroid.hosts as object), network };
     const recording = await run('odroid', { ...odroid, hosts }, { outputs: deployed });
@@ -158,7 +158,7 @@ describe('the environment virtualbox', () => {
     expect(recording.get('Stack dataapp').inputs).toMatchObject({ name: 'dataapp' });
   });
 
-  it('has no private key in plain sight', () => {
+  it('has no private key in a plain input', () => {
     const { registrations } = recording;
     expect(shown(registrations)).toContain('192.168.56.11');
     expect(shown(registrations)).not.toContain('private key of');
@@ -204,19 +204,19 @@ describe('an environment that cannot be used', () => {
     expect((failure as Error).message).toMatch(/^Pulumi\.dev\.yaml: swarm:environment\.nodes: 2 managers: [^\n]*$/);
   });
 
-  it('has a key that is not the one that is read', async () => {
+  it('is refused for a mistyped swarm:environment key', async () => {
     const program = record(() => runProgram(), { environment: 'dev', config: { 'swarm:enviroment': '{}' } });
     await expect(program).rejects.toThrow(
       'Pulumi.dev.yaml: swarm:enviroment: unknown key (the only one is swarm:environment)',
     );
   });
 
-  it('has no settings at all', async () => {
+  it('is refused if it has no settings at all', async () => {
     const program = record(() => runProgram(), { environment: 'elsewhere' });
     await expect(program).rejects.toThrow('Pulumi.elsewhere.yaml: swarm:environment: missing');
   });
 
-  it('has text where settings should be', async () => {
+  it('is refused if it has text in place of settings', async () => {
     const program = record(() => runProgram(), { environment: 'dev', config: { 'swarm:environment': 'five nodes' } });
     await expect(program).rejects.toThrow('Pulumi.dev.yaml: swarm:environment: must be a mapping, not text');
   });

@@ -35,7 +35,7 @@ const LINES = [
   { task: 't2', node: 'n2', text: 'without an end' },
 ];
 
-test('each line comes with its task and node, however the log is cut into pieces', async () => {
+test('each log line comes with its task and node, however the log is cut into pieces', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.nat(LOG.length), { maxLength: 12 }), async (cuts) => {
       const places = [0, ...cuts.sort((one, other) => one - other), LOG.length];
@@ -46,7 +46,7 @@ test('each line comes with its task and node, however the log is cut into pieces
   );
 });
 
-test('the log of a service with a terminal is text alone', async () => {
+test('the log of a service with a terminal is plain text without frames', async () => {
   expect(await linesIn([Buffer.from('one\r\ntw'), Buffer.from('o\r\nthree')])).toEqual([
     { text: 'one' },
     { text: 'two' },
@@ -54,7 +54,7 @@ test('the log of a service with a terminal is text alone', async () => {
   ]);
 });
 
-it('fails if the engine reports that a part of the log is missing', async () => {
+it('reading a log fails if the engine reports that a part of it is missing', async () => {
   const error = frame('Error grabbing logs: node n2 is not available\n', 3);
   await expect(linesIn([LOG, error])).rejects.toThrow(/^the log is incomplete: .*n2 is not available$/);
 });

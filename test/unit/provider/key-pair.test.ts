@@ -7,7 +7,7 @@ const keyPairs = new KeyPairResource();
 const make = async (): Promise<{ id: string; outputs: KeyPairOutputs }> => keyPairs.create({ comment: 'root@node1' });
 
 describe('a key pair', () => {
-  it('is one that SSH takes, every time', async () => {
+  it('is always accepted by SSH', async () => {
     const pairs = await Promise.all(Array.from({ length: 300 }, make));
     for (const { outputs } of pairs) {
       const [own, shown] = [utils.parseKey(outputs.privateKey), utils.parseKey(outputs.publicKey)];
@@ -18,7 +18,7 @@ describe('a key pair', () => {
     expect(new Set(pairs.map(({ id }) => id)).size).toBe(300);
   });
 
-  it('says whom it is of, and is known by its public key', async () => {
+  it('has its comment in the public key, and the public key as its id', async () => {
     const { id, outputs } = await make();
     expect(outputs.publicKey).toBe(`${id} root@node1`);
     expect(id).toMatch(/^ssh-ed25519 AAAA/);
@@ -33,12 +33,12 @@ describe('a key pair', () => {
     expect(await keyPairs.read(made)).toMatchObject({ outputs: made.outputs });
   });
 
-  it('keeps its private half secret, and cannot be had from its id', async () => {
+  it('has a secret private key, and cannot be imported by its id', async () => {
     expect(keyPairs.secretOutputs()).toEqual(new Set(['privateKey']));
     await expect(keyPairs.read({ id: 'ssh-ed25519 AAAA', inputs: {}, outputs: {} })).rejects.toThrow(/in the state/);
   });
 
-  it('is called by one line', () => {
+  it('is refused with a comment of several lines', () => {
     expect(keyPairs.check({ comment: 'a\nb' }).failures).toEqual([
       { property: 'comment', reason: 'must be a single line' },
     ]);
