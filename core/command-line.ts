@@ -33,8 +33,9 @@ export function inspectCommand(action: 'tasks' | 'logs', environment: string, se
 
 /** Returns the command that runs a scheduled job now, or with `stop`, ends its run. */
 export function jobCommand(environment: string, job: string, { stop = false } = {}): string {
-  if (isPackaged()) return `npx ${PACKAGE} job ${environment} ${job}${stop ? ' --stop' : ''}`;
-  return `make job ENV=${environment} SERVICE=${job}${stop ? ' STOP=1' : ''}`;
+  return isPackaged()
+    ? `npx ${PACKAGE} job ${environment} ${job}${stop ? ' --stop' : ''}`
+    : `make job ENV=${environment} SERVICE=${job}${stop ? ' STOP=1' : ''}`;
 }
 
 /** Returns the command that runs docker on a manager. @param args must need no quotes */
