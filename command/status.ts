@@ -5,6 +5,7 @@ import { messageOf } from '../core/errors';
 import { type CertificateHealth, certificatesText } from '../core/https/certificate-health';
 import { ConnectionPool } from '../core/ssh/pool';
 import { healthOf } from '../core/swarm/health';
+import { withEnvironmentNames } from '../core/swarm/health/names';
 import { healthText } from '../core/swarm/health/text';
 import { jobHealthText } from '../core/swarm/schedules/health';
 import { type BackupHealth, backupHealthText } from '../operations/backup/health';
@@ -14,7 +15,7 @@ import { readSwarm } from '../provider/shared/services';
 import { backupNodesAmong, readBackupHealth } from './backup-nodes';
 import { environmentCommand, targetOf } from './environment';
 import { httpsAmong, readCertificates } from './https/certificates';
-import { nodesOf, resourcesOf } from './nodes';
+import { nodesOf, resourcesOf, type Target as Node } from './nodes';
 import { interruption, withSwarm } from './swarm';
 
 /** Lines of a failed task's log: enough for the reason, few enough to keep the table visible. */
@@ -37,6 +38,7 @@ export function addStatus(program: Command): void {
       const target = targetOf(name);
       const signal = interruption();
       const resources = resourcesOf(target);
+      const nodes = nodesOf(target, resources);
       const pool = new ConnectionPool();
       const readBackups = (): Promise<BackupHealth[]> =>
         Promise.all(backupNodesAmong(resources).map((node) => readBackupHealth(pool, node, signal)));
@@ -44,11 +46,11 @@ export function addStatus(program: Command): void {
         const certificates = (): Promise<CertificateHealth[]> =>
           readCertificates(httpsAmong(resources), { pool, onManager, signal });
         const show = (): Promise<boolean> =>
-          showStatus(target.environment, onManager, readBackups(), certificates(), json ? 'json' : 'text', signal);
+          showStatus({ ...target, nodes }, onManager, readBackups(), certificates(), json ? 'json' : 'text', signal);
         if (watch) await repeat(show, signal);
         else if (!(await show())) process.exitCode = 1;
       };
-      await withSwarm(target, signal, work, nodesOf(target, resources)).finally(() => pool.close());
+      await withSwarm(target, signal, work, nodes).finally(() => pool.close());
     });
 }
 
@@ -64,7 +66,7 @@ async function repeat(show: () => Promise<unknown>, signal: AbortSignal): Promis
 
 /** Prints the state of the swarm. @returns true if it is healthy */
 async function showStatus(
-  environment: string,
+  { environment, nodes }: { environment: string; nodes: readonly Node[] },
   onManager: RunOnManager,
   pendingBackups: Promise<BackupHealth[]>,
   pendingCertificates: Promise<CertificateHealth[]>,
@@ -73,7 +75,10 @@ async function showStatus(
 ): Promise<boolean> {
   const { swarm, jobs, logs } = await onManager(async (manager) => {
     const look = await readSwarm((work) => work(manager));
-    const seen = { swarm: healthOf(look), jobs: await readJobHealth(manager, look, signal) };
+    const seen = {
+      swarm: withEnvironmentNames(healthOf(look), nodes),
+      jobs: await readJobHealth(manager, look, signal),
+    };
     const all = [...seen.swarm.services, ...seen.jobs];
     return { ...seen, logs: format === 'text' ? await failureLogs(manager, all) : undefined };
   });

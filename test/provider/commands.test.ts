@@ -10,6 +10,13 @@ const shop = new Shop('e2e-commands');
 const { simulation } = shop;
 const powers = (): string[] => simulation.machines.map(({ power }) => power);
 
+it('status lists a node by its name after it has lost its host name, and warns', async () => {
+  const member = simulation.machine('n2').membership?.member ?? {};
+  Object.assign(member, { hostname: 'm11' });
+  const text = await shop.environment.make('status').finally(() => Object.assign(member, { hostname: 'n2' }));
+  expect(text).toMatch(/^n2 +worker +ready[^]*^warning: n2 has the host name m11/m);
+});
+
 it('up without a terminal shows the nodes and stacks that would go, and refuses', async () => {
   shop.configure({ n1: { role: 'manager' }, n2: { role: 'worker' } }, { stacks: {} });
   const text = await shop.failure('up');

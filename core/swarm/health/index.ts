@@ -9,6 +9,8 @@ import { replicasBeforeStop } from '../volumes/marks';
 
 export interface NodeHealth {
   name: string;
+  /** Its host name, if that is not its name in the environment. */
+  hostname?: string;
   role: 'manager' | 'worker';
   isLeader: boolean;
   /** The state in Docker: ready, down, disconnected or unknown. */

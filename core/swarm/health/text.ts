@@ -1,5 +1,6 @@
 /** Formats the health of a swarm for the user. */
 import { align } from '../../columns';
+import { commandLine } from '../../command-line';
 import { lostVolumeFix } from '../volumes/advice';
 import type { NodeHealth, ServiceHealth, SwarmHealth } from '.';
 
@@ -17,6 +18,7 @@ export function healthText(
   if (services.length > 0) sections.push(align([['SERVICE', 'RUNNING', 'ON'], ...services.map(serviceRow)]));
   const problems = [
     ...nodes.filter(({ problem }) => problem !== undefined).map((node) => nodeProblem(node)),
+    ...nodes.flatMap((node) => hostnameWarning(environment, node)),
     ...services
       .filter(({ problems: own }) => own.length > 0)
       .map((service) => serviceProblem(environment, service, logs)),
@@ -43,6 +45,12 @@ function nodeProblem({ name, role, problem = '' }: NodeHealth): string {
       ? 'start the machine; if it is lost for good, remove it from the environment file and make another node a manager'
       : 'start the machine; its tasks run on other nodes in the meantime, unless they are pinned to it';
   return `${name}: ${problem}\n  fix: ${fix}`;
+}
+
+function hostnameWarning(environment: string, { name, hostname }: NodeHealth): string[] {
+  if (hostname === undefined) return [];
+  const fix = `set it again: ${commandLine('up', environment, '--refresh')}`;
+  return [`warning: ${name} has the host name ${hostname}, which constraints on node.hostname go by\n  fix: ${fix}`];
 }
 
 function serviceProblem(

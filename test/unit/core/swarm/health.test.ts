@@ -1,4 +1,5 @@
 import { healthOf } from '../../../../core/swarm/health';
+import { withEnvironmentNames } from '../../../../core/swarm/health/names';
 import { taskTable } from '../../../../core/swarm/health/task-table';
 import { healthText } from '../../../../core/swarm/health/text';
 import { aNode, aService, aTask } from './builders';
@@ -11,6 +12,18 @@ const worker = aNode({ name: 'node4', address: '10.0.0.4' });
 const web = aService();
 
 describe('a swarm', () => {
+  it('lists a node that has lost its host name by its name in the environment, and warns', () => {
+    const nodes = [...managers, aNode({ name: 'm11', address: '10.0.0.4' })];
+    const health = healthOf({ nodes, services: [web], tasks: running(web, 'node1', 'node2', 'm11') });
+    const machines = [
+      { name: 'Node1', address: '10.0.0.1' },
+      { name: 'node4', address: '10.0.0.4' },
+    ];
+    const text = healthText('home', withEnvironmentNames(health, machines));
+    expect(text).toMatch(/^node2 .*\nnode4 +worker +ready[^]*^home_web +3\/3 +node4 node1 node2$/m);
+    expect(text.match(/^warning: .*/gm)).toEqual([expect.stringContaining('node4 has the host name m11')]);
+  });
+
   it('is well when all nodes are ready and each service runs as often as it should', () => {
     const nodes = [managers[2], worker, managers[1], managers[0]].filter((node) => node !== undefined);
     const health = healthOf({ nodes, services: [web], tasks: running(web, 'node1', 'node2', 'node4') });
