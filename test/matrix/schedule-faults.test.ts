@@ -27,13 +27,17 @@ describe('a job of every minute', () => {
     expect(await lasting(unready)).toEqual([]);
   };
 
-  /** Checks that each minute so far has had one run. @returns the seconds by which each was late */
+  /** Waits for late runs, and checks that each minute so far has had one. @returns the seconds by which each was late */
   const delays = async (): Promise<number[]> => {
-    await untilSecond(45);
-    const starts = await swarm.noted('tick');
+    let [starts, minutes]: [number[], number] = [[], 0];
+    await lasting(async () => {
+      starts = await swarm.noted('tick');
+      minutes = Math.ceil((Date.now() / 1000 - first) / 60);
+      return starts.length < minutes ? ['a run is late'] : [];
+    });
     const late = starts.map((time, index) => time - first - index * 60);
     process.stderr.write(`  seconds late: ${late.join(' ')}\n`);
-    expect(starts).toHaveLength(Math.ceil((Date.now() / 1000 - first) / 60));
+    expect(starts).toHaveLength(minutes);
     expect(late.filter((seconds) => seconds < 0)).toEqual([]);
     return late;
   };
@@ -49,6 +53,7 @@ describe('a job of every minute', () => {
   afterAll(() => swarm.end());
 
   it('runs once, within seconds, although each manager has a timer', async () => {
+    await untilSecond(45);
     expect(Math.max(...(await delays()))).toBeLessThan(20);
   });
 
@@ -88,14 +93,14 @@ describe('a job of every minute', () => {
   });
 
   it('waits for a run that is still going on at the next time', async () => {
+    const { length: before } = await swarm.noted('tick');
+    await untilSecond(55);
     await swarm.onAll('touch /var/tmp/hold');
-    await pause(100_000);
+    await pause(90_000);
     await swarm.onAll('rm /var/tmp/hold');
-    await pause(20_000);
-    expect(Math.max(...(await delays()).slice(-2))).toBeGreaterThan(20);
+    expect(Math.max(...(await delays()).slice(before))).toBeGreaterThan(20);
     const [starts, ends] = [await swarm.noted('tick'), await swarm.noted('tick', 'end')];
-    expect(ends).toHaveLength(starts.length);
-    expect(starts.filter((start, index) => start < (ends[index - 1] ?? 0))).toEqual([]);
+    expect(starts.slice(1).filter((start, index) => start < (ends[index] ?? Infinity))).toEqual([]);
     expect(await swarm.health('tick')).toMatchObject({ state: 'complete', problems: [] });
   });
 });

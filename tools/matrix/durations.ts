@@ -51,7 +51,7 @@ export const DURATIONS: Durations = {
   registry: 360,
   reliability: 330,
   'schedule-faults': 1000,
-  schedules: 600,
+  schedules: 860,
   simulation: 250,
   'stack-faults': 260,
   stacks: 520,

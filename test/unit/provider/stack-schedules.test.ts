@@ -77,7 +77,7 @@ describe('a scheduled job', () => {
   it('is not changed while it runs, and the error says how to stop it', async () => {
     await scene.deploy(compose(), every('@daily'));
     setRunning(true);
-    const refusal = await refusalOf(scene.deploy(compose('report:2'), { ...every('@daily'), limitSeconds: 5 }));
+    const refusal = await refusalOf(scene.deploy(compose('report:2'), { ...every('@daily'), limitSeconds: 1 }));
     expect(refusal).toMatch(/waiting for the run of app_job to end[^]*SERVICE=app_job STOP=1/);
     expect(jobStateOf(spec()).isRunning).toBe(true);
   });
@@ -88,7 +88,7 @@ describe('a scheduled job', () => {
       setRunning(true);
     };
     scene.simulation.faults.add({ request: `POST /services/${scene.service('app_job').ID}/update`, times: 1, happens });
-    await refusalOf(scene.deploy(compose('report:2'), { ...every('@daily'), limitSeconds: 5 }));
+    await refusalOf(scene.deploy(compose('report:2'), { ...every('@daily'), limitSeconds: 1 }));
     expect(spec().TaskTemplate.ContainerSpec?.Image).toMatch(/^report:1/);
   });
 
