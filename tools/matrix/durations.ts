@@ -29,7 +29,7 @@ export const DURATIONS: Durations = {
   faults: 80,
   hosts: 90,
   https: 1200,
-  'https-dev': 240,
+  'https-dev': 300,
   killed: 180,
   lab: 120,
   'lab-swarm': 90,
