@@ -48,5 +48,3 @@ export const backup = z.strictObject({
   onFailure: input(text).optional().meta(about(inputs.onFailure)),
   onSuccess: input(text).optional().meta(about(inputs.onSuccess)),
 });
-
-export type BackupEntry = z.output<typeof backup>;
