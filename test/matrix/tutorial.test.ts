@@ -21,7 +21,7 @@ const NUMBERS = [1, 2, 3];
 const S3 = `${SUBNET}.1:9000`;
 
 /** Images of the lab, with the names and tags that they have on Docker Hub. */
-const PUBLIC_IMAGES = { nginx: '1.29-alpine', wordpress: '6-php8.4-apache', mariadb: '11' };
+const PUBLIC_IMAGES = { nginx: '1.29-alpine', wordpress: '6-php8.4-apache', mariadb: '11', caddy: '2.11' };
 
 const prepareMachine = (publicKey: string): string => `set -e
   apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
@@ -107,11 +107,15 @@ it('step 3 makes a verified backup, and leaves no secret in the file', async () 
   for (const secret of [PASSWORD, 'dummy', printed.slice(-49, -1)]) expect(file).not.toContain(secret);
 });
 
-it('step 4 shows the visualizer through a tunnel, and at no node', async () => {
+it('step 4 serves the example by HTTPS, with a certificate that curl verifies', async () => {
+  expect(await reader.follow(step(4))).toMatch(/www.home.arpa +A +10\.[^]*Welcome to nginx/);
+});
+
+it('step 5 shows the visualizer through a tunnel, and at no node', async () => {
   const go = await packGo('amd64');
   await Promise.all(NUMBERS.map((number) => provideBaseImages(machines, number, go)));
-  await reader.follow(step(4).slice(0, -1));
-  const tunnel = reader.start(step(4).at(-1)?.text ?? '');
+  await reader.follow(step(5).slice(0, -1));
+  const tunnel = reader.start(step(5).at(-1)?.text ?? '');
   try {
     const get = 'curl --silent --fail --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:8080';
     expect(await reader.run(`${get}/ && ${get}/alarms`)).toMatch(/<html[^]*\nok\n$/);
@@ -122,7 +126,7 @@ it('step 4 shows the visualizer through a tunnel, and at no node', async () => {
   }
 });
 
-it('before step 5, another checkout says where the state is, and makes neither state nor passphrase', async () => {
+it('before step 6, another checkout says where the state is, and makes neither state nor passphrase', async () => {
   const copy = 'mkdir ~/early && cp Pulumi.* index.js package.json ~/early && ln -s "$PWD/node_modules" ~/early/';
   await expect(reader.run(`${copy} && cd ~/early && npx pulumi-swarm up`)).rejects.toThrow(
     /the state of production is not in this checkout.*\n.*npx pulumi-swarm state move/,
@@ -130,24 +134,24 @@ it('before step 5, another checkout says where the state is, and makes neither s
   expect(existsSync(path.join(reader.home, 'early/.state'))).toBe(false);
 });
 
-it('step 5 moves the state to S3, and a second checkout works with it', async () => {
-  await reader.follow(step(5).slice(0, 1));
+it('step 6 moves the state to S3, and a second checkout works with it', async () => {
+  await reader.follow(step(6).slice(0, 1));
   // A teammate has neither the first user's host keys and tarball, nor the same umask.
   await reader.run(': >~/.ssh/known_hosts && rm "$PACKAGE"');
   reader.values += '\numask 002';
-  await reader.follow(step(5).slice(1, 2));
+  await reader.follow(step(6).slice(1, 2));
   await expect(reader.run('npx pulumi-swarm status')).rejects.toThrow(
     'passphrase of production is not in this checkout',
   );
-  expect(await reader.follow(step(5).slice(2))).toContain('healthy');
+  expect(await reader.follow(step(6).slice(2))).toContain('healthy');
   await reader.run('npx pulumi-swarm preview -- --expect-no-changes');
 });
 
-it('step 6 reviews a change, deploys it from the second checkout, and finds no drift', async () => {
-  expect(await reader.follow(step(6))).toMatch(/replicas: 2 => 3[^]*production: nothing was changed by hand/);
+it('step 7 reviews a change, deploys it from the second checkout, and finds no drift', async () => {
+  expect(await reader.follow(step(7))).toMatch(/replicas: 2 => 3[^]*production: nothing was changed by hand/);
   expect(await machines.services(1)).toContain('web_web 3/3');
 });
 
 it('the page has no further step', () => {
-  expect(STEPS).toHaveLength(7);
+  expect(STEPS).toHaveLength(8);
 });
