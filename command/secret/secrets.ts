@@ -10,7 +10,7 @@ import { pathText, schemaProblems } from '../../config/problems';
 import { environmentSchema } from '../../config/schema';
 import { subcommandLine } from '../../core/command-line';
 import { requireBytes } from '../../core/read-text';
-import { isRecordOrList } from '../../core/records';
+import { isRecord, isRecordOrList } from '../../core/records';
 import { editFile } from '../edit-file';
 import type { Target } from '../environment';
 import { environmentFile, readEnvironment, settingsIn } from '../environment-file';
@@ -21,6 +21,13 @@ import { createStack } from '../state/stack';
 
 /** The only key in the file that Pulumi gets. An encrypted value doesn't depend on its key. */
 const VALUE_KEY = 'swarm:value';
+
+/** By section, how many keys lead to one of its stacks, nodes or sites. */
+const OWNER_DEPTHS = new Map([
+  ['stacks', 2],
+  ['nodes', 2],
+  ['https', 3],
+]);
 
 export interface ListedSecret {
   name: string;
@@ -35,7 +42,10 @@ export class Secrets {
     const settings = this.settings;
     const named = (isEncrypted: boolean) => (keys: Keys) => ({ name: nameOfSecret(keys, settings), isEncrypted });
     const plain = textPaths(settings).filter(
-      (keys) => canBeSecret(keys) && keys.at(-1) !== 'secure' && (keys[2] === 'secrets' || isPassword(keys)),
+      (keys) =>
+        canBeSecret(keys) &&
+        keys.at(-1) !== 'secure' &&
+        (keys[2] === 'secrets' || keys[3] === 'users' || isPassword(keys)),
     );
     return [...encryptedPaths(settings).map(named(true)), ...plain.map(named(false))];
   }
@@ -106,18 +116,27 @@ export class Secrets {
           'backup.password, backup.credentials.NAME or ssh.sudoPassword',
       );
     }
-    const [section = '', member] = keys;
-    if (['stacks', 'nodes'].includes(String(section)) && valueAt(settings, keys.slice(0, 2)) === undefined) {
-      throw new UsageError(
-        `there is no '${member}' under ${section}\n  fix: add it to ${path.basename(this.file)} first`,
-      );
-    }
+    this.requireOwner(keys);
     const places = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
     const problem = schemaProblems(environmentSchema, changedAt(settings, keys, 'x')).find(
       ({ path: place, message }) => places.includes(place) && /^(unknown key|must be .*, not )/.test(message),
     );
     if (problem) throw new UsageError(`${problem.path}: ${problem.message}`);
     return keys;
+  }
+
+  /** @throws UsageError unless the stack, node or site of a secret exists, as a mapping that can take another key */
+  private requireOwner(keys: Keys): void {
+    const depth = OWNER_DEPTHS.get(String(keys[0]));
+    if (depth === undefined) return;
+    const owner = valueAt(this.settings, keys.slice(0, depth));
+    if (isRecord(owner)) return;
+    const [file, name, section] = [path.basename(this.file), keys[depth - 1], keys.slice(0, depth - 1).join('.')];
+    throw new UsageError(
+      owner === undefined
+        ? `there is no '${name}' under ${section}\n  fix: add it to ${file} first`
+        : `'${name}' under ${section} has no keys of its own\n  fix: write it as a mapping in ${file} first`,
+    );
   }
 
   /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */

@@ -93,7 +93,9 @@ afterAll(async () => {
 });
 
 it('step 1 makes a swarm of three managers that serves the example', async () => {
-  expect(await reader.follow(step(1), PASSWORD)).toMatch(/Environment production: 3 nodes, 1 service[^]*Welcome to nginx/);
+  expect(await reader.follow(step(1), PASSWORD)).toMatch(
+    /Environment production: 3 nodes, 1 service[^]*Welcome to nginx/,
+  );
 });
 
 it('step 2 runs WordPress, whose database has the generated password', async () => {

@@ -8,6 +8,7 @@ const { run, write, read, said, folder } = commandInFolder();
 const FILE = `config:
   swarm:environment:
     machines: { kind: existing }
+    https: { sites: { a.lan: 'shop_web:80' } }
     nodes:
       - name: alpha
         sudoPassword: plain
@@ -39,6 +40,7 @@ it.each([
   ['remove', 'stacks.shop.compose', 'has no secret stacks.shop.compose\n  fix: use one of: shop/db-password'],
   ['set', 'shpo/key', "there is no 'shpo' under stacks"],
   ['set', 'nodes.beta.password', "there is no 'beta' under nodes"],
+  ['set', 'https.sites["a.lan"].users.ada', "'a.lan' under https.sites has no keys of its own"],
   ['set', 'shh.password', 'shh: unknown key (did you mean "ssh"?)'],
   ['set', 'backup.password.x', 'backup.password: must be text'],
   ['set', 'backup.credentials', 'not the name of a secret'],
