@@ -20,9 +20,11 @@ interface Exported {
 export async function moveStates(project: Project, backend: string): Promise<void> {
   const stacks = project.environments.map((environment) => ({ project, environment }));
   const here = stacks.filter((stack) => existsSync(ownStateFile(stack)));
+  process.env.PULUMI_BACKEND_URL = backend;
+  const unmoved = stacks.filter((stack) => here.includes(stack) || !stackExists(stack));
   process.env.PULUMI_BACKEND_URL = ownBackend(project.folder);
   // After the switch, nothing would show that an environment has a state in another checkout.
-  for (const stack of stacks) requireState(stack);
+  for (const stack of unmoved) requireState(stack);
   const states = here.map((stack) => ({ stack, state: exportState(stack) }));
   process.env.PULUMI_BACKEND_URL = backend;
   for (const { stack, state } of states) await importState(stack, state);
