@@ -132,6 +132,14 @@ it('state move takes the state to the shared backend, where nothing changes, and
   shell(`git add --all; ${GIT} commit --quiet --message first`);
 });
 
+it('state move refuses to overwrite the shared state with an outdated copy that has the same resources', async () => {
+  const outdated = installation.read('.state/before-move/.pulumi/stacks/Bob-s-cluster/home.json');
+  installation.write('.state/.pulumi/stacks/Bob-s-cluster/home.json', outdated.replaceAll('"active"', '"pause"'));
+  const { status, text } = await installation.command(['state', 'move'], { PULUMI_HOME });
+  rmSync(path.join(installation.folder, '.state/.pulumi'), { recursive: true });
+  expect([status, text]).toEqual([2, expect.stringContaining('has another state of home already')]);
+});
+
 describe.each([
   ['GitHub', onGitHub, 'a'],
   ['GitLab', (job: string, secrets: Record<string, string>) => onGitLab(`swarm ${job}`, secrets), 'b'],
