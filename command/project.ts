@@ -2,13 +2,12 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { environmentsAmong } from '../config/file/environment-file';
 import { PACKAGE } from '../core/command-line';
 import { ProgramFailure, runProgram } from './process';
 import { pulumiHome, pulumiSettings } from './pulumi/settings';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './scripts';
 import { isAgentGone } from './local-ssh';
-
-const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
 
 const WRONG_PASSPHRASE =
   'use that of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
@@ -36,9 +35,7 @@ export class Project {
 
   /** Names of all environments, from their files. */
   get environments(): string[] {
-    return readdirSync(this.folder)
-      .flatMap((file) => ENVIRONMENT_FILE.exec(file)?.[1] ?? [])
-      .sort();
+    return environmentsAmong(readdirSync(this.folder)).sort();
   }
 
   /** Returns the path of a file or folder in `.state`. */

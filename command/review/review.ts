@@ -6,6 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { environmentsAmong } from '../../config/file/environment-file';
 import { messageOf } from '../../core/errors';
 import { readText } from '../../core/read-text';
 import type { Project } from '../project';
@@ -14,7 +15,7 @@ import { failedBefore, renderComment, renderFailure, type Reviewed } from './com
 import { planBetween } from './compare';
 import { NO_PLAN } from './plan';
 import { declaredIn, preview } from './preview';
-import { affectedBy, environmentsAmong, environmentsIn, prepareCopy, Repository } from './revisions';
+import { affectedBy, environmentsIn, prepareCopy, Repository } from './revisions';
 import { changedSecrets, changedSettings } from './settings';
 
 async function withState(folder: string, environments: readonly string[]): Promise<Reviewed[]> {

@@ -4,22 +4,15 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Document, visit, isMap, isPair, isScalar } from 'yaml';
-import { EnvironmentFileError, parseEnvironmentDocument } from '../../config/file/environment-file';
+import { EnvironmentFileError, environmentsAmong, parseEnvironmentDocument } from '../../config/file/environment-file';
 import { ownValue } from '../../core/records';
 import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
 import { ENCRYPTION_KEYS } from '../state/salt';
 
-const ENVIRONMENT_FILE = /^Pulumi\.(.+)\.yaml$/;
-
 /** Lists the environments in a folder. */
 export function environmentsIn(folder: string): string[] {
   return environmentsAmong(readdirSync(folder));
-}
-
-/** Lists the environments whose files are among these. */
-export function environmentsAmong(files: readonly string[]): string[] {
-  return files.flatMap((file) => ENVIRONMENT_FILE.exec(file)?.[1] ?? []);
 }
 
 /** A repository, as seen from one of its folders. */
@@ -87,8 +80,8 @@ export class Repository {
  * Returns the environments that may be affected by changed files: all of them, unless only environment files changed.
  */
 export function affectedBy(files: readonly string[], environments: readonly string[]): string[] {
-  const named = files.map((file) => ENVIRONMENT_FILE.exec(file)?.[1]);
-  return named.includes(undefined) ? [...environments] : environments.filter((name) => named.includes(name));
+  const named = environmentsAmong(files);
+  return named.length < files.length ? [...environments] : environments.filter((name) => named.includes(name));
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Compares two revisions of an environment file. Some settings change no resource, but what later commands do. */
+import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import { pathText } from '../../config/problems';
@@ -21,10 +22,7 @@ export function changedSecrets(before: string, after: string): string[] {
 
 function secretsIn(settings: object): Map<string, string> {
   return new Map(
-    encryptedPaths(settings).map((keys) => {
-      const value = keys.reduce<unknown>((at, key) => (at as Record<string, unknown>)[key], settings);
-      return [pathText(keys), (value as { secure: string }).secure];
-    }),
+    encryptedPaths(settings).map((keys) => [pathText(keys), String(valueAt(settings, [...keys, 'secure']))]),
   );
 }
 

@@ -35,7 +35,12 @@ export interface ListedSecret {
 }
 
 export class Secrets {
-  constructor(private readonly target: Target) {}
+  /** The value of `swarm:environment` when the command began. */
+  private readonly settings: unknown;
+
+  constructor(private readonly target: Target) {
+    this.settings = environmentIn(this.read(parseEnvironmentFile));
+  }
 
   /** Lists the encrypted values, and the passwords, keys and secrets of stacks that are plain text. */
   list(): ListedSecret[] {
@@ -92,10 +97,6 @@ export class Secrets {
 
   private read<T>(parse: (text: string) => T): T {
     return readEnvironment(this.target.project, this.target.environment, parse);
-  }
-
-  private get settings(): unknown {
-    return environmentIn(this.read(parseEnvironmentFile));
   }
 
   private existingKeys(name: string): Keys {

@@ -5,7 +5,7 @@
 import { readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import { withoutKey, withValue } from '../../config/file/edit';
-import { parseEnvironmentFile } from '../../config/file/environment-file';
+import { environmentsAmong, parseEnvironmentFile } from '../../config/file/environment-file';
 import { readText } from '../../core/read-text';
 
 const KEY = 'encryptionsalt';
@@ -41,5 +41,5 @@ export function hasSalt(file: string): boolean {
 
 /** Returns true if any environment file of a project has a salt, and so depends on the project's passphrase. */
 export function usesPassphrase(folder: string): boolean {
-  return readdirSync(folder).some((name) => /^Pulumi\..+\.yaml$/.test(name) && hasSalt(path.join(folder, name)));
+  return environmentsAmong(readdirSync(folder)).some((name) => hasSalt(path.join(folder, `Pulumi.${name}.yaml`)));
 }

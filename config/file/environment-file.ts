@@ -7,6 +7,11 @@ import { valueOf } from './yaml-value';
 /** The one key of an environment file that the project reads. */
 export const CONFIG_KEY = 'swarm:environment';
 
+/** Lists the environments whose files are among these. */
+export function environmentsAmong(files: readonly string[]): string[] {
+  return files.flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? []);
+}
+
 /** The file isn't valid YAML, has more than one document, or is beyond a limit. */
 export class EnvironmentFileError extends Error {}
 
