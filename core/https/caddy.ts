@@ -136,13 +136,9 @@ function challengeRelay(host: readonly string[]): object {
     handler: 'reverse_proxy',
     dynamic_upstreams: { source: 'a', name: peers, port: String(PEER_PORT), refresh: '1s' },
     transport: { protocol: 'http', dial_timeout: '500ms', keep_alive: { enabled: false } },
-    // Challenges that arrive together share the rotation, so one round isn't enough. Let's Encrypt waits ten seconds.
-    load_balancing: {
-      selection_policy: { policy: 'round_robin' },
-      retries: 60,
-      try_duration: '8s',
-      try_interval: '20ms',
-    },
+    // One round isn't enough: challenges that arrive together share the rotation, and a proxy that has just started is
+    // listed only a moment after its health check. Let's Encrypt waits ten seconds.
+    load_balancing: { selection_policy: { policy: 'round_robin' }, try_duration: '8s', try_interval: '100ms' },
   };
   return { match: [{ host, method: ['GET'], path_regexp: { pattern: CHALLENGE_PATH } }], handle: [handler] };
 }

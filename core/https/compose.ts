@@ -1,6 +1,7 @@
 /** Generates the compose file of the proxies. */
 import { mapValues } from '../records';
 import { caddyConfiguration, GRACE_SECONDS, relayConfiguration } from './caddy';
+import readyScript from './ready.sh';
 import { routeLabels } from './route-labels';
 import {
   FILES,
@@ -14,11 +15,11 @@ import {
 } from './sites';
 import startScript from './start.sh';
 
-/** Time for a proxy that has started to listen, in seconds; it hashes the passwords first. */
-const START_SECONDS = { plain: 2, eachPassword: 2 };
-
-/** Time for a proxy to order its certificates. A challenge would fail if it reached the next proxy while that restarts. */
-const ORDER_SECONDS = 10;
+/**
+ * Seconds from when a proxy listens until the next one stops. It loads its certificates in this time, or orders them: a
+ * challenge would fail if it reached the next proxy while that restarts.
+ */
+const PAUSE_SECONDS = { loading: 2, ordering: 10 };
 
 /** Returns the text of the compose file. The contents of its secrets have to be given with it. */
 export function proxyCompose(proxies: Proxies): string {
@@ -26,6 +27,7 @@ export function proxyCompose(proxies: Proxies): string {
   const secrets = secretsOf(proxies);
   const joined = [...new Set(proxies.sites.flatMap(({ routes }) => routes.map(({ network }) => network)))].sort();
   const placement = { constraints: [`node.labels.${PROXY_LABEL.key} == ${PROXY_LABEL.value}`] };
+  const pause = sharesChallenges(proxies) ? PAUSE_SECONDS.ordering : PAUSE_SECONDS.loading;
   const caddy = {
     image: proxies.image,
     entrypoint: ['sh', `/${FILES.start}`],
@@ -56,12 +58,13 @@ export function proxyCompose(proxies: Proxies): string {
         // The proxy is on the networks of several stacks, and must not be a router between them.
         sysctls: { 'net.ipv4.ip_forward': '0' },
         volumes: [`${PROXY_VOLUME}:/data`],
+        healthcheck: { test: ['CMD', 'sh', `/${FILES.ready}`], interval: '1s', timeout: '10m' },
         stop_grace_period: `${GRACE_SECONDS + 2}s`,
         deploy: {
           mode: 'global',
           placement,
           restart_policy: { delay: '1s' },
-          update_config: { parallelism: 1, order: 'stop-first', delay: `${pauseOf(proxies)}s`, monitor: '2s' },
+          update_config: { parallelism: 1, order: 'stop-first', delay: `${pause}s`, monitor: '2s' },
         },
       },
     },
@@ -84,6 +87,7 @@ function configsOf(proxies: Proxies): Record<string, string> {
   const chains = proxies.sites.flatMap((site) => (site.chain === undefined ? [] : [[FILES.chain(site), site.chain]]));
   return {
     [FILES.start]: startScript,
+    [FILES.ready]: readyScript,
     [FILES.configuration]: JSON.stringify(caddyConfiguration(proxies)),
     ...(sharesChallenges(proxies) && { [FILES.relay]: JSON.stringify(relayConfiguration(proxies)) }),
     ...(certificateAuthority !== undefined && { [FILES.acmeAuthority]: certificateAuthority }),
@@ -97,13 +101,6 @@ function secretsOf({ sites }: Proxies): string[] {
     ...sites.filter(({ issuer }) => issuer === 'own').map(FILES.key),
     ...loginsOf(sites).map(({ number }) => FILES.password(number)),
   ];
-}
-
-/** Returns the seconds between the start of one proxy and the stop of the next. */
-function pauseOf(proxies: Proxies): number {
-  if (!proxies.areSeveral) return 0;
-  const start = START_SECONDS.plain + START_SECONDS.eachPassword * loginsOf(proxies.sites).length;
-  return start + (sharesChallenges(proxies) ? ORDER_SECONDS : 0);
 }
 
 function sharesChallenges({ areSeveral, sites }: Proxies): boolean {

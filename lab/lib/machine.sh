@@ -70,6 +70,7 @@ check_memory() {
 kernel_start() {
   local base size data=()
   check_memory
+  keep_console "$MACHINE_DIR"
   base=$(readlink "$MACHINE_DIR/base")
   size=$(cat "$MACHINE_DIR/disk-size")
   printf '%s\n' "$MACHINE_MEMORY" >"$MACHINE_DIR/memory"
@@ -148,9 +149,18 @@ machine_off() {
   say 'switched off'
 }
 
+# keep_console FOLDER: copies the console's log of the machine in this folder, if its kernel has crashed. Tests delete
+# their machines also after a failure, and nothing else says why one was gone.
+keep_console() {
+  grep -qs 'Kernel panic' "$1/console.log" || return 0
+  install -D -m 644 "$1/console.log" "$LAB_CACHE/crashes/$LAB-${1##*/}.log"
+  say "a kernel had crashed, see $LAB_CACHE/crashes/$LAB-${1##*/}.log"
+}
+
 machine_down() {
   lock_machine
   end_below "$MACHINE_DIR"
+  keep_console "$MACHINE_DIR"
   if [ -f "$MACHINE_DIR/addresses" ]; then
     read -r MACHINE_ADDRESS _ <"$MACHINE_DIR/addresses"
     cable_remove

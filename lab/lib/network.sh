@@ -105,8 +105,9 @@ is_in_network() { [ "/proc/$1/ns/net" -ef "/run/netns/$NAMESPACE" ]; }
 
 # lab_down: deletes the whole lab, whatever state it is in.
 lab_down() {
-  local numbers
+  local numbers folder
   end_below "$LAB_DIR"
+  for folder in "$MACHINES_DIR"/*; do keep_console "$folder"; done
   if namespace_exists && namespace_is_ours; then
     mapfile -t numbers < <(ip netns pids "$NAMESPACE")
     end_processes is_in_network "${numbers[@]}"

@@ -243,6 +243,19 @@ describe('sites with options', () => {
     expect((await ask('https://closed.home.arpa/', { headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(403);
   });
 
+  it('lose no request while each proxy takes 40 s to listen, as on an overloaded node', async () => {
+    const slow = `#!/bin/sh\n[ "$1" != run ] || sleep 40\nexec /usr/bin/caddy "$@"\n`;
+    const [usual, image] = [https.image, labImage('caddy:slow')];
+    const write = `docker run -i --name slow ${usual} sh -c 'busybox mkdir /slow && cat >/slow/caddy && busybox chmod +x /slow/caddy'`;
+    const commit = `docker commit --change 'ENV PATH=/slow:/usr/bin:/bin' slow ${image} && docker push -q ${image}`;
+    await machines.shell.run(machines.get(1), `${write} && ${commit}`, 600, Buffer.from(slow));
+    https.image = image;
+    const answers = await withoutFailures('slow proxies', up);
+    expect(Math.max(...answers.map(({ detours }) => detours))).toBe(1);
+    https.image = usual;
+    await up();
+  });
+
   it('keep their proxies if Caddy can’t start with the next settings, also on a second try', async () => {
     const [before, { image }] = [await proxyTasks(), https];
     https.image = labImage('httpd:1');

@@ -4,13 +4,14 @@
  */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { packGo, provideBaseImages } from '../support/base-images';
 import { LabMachines } from '../support/existing';
 import { Installation } from '../support/installation';
 import { lab, labCache } from '../support/lab';
 import { projectRoot } from '../support/plugin';
+import { lasting } from '../support/reliability';
 import { exported, Reader, STEPS, type Block } from '../support/tutorial';
 
 // The first run builds Pulumi.
@@ -21,7 +22,13 @@ const NUMBERS = [1, 2, 3];
 const S3 = `${SUBNET}.1:9000`;
 
 /** Images of the lab, with the names and tags that they have on Docker Hub. */
-const PUBLIC_IMAGES = { nginx: '1.29-alpine', wordpress: '6-php8.4-apache', mariadb: '11', caddy: '2.11' };
+const PUBLIC_IMAGES = {
+  nginx: '1.29-alpine',
+  wordpress: '6-php8.4-apache',
+  mariadb: '11',
+  caddy: '2.11',
+  registry: '3',
+};
 
 const prepareMachine = (publicKey: string): string => `set -e
   apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
@@ -156,4 +163,28 @@ it('step 7 reviews a change, deploys it from the second checkout, and finds no d
 
 it('the page has no further step', () => {
   expect(STEPS).toHaveLength(8);
+});
+
+describe('in the same project, beyond the page', () => {
+  beforeAll(async () => {
+    const job = { image: 'caddy:2.11', command: ['caddy', 'version'], deploy: { mode: 'replicated-job' } };
+    writeFileSync(path.join(reader.place, 'stacks/clock.yaml'), JSON.stringify({ services: { tick: job } }));
+    reader.set(['stacks', 'clock'], { compose: 'stacks/clock.yaml', services: { tick: { schedule: '* * * * *' } } });
+    await reader.run('npx pulumi-swarm add registry && npx pulumi-swarm up');
+  });
+
+  it('the registry of `add` takes an image from one node, and gives it to another', async () => {
+    const image = '127.0.0.1:5000/copy:1';
+    const id = `docker inspect --format '{{.Id}}' ${image}`;
+    const pushed = await machines.run(2, `docker tag caddy:2.11 ${image} && docker push -q ${image} && ${id}`);
+    expect(await machines.run(3, `docker pull -q ${image} && ${id}`)).toEqual(pushed);
+  });
+
+  it('a job of every minute runs at its time, and by a command, with the sudo login', async () => {
+    const completed = 'journalctl -o cat -u swarm-schedules-clock | grep ": complete" || true';
+    const journals = async (): Promise<string[]> =>
+      (await Promise.all(NUMBERS.map((number) => machines.run(number, completed)))).flat();
+    expect(await lasting(async () => ((await journals()).length > 0 ? [] : ['no run has completed']))).toEqual([]);
+    expect(await reader.run('npx pulumi-swarm job production clock_tick')).toMatch(/\b2\.\d+\.\d+/);
+  });
 });

@@ -78,16 +78,15 @@ export class Reader {
     let printed = '';
     for (const { language, text } of blocks) {
       if (language === 'sh') printed += await this.run(text, input);
-      else this.addSettings(parse(text) as object);
+      else for (const [key, value] of Object.entries(parse(text) as object)) this.set([key], value);
     }
     return printed;
   }
 
-  private addSettings(settings: object): void {
+  /** Writes a setting into the environment file. */
+  set(keys: readonly string[], value: unknown): void {
     const file = path.join(this.place, 'Pulumi.production.yaml');
-    for (const [key, value] of Object.entries(settings)) {
-      writeFileSync(file, withValue(readFileSync(file, 'utf8'), ['config', 'swarm:environment', key], value));
-    }
+    writeFileSync(file, withValue(readFileSync(file, 'utf8'), ['config', 'swarm:environment', ...keys], value));
   }
 }
 
