@@ -3,7 +3,7 @@ import modulesScript from './scripts/extra-modules.sh';
 import parametersScript from './scripts/extra-parameters.sh';
 import swarmModulesScript from './scripts/kernel-modules.sh';
 import swarmParametersScript from './scripts/kernel-parameters.sh';
-import singleSpaced from './scripts/single-spaced.sh';
+import parameterFile from './scripts/parameter-file.sh';
 
 /** Loads the kernel modules of swarm networks. */
 export const swarmModules: HostScript = { script: swarmModulesScript };
@@ -25,5 +25,5 @@ export function kernelModules(names: readonly string[]): HostScript {
 /** Sets additional kernel parameters. Parameters that are no longer listed are not set at the next boot. */
 export function kernelParameters(values: Readonly<Record<string, string | number>>): HostScript {
   const lines = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-  return { script: singleSpaced + parametersScript, variables: { EXTRA_PARAMETERS: lines.join('\n') } };
+  return { script: parameterFile + parametersScript, variables: { EXTRA_PARAMETERS: lines.join('\n') } };
 }

@@ -27,7 +27,7 @@ import hostnameScript from './scripts/hostname.sh';
 import missingPackages from './scripts/missing-packages.sh';
 import nfsPaths from './scripts/nfs-paths.sh';
 import sshPaths from './scripts/ssh-paths.sh';
-import singleSpaced from './scripts/single-spaced.sh';
+import parameterFile from './scripts/parameter-file.sh';
 import { sshKeys } from './ssh-keys';
 
 export interface Part {
@@ -55,7 +55,7 @@ export function partsOf(inputs: HostInputs, members: readonly MemberHost[]): Par
       packages(names),
     ]),
     ...part('kernelModules', inputs.kernelModules, inspectModules, (names) => [swarmModules, kernelModules(names)]),
-    ...part('sysctl', inputs.sysctl, singleSpaced + inspectParameters, (values) => [
+    ...part('sysctl', inputs.sysctl, parameterFile + inspectParameters, (values) => [
       swarmParameters,
       kernelParameters(values),
     ]),

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Functions for the scripts in this folder, which read the settings of a host. They change nothing, and get the same
 # variables as the scripts that set up the parts. During a refresh the other hosts are unknown: then only the current
-# settings are used.
+# settings are used. What every host has is read with few processes, as each is slow on a small board.
 begin 'check the host'
 
 # Two digests that are unknown must not count as equal.
@@ -21,8 +21,31 @@ digest() {
   printf '%s %s' "$1" "${sum:0:12}"
 }
 
+# show_digests PATH WORD FOUND WANTED: prints a setting with hashes of both texts.
+show_digests() { [[ $3$4 != *[![:space:]]* ]] || show_setting "$1" "$(digest "$2" "$3")" "$(digest "$2" "$4")"; }
+
+# read_lines FILE: sets `lines` to the lines of a file that are no comments; to none if it does not exist.
+read_lines() {
+  local line
+  lines=()
+  [ -r "$1" ] || return 0
+  while read -r line || [ -n "$line" ]; do
+    [[ -z $line || $line == '#'* ]] || lines+=("$line")
+  done <"$1"
+}
+
+# is_among WORD OTHER...
+is_among() {
+  local other
+  for other in "${@:2}"; do [ "$other" != "$1" ] || return 0; done
+  return 1
+}
+
 # contents FILE: prints a file, or nothing if it does not exist.
 contents() { [ ! -r "$1" ] || cat "$1"; }
 
 # block FILE: prints the lines that install_block has written to a file.
-block() { contents "$1" | sed -n '/^# begin hosts of the swarm$/,/^# end hosts of the swarm$/{//!p}'; }
+block() {
+  [[ ! -r $1 || $(<"$1") != *'# begin hosts of the swarm'* ]] ||
+    sed -n '/^# begin hosts of the swarm$/,/^# end hosts of the swarm$/{//!p}' "$1"
+}

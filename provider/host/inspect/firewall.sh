@@ -37,8 +37,9 @@ is_in_force() {
   done
 }
 
-found=$(digest rules "$(for file in nft v4 v6; do contents "$firewall_folder/rules.$file"; done)")
-wanted=''
+found='' wanted=''
+[ ! -d "$firewall_folder" ] ||
+  found=$(digest rules "$(for file in nft v4 v6; do contents "$firewall_folder/rules.$file"; done)")
 if [ "$FIREWALL" = yes ]; then
   read -r ssh_client _ _ ssh_port < <(ssh_connection)
   if [ -e "$firewall_folder/rules.v4" ]; then
@@ -51,4 +52,4 @@ if [ -n "$found" ]; then
   is_in_force || found+=', not in force'
   [ -e "/etc/systemd/system/$firewall_unit" ] || found+=' until the next boot'
 fi
-show_setting firewall "$found" "$(digest rules "$wanted")"
+[ -z "$found$wanted" ] || show_setting firewall "$found" "$(digest rules "$wanted")"

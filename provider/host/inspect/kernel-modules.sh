@@ -1,33 +1,40 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the functions of earlier scripts set variables
 # Shows the modules of swarm networks only if they are not as wanted.
 
 # is_loaded MODULE: succeeds if it is loaded or built in.
 is_loaded() {
-  [ -d "/sys/module/${1//-/_}" ] || grep -q '^builtin ' <<<"$(modprobe --quiet --show-depends "$1" 2>/dev/null || true)"
+  [ -d "/sys/module/${1//-/_}" ] || [[ $'\n'$(exec modprobe --quiet --show-depends "$1" 2>/dev/null) == *$'\nbuiltin '* ]]
 }
 
-# module_state MODULE FILE: prints the state of a module; FILE lists the modules that are loaded at every boot.
-module_state() {
-  if ! grep -qxF "$1" <<<"$(contents "$2")"; then
-    ! is_loaded "$1" || echo 'loaded until the next boot'
+# find_state MODULE: sets `state`. `lines` has the modules that are loaded at every boot.
+find_state() {
+  state=''
+  if ! is_among "$1" "${lines[@]}"; then
+    ! is_loaded "$1" || state='loaded until the next boot'
   elif is_loaded "$1"; then
-    echo loaded
+    state=loaded
   else
-    echo 'loaded from the next boot on'
+    state='loaded from the next boot on'
   fi
 }
 
 swarm_modules=/etc/modules-load.d/swarm.conf
 [ -e "$swarm_modules" ] || show_setting kernelModules '' 'those of swarm networks'
-while read -r module; do
-  state=$(module_state "$module" "$swarm_modules")
+read_lines "$swarm_modules"
+for module in "${lines[@]}"; do
+  find_state "$module"
   [ "$state" = loaded ] || show_setting "kernelModules.$module" "$state" loaded
-done < <(contents "$swarm_modules" | grep -v '^#' || true)
+done
 
-boot_modules=/etc/modules-load.d/swarm-hosts.conf
-while read -r module; do
-  [ -z "$module" ] || show_setting "kernelModules.$module" "$(module_state "$module" "$boot_modules")" loaded
-done <<<"$EXTRA_MODULES"
-while read -r module; do
-  grep -qxF "$module" <<<"$EXTRA_MODULES" || show_setting "kernelModules.$module" "$(module_state "$module" "$boot_modules")" ''
-done < <(contents "$boot_modules" | grep -v '^#' || true)
+modules=()
+[ -z "$EXTRA_MODULES" ] || mapfile -t modules <<<"$EXTRA_MODULES"
+read_lines /etc/modules-load.d/swarm-hosts.conf
+for module in "${modules[@]}"; do
+  find_state "$module"
+  show_setting "kernelModules.$module" "$state" loaded
+done
+for module in "${lines[@]}"; do
+  ! is_among "$module" "${modules[@]}" || continue
+  find_state "$module"
+  show_setting "kernelModules.$module" "$state" ''
+done

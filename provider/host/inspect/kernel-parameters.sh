@@ -1,25 +1,29 @@
-# shellcheck shell=bash
-# Runs after single-spaced.sh. Shows the parameters of swarm networks only if they are not as wanted.
+# shellcheck shell=bash disable=SC2154 # the functions of earlier scripts set variables
+# Runs after parameter-file.sh. Shows the parameters of swarm networks only if they are not as wanted.
 
-# parameter_state NAME=VALUE FILE: prints the current value; FILE contains the parameters that are set at every boot.
-parameter_state() {
-  local name=${1%%=*} path
-  path=/proc/sys/$(tr ./ /. <<<"$name")
-  [ -e "$path" ] || return 0
-  single_spaced "$(<"$path")"
-  grep -qxF "$1" <<<"$(contents "$2")" || printf ' until the next boot'
+# find_value NAME=VALUE: sets `state` to the current value. `lines` has the parameters that are set at every boot.
+find_value() {
+  state=''
+  find_parameter_file "${1%%=*}"
+  [ -e "$file" ] || return 0
+  single_space state "$(<"$file")"
+  is_among "$1" "${lines[@]}" || state+=' until the next boot'
 }
 
+read_lines /etc/sysctl.d/90-swarm.conf
 for setting in net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1; do
-  state=$(parameter_state "$setting" /etc/sysctl.d/90-swarm.conf)
+  find_value "$setting"
   [ "${state:-1}" = 1 ] || show_setting "sysctl.${setting%=*}" "$state" 1
 done
 
-boot_parameters=/etc/sysctl.d/zz-swarm-hosts.conf
-while read -r setting; do
-  [ -z "$setting" ] ||
-    show_setting "sysctl.${setting%%=*}" "$(parameter_state "$setting" "$boot_parameters")" "$(single_spaced "${setting#*=}")"
-done <<<"$EXTRA_PARAMETERS"
-while read -r setting; do
-  grep -q "^${setting%%=*}=" <<<"$EXTRA_PARAMETERS" || show_setting "sysctl.${setting%%=*}" "${setting#*=} at every boot" ''
-done < <(contents "$boot_parameters" | grep -v '^#' || true)
+parameters=()
+[ -z "$EXTRA_PARAMETERS" ] || mapfile -t parameters <<<"$EXTRA_PARAMETERS"
+read_lines /etc/sysctl.d/zz-swarm-hosts.conf
+for setting in "${parameters[@]}"; do
+  find_value "$setting"
+  single_space wanted "${setting#*=}"
+  show_setting "sysctl.${setting%%=*}" "$state" "$wanted"
+done
+for setting in "${lines[@]}"; do
+  is_among "${setting%%=*}" "${parameters[@]%%=*}" || show_setting "sysctl.${setting%%=*}" "${setting#*=} at every boot" ''
+done

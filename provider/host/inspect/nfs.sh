@@ -5,7 +5,7 @@ clients_of() { awk -v folder="$1" '$1 == folder { $1 = ""; print }'; }
 # is_exported FOLDER: succeeds if the folder is currently exported.
 is_exported() { [ -n "$(clients_of "$1" <<<"$(contents /var/lib/nfs/etab)")" ]; }
 
-while read -r folder; do
+[[ -z $NFS_EXPORTS && ! -e $nfs_exports ]] || while read -r folder; do
   [ -n "$folder" ] || continue
   found=$(digest 'exported to' "$(clients_of "$folder" <<<"$(contents "$nfs_exports")")")
   [ -z "$found" ] || is_exported "$folder" || found+=' from the next boot on'
@@ -27,8 +27,9 @@ our_mounts() {
 # mount_at FOLDER: prints the other fields for a folder, from lines of NFS_MOUNTS.
 mount_at() { awk -v folder="$1" '$2 == folder { $2 = ""; $0 = $0; $1 = $1; print }'; }
 
-mounts=$(our_mounts || true)
-while read -r where; do
+mounts=''
+! compgen -G "$units/*.mount" >/dev/null || mounts=$(our_mounts || true)
+[ -z "$mounts$NFS_MOUNTS" ] || while read -r where; do
   [ -z "$where" ] || show_setting "nfs.mounts.$where" "$(mount_at "$where" <<<"$mounts")" "$(mount_at "$where" <<<"$NFS_MOUNTS")"
 done < <(printf '%s\n' "$mounts" "$NFS_MOUNTS" | cut -d ' ' -f 2 | sort -u)
 

@@ -1,13 +1,14 @@
 # shellcheck shell=bash
-certificate_of() { awk -v host="$1" '$1 == host { print $2 }' <<<"$CERTIFICATES" | base64 -d; }
+declare -A declared=()
+for file in /etc/docker/certs.d/*/pulumi-swarm.crt; do
+  host=${file%/*}
+  [ ! -e "$file" ] || declared[${host##*/}]=''
+done
+while read -r host certificate; do
+  [ -z "$host" ] || declared[$host]=$(base64 -d <<<"$certificate")
+done <<<"$CERTIFICATES"
 
-registries() {
-  cut -d ' ' -f 1 <<<"$CERTIFICATES"
-  { compgen -G '/etc/docker/certs.d/*/pulumi-swarm.crt' || true; } | cut -d / -f 5
-}
-
-while read -r host; do
+for host in "${!declared[@]}"; do
   found=$(contents "/etc/docker/certs.d/$host/pulumi-swarm.crt")
-  [ -z "$host" ] ||
-    show_setting "registryAuthorities.$host" "$(digest certificate "$found")" "$(digest certificate "$(certificate_of "$host")")"
-done < <(registries | sort -u)
+  show_digests "registryAuthorities.$host" certificate "$found" "${declared[$host]}"
+done

@@ -28,4 +28,4 @@ done
 for user in "${former[@]}"; do
   [[ " ${users[*]} " == *" $user "* ]] || show_setting "sshKeys.$user" "$(key_state "$user")" ''
 done
-show_setting sshKeys "$(digest 'keys of hosts' "$(block /etc/ssh/ssh_known_hosts)")" "$(digest 'keys of hosts' "$SSH_KNOWN_HOSTS")"
+show_digests sshKeys 'keys of hosts' "$(block /etc/ssh/ssh_known_hosts)" "$SSH_KNOWN_HOSTS"

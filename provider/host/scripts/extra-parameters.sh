@@ -1,6 +1,6 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the functions of parameter-file.sh set variables
 # Sets additional kernel parameters, now and at every boot. EXTRA_PARAMETERS: lines of "name=value".
-# Runs after single-spaced.sh and after the kernel modules, which provide some of the parameters.
+# Runs after parameter-file.sh and after the kernel modules, which provide some of the parameters.
 begin 'set the kernel parameters of hosts.sysctl'
 
 parameters=()
@@ -8,10 +8,12 @@ parameters=()
 for setting in "${parameters[@]}"; do
   name=${setting%%=*}
   value=${setting#*=}
-  file=/proc/sys/$(tr ./ /. <<<"$name")
+  find_parameter_file "$name"
   [ -e "$file" ] ||
     stop "the kernel has no parameter $name" 'correct hosts.sysctl, or add the module that provides it to hosts.kernelModules'
-  if [ "$(single_spaced "$(<"$file")")" != "$(single_spaced "$value")" ]; then
+  single_space found "$(<"$file")"
+  single_space wanted "$value"
+  if [ "$found" != "$wanted" ]; then
     { printf '%s\n' "$value" >"$file"; } 2>/dev/null ||
       stop "the kernel rejects $name = $value" 'correct the value in hosts.sysctl'
   fi

@@ -9,6 +9,7 @@ import {
   unfinishedParts,
   type HostState,
 } from '../../../../provider/host/read-settings';
+import { MTU_PROBING } from '../../../../provider/host/kernel';
 import { partsOf, type Part } from '../../../../provider/host/parts';
 import { type HostParts } from '../../../../provider/host/properties';
 import { MachineRoot } from '../../../support/machine-root';
@@ -166,4 +167,15 @@ it('reading the settings of a host changes no file', () => {
   const before = files();
   looksAfter(everything, ':');
   expect(files()).toEqual([...before, 'hostname'].sort());
+});
+
+it('reading a host with the default settings starts at most 20 processes, as each is slow on a small board', () => {
+  const defaults = partsFor({
+    ...{ hostname: 'node1', kernelModules: [], sysctl: MTU_PROBING, registryAuthorities: {}, entries: false },
+    ...{ sshKeys: [], firewall: { policy: 'none' }, nfs: { exports: [], mounts: [] } },
+  });
+  root.write('look', `${settingsScript('node1', defaults)}\necho "$(echo $BASHPID)" >&2`);
+  const { stderr } = root.run(`${setUp(defaults)}\nunshare --pid --fork bash --norc /etc/look`);
+  // Process ids count from 1, and two are the test's own.
+  expect(Number(stderr) - 2).toBeLessThanOrEqual(20);
 });
