@@ -28,7 +28,7 @@ export const DURATIONS: Durations = {
   existing: 80,
   faults: 80,
   hosts: 90,
-  https: 1200,
+  https: 1800,
   'https-dev': 300,
   killed: 180,
   lab: 120,
