@@ -176,7 +176,8 @@ describe('in the same project, beyond the page', () => {
   it('the registry of `add` takes an image from one node, and gives it to another', async () => {
     const image = '127.0.0.1:5000/copy:1';
     const id = `docker inspect --format '{{.Id}}' ${image}`;
-    const pushed = await machines.run(2, `docker tag caddy:2.11 ${image} && docker push -q ${image} && ${id}`);
+    await machines.run(2, `docker pull -q caddy:2.11 && docker tag caddy:2.11 ${image}`);
+    const pushed = await machines.run(2, `docker push -q ${image} && ${id}`);
     expect(await machines.run(3, `docker pull -q ${image} && ${id}`)).toEqual(pushed);
   });
 
