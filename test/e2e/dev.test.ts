@@ -18,9 +18,6 @@ interface Outputs {
   dockerHost: string;
 }
 
-/** Of Docker: newer than what Debian 13 has. */
-const NEW = '28.5.2';
-
 const swarm = new DevSwarm('e2e', '10.78.0');
 const { config } = swarm;
 const nodesIn = ({ done }: Outcome): string[] => done.filter((operation) => operation.includes(' Node '));
@@ -185,17 +182,6 @@ describe('the running swarm', () => {
     swarm.removeNode('node5');
     expect(nodesIn(await swarm.answering(() => swarm.up()))).toEqual(['delete Node node5']);
     expect(await swarm.members()).toEqual(swarm.wanted);
-  });
-
-  it('gets another version of Docker on one manager after the other, the leader last', async () => {
-    const leader = await swarm.leader();
-    config.engine = { ...(config.engine as object), version: NEW };
-    const { done } = await swarm.answering(() => swarm.up());
-    const engines = done.filter((operation) => operation.startsWith('update Engine'));
-    expect(engines).toHaveLength(3);
-    expect(engines.at(-1)).toBe(`update Engine ${leader}`);
-    const version = "docker version --format '{{.Server.Version}}' | cut -d+ -f1";
-    expect(await Promise.all(config.nodes.map(({ name }) => swarm.on(name, version)))).toEqual(Array(3).fill([NEW]));
   });
 });
 

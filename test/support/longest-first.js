@@ -13,7 +13,6 @@ const FIRST = [
   'provider/successors',
   'provider/library',
   'e2e/database',
-  'provider/review',
   'unit/command/review/every-key',
 ].map((name) => `${name}.test.ts`);
 
