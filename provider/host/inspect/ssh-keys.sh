@@ -26,6 +26,6 @@ for index in "${!users[@]}"; do
   show_setting "sshKeys.${users[index]}" "$(key_state "${users[index]}")" "$(digest key "$wanted")"
 done
 for user in "${former[@]}"; do
-  [[ " ${users[*]} " == *" $user "* ]] || show_setting "sshKeys.$user" "$(key_state "$user")" ''
+  is_among "$user" "${users[@]}" || show_setting "sshKeys.$user" "$(key_state "$user")" ''
 done
 show_digests sshKeys 'keys of hosts' "$(block /etc/ssh/ssh_known_hosts)" "$SSH_KNOWN_HOSTS"

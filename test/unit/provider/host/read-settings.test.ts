@@ -176,6 +176,7 @@ it('reading a host with the default settings starts at most 20 processes, as eac
   });
   root.write('look', `${settingsScript('node1', defaults)}\necho "$(echo $BASHPID)" >&2`);
   const { stderr } = root.run(`${setUp(defaults)}\nunshare --pid --fork bash --norc /etc/look`);
+  expect(stderr).toMatch(/^\d+\n$/);
   // Process ids count from 1, and two are the test's own.
   expect(Number(stderr) - 2).toBeLessThanOrEqual(20);
 });
