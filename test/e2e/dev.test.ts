@@ -109,17 +109,19 @@ describe('the running swarm', () => {
   });
 
   it('gets another label in place, and a kernel parameter on all hosts, and restarts nothing', async () => {
-    const started = "inspect $(docker ps -q) --format '{{.State.StartedAt}}'";
-    const before = await swarm.docker(started);
+    // Four tasks on five nodes: any node may be without one.
+    const containers = (): Promise<string[]> =>
+      swarm.onAll("docker ps -q | xargs -r docker inspect --format '{{.Name}} {{.State.StartedAt}}'");
+    const before = await containers();
+    expect(before).toHaveLength(4);
     swarm.node('node4').labels = { zone: 'd' };
     config.hosts = { sysctl: { 'vm.max_map_count': 262144 } };
     const { operations } = await swarm.up();
     const hosts = config.nodes.map(({ name }) => `update Host ${name}`);
     expect(operations.sort()).toEqual([...hosts, 'update Node node4']);
     expect(await swarm.docker("node inspect node4 --format '{{.Spec.Labels.zone}}'")).toEqual(['d']);
-    const parameters = await Promise.all(config.nodes.map(({ name }) => swarm.on(name, 'sysctl -n vm.max_map_count')));
-    expect(parameters).toEqual(Array(5).fill(['262144']));
-    expect(await swarm.docker(started)).toEqual(before);
+    expect(await swarm.onAll('sysctl -n vm.max_map_count')).toEqual(Array(5).fill('262144'));
+    expect(await containers()).toEqual(before);
   });
 
   it('shows a node drained, and services changed, added and removed by hand, and all of it is put right', async () => {

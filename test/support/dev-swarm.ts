@@ -71,6 +71,11 @@ export class DevSwarm {
     return (await this.shell.run(machine, command)).trim().split('\n').filter(Boolean);
   }
 
+  /** Runs a command on all nodes. @returns the lines of their standard output, in the order of the nodes */
+  async onAll(command: string): Promise<string[]> {
+    return (await Promise.all(this.config.nodes.map(({ name }) => this.on(name, command)))).flat();
+  }
+
   /** Runs a docker command on a manager. @returns the lines of its standard output */
   async docker(command: string): Promise<string[]> {
     return this.on(this.manager, `docker ${command}`);
