@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { changedAt, valueAt, withoutKey, withValue, type Keys } from '../../config/file/edit';
+import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '../../config/file/edit';
 import { canBeSecret, encryptedPaths } from '../../config/file/encrypted';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import { keysOfSecret, nameOfSecret } from '../../config/file/secret-names';
@@ -10,7 +10,7 @@ import { pathText, schemaProblems } from '../../config/problems';
 import { environmentSchema } from '../../config/schema';
 import { subcommandLine } from '../../core/command-line';
 import { requireBytes } from '../../core/read-text';
-import { isRecord, isRecordOrList } from '../../core/records';
+import { isRecord } from '../../core/records';
 import { editFile } from '../edit-file';
 import type { Target } from '../environment';
 import { environmentFile, readEnvironment, settingsIn } from '../environment-file';
@@ -46,7 +46,7 @@ export class Secrets {
   list(): ListedSecret[] {
     const settings = this.settings;
     const named = (isEncrypted: boolean) => (keys: Keys) => ({ name: nameOfSecret(keys, settings), isEncrypted });
-    const plain = textPaths(settings).filter(
+    const plain = placesOf(settings, (one) => typeof one === 'string').filter(
       (keys) =>
         canBeSecret(keys) &&
         keys.at(-1) !== 'secure' &&
@@ -170,11 +170,4 @@ function inFile(keys: Keys): Keys {
 
 function isPassword(keys: Keys): boolean {
   return keys[2] !== 'variables' && /password$|^privateKey$/i.test(String(keys.at(-1)));
-}
-
-function textPaths(value: unknown, keys: Keys = []): Keys[] {
-  if (!isRecordOrList(value)) return typeof value === 'string' ? [keys] : [];
-  return Object.entries(value).flatMap(([key, child]) =>
-    textPaths(child, [...keys, Array.isArray(value) ? Number(key) : key]),
-  );
 }

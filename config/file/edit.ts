@@ -7,6 +7,15 @@ import { parseEnvironmentDocument, parseEnvironmentFile } from './environment-fi
 /** Keys of mappings and indices of lists. */
 export type Keys = readonly (string | number)[];
 
+/** Lists the places in a value whose content matches, and doesn't look further inside them. */
+export function placesOf(value: unknown, matches: (content: unknown) => boolean, keys: Keys = []): Keys[] {
+  if (matches(value)) return [keys];
+  if (!isRecordOrList(value)) return [];
+  return Object.entries(value).flatMap(([key, child]) =>
+    placesOf(child, matches, [...keys, Array.isArray(value) ? Number(key) : key]),
+  );
+}
+
 /** Returns the value at these keys; undefined if there is none. */
 export function valueAt(value: unknown, keys: Keys): unknown {
   return keys.reduce<unknown>((at, key) => (isRecordOrList(at) ? ownValue(at, key) : undefined), value);

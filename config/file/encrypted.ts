@@ -1,8 +1,9 @@
 import { backup } from '../../core/settings/backup';
 import type { Properties } from '../../core/settings/definition';
 import type { Problem } from '../../core/problem';
+import { isRecord } from '../../core/records';
 import { pathText } from '../problems';
-import type { Keys } from './edit';
+import { placesOf, type Keys } from './edit';
 import { keysOfSecret, secretSetLine } from './secret-names';
 
 /** Settings of `backup` that may be encrypted, each as a whole or in its parts. */
@@ -13,11 +14,8 @@ const SECRETS_OF_BACKUPS = Object.keys(backup.inputs).filter((name) => (backup.i
  * Pulumi passes the program one decrypted object without saying which parts were encrypted.
  * @param value of `swarm:environment`, as it stands in the file
  */
-export function encryptedPaths(value: unknown, path: Keys = []): Keys[] {
-  if (typeof value !== 'object' || value === null) return [];
-  const entries = Object.entries(value);
-  if (entries.length === 1 && typeof (value as { secure?: unknown }).secure === 'string') return [path];
-  return entries.flatMap(([key, child]) => encryptedPaths(child, [...path, Array.isArray(value) ? Number(key) : key]));
+export function encryptedPaths(value: unknown): Keys[] {
+  return placesOf(value, (one) => isRecord(one) && Object.keys(one).length === 1 && typeof one.secure === 'string');
 }
 
 /** Reports encrypted values in places where they would be stored and shown as plain text. */
