@@ -1,0 +1,117 @@
+/** The stack of proxies that the key `https` makes. */
+import { appendFileSync } from 'node:fs';
+import * as fc from 'fast-check';
+import type { Environment } from '../../../config';
+import { servedNames } from '../../../core/https/route-labels';
+import { selfSigned } from '../../support/https/certificates';
+import {
+  home,
+  modelOf,
+  nodesOf,
+  other,
+  problemsOf,
+  read,
+  SHOP,
+  shopWith,
+  stacksOf,
+} from '../../support/https/settings';
+
+describe('the proxies', () => {
+  it('join the smallest network of each service, after its stack, and change no other stack', () => {
+    const environment = read({ sites: { ...SHOP, 'blog.example.org': 'blog_web:80' } });
+    const [blog, https, shop] = environment.stacks;
+    expect(Object.values(modelOf(environment).networks).flatMap(({ name }) => name ?? [])).toEqual([
+      'blog_default',
+      'shop_front',
+    ]);
+    expect(https?.dependsOn.toSorted()).toEqual(['blog', 'shop']);
+    expect([blog, shop]).toEqual(read({ sites: {} }).stacks);
+    expect(environment.warnings).toEqual([]);
+  });
+
+  it('run on the first three nodes by name, but not on managers that are always drained', () => {
+    const labelled = ({ nodes }: Environment): string[] =>
+      nodes.filter(({ labels }) => labels['pulumi-swarm.https']).map(({ name }) => name);
+    expect(labelled(read({}))).toEqual(['node1', 'node2', 'node3']);
+    expect(labelled(read({ nodes: ['node10'] }))).toEqual(['node10']);
+    const drained = { nodes: nodesOf('a', 'b', 'c'), membership: { drainManagers: true } };
+    expect(labelled(read({}, drained))).toEqual(['b', 'c']);
+    expect(problemsOf({ nodes: ['a'] }, drained)).toContain('https.nodes: a runs no tasks');
+  });
+
+  it('have their volume in backups, without a pause, and it keeps no node in the swarm', () => {
+    const { backup, volumes } = read({}, { backup: { repository: '/mnt/backups', password: 'secret' } });
+    expect(backup?.volumes).toEqual({ https_data: { pause: false } });
+    expect(volumes).toEqual({ https_data: 'disposable' });
+  });
+
+  it('are the same whatever the order of sites, names and users', () => {
+    const site = (names: string[]): object => ({
+      service: 'shop_web:8080',
+      names: names.map((name) => `${name}.example.org`),
+      users: Object.fromEntries(names.map((name) => [name, name])),
+      paths: Object.fromEntries(names.map((name) => [`/${name}`, 'shop_api:80'])),
+    });
+    const blog = { 'blog.example.org': 'blog_web:80' };
+    expect(modelOf(read({ sites: { 'shop.example.org': site(['a', 'b']), ...blog } }))).toEqual(
+      modelOf(read({ sites: { ...blog, 'shop.example.org': site(['b', 'a']) } })),
+    );
+  });
+
+  it('have labels from which the command reads the names', () => {
+    const shop = {
+      service: 'shop_web:8080',
+      names: ['a.org'],
+      paths: { '/api': 'shop_api:80' },
+      users: { own: 'secret' },
+    };
+    const mine = { service: 'blog_web:80', certificateFile: other.certificateFile, privateKey: other.privateKey };
+    const sites = {
+      'b.org': shop,
+      '*.c.lan': { service: 'blog_web:80', issuer: 'internal' },
+      'other.example.org': mine,
+    };
+    expect(servedNames(modelOf(read({ sites })).services['tls-proxy']?.labels ?? {})).toEqual([
+      { name: '*.c.lan', service: 'blog_web:80', issuer: 'internal' },
+      { name: 'a.org', service: 'shop_web:8080', issuer: 'acme' },
+      { name: 'b.org', service: 'shop_web:8080', issuer: 'acme' },
+      { name: 'other.example.org', service: 'blog_web:80', issuer: 'own' },
+    ]);
+  });
+
+  it('leave port 80 to a stack with http: false', () => {
+    const { services } = modelOf(read({ http: false, issuer: 'internal' }, { stacks: stacksOf('shop', 'old') }));
+    expect(services['tls-proxy']?.ports).toEqual([{ target: 443, published: 443, protocol: 'tcp', mode: 'host' }]);
+  });
+
+  it('get only the certificates of a file that has the key too', () => {
+    const both = selfSigned(home, 'both', 'DNS:shop.example.org');
+    appendFileSync(both.certificateFile, both.privateKey);
+    const { configs } = modelOf(
+      read(shopWith({ certificateFile: both.certificateFile, privateKeyFile: both.certificateFile })),
+    );
+    expect(configs['site-shop.example.org.crt']?.content).toBe(both.certificate);
+  });
+
+  it('get any text of a user as it is, or it is refused: it never becomes a placeholder or a variable', () => {
+    const odd = fc.string({
+      unit: fc.constantFrom('a', '.', '$', '${X}', '{env.X}', '}', '\\', '"', '*', '%', ' ', '\n'),
+      minLength: 1,
+      maxLength: 2,
+    });
+    const places = [
+      (text: string): [string, object] => [`/a${text}`, shopWith({ paths: { [`/a${text}`]: 'shop_api:80' } })],
+      (text: string): [string, object] => [`a${text}`, shopWith({ users: { [`a${text}`]: 'secret' } })],
+      (text: string): [string, object] => [`a${text}.org`, shopWith({ names: [`a${text}.org`] })],
+      (text: string): [string, object] => [`a${text}@b.org`, { email: `a${text}@b.org` }],
+      (text: string): [string, object] => [`https://a/${text}`, { acme: { directory: `https://a/${text}` } }],
+    ];
+    const property = fc.property(odd, fc.constantFrom(...places), (text, place) => {
+      const [written, https] = place(text);
+      fc.pre(problemsOf(https) === '');
+      expect(written).not.toMatch(/[{}\\]/);
+      expect(modelOf(read(https)).configs['caddy.json']?.content).toContain(JSON.stringify(written));
+    });
+    fc.assert(property, { seed: 32, numRuns: 20 });
+  });
+});
