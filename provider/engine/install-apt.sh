@@ -42,6 +42,12 @@ held() { dpkg-query -W -f '${db:Status-Want} ${Package}\n' $PACKAGES 2>/dev/null
 
 hold_packages() { printf '%s hold\n' "$@" | dpkg --set-selections; }
 
+# An upgrade that failed halfway may leave packages that break each other. apt can't repair that while they are held.
+release_if_broken() {
+  # shellcheck disable=SC2086 # a list of packages
+  [ -z "$were_held" ] || apt-get -s check >/dev/null 2>&1 || patiently apt-mark -q unhold $were_held
+}
+
 # Unpacks the new dockerd. If that is not easily possible, the current one has to validate the file.
 unpack_dockerd() {
   next=/var/cache/pulumi-swarm
@@ -84,6 +90,7 @@ due=/run/pulumi-swarm-engine-change
 [ ! -e /run/docker.pid ] || : >"$due"
 
 keep_holds
+release_if_broken
 with_repairs install
 hold
 # Debian's packages do both themselves, and the check is faster than a repeated command.

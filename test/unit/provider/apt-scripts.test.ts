@@ -75,11 +75,30 @@ it('holds the packages as before if a change of their version fails', () => {
   trustAuthorities();
   root.install('apt-cache', 'echo "docker.io | 28.5.2 | forky"');
   root.install('apt-get', 'exit 100');
+  root.install('apt-mark', 'exit 0');
   root.install('dpkg-query', "echo 'hold docker.io'; echo 'install docker-cli'");
   root.install('dpkg', '[ $1 != --set-selections ] || cat >>$LOG/selections');
   const variables = { PACKAGES: 'docker.io docker-cli', CONFLICTS: '', VERSION: '28', ACTION: 'install' };
   expect(root.run(withVariables(variables, INSTALL_SCRIPTS.apt)).status).toBe(100);
   expect(root.log('selections')).toEqual(['docker.io hold']);
+});
+
+it('releases held packages that break each other for their repair, and holds them again', () => {
+  trustAuthorities();
+  root.install('apt-cache', 'echo "docker.io | 28.5.2 | forky"');
+  // As apt does: nothing works until the repair, and that doesn't while the packages are held.
+  root.install(
+    'apt-get',
+    'case $* in *update) ;; *--fix-broken*) [ -e $LOG/marks ] && : >$LOG/repaired ;; *) [ -e $LOG/repaired ] ;; esac',
+  );
+  root.install('apt-mark', 'echo "$*" >>$LOG/marks');
+  root.install('dpkg-query', "echo 'hold docker.io'");
+  root.install('dpkg', '[ $1 != --set-selections ] || cat >>$LOG/selections');
+  const variables = { PACKAGES: 'docker.io', CONFLICTS: '', VERSION: '28', ACTION: 'install' };
+  const install = (): number | null => root.run(withVariables(variables, INSTALL_SCRIPTS.apt)).status;
+  expect([install(), root.log('selections')]).toEqual([0, ['docker.io hold']]);
+  // Sound packages stay held.
+  expect([install(), root.log('marks')]).toEqual([0, ['-q unhold docker.io']]);
 });
 
 describe('Docker’s apt repository', () => {
