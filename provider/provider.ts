@@ -29,7 +29,7 @@ import { Access } from './shared/access';
 import { withConnectionLines } from './shared/connection-encoding';
 import { WaitAbandoned } from './shared/failures';
 import { PowerCheck } from './shared/power-check';
-import { type ManagerEndpoint } from './shared/endpoints';
+import { type MachineEndpoint, type ManagerEndpoint } from './shared/endpoints';
 import { withLogins } from './shared/inputs';
 import { isSwarmLocked, isSwarmUnreachable } from './shared/no-manager';
 import { allowsLostManagers, areMachinesDeleted } from './shared/override';
@@ -121,7 +121,9 @@ function withSharedFailures(resource: AnyResource, { run }: Access, power: Power
       const managers = managersOf(old);
       const isGivenUp = areMachinesDeleted(context.urn) || allowsLostManagers(context.urn);
       const isKnown = managers.length > 0 && Object.keys(old.outputs).length > 0 && !isGivenUp;
-      if (isKnown && (await power.areAllOff(managers, context))) {
+      // After a run that refused to change the managers, an engine's inputs name only the new ones, which may all be off.
+      const own = resource.readsOwnMachine ? [old.inputs as unknown as MachineEndpoint] : [];
+      if (isKnown && (await power.areAllOff([...managers, ...own], context))) {
         // Their addresses may have changed, or they may be replaced: the update of Preflight, which comes first, checks
         // this.
         return { ...old, outputs: resource.outputsWhenUnreachable?.(old) ?? old.outputs };

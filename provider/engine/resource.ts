@@ -44,6 +44,7 @@ const NOT_CHANGED =
 /** A Docker engine. The id of the resource is the name of the machine. */
 export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   readonly token = 'swarm:index:Engine';
+  readonly readsOwnMachine = true;
 
   private readonly rollingUpdate: RollingUpdate;
   private readonly updater: EngineUpdater;

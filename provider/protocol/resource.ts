@@ -115,6 +115,8 @@ export interface Resource<Inputs, Outputs> {
     old: { id: string; inputs: Partial<Inputs>; outputs: Partial<Outputs> },
     context: OperationContext,
   ): Promise<Found<Inputs, Outputs> | undefined>;
+  /** True if `read` asks the machine in the inputs `name` and `connection`, and needs no manager. Default: false. */
+  readonly readsOwnMachine?: boolean;
   /** Returns the outputs to store while no manager of the swarm can be reached. Default: the last known state. */
   outputsWhenUnreachable?(old: Existing<Inputs, Outputs>): Outputs;
   /** Returns the outputs to store while all managers wait for the unlock key. Default: the last known state. */
