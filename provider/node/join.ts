@@ -47,7 +47,7 @@ export async function joinSwarm(
           throw error instanceof Error ? await errorAfterJoin(error, access, inputs, context) : error;
         })
       : execute());
-    if (own && observed.some(isNameless)) await cleanUpAfterFailedJoin(access, inputs, context);
+    if (observed.some(isNameless)) await cleanUpAfterFailedJoin(access, inputs, context);
     if (joined === undefined) throw new Error(`${inputs.name}: the plan to join had no join in it`);
     return joined;
   };

@@ -2,7 +2,7 @@
 import { ApiError } from '../../core/docker/engine-api';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { isAt, isNamed, isStaleJoin } from '../../core/swarm/membership/nodes';
+import { isAt, isNamed, isNameless } from '../../core/swarm/membership/nodes';
 import { managersOf } from '../../core/swarm/membership/plan';
 import { hasQuorum } from '../../core/swarm/membership/quorum';
 import { type OperationContext } from '../protocol/resource';
@@ -50,7 +50,7 @@ export async function listBeforeJoin(
   context: OperationContext,
 ): Promise<ApiNode[]> {
   const all = await access.run.firstList(inputs.clusterId, () => listNodes(access, inputs, context));
-  const isInItsWay = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isStaleJoin(node);
+  const isInItsWay = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isNameless(node);
   if (all.some(isInItsWay)) return listNodes(access, inputs, context);
   return access.onManager(inputs, context, (manager) => listFrom(manager, MANAGERS, context));
 }

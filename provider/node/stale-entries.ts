@@ -31,8 +31,8 @@ export async function joinAndCleanUp<T>(
 }
 
 /**
- * Removes stale entries after a join that has failed here, but that the machine's engine has completed by itself: no other
- * join follows, whose plan would remove them.
+ * Removes the stale entries of a failed join that no plan has removed: the machine's engine has completed the join by
+ * itself, or they weren't Down yet when the next join was planned.
  */
 export async function cleanUpAfterFailedJoin(
   access: Access,
