@@ -37,19 +37,19 @@
 /* How many signal handlers can run at the same time on a machine. The oldest entries are overwritten. */
 #define SAVED 1024
 
-/*
- * The buffer of User-Mode Linux. Processors don't use the bytes in which the two numbers are stored (Intel SDM, volume
- * 1, sections 13.4.1 and 13.4.3).
- */
+/* The buffer of User-Mode Linux. Processors don't use the bytes of `number` (Intel SDM, volume 1, section 13.4.1). */
 struct registers {
 	char legacy[504];
 	uint64_t number;
 	char header_and_avx[FRAME_SIZE - 512];
-	union {
-		uint64_t rest_number;
-		char rest[REST_SIZE];
-	};
+	uint64_t rest[REST_SIZE / 8];
 };
+
+/*
+ * The index in `rest` of the second number. Intel's processors leave a gap at its beginning (section 13.4.3). Those of
+ * AMD have the register k0 there, but their area ends before the buffer does.
+ */
+static int unused_index;
 
 typedef long (*ptrace_function)(int request, ...);
 static ptrace_function real;
@@ -86,7 +86,7 @@ static void restore_rest(struct registers *registers)
 			break;
 		}
 	}
-	registers->rest_number = registers->number;
+	registers->rest[unused_index] = registers->number;
 }
 
 static void remember(long pid, const struct registers *registers)
@@ -105,8 +105,9 @@ static long read_registers(long pid, struct iovec *buffer)
 	}
 	long result = real(PTRACE_GETREGSET, pid, (void *)NT_X86_XSTATE, buffer);
 	/* Without AVX-512, all registers fit into the signal frame. */
-	if (result == 0 && buffer->iov_len > FRAME_SIZE + sizeof(registers->rest_number)) {
-		registers->number = registers->rest_number = ++readings;
+	if (result == 0 && buffer->iov_len > FRAME_SIZE + sizeof(registers->number)) {
+		unused_index = buffer->iov_len + 8 <= sizeof(*registers) ? REST_SIZE / 8 - 1 : 0;
+		registers->number = registers->rest[unused_index] = ++readings;
 		remember(pid, registers);
 	}
 	return result;
@@ -127,7 +128,7 @@ static long write_whole(long pid, const struct iovec *buffer)
 static long write_registers(long pid, struct iovec *buffer, int in_handler)
 {
 	struct registers *registers = buffer->iov_base;
-	if (registers->number != registers->rest_number)
+	if (registers->number != registers->rest[unused_index])
 		restore_rest(registers);
 	if (in_handler)
 		save_rest(registers);

@@ -116,6 +116,7 @@ wait_for_ssh() {
     fi
     if [ "$((SECONDS - begin))" -gt "$BOOT_TIMEOUT" ]; then
       end_below "$MACHINE_DIR"
+      printf '\nlab: the boot has hung\n' >>"$MACHINE_DIR/console.log"
       fail 'boot' "no SSH answer from $MACHINE_ADDRESS within $BOOT_TIMEOUT s; the machine was switched off" \
         "see $MACHINE_DIR/console.log; run this again to boot the machine again"
     fi
@@ -149,12 +150,12 @@ machine_off() {
   say 'switched off'
 }
 
-# keep_console FOLDER: copies the console's log of the machine in this folder, if its kernel has crashed. Tests delete
-# their machines also after a failure, and nothing else says why one was gone.
+# keep_console FOLDER: copies the console's log of the machine in this folder, if its kernel has crashed or its boot
+# has hung. Tests delete their machines also after a failure, and nothing else says why one was gone.
 keep_console() {
-  grep -qs 'Kernel panic' "$1/console.log" || return 0
+  grep -Eqs 'Kernel panic|^lab: the boot has hung' "$1/console.log" || return 0
   install -D -m 644 "$1/console.log" "$LAB_CACHE/crashes/$LAB-${1##*/}.log"
-  say "a kernel had crashed, see $LAB_CACHE/crashes/$LAB-${1##*/}.log"
+  say "a machine had crashed or hung, see $LAB_CACHE/crashes/$LAB-${1##*/}.log"
 }
 
 machine_down() {

@@ -4,10 +4,10 @@ import { connect } from 'node:net';
 import { Shell, type LabMachine } from './lab';
 
 /** Runs a command over a new connection, which verifies the machine's host key. */
-export async function inMachine(machine: LabMachine, command: string): Promise<string> {
+export async function inMachine(machine: LabMachine, command: string, input?: Buffer): Promise<string> {
   const shell = new Shell();
   try {
-    return await shell.run(machine, command);
+    return await shell.run(machine, command, undefined, input);
   } finally {
     await shell.close();
   }

@@ -23,17 +23,21 @@ test('a process of the lab is found once, whatever it has started, and is ended 
   expect(left).toEqual([]);
 });
 
-test('the console of a crashed kernel is kept, and that of a sound one is not', () => {
+test('the console of a crashed or hung machine is kept, and that of a sound one is not', () => {
   const kept = bash(`
     source ${join(PROCESSES, '../machine.sh')}
     say() { :; }
-    LAB=trial LAB_CACHE=$(mktemp -d) && cd "$LAB_CACHE" && mkdir node1 node2
+    LAB=trial LAB_CACHE=$(mktemp -d) && cd "$LAB_CACHE" && mkdir node1 node2 node4
     echo 'Kernel panic - not syncing' >node1/console.log && echo booted >node2/console.log
-    for machine in node1 node2 node3; do keep_console "$LAB_CACHE/$machine"; done
-    grep -r . crashes
+    echo 'lab: the boot has hung' >node4/console.log
+    for machine in node1 node2 node3 node4; do keep_console "$LAB_CACHE/$machine"; done
+    grep . crashes/*
     rm -r "$LAB_CACHE"
   `);
-  expect(kept).toEqual(['crashes/trial-node1.log:Kernel panic - not syncing']);
+  expect(kept).toEqual([
+    'crashes/trial-node1.log:Kernel panic - not syncing',
+    'crashes/trial-node4.log:lab: the boot has hung',
+  ]);
 });
 
 test('a process id that now belongs to another process is left alone', async () => {
