@@ -2,167 +2,60 @@
  * Three proxies with a current Caddy, and Pebble as the ACME server, whose DNS points at only one of them. Each test goes
  * on from where the one before has left it.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { changesOf, Environment, succeed } from '../support/environment';
-import { existingEnvironment, LabMachines } from '../support/existing';
-import { type Answer, Browser, type Request } from '../support/https/browser';
-import { selfSigned } from '../support/https/certificates';
-import { type AcmeServer, Pebble } from '../support/https/pebble';
-import type { Outcome } from '../support/outcome';
-import { projectRoot } from '../support/plugin';
+import { changesOf } from '../support/environment';
+import type { Answer } from '../support/https/browser';
+import { CLIENT, HttpsSwarm, NODE1, NODE2, NODE3, stackOf, until } from '../support/https/swarm';
 import { labImage } from '../support/stack-trial';
 
-const LAB = 'https';
-const SUBNET = '10.132.0';
-const CLIENT = `${SUBNET}.1`;
-const [NODE1, NODE2, NODE3] = [`${SUBNET}.11`, `${SUBNET}.12`, `${SUBNET}.13`];
-const ALL = [NODE1, NODE2, NODE3];
 const PASSWORD = 'a {env.PATH} $HOME "quoted" \\ pässword';
-const DAYS_90 = 90 * 24 * 3600;
 
-const machines = LabMachines.withDocker(LAB, SUBNET, '22', 640);
-const folder = mkdtempSync(path.join(tmpdir(), 'https-'));
-const own = selfSigned(folder, 'own', 'DNS:*.own.test');
-const stackOf = (NAME: string, more = {}): object => ({
-  compose: 'test/matrix/https.compose.yaml',
-  variables: { NAME, ...more },
-  // On the machine that never loses power.
-  services: { web: { constraints: ['node.hostname == node1'] } },
-});
-const stacks: Record<string, object> = { shop: stackOf('shop', { REPLICAS: '2' }) };
-const https = {
-  email: 'ops@example.org',
-  image: labImage('caddy:2'),
-  acme: {},
-  sites: { 'shop.test': 'shop_web:8080' } as Record<string, unknown>,
-};
-let environment: Environment;
-let pebble: Pebble;
-let acme: AcmeServer;
-let browser: Browser;
+const swarm = new HttpsSwarm();
+const { machines, stacks, https, own } = swarm;
 
-function config(): object {
-  const nodes = [machines.node(1, 'manager'), machines.node(2, 'worker'), machines.node(3, 'worker')];
-  const backup = { repository: '/var/backups/swarm', password: 'of the backups' };
-  return existingEnvironment(nodes, { hosts: { firewall: { policy: 'drop' } }, backup, stacks, https });
-}
-
-function tryUp(): Promise<Outcome> {
-  environment.configure(config());
-  return environment.up();
-}
-
-const up = async (): Promise<Outcome> => succeed(await tryUp());
-const report = (line: string): boolean => process.stderr.write(`  https: ${line}\n`);
-const ask = (url: string, more: Partial<Request> = {}): Promise<Answer> =>
-  browser.ask({ url, addresses: ALL, ...more });
-const fromEach = (url: string, addresses = ALL): Promise<Answer[]> =>
-  Promise.all(addresses.map((address) => ask(url, { addresses: [address] })));
-const proxyTasks = (): Promise<string[]> =>
-  machines.run(1, 'docker service ps -q -f desired-state=running https_tls-proxy | sort');
-
-async function until(what: string, seconds: number, isDone: () => Promise<boolean> | boolean): Promise<void> {
-  const begin = Date.now();
-  while (!(await isDone())) {
-    if (Date.now() - begin > seconds * 1000) throw new Error(`not within ${seconds} s: ${what}`);
-    await sleep(250);
-  }
-  report(`${what} after ${((Date.now() - begin) / 1000).toFixed(1)} s`);
-}
-
-function untilServed(url: string, addresses = ALL): Promise<void> {
-  return until(`${addresses.length} proxies serve ${url}`, 60, async () =>
-    (await fromEach(url, addresses)).every(({ status }) => status === 200),
-  );
-}
-
-/** Runs `work` under load, and expects every request to succeed. */
-async function withoutFailures(
-  what: string,
-  work: (answers: readonly Answer[]) => Promise<unknown>,
-  addresses = ALL,
-): Promise<Answer[]> {
-  const answers = await browser.during({ url: 'https://shop.test/', addresses }, work);
-  const failed = answers.filter(({ status, text }) => status !== 200 || !text?.startsWith('shop '));
-  const detours = answers.filter((answer) => answer.detours > 0).length;
-  report(`${what}: ${answers.length} requests, ${failed.length} failed, ${detours} took another address`);
-  expect(failed).toEqual([]);
-  expect(answers.length).toBeGreaterThan(20);
-  return answers;
-}
-
-function status(): Promise<string> {
-  return environment.make('status').catch((error: unknown) => `failed\n${(error as { stdout: string }).stdout}`);
-}
-
-beforeAll(async () => {
-  const programs = execFileSync(path.join(projectRoot, 'tools/https-programs'), { encoding: 'utf8' }).trim();
-  await machines.start();
-  await machines.boot(1, 2, 3);
-  const commit = `docker create --name base ${labImage('caddy:1')} && docker cp - base:/ && docker commit base ${https.image}`;
-  const caddy = readFileSync(path.join(programs, 'caddy.tar'));
-  await machines.shell.run(machines.get(1), `${commit} && docker push -q ${https.image}`, 600, caddy);
-  pebble = new Pebble(LAB, programs, CLIENT, folder);
-  pebble.startDns(NODE3);
-  acme = await pebble.startServer(DAYS_90);
-  https.acme = acme.settings;
-  browser = new Browser(LAB);
-  browser.roots.push(acme.root, own.certificate);
-  environment = await Environment.create('e2e-https', config());
-});
-
-afterAll(async () => {
-  await machines.end();
-  pebble.stop();
-  browser.close();
-  environment.forget();
-  rmSync(folder, { recursive: true });
-});
+beforeAll(() => swarm.begin());
+afterAll(() => swarm.end());
 
 describe('a site with certificates by ACME', () => {
   it('is served by all proxies within 60 s of its deployment, each with its own certificate', async () => {
-    expect((await up()).text).toContain('route https://shop.test/: none => shop_web:8080');
-    await untilServed('https://shop.test/');
-    expect(new Set((await fromEach('https://shop.test/')).map(({ serial }) => serial)).size).toBe(3);
-    expect(acme.issued()).toBe(3);
-    expect((await status()).match(/^shop\.test +node[123] +acme +valid +\d{4}-/gm)).toHaveLength(3);
+    expect((await swarm.up()).text).toContain('route https://shop.test/: none => shop_web:8080');
+    await swarm.untilServed('https://shop.test/');
+    expect(new Set((await swarm.askEach('https://shop.test/')).map(({ serial }) => serial)).size).toBe(3);
+    expect(swarm.acme.issued()).toBe(3);
+    expect((await swarm.status()).match(/^shop\.test +node[123] +acme +valid +\d{4}-/gm)).toHaveLength(3);
   });
 
   it('redirects HTTP to HTTPS, and serves no other name', async () => {
     const moved = { status: 308, headers: { location: 'https://shop.test/cart?item=1' } };
-    expect(await ask('http://shop.test/cart?item=1')).toMatchObject(moved);
-    expect(await ask('http://other.test/')).toMatchObject({ status: 404 });
-    expect(await ask('https://shop.test/', { headers: { host: 'other.test' } })).toMatchObject({ status: 404 });
+    expect(await swarm.ask('http://shop.test/cart?item=1')).toMatchObject(moved);
+    expect(await swarm.ask('http://other.test/')).toMatchObject({ status: 404 });
+    expect(await swarm.ask('https://shop.test/', { headers: { host: 'other.test' } })).toMatchObject({ status: 404 });
   });
 
   it('tells its service the client’s address, whatever the client claims', async () => {
     const headers = { 'x-forwarded-for': '192.0.2.1', 'x-real-ip': '192.0.2.1' };
-    const { text } = await ask('https://shop.test/cgi-bin/request', { headers });
+    const { text } = await swarm.ask('https://shop.test/cgi-bin/request', { headers });
     expect(text).toBe(`shop ${CLIENT} ${CLIENT} https shop.test /cgi-bin/request\n`);
   });
 
   it('loses no request to a single proxy while its service is rolled', async () => {
     stacks.shop = stackOf('shop', { REPLICAS: '2', VERSION: '2' });
-    const answers = await withoutFailures('service rolled', up, [NODE2]);
+    const answers = await swarm.withoutFailures('service rolled', () => swarm.up(), [NODE2]);
     expect(new Set(answers.map(({ text }) => text))).toEqual(new Set(['shop 1\n', 'shop 2\n']));
   });
 
   it('loses no request while the site of a new stack is added, which all proxies serve within 60 s', async () => {
     stacks.blog = stackOf('blog');
     https.sites['blog.test'] = 'blog_web:8080';
-    await withoutFailures('site added', async () => {
+    await swarm.withoutFailures('site added', async () => {
       expect(
-        changesOf(await up())
+        changesOf(await swarm.up())
           .filter((change) => change.includes(' Stack '))
           .sort(),
       ).toEqual(['create Stack blog', 'update Stack https']);
-      await untilServed('https://blog.test/');
+      await swarm.untilServed('https://blog.test/');
     });
-    expect(acme.issued()).toBe(6);
+    expect(swarm.acme.issued()).toBe(6);
   });
 
   it('can’t be reached from another stack behind the proxies', async () => {
@@ -199,10 +92,10 @@ describe('sites with options', () => {
       'closed.home.arpa': { ...inside, allow: ['192.0.2.0/24'] },
       '*.own.test': { service: 'blog_web:8080', certificateFile, privateKey },
     });
-    await withoutFailures('four sites added', up);
-    const { access } = await environment.outputs<{ access: { https: { rootCertificate: string } } }>();
+    await swarm.withoutFailures('four sites added', () => swarm.up());
+    const { access } = await swarm.environment.outputs<{ access: { https: { rootCertificate: string } } }>();
     root = access.https.rootCertificate;
-    const exported = JSON.stringify(await environment.state());
+    const exported = JSON.stringify(await swarm.environment.state());
     expect(exported).toContain('admin.home.arpa');
     expect(
       ['pässword', 'PRIVATE KEY', privateKey.split('\n')[1] ?? ''].filter((text) => exported.includes(text)),
@@ -210,24 +103,24 @@ describe('sites with options', () => {
   });
 
   it('have certificates of one internal authority on all proxies, also for an address', async () => {
-    expect((await ask('https://wiki.home.arpa/')).error).toMatch(/UNABLE_TO_GET_ISSUER/);
-    browser.roots.push(root);
-    await untilServed('https://wiki.home.arpa/');
-    await untilServed(`https://${NODE2}/`, [NODE2]);
+    expect((await swarm.ask('https://wiki.home.arpa/')).error).toMatch(/UNABLE_TO_GET_ISSUER/);
+    swarm.browser.roots.push(root);
+    await swarm.untilServed('https://wiki.home.arpa/');
+    await swarm.untilServed(`https://${NODE2}/`, [NODE2]);
   });
 
   it('have the user’s own certificate', async () => {
-    await untilServed('https://any.own.test/');
+    await swarm.untilServed('https://any.own.test/');
   });
 
   it('send a path, and everything below it, to another service', async () => {
-    expect((await ask('https://wiki.home.arpa/')).text).toBe('blog 1\n');
-    expect((await ask('https://wiki.home.arpa/cgi-bin/request')).text).toMatch(/^shop .* \/cgi-bin\/request\n$/);
+    expect((await swarm.ask('https://wiki.home.arpa/')).text).toBe('blog 1\n');
+    expect((await swarm.ask('https://wiki.home.arpa/cgi-bin/request')).text).toMatch(/^shop .* \/cgi-bin\/request\n$/);
   });
 
   it('carry WebSockets', async () => {
     const headers = { connection: 'Upgrade', upgrade: 'websocket', 'sec-websocket-version': '13' };
-    expect(await ask('https://wiki.home.arpa/cgi-bin/ws', { headers })).toMatchObject({
+    expect(await swarm.ask('https://wiki.home.arpa/cgi-bin/ws', { headers })).toMatchObject({
       status: 101,
       text: 'there and back\n',
     });
@@ -236,11 +129,13 @@ describe('sites with options', () => {
   it('let in only their users, and only from their networks', async () => {
     const as = async (login: string): Promise<number | undefined> => {
       const headers = { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
-      return (await ask('https://admin.home.arpa/', { headers })).status;
+      return (await swarm.ask('https://admin.home.arpa/', { headers })).status;
     };
-    expect((await ask('https://admin.home.arpa/')).status).toBe(401);
+    expect((await swarm.ask('https://admin.home.arpa/')).status).toBe(401);
     expect([await as('alice@example.org:wrong'), await as(`alice@example.org:${PASSWORD}`)]).toEqual([401, 200]);
-    expect((await ask('https://closed.home.arpa/', { headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(403);
+    expect((await swarm.ask('https://closed.home.arpa/', { headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(
+      403,
+    );
   });
 
   it('lose no request while each proxy takes 40 s to listen, as on an overloaded node', async () => {
@@ -250,52 +145,53 @@ describe('sites with options', () => {
     const commit = `docker commit --change 'ENV PATH=/slow:/usr/bin:/bin' slow ${image} && docker push -q ${image}`;
     await machines.shell.run(machines.get(1), `${write} && ${commit}`, 600, Buffer.from(slow));
     https.image = image;
-    const answers = await withoutFailures('slow proxies', up);
+    const answers = await swarm.withoutFailures('slow proxies', () => swarm.up());
     expect(Math.max(...answers.map(({ detours }) => detours))).toBe(1);
     https.image = usual;
-    await up();
+    await swarm.up();
   });
 
   it('keep their proxies if Caddy can’t start with the next settings, also on a second try', async () => {
-    const [before, { image }] = [await proxyTasks(), https];
+    const [before, { image }] = [await swarm.proxyTasks(), https];
     https.image = labImage('httpd:1');
-    await withoutFailures(
+    await swarm.withoutFailures(
       'rejected',
       async () => {
-        for (const outcome of [await tryUp(), await tryUp()]) {
+        for (const outcome of [await swarm.tryUp(), await swarm.tryUp()]) {
           expect(outcome.succeeded).toBe(false);
           expect(outcome.text).toMatch(/https_check[^]*caddy: not found/);
         }
       },
       [NODE1],
     );
-    expect(await status()).toMatch(/^shop\.test +node1 +acme +valid /m);
+    expect(await swarm.status()).toMatch(/^shop\.test +node1 +acme +valid /m);
     https.image = image;
-    await up();
-    expect(await proxyTasks()).toEqual(before);
+    await swarm.up();
+    expect(await swarm.proxyTasks()).toEqual(before);
   });
 });
 
 describe('the certificates', () => {
   it('are not ordered again by ten deployments, two of which replace all proxies', async () => {
     https.sites = { 'shop.test': 'shop_web:8080' };
-    const serials = async (): Promise<unknown[]> => (await fromEach('https://shop.test/')).map(({ serial }) => serial);
+    const serials = async (): Promise<unknown[]> =>
+      (await swarm.askEach('https://shop.test/')).map(({ serial }) => serial);
     const [before, tasks] = [await serials(), new Set<string>()];
-    await withoutFailures('ten deployments', async () => {
+    await swarm.withoutFailures('ten deployments', async () => {
       for (let round = 0; round < 10; round++) {
         stacks.blog = stackOf('blog', { VERSION: `round ${round}` });
         https.sites['blog.test'] = round < 5 ? 'blog_web:8080' : 'blog_web:8081';
-        await up();
-        for (const task of await proxyTasks()) tasks.add(task);
+        await swarm.up();
+        for (const task of await swarm.proxyTasks()) tasks.add(task);
       }
     });
     expect(tasks.size).toBe(6);
-    expect(acme.issued()).toBe(6);
+    expect(swarm.acme.issued()).toBe(6);
     expect(await serials()).toEqual(before);
   });
 
   it('are in the backup of each proxy’s node', async () => {
-    await environment.make('backup');
+    await swarm.environment.make('backup');
     for (const number of [1, 2, 3]) {
       const files = await machines.run(number, 'swarm-backup restic ls latest --tag volume:https_data');
       expect(files.filter((file) => file.endsWith('/shop.test.key'))).toHaveLength(1);
@@ -303,29 +199,27 @@ describe('the certificates', () => {
   });
 
   it('are renewed without a deployment, and without a failed request', async () => {
-    acme = await pebble.startServer(120);
-    browser.roots.push(acme.root);
-    https.acme = acme.settings;
+    await swarm.useNewAcmeServer(120);
     https.sites = { 'shop.test': 'shop_web:8080' };
-    await up();
-    await untilServed('https://shop.test/');
+    await swarm.up();
+    await swarm.untilServed('https://shop.test/');
     const count = (answers: readonly Answer[]): number => new Set(answers.map(({ serial }) => serial)).size;
-    await withoutFailures('renewal', (answers) => until('all have renewed', 150, () => count(answers) >= 6));
+    await swarm.withoutFailures('renewal', (answers) => until('all have renewed', 150, () => count(answers) >= 6));
   });
 });
 
 describe('when a proxy’s node loses power', () => {
   it('the others answer', async () => {
     await machines.off(2);
-    await withoutFailures('node2 without power', () => sleep(30_000));
+    await swarm.withoutFailures('node2 without power', () => sleep(30_000));
   });
 
   it('the others get certificates for a new site, and status says what is missing and why', async () => {
-    await pebble.point('elsewhere.test', CLIENT);
+    await swarm.pebble.point('elsewhere.test', CLIENT);
     Object.assign(https.sites, { 'news.test': 'blog_web:8080', 'elsewhere.test': 'blog_web:8080' });
-    await up();
-    await untilServed('https://news.test/', [NODE1, NODE3]);
-    const text = await status();
+    await swarm.up();
+    await swarm.untilServed('https://news.test/', [NODE1, NODE3]);
+    const text = await swarm.status();
     expect(text).toMatch(/^failed\n/);
     expect(text).toMatch(/^news\.test +node2 +acme +unknown +-$/m);
     expect(text).toMatch(/^elsewhere\.test on node1.*: no certificate: .*connection refused/m);
@@ -336,7 +230,7 @@ describe('when a proxy’s node loses power', () => {
     await until(
       'node2 is back',
       240,
-      async () => (await ask('https://news.test/', { addresses: [NODE2] })).status === 200,
+      async () => (await swarm.ask('https://news.test/', { addresses: [NODE2] })).status === 200,
     );
   });
 });

@@ -1,4 +1,4 @@
-# A web server on every node, and a service with a volume on node1.
+# A web server on every node, a service with a volume on node1, and a job that notes its starts on the node’s disk.
 services:
   web:
     image: registry.lab:5000/swarm/httpd:1
@@ -13,5 +13,10 @@ services:
     deploy:
       placement:
         constraints: [node.hostname == node1]
+  tick:
+    image: registry.lab:5000/swarm/httpd:1
+    entrypoint: [sh, -c, 'date +%s >>/notes/tick; sync']
+    volumes: ['/var/tmp:/notes']
+    deploy: { mode: replicated-job }
 volumes:
   notes:

@@ -7,10 +7,14 @@ import { stringify } from 'yaml';
 import { rulesFor } from '../../core/hosts/firewalls';
 import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
+import { Browser } from '../support/https/browser';
 import { fetchText, lab, labKeyFile } from '../support/lab';
 import { offerUpdate } from '../support/package-updates';
+import { lasting } from '../support/reliability';
+import { labImage } from '../support/stack-trial';
 
 const ALL = [1, 2, 3];
+const EVERY_MINUTE = { schedule: '* * * * *', timeZone: 'Europe/Berlin' };
 const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
 const UFW_RULES = "ufw show added | sed -n 's/^ufw \\(allow from \\)/\\1/p'";
 const FIREWALLD_RULES = 'firewall-cmd --zone=public --list-rich-rules';
@@ -48,7 +52,8 @@ describe('a swarm of different systems', () => {
           hostKey: machines.get(3).hostKey,
           volumes: { web_notes: {} },
         },
-        stacks: { web: { compose: 'test/matrix/mixed.compose.yaml' } },
+        stacks: { web: { compose: 'test/matrix/mixed.compose.yaml', services: { tick: EVERY_MINUTE } } },
+        https: { issuer: 'internal', image: labImage('caddy:1'), sites: { 'web.home.arpa': 'web_web:80' } },
       },
     );
   const onEach = (command: string, numbers = ALL): Promise<string[]> =>
@@ -72,6 +77,23 @@ describe('a swarm of different systems', () => {
       const answers = new Set<string>();
       for (let request = 0; request < 6; request++) answers.add(await ask());
       expect(answers.size).toBe(3);
+    }
+  };
+  /** The proxy of each node has to answer by itself, with a certificate of the internal authority. */
+  const expectHttps = async (numbers: number[]): Promise<void> => {
+    const { access } = await environment.outputs<{ access: { https: { rootCertificate: string } } }>();
+    const browser = new Browser('mixed');
+    browser.roots.push(access.https.rootCertificate);
+    const failures = async (): Promise<string[]> => {
+      const asked = addressesOf(...numbers).map((one) =>
+        browser.ask({ url: 'https://web.home.arpa/', addresses: [one] }),
+      );
+      return (await Promise.all(asked)).flatMap((answer) => (answer.status === 200 ? [] : JSON.stringify(answer)));
+    };
+    try {
+      expect(await lasting(failures)).toEqual([]);
+    } finally {
+      browser.close();
     }
   };
 
@@ -135,6 +157,8 @@ describe('a swarm of different systems', () => {
     await expectAnswers();
   });
 
+  it('serves a site by HTTPS through both firewalls, also from the proxy on Docker 20.10', () => expectHttps(ALL));
+
   it('has no drift but a rule that was deleted by hand, which a refresh puts back', async () => {
     await machines.run(1, `ufw delete allow from ${machines.get(3).address} proto esp`);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual(['update Host node1-members']);
@@ -163,6 +187,20 @@ describe('a swarm of different systems', () => {
     await expectRules([2, 3], [1, 3]);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
     await expectAnswers();
+    await expectHttps(ALL);
+  });
+
+  it('has started the job once for each minute, also for those of the update, unless a drain stopped it', async () => {
+    const times = '{{.CreatedAt.Unix}} {{index .Spec.Labels "pulumi-swarm.run.due"}}';
+    const problems = async (): Promise<string[]> => {
+      const starts = (await onEach('cat /var/tmp/tick 2>/dev/null | wc -l')).reduce((sum, one) => sum + Number(one), 0);
+      const [line = ''] = await machines.run(1, `docker service inspect web_tick --format '${times}'`);
+      const [created = 0, due = 0] = line.split(' ').map(Number);
+      const minutes = Math.floor((due - created) / 60);
+      const isRight = due * 1000 > Date.now() && starts <= minutes && starts >= minutes - ALL.length;
+      return isRight ? [] : [`${starts} starts in ${minutes} minutes, the next is due at ${due}`];
+    };
+    expect(await lasting(problems)).toEqual([]);
   });
 
   it('lets a removed node in for one more hour, by rules that end by themselves', async () => {
