@@ -17,16 +17,27 @@ ufw_linger() {
   "$tool" -w -I "$chain" "${rule[@]}" -j ACCEPT
 }
 
+# ufw_rule ARGUMENT...: ufw saves a change, empties its chains and fills them again. It doesn't wait for the lock of
+# iptables-legacy, which Docker takes for each container, and then leaves the chains empty: without the rule for SSH, too.
+ufw_rule() {
+  for _ in 1 2 3 4 5; do
+    if ufw "$@" >/dev/null; then return; fi
+    iptables-restore -w -n </etc/ufw/user.rules
+    if ip6tables -w -S ufw6-user-input &>/dev/null; then ip6tables-restore -w -n </etc/ufw/user6.rules; fi
+  done
+  return 1
+}
+
 # ufw_change ADDED REMOVED
 ufw_change() {
   local words
   while read -ra words; do
-    [ ${#words[@]} = 0 ] || ufw prepend "${words[@]//\'/}" >/dev/null
+    [ ${#words[@]} = 0 ] || ufw_rule prepend "${words[@]//\'/}"
   done <<<"$1"
   while read -ra words; do
     [ ${#words[@]} -gt 0 ] || continue
     ufw_linger "${words[@]}"
-    ufw delete "${words[@]}" >/dev/null
+    ufw_rule delete "${words[@]}"
   done <<<"${2// $UFW_COMMENT/}"
 }
 

@@ -88,6 +88,19 @@ describe('with ufw', () => {
     ]);
   });
 
+  it('fills the chains again and repeats a change that has failed on the lock of iptables, five times at most', () => {
+    root.write('ufw/user.rules', 'of IPv4\n');
+    root.write('ufw/user6.rules', 'of IPv6\n');
+    for (const name of ['iptables-restore', 'ip6tables-restore']) root.install(name, 'cat >>$LOG/restored');
+    root.install('ufw', `[ $1 = show ] || [ -e $LOG/restored ] || exit 1\n${UFW}`);
+    expect(open(SECOND)).toEqual(SILENT_SUCCESS);
+    expect(root.log('restored')).toEqual(['of IPv4', 'of IPv6']);
+    expect(inspect().found).toEqual(inspect(OWN, SECOND).wanted);
+    root.install('ufw', '[ $1 = show ]');
+    expect(open(THIRD).status).toBe(1);
+    expect(root.log('restored')).toHaveLength(2 + 2 * 5);
+  });
+
   it('fails if the rules cannot be listed, instead of taking them for none', () => {
     root.install('ufw', 'exit 1');
     expect(open(SECOND).stderr).toContain("the rules of ufw are unknown: they can't be listed");
