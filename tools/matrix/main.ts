@@ -8,7 +8,7 @@ import { availableParallelism, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { sumOf } from '../test-report';
 import { DURATIONS } from './durations';
-import { choose, estimate, longestFirst, remaining } from './plan';
+import { choose, divide, estimate, longestFirst, remaining } from './plan';
 import { digestOfSources, readProgress, writeProgress } from './progress';
 import { runFile, type Result } from './run';
 
@@ -28,16 +28,17 @@ async function main(folder: string, only: string[]): Promise<void> {
   const measured = { ...DURATIONS, ...progress.durations };
   const names = longestFirst(remaining(chosen, progress.passed), measured);
   const atOnce = Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / MEMORY)));
-  const minutes = Math.ceil(estimate(names, measured, atOnce) / 60);
+  const { together, alone } = divide(names);
+  const minutes = Math.ceil((estimate(together, measured, atOnce) + estimate(alone, measured, 1)) / 60);
   const done = chosen.length - names.length;
   if (done > 0) say(`continuing: ${done} test files have already passed`);
-  say(`${names.length} test files, ${atOnce} at a time, about ${minutes} min: ${names.join(' ')}`);
+  say(`${names.length} test files, ${atOnce} at a time, about ${minutes} min: ${[...together, ...alone].join(' ')}`);
   say(`logs are in ${folder}; after Ctrl-C, the next run continues from there`);
 
   const results: Result[] = [];
   const signal = interruption();
-  const work = async (): Promise<void> => {
-    for (let name = names.shift(); name !== undefined; name = names.shift()) {
+  const work = async (queue: string[]): Promise<void> => {
+    for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
       const result = await runFile(name, files.get(name) ?? '', folder, signal);
       if (signal.aborted) return;
       results.push(result);
@@ -48,7 +49,8 @@ async function main(folder: string, only: string[]): Promise<void> {
       writeProgress(progressFile, progress);
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
+  await Promise.all(Array.from({ length: atOnce }, () => work(together)));
+  if (!signal.aborted) await work(alone);
   const counts = results.map(({ count }) => count);
   console.log(sumOf(counts));
   const hasFailed = signal.aborted || counts.some(({ failed }) => failed > 0);

@@ -6,6 +6,9 @@ export type Durations = Readonly<Partial<Record<string, number>>>;
 /** Estimated seconds for a file without a measurement. */
 const UNMEASURED = 120;
 
+/** Files whose client overloads their machines if another file shares two processors with them. Requests fail then. */
+const ALONE = ['https'];
+
 /**
  * Selects the requested test files, or all.
  * @throws RangeError for an unknown name
@@ -25,6 +28,14 @@ export function remaining(chosen: readonly string[], passed: readonly string[]):
 /** Sorts the files by duration, longest first, so that a long one doesn't run alone at the end. */
 export function longestFirst(names: readonly string[], durations: Durations): string[] {
   return [...names].sort((a, b) => secondsOf(b, durations) - secondsOf(a, durations));
+}
+
+/** Divides the files into those that may run at the same time, and those that run alone. */
+export function divide(names: readonly string[]): { together: string[]; alone: string[] } {
+  return {
+    together: names.filter((name) => !ALONE.includes(name)),
+    alone: names.filter((name) => ALONE.includes(name)),
+  };
 }
 
 /** Estimates the total time in seconds, if `atOnce` files run at the same time. */

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { choose, estimate, longestFirst, remaining } from '../../../tools/matrix/plan';
+import { choose, divide, estimate, longestFirst, remaining } from '../../../tools/matrix/plan';
 
 const ALL = ['dev', 'quorum', 'storage'];
 
@@ -17,6 +17,10 @@ describe('the test files of make test-all', () => {
 
   it('begin with the longest; one that was never measured counts two minutes', () => {
     expect(longestFirst(ALL, { dev: 30, storage: 600 })).toEqual(['storage', 'quorum', 'dev']);
+  });
+
+  it('run at the same time, except https, which overloads its machines then', () => {
+    expect(divide(['https', ...ALL])).toEqual({ together: ALL, alone: ['https'] });
   });
 
   it('take at least their share of the time, and no longer than one after the other', () => {
