@@ -169,13 +169,6 @@ describe('a machine of the lab', () => {
     expect(await lab(['status'], LAB)).toMatch(/machine +up, m1 /);
   });
 
-  it('keeps the AVX-512 registers of a process while another one or a signal handler runs', async () => {
-    const program = path.join(FOLDER, 'registers');
-    execFileSync('cc', ['-static', '-O2', '-Wall', '-Werror', '-o', program, path.join(__dirname, 'lab-registers.c')]);
-    const run = 'cat >/tmp/registers && chmod +x /tmp/registers && /tmp/registers';
-    expect(await inMachine(machine, run, readFileSync(program))).toBe('0\n');
-  });
-
   it('keeps a clock that was set wrong', async () => {
     const ahead = async (): Promise<number> => Number(await inMachine(machine, 'date +%s')) - Date.now() / 1000;
     await inMachine(machine, "date -s '+2 minutes'");

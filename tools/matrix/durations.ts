@@ -34,6 +34,7 @@ export const DURATIONS: Durations = {
   'https-dev': 300,
   killed: 180,
   lab: 120,
+  'lab-kernel': 40,
   'lab-swarm': 90,
   languages: 300,
   logins: 60,
