@@ -45,13 +45,23 @@ apt_get() { patiently apt-get -q -y -o Dpkg::Options::=--force-confold "$@"; }
 # Completes an interrupted installation, after which apt refuses to work. apt fixes other errors, or reports them better.
 finish_interrupted() { patiently dpkg --configure -a --force-confold || [ $? != "$STILL_LOCKED" ]; }
 
+# Prints the packages that apt would remove to repair broken dependencies, except PACKAGES, which are installed again.
+lost_by_repair() {
+  apt-get -s install --fix-broken --no-install-recommends 2>/dev/null |
+    awk -v kept=" ${PACKAGES:-} " '$1 == "Remv" && !index(kept, " " $2 " ") { print $2 }' | paste -sd ' '
+}
+
 # with_repairs COMMAND...: runs a command that installs with apt. On most machines it succeeds at once, and on a slow
 # board the repairs take long. Otherwise repairs what an interrupted run has left, reads the lists, and runs it again.
 with_repairs() {
   { first=$("$@" 2>&1 >&3 3>&-) && return; } 3>&1
   [ $? != "$STILL_LOCKED" ] || { printf '%s\n' "$first" >&2 && return "$STILL_LOCKED"; }
   finish_interrupted && apt_get update || return
+  lost=$(lost_by_repair) || true
   # With packages as arguments, apt refuses to fix missing dependencies of another installation.
-  apt_get install --fix-broken --no-install-recommends >/dev/null 2>&1 || true
-  "$@" || { printf '%s\n' "$first" >&2 && return 1; }
+  [ -n "$lost" ] || apt_get install --fix-broken --no-install-recommends >/dev/null 2>&1 || true
+  "$@" && return
+  [ -z "$lost" ] || echo "E: packages have broken dependencies, and their repair would remove $lost" >&2
+  printf '%s\n' "$first" >&2
+  return 1
 }

@@ -73,6 +73,7 @@ const APT_FIXES: Fixes = [
     pattern: /Conflicting values set for option/,
     fix: 'remove the older entry of this repository from the other file, then run it again',
   },
+  { pattern: /repair would remove/, fix: 'install what they need or remove them, then run it again' },
   { pattern: /No space left|not have enough free space/i, fix: SPACE },
   {
     pattern: /is not signed|NO_PUBKEY|couldn't be verified|invalid signature/i,

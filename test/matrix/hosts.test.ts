@@ -7,6 +7,11 @@ import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { labKeyFile } from '../support/lab';
 
+const INSTALL_BROKEN_PACKAGE = `
+  mkdir -p /tmp/shop/DEBIAN && cd /tmp
+  printf '%s\\n' 'Package: shop' 'Version: 1' 'Architecture: all' 'Depends: in-no-repository' >shop/DEBIAN/control
+  dpkg-deb --build shop && dpkg --install --force-depends shop.deb`;
+
 describe('the hosts of an environment', () => {
   const machines = LabMachines.withDocker('hoa', '10.86.0', '22 2222');
   let environment: Environment;
@@ -87,6 +92,16 @@ describe('the hosts of an environment', () => {
   it('stay as they are when run again', async () => {
     const outcome = succeed(await environment.up());
     expect(outcome.operations).toEqual([]);
+  });
+
+  it('keep a user’s package that lacks a dependency: the run stops and names it, and goes on once it is removed', async () => {
+    await machines.run(1, INSTALL_BROKEN_PACKAGE);
+    environment.configure(config({ ...HOSTS, packages: ['dnsutils', 'gpg'] }));
+    expect((await environment.up()).text).toMatch(/node1: .*repair would remove shop\b.*\n\s+fix: install what they/);
+    expect(await machines.run(1, "dpkg-query -W -f '${db:Status-Status}' shop")).toEqual(['installed']);
+    await machines.run(1, 'dpkg --remove shop');
+    succeed(await environment.up());
+    expect(await machines.run(1, 'command -v gpg')).toEqual(['/usr/bin/gpg']);
   });
 
   it('show their private keys nowhere in plain text', async () => {

@@ -22,8 +22,9 @@ else
 fi
 if [ ${#missing[@]} -gt 0 ]; then
   printf '%s: installing %s\n' "$MACHINE" "${missing[*]}"
-  output=$("${install[@]}" "${missing[@]}" 2>&1) || case $? in
-    "$STILL_LOCKED") stop "$(why)" 'another apt is running on the machine; run it again when it has finished' ;;
+  output=$("${install[@]}" "${missing[@]}" 2>&1) || case $?:$output in
+    "$STILL_LOCKED":*) stop "$(why)" 'another apt is running on the machine; run it again when it has finished' ;;
+    *'repair would remove'*) stop "$(why)" 'install what they need or remove them, then run it again' ;;
     *) stop "$(why)" 'check the names of the packages, and the network, DNS and repositories' ;;
   esac
 fi

@@ -101,6 +101,27 @@ it('releases held packages that break each other for their repair, and holds the
   expect([install(), root.log('marks')]).toEqual([0, ['-q unhold docker.io']]);
 });
 
+it.each([
+  ['repairs broken dependencies if that removes only Docker’s packages', 'docker.io', 0, ''],
+  ['names another package that the repair would remove, and leaves it', 'docker.io shop', 1, 'would remove shop'],
+])('%s', (_name, removed, status, said) => {
+  trustAuthorities();
+  root.install('apt-cache', 'echo "docker.io | 28.5.2 | forky"');
+  root.install(
+    'apt-get',
+    `case $* in
+      *update) ;;
+      -s*--fix-broken*) printf 'Remv %s [1]\\n' ${removed} ;;
+      *--fix-broken*) : >$LOG/repaired ;;
+      *) [ -e $LOG/repaired ] ;;
+    esac`,
+  );
+  for (const program of ['dpkg', 'dpkg-query']) root.install(program, ':');
+  const variables = { PACKAGES: 'docker.io', CONFLICTS: '', VERSION: '28', ACTION: 'install' };
+  const result = root.run(withVariables(variables, INSTALL_SCRIPTS.apt));
+  expect(result).toMatchObject({ status, stderr: expect.stringContaining(said) as string });
+});
+
 describe('Docker’s apt repository', () => {
   const FILE = '/etc/apt/sources.list.d/docker.sources';
   const OTHER = 'apt/sources.list.d/download_docker_com_linux_ubuntu.list';

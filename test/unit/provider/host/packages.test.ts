@@ -50,6 +50,7 @@ describe('installing packages with apt', () => {
       'install --no-install-recommends vim',
       'dpkg --configure -a --force-confold',
       'update',
+      '-s install --fix-broken --no-install-recommends',
       'install --fix-broken --no-install-recommends',
       'install --no-install-recommends vim',
     ]);
@@ -64,7 +65,7 @@ describe('installing packages with apt', () => {
 
   it('fails with apt’s message for a name that no repository has', () => {
     const unknown = 'Reading package lists...\nE: Unable to locate package vimm';
-    const { status, stderr } = install(['vimm'], unknown, '', '', unknown);
+    const { status, stderr } = install(['vimm'], unknown, '', '', '', unknown);
     expect(status).toBe(1);
     expect(stderr).toBe(
       'node1: install packages failed: E: Unable to locate package vimm\n' +
