@@ -80,14 +80,12 @@ describe('a swarm of different systems', () => {
     }
   };
   /** The proxy of each node has to answer by itself, with a certificate of the internal authority. */
-  const expectHttps = async (numbers: number[]): Promise<void> => {
+  const expectHttps = async (): Promise<void> => {
     const { access } = await environment.outputs<{ access: { https: { rootCertificate: string } } }>();
     const browser = new Browser('mixed');
     browser.roots.push(access.https.rootCertificate);
     const failures = async (): Promise<string[]> => {
-      const asked = addressesOf(...numbers).map((one) =>
-        browser.ask({ url: 'https://web.home.arpa/', addresses: [one] }),
-      );
+      const asked = addressesOf(...ALL).map((one) => browser.ask({ url: 'https://web.home.arpa/', addresses: [one] }));
       return (await Promise.all(asked)).flatMap((answer) => (answer.status === 200 ? [] : JSON.stringify(answer)));
     };
     try {
@@ -157,7 +155,7 @@ describe('a swarm of different systems', () => {
     await expectAnswers();
   });
 
-  it('serves a site by HTTPS through both firewalls, also from the proxy on Docker 20.10', () => expectHttps(ALL));
+  it('serves a site by HTTPS through both firewalls, also from the proxy on Docker 20.10', expectHttps);
 
   it('has no drift but a rule that was deleted by hand, which a refresh puts back', async () => {
     await machines.run(1, `ufw delete allow from ${machines.get(3).address} proto esp`);
@@ -187,7 +185,7 @@ describe('a swarm of different systems', () => {
     await expectRules([2, 3], [1, 3]);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
     await expectAnswers();
-    await expectHttps(ALL);
+    await expectHttps();
   });
 
   it('has started the job once for each minute, also for those of the update, unless a drain stopped it', async () => {
