@@ -78,7 +78,6 @@ describe('a site with certificates by ACME', () => {
 
 describe('sites with options', () => {
   const inside = { service: 'blog_web:8080', issuer: 'internal' };
-  let root = '';
 
   it('are deployed without a failed request, and without their secrets in the state', async () => {
     const { certificateFile, privateKey } = own;
@@ -93,8 +92,6 @@ describe('sites with options', () => {
       '*.own.test': { service: 'blog_web:8080', certificateFile, privateKey },
     });
     await swarm.withoutFailures('four sites added', () => swarm.up());
-    const { access } = await swarm.environment.outputs<{ access: { https: { rootCertificate: string } } }>();
-    root = access.https.rootCertificate;
     const exported = JSON.stringify(await swarm.environment.state());
     expect(exported).toContain('admin.home.arpa');
     expect(
@@ -104,7 +101,8 @@ describe('sites with options', () => {
 
   it('have certificates of one internal authority on all proxies, also for an address', async () => {
     expect((await swarm.ask('https://wiki.home.arpa/')).error).toMatch(/UNABLE_TO_GET_ISSUER/);
-    swarm.browser.roots.push(root);
+    const { access } = await swarm.environment.outputs<{ access: { https: { rootCertificate: string } } }>();
+    swarm.browser.roots.push(access.https.rootCertificate);
     await swarm.untilServed('https://wiki.home.arpa/');
     await swarm.untilServed(`https://${NODE2}/`, [NODE2]);
   });
