@@ -122,7 +122,7 @@ export const https = z.strictObject({
     description: 'Whether the proxies have port 80, for redirects and ACME. With `false`, a stack can publish it.',
   }),
   image: text.default('caddy:2.11').meta({
-    description: 'Image of the proxies: Caddy 2.6 or later, with a shell and grep.',
+    description: 'Image of the proxies: Caddy 2.6 or later, with a shell, grep and ip.',
     examples: ['registry.example.org/caddy:2.11'],
   }),
 });

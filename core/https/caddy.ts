@@ -34,7 +34,7 @@ const BASICS = {
   storage: { module: 'file_system', root: '/data/caddy' },
 };
 
-/** Returns the configuration with which a new proxy waits for the others, see start.sh. */
+/** Returns the configuration with which a new proxy waits for the others, see serve.sh. */
 export function relayConfiguration({ sites }: Proxies): object {
   return { ...BASICS, apps: { http: { servers: { http: httpServer(sites, namesIssuedBy('acme', sites)) } } } };
 }

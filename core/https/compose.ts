@@ -3,6 +3,7 @@ import { mapValues } from '../records';
 import { caddyConfiguration, GRACE_SECONDS, relayConfiguration } from './caddy';
 import readyScript from './ready.sh';
 import { routeLabels } from './route-labels';
+import serveScript from './serve.sh';
 import {
   FILES,
   loginsOf,
@@ -16,10 +17,16 @@ import {
 import startScript from './start.sh';
 
 /**
- * Seconds from when a proxy listens until the next one stops. It loads its certificates in this time, or orders them: a
+ * Seconds from when a proxy serves until the next one stops. It gets the certificates of new sites in this time: a
  * challenge would fail if it reached the next proxy while that restarts.
  */
-const PAUSE_SECONDS = { loading: 2, ordering: 10 };
+const PAUSE_SECONDS = { signing: 2, ordering: 10 };
+
+/**
+ * Seconds in which a proxy that has to stop takes no new connections, so that its last clients can send their requests.
+ * Its host gives up on it after three seconds without an answer to ARP, which it doesn't give meanwhile.
+ */
+const HANDSHAKE_SECONDS = 2;
 
 /** Returns the text of the compose file. The contents of its secrets have to be given with it. */
 export function proxyCompose(proxies: Proxies): string {
@@ -27,7 +34,7 @@ export function proxyCompose(proxies: Proxies): string {
   const secrets = secretsOf(proxies);
   const joined = [...new Set(proxies.sites.flatMap(({ routes }) => routes.map(({ network }) => network)))].sort();
   const placement = { constraints: [`node.labels.${PROXY_LABEL.key} == ${PROXY_LABEL.value}`] };
-  const pause = sharesChallenges(proxies) ? PAUSE_SECONDS.ordering : PAUSE_SECONDS.loading;
+  const pause = sharesChallenges(proxies) ? PAUSE_SECONDS.ordering : PAUSE_SECONDS.signing;
   const caddy = {
     image: proxies.image,
     entrypoint: ['sh', `/${FILES.start}`],
@@ -50,6 +57,9 @@ export function proxyCompose(proxies: Proxies): string {
       [PROXY_SERVICE]: {
         ...caddy,
         command: ['run'],
+        environment: { HANDSHAKE_SECONDS: String(HANDSHAKE_SECONDS) },
+        // For a route in the container, see serve.sh. The image's documentation grants it too.
+        cap_add: [...caddy.cap_add, 'NET_ADMIN'],
         depends_on: { check: { condition: 'service_completed_successfully' } },
         labels: routeLabels(proxies.sites),
         // The routing mesh would replace the client's address.
@@ -59,7 +69,7 @@ export function proxyCompose(proxies: Proxies): string {
         sysctls: { 'net.ipv4.ip_forward': '0' },
         volumes: [`${PROXY_VOLUME}:/data`],
         healthcheck: { test: ['CMD', 'sh', `/${FILES.ready}`], interval: '1s', timeout: '10m' },
-        stop_grace_period: `${GRACE_SECONDS + 2}s`,
+        stop_grace_period: `${HANDSHAKE_SECONDS + GRACE_SECONDS + 2}s`,
         deploy: {
           mode: 'global',
           placement,
@@ -87,6 +97,7 @@ function configsOf(proxies: Proxies): Record<string, string> {
   const chains = proxies.sites.flatMap((site) => (site.chain === undefined ? [] : [[FILES.chain(site), site.chain]]));
   return {
     [FILES.start]: startScript,
+    [FILES.serve]: serveScript,
     [FILES.ready]: readyScript,
     [FILES.configuration]: JSON.stringify(caddyConfiguration(proxies)),
     ...(sharesChallenges(proxies) && { [FILES.relay]: JSON.stringify(relayConfiguration(proxies)) }),

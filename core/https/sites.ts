@@ -82,6 +82,7 @@ export function hostFor(name: string): string {
 /** Names of the proxies' configs, which are mounted in `/`, and secrets, which are mounted in `/run/secrets`. */
 export const FILES = {
   start: 'start.sh',
+  serve: 'serve.sh',
   ready: 'ready.sh',
   configuration: 'caddy.json',
   relay: 'relay.json',

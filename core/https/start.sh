@@ -16,15 +16,5 @@ if [ -e $root ] && ! cmp -s $root /data/root.crt; then
   cat $root >/data/root.crt
 fi
 
-# New proxies start at about the same time. One that ordered its certificates while the proxy that DNS points at isn't
-# listening yet would wait a minute for its next try. So each passes on challenges for a while before it orders, and this
-# process shares port 80 with the next one until that is sure to listen.
-if [ "$1" = run ] && [ -e /relay.json ] && [ ! -e /data/started ]; then
-  caddy run --config /relay.json &
-  relay=$!
-  sleep 10
-  (sleep 30 && kill $relay) &
-fi
-: >/data/started
-
-exec caddy "$1" --config /caddy.json
+[ "$1" != validate ] || exec caddy validate --config /caddy.json
+exec sh /serve.sh

@@ -136,8 +136,19 @@ describe('sites with options', () => {
     );
   });
 
+  it('lose no request while each proxy restarts, and has 300 more certificates to load', async () => {
+    const names = Array.from({ length: 300 }, (_, number) => `${number}.many.home.arpa`);
+    https.sites['many.home.arpa'] = { ...inside, names };
+    await swarm.up();
+    await swarm.untilServed('https://99.many.home.arpa/');
+    await swarm.withoutFailures('restart with 300 names', () =>
+      swarm.environment.make('restart', 'SERVICE=https_tls-proxy'),
+    );
+    delete https.sites['many.home.arpa'];
+  });
+
   it('lose no request while each proxy takes 40 s to listen, as on an overloaded node', async () => {
-    const slow = `#!/bin/sh\n[ "$1" != run ] || sleep 40\nexec /usr/bin/caddy "$@"\n`;
+    const slow = `#!/bin/sh\n[ "$1" = validate ] || [ "$1" = hash-password ] || sleep 40\nexec /usr/bin/caddy "$@"\n`;
     const [usual, image] = [https.image, labImage('caddy:slow')];
     const write = `docker run -i --name slow ${usual} sh -c 'busybox mkdir /slow && cat >/slow/caddy && busybox chmod +x /slow/caddy'`;
     const commit = `docker commit --change 'ENV PATH=/slow:/usr/bin:/bin' slow ${image} && docker push -q ${image}`;
@@ -204,6 +215,14 @@ describe('the certificates', () => {
     const count = (answers: readonly Answer[]): number => new Set(answers.map(({ serial }) => serial)).size;
     await swarm.withoutFailures('renewal', (answers) => until('all have renewed', 150, () => count(answers) >= 6));
   });
+});
+
+it('a proxy whose Caddy crashes is replaced', async () => {
+  const before = await swarm.proxyTasks();
+  const proxy = '$(docker ps -qf name=https_tls-proxy)';
+  await machines.run(1, `docker exec ${proxy} sh -c 'kill -9 $(cat /dev/shm/caddy.pid)' || true`);
+  await swarm.untilServed('https://shop.test/');
+  expect((await swarm.proxyTasks()).filter((task) => !before.includes(task))).toHaveLength(1);
 });
 
 describe('when a proxy’s node loses power', () => {

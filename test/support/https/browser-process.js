@@ -2,6 +2,7 @@
 // connection, and hide the client's address.
 const http = require('node:http');
 const net = require('node:net');
+const { setTimeout: sleep } = require('node:timers/promises');
 const tls = require('node:tls');
 
 /** Time after which the next address is tried. */
@@ -16,12 +17,14 @@ function connect(host, port) {
 }
 
 /** Tries the next address only if no TCP connection is made, and never sends a request twice. */
-async function ask({ url, addresses, roots, method, body, headers }) {
+async function ask({ url, addresses, roots, method, body, headers, delayMs = 0 }) {
   const { protocol, hostname } = new URL(url);
   const isPlain = protocol === 'http:';
   for (const [detours, address] of addresses.entries()) {
     const socket = await connect(address, isPlain ? 80 : 443).catch(() => undefined);
     if (!socket) continue;
+    await sleep(delayMs);
+    if (socket.destroyed) return { error: `${address}: closed before the request`, detours };
     const servername = net.isIP(hostname) ? undefined : hostname;
     const stream = isPlain ? socket : tls.connect({ socket, host: hostname, servername, ca: roots });
     const options = { method, headers: { host: hostname, ...headers }, createConnection: () => stream };

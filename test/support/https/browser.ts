@@ -10,6 +10,8 @@ export interface Request {
   method?: string;
   body?: string;
   headers?: Record<string, string>;
+  /** Time between connecting and the first byte. */
+  delayMs?: number;
 }
 
 export interface Answer {
@@ -25,6 +27,9 @@ export interface Answer {
 }
 
 const INTERVAL_MS = 100;
+
+/** How long every other client takes for its handshake: so long that one is always under way at each of three addresses. */
+const DISTANT_MS = 700;
 
 export class Browser {
   /** The only authorities that it trusts, PEM. */
@@ -57,7 +62,8 @@ export class Browser {
     while (!end.signal.aborted) {
       const first = pending.length % request.addresses.length;
       const addresses = [...request.addresses.slice(first), ...request.addresses.slice(0, first)];
-      pending.push(this.ask({ ...request, addresses }).then((answer) => answers.push(answer)));
+      const delayMs = pending.length % 2 === 0 ? 0 : DISTANT_MS;
+      pending.push(this.ask({ ...request, addresses, delayMs }).then((answer) => answers.push(answer)));
       await sleep(INTERVAL_MS);
     }
     await Promise.all([done, ...pending]);
