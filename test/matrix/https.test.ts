@@ -148,12 +148,8 @@ describe('sites with options', () => {
   });
 
   it('lose no request while each proxy takes 40 s to listen, as on an overloaded node', async () => {
-    const slow = `#!/bin/sh\n[ "$1" = validate ] || [ "$1" = hash-password ] || sleep 40\nexec /usr/bin/caddy "$@"\n`;
-    const [usual, image] = [https.image, labImage('caddy:slow')];
-    const write = `docker run -i --name slow ${usual} sh -c 'busybox mkdir /slow && cat >/slow/caddy && busybox chmod +x /slow/caddy'`;
-    const commit = `docker commit --change 'ENV PATH=/slow:/usr/bin:/bin' slow ${image} && docker push -q ${image}`;
-    await machines.shell.run(machines.get(1), `${write} && ${commit}`, 600, Buffer.from(slow));
-    https.image = image;
+    const usual = https.image;
+    https.image = await swarm.buildSlowImage(40);
     const answers = await swarm.withoutFailures('slow proxies', () => swarm.up());
     expect(Math.max(...answers.map(({ detours }) => detours))).toBe(1);
     https.image = usual;

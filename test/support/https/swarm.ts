@@ -70,6 +70,17 @@ export class HttpsSwarm {
     this.browser.roots.push(this.acme.root);
   }
 
+  /** Builds an image like the current one, whose Caddy starts `seconds` late. @returns its name */
+  async buildSlowImage(seconds: number): Promise<string> {
+    const { machines, https } = this;
+    const slow = `#!/bin/sh\n[ "$1" != start ] || sleep ${seconds}\nexec /usr/bin/caddy "$@"\n`;
+    const image = labImage('caddy:slow');
+    const write = `docker run -i --name slow ${https.image} sh -c 'busybox mkdir /slow && cat >/slow/caddy && busybox chmod +x /slow/caddy'`;
+    const commit = `docker commit --change 'ENV PATH=/slow:/usr/bin:/bin' slow ${image} && docker push -q ${image}`;
+    await machines.shell.run(machines.get(1), `${write} && ${commit}`, 600, Buffer.from(slow));
+    return image;
+  }
+
   /** Writes the environment file and runs `pulumi up`. */
   tryUp(): Promise<Outcome> {
     this.environment.configure(this.config());
