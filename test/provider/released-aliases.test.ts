@@ -31,7 +31,7 @@ it.each(recordings)('nothing that %s registered for %s is deleted, replaced or c
   const state = stateOf(recording);
   project = projectWithStandIns(home, { program: named && programOf(release, 'named.ts') });
   await project.open(state);
-  await project.configure(environmentOf(kind));
+  await project.configure(environmentOf(release, kind));
   const result = await project.run('preview');
 
   const commands = state.deployment.resources.filter(({ urn }) => urn.includes('hosts:Host$command:remote:Command'));

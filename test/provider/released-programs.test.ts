@@ -32,6 +32,7 @@ describe('a preview', () => {
     ['1764206', 'this version’s program', []],
     ['1764206', 'index.ts', []],
     ['1764206', 'stacks.ts', HELLO],
+    ['2900862', 'index.ts', []],
   ])('keeps every resource of the lab that %s created, with %s', async (release, program, added) => {
     const { config, state } = readDev(release);
     project = createProject('dev', program.endsWith('.ts') ? programOf(release, program) : undefined);

@@ -4,6 +4,7 @@
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
+import './scripts-as-text';
 import { makeHome, removeHome } from '../environment-file';
 import { programOf, RELEASED } from './fixtures';
 import { environmentOf, HOME_FILES, KINDS, projectWithStandIns, recordingOf } from './registered';
@@ -17,7 +18,7 @@ async function main([release = '', root = '']: string[]): Promise<void> {
     for (const kind of KINDS) {
       const project = projectWithStandIns(home, { root, program });
       await project.open();
-      await project.configure(environmentOf(kind));
+      await project.configure(environmentOf(release, kind));
       await project.run('up');
       const file = path.join(RELEASED, release, 'registered', `${kind}${program ? '.named' : ''}.jsonl`);
       fs.writeFileSync(file, recordingOf(await project.state()));

@@ -1,5 +1,5 @@
 /** The resources that a release registered for the environments of test/released/environments, with stand-in plugins. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { type ExportedState } from '../environment';
@@ -35,9 +35,11 @@ export function projectWithStandIns(home: string, options: Pick<ProjectOptions, 
   return new Project(STACK, { ...options, isolated, variables: { HOME: home, SWARM_CACHE: home } });
 }
 
-/** Returns the value of `swarm:environment` for a kind of machines. */
-export function environmentOf(kind: string): object {
-  return parse(readFileSync(path.join(RELEASED, 'environments', `${kind}.yaml`), 'utf8')) as object;
+/** Returns the value of `swarm:environment` for a kind of machines: the release's own, if it refused the shared one. */
+export function environmentOf(release: string, kind: string): object {
+  const own = path.join(RELEASED, release, `${kind}.yaml`);
+  const file = existsSync(own) ? own : path.join(RELEASED, 'environments', `${kind}.yaml`);
+  return parse(readFileSync(file, 'utf8')) as object;
 }
 
 /** Returns the text of a recording, with a line of JSON for each resource. */
