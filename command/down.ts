@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { commandLine } from '../core/command-line';
 import { operationContext } from '../operations/context';
@@ -19,7 +18,7 @@ import { requireUnclaimed } from './state/exclusive';
 import { requireCompleteState } from './state/journal';
 import { requireState, stackExists } from './state/presence';
 import { recover } from './state/recover';
-import { forgetState } from './state/stack';
+import { forgetState, removeState } from './state/stack';
 import { interruption } from './swarm';
 
 /** Kinds of machines that are created and deleted with their environment. */
@@ -61,7 +60,7 @@ async function down(target: Target, isAgreed: boolean): Promise<void> {
 
 /** Lab machines are removed even if `pulumi destroy` fails. */
 async function deleteEnvironment(target: Target, { kind, lab }: Settings, ownsLab: boolean): Promise<void> {
-  const { project, environment } = target;
+  const { environment } = target;
   const deletesMachines = CREATED_MACHINES.includes(kind);
   const formerResources = deletesMachines ? [] : allResourcesOf(target);
   // Tells the provider that all machines will be deleted, so it needn't clean up on them.
@@ -74,12 +73,7 @@ async function deleteEnvironment(target: Target, { kind, lab }: Settings, ownsLa
     console.error(`pulumi destroy failed for environment ${environment}, see above; removing its machines anyway`);
   }
   if (ownsLab) await removeLab(target, lab);
-  const force = status === 0 ? [] : ['--force'];
-  process.stdout.write(project.pulumi(['stack', 'rm', environment, '--yes', '--preserve-config', ...force]));
-  forgetState(target);
-  if (hasOwnBackend(project.folder) && existsSync(project.statePath('passphrase'))) {
-    console.log('The passphrase stays in .state/passphrase: encrypted values or other environments need it.');
-  }
+  removeState(target, { force: status !== 0 });
   if (!deletesMachines) await reportExistingMachines(formerResources);
   else
     console.log(

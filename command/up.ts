@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { confirmUp, mustAsk } from './confirm-removals';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from './environment';
 import { readEnvironment, settingsIn, type Settings } from './environment-file';
+import { warnOfTrackedPassphrase } from './init/gitignore';
 import { bootLab, labSharer } from './lab';
 import type { Exit } from './process';
 import type { EventListener } from './pulumi/event-log';
@@ -38,6 +39,7 @@ export async function up(target: Target): Promise<number> {
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
   requireUnclaimed(target);
+  warnOfTrackedPassphrase(project);
   await prepareComputer(target, settings);
   const hasBooted = settings.lab !== '' && (await bootLab(settings.lab));
   const isContinued = hasJournal(target);

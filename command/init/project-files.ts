@@ -1,6 +1,7 @@
 /** Creates the files that `init` writes. */
 import { isIP } from 'node:net';
 import { PACKAGE, page } from '../../core/command-line';
+import { IGNORED } from './gitignore';
 
 export const KINDS = ['existing', 'virtualbox', 'aws'] as const;
 
@@ -57,9 +58,6 @@ ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(setti
     '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),
   };
 }
-
-/** Lines of .gitignore. The folder .state contains the passphrase for the state's secrets. */
-export const IGNORED = ['/node_modules/', '/.state/'];
 
 const COMPOSE = `# An example: a web page on port 80 of every node.
 services:

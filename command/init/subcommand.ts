@@ -9,9 +9,10 @@ import { configuredUsers, hasOpenSsh } from '../local-ssh';
 import { writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
-import { BACKEND_HELP, backendNeeds, backendUrl, isPulumiCloud } from '../state/backend-url';
+import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { setUpCi } from './ci';
-import { IGNORED, KINDS, projectFiles, type ProjectFolder, type ProjectSettings } from './project-files';
+import { completeGitignore } from './gitignore';
+import { KINDS, projectFiles, type ProjectFolder, type ProjectSettings } from './project-files';
 import { keepTarballIn } from './tarball';
 import { CI_SYSTEMS } from './workflows';
 
@@ -34,7 +35,7 @@ const LOCAL_STATE = 'local';
 export function addInit(program: Command): void {
   program
     .command('init')
-    .description('create a project in this folder, interactively or from options; existing files stay unchanged')
+    .description('create a project in this folder, interactively or from options; it overwrites no file')
     .argument('[environment]', 'name of the first environment; default: production')
     .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
     .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
@@ -79,11 +80,11 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
     );
   }
   const kept = writeAndList(folder, projectFiles(settings, projectFolder));
-  if (kept.includes('.gitignore')) console.log(`      make sure that it contains the lines ${IGNORED.join(' and ')}`);
+  const added = completeGitignore(folder);
+  if (added.length > 0) console.log(`added ${added.join(' and ')} to .gitignore`);
   checkKept(folder, kept, settings);
   if (!isNew || backend === undefined) return nextSteps(settings);
-  // Pulumi Cloud has keys of its own.
-  const needsFile = !isPulumiCloud(backend) && !hasPassphrase(folder);
+  const needsFile = !hasPassphrase(folder);
   if (needsFile) createPassphrase(folder);
   return `\n${backendNeeds(backend, needsFile)}\n${nextSteps(settings)}`;
 }

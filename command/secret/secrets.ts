@@ -16,7 +16,7 @@ import type { Target } from '../environment';
 import { environmentFile, readEnvironment, settingsIn } from '../environment-file';
 import { UsageError } from '../project';
 import { requireState } from '../state/presence';
-import { ENCRYPTION_KEYS } from '../state/salt';
+import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
 import { createStack } from '../state/stack';
 
 /** The only key in the file that Pulumi gets. An encrypted value doesn't depend on its key. */
@@ -152,12 +152,10 @@ export class Secrets {
         ['config', ...words, VALUE_KEY, '--stack', environment, '--config-file', file],
         input,
       );
-      const written = parseEnvironmentFile(requireBytes(file).toString());
+      const written = requireBytes(file).toString();
       // Pulumi adds what the file lacks, as after a checkout that has dropped the salt.
-      for (const key of ENCRYPTION_KEYS.filter((one) => one in written && !encryption.some(([has]) => has === one))) {
-        editFile(this.file, (text) => withValue(text, [key], written[key]));
-      }
-      return { stored: valueAt(written, ['config', VALUE_KEY]), printed };
+      editFile(this.file, (text) => withEncryptionOf(text, written));
+      return { stored: valueAt(parseEnvironmentFile(written), ['config', VALUE_KEY]), printed };
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -61,7 +61,7 @@ function exportState(stack: Stack): ExportedState {
 async function importState({ stack, text, resources }: ExportedState): Promise<void> {
   const { project, environment } = stack;
   requirePassphrase(stack);
-  if (!stackExists(stack)) await initStack(stack, ['--secrets-provider', 'passphrase']);
+  if (!stackExists(stack)) await initStack(stack);
   const present = storedResources(stack);
   // An outdated copy of .state has the same resources as the shared state, with other values.
   if (present.length > 0 && !isDeepStrictEqual(present, resources)) {

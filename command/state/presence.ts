@@ -6,7 +6,8 @@ import { page, subcommandLine } from '../../core/command-line';
 import type { Target } from '../environment';
 import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
 import { backendOf, hasOwnBackend, hasPassphrase, ownBackend, readProjectFile } from '../pulumi/settings';
-import { hasEncryptedValues, hasSalt } from './salt';
+import { isPulumiCloud } from './backend-url';
+import { hasEncryptedValues, hasSalt, needsKeyOfState } from './salt';
 
 export type Stack = Pick<Target, 'project' | 'environment'>;
 
@@ -30,13 +31,29 @@ export function ownStateFile(stack: Stack): string {
   return stateFiles(stack, ownBackend(stack.project.folder))?.state ?? '';
 }
 
+/** @throws Error if the backend doesn't answer, or only has the stack in an organization that Pulumi wouldn't use */
+export function stackExists(stack: Stack): boolean {
+  const { project, environment } = stack;
+  const { exists, otherOrganizations: others } = findStack(stack);
+  if (exists || others.length === 0 || hasLocalMachines(project, environment)) return exists;
+  throw new Error(
+    `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default\n` +
+      `  fix: run: pulumi org set-default ${others[0] ?? ''}\n` +
+      `       if that is another project of the same name: ${subcommandLine('state new', environment)}`,
+  );
+}
+
 /** Looks at the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
-export function stackExists({ project, environment }: Stack): boolean {
+export function findStack({ project, environment }: Stack): { exists: boolean; otherOrganizations: string[] } {
   const files = stateFiles({ project, environment });
-  if (files) return existsSync(files.state);
+  if (files) return { exists: existsSync(files.state), otherOrganizations: [] };
   const { status, stdout, stderr } = project.tryPulumi(['stack', 'ls', '--json']);
   if (status === 0) {
-    return (JSON.parse(stdout) as { name: string }[]).some(({ name }) => name.split('/').at(-1) === environment);
+    const names = (JSON.parse(stdout) as { name: string }[]).map(({ name }) => name.split('/'));
+    const found = names.filter((parts) => parts.at(-1) === environment);
+    // Pulumi writes `organization/stack` unless the organization is the default one.
+    const otherOrganizations = found.flatMap((parts) => (parts.length === 2 ? parts.slice(0, 1) : []));
+    return { exists: found.length > otherOrganizations.length, otherOrganizations };
   }
   console.error(stderr.trimEnd());
   throw new Error(
@@ -48,11 +65,13 @@ export function stackExists({ project, environment }: Stack): boolean {
 /** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
 export function requireState(stack: Stack): void {
   const { project, environment } = stack;
-  if (!hasSalt(environmentFile(project, environment))) return;
+  const isSalted = hasSalt(environmentFile(project, environment));
+  const isInCloud = isPulumiCloud(backendOf(project.folder));
   // Everybody has their own machines of the lab or of VirtualBox, and so their own state.
-  if (!hasLocalMachines(project, environment)) {
+  if ((isSalted || isInCloud) && !hasLocalMachines(project, environment)) {
     if (hasOwnBackend(project.folder)) requireOwnState(stack);
     else requireMovedState(stack);
+    if (isInCloud) requireCloudStack(stack, isSalted);
   }
   requirePassphrase(stack);
 }
@@ -91,5 +110,19 @@ function requireMovedState(stack: Stack): void {
   throw new Error(
     `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend\n` +
       `  fix: move it there: ${subcommandLine('state move')}`,
+  );
+}
+
+/** Refuses to begin a second state for a login that doesn't see the first one, of which the file shows traces. */
+function requireCloudStack(stack: Stack, isSalted: boolean): void {
+  const { project, environment } = stack;
+  if (stackExists(stack) || !(isSalted || readEnvironment(project, environment, hasEncryptedValues))) return;
+  const lost = readEnvironment(project, environment, needsKeyOfState)
+    ? `so is the key for the file's encrypted values: ${page('state.md')}`
+    : `begin an empty one: ${subcommandLine('state new', environment)}`;
+  throw new Error(
+    `${environment} has had a state, but your login to Pulumi Cloud sees none\n` +
+      '  fix: get access to its organization; pulumi whoami --verbose lists yours\n' +
+      `       if the state is deleted, ${lost}`,
   );
 }

@@ -13,24 +13,30 @@ const KEY = 'encryptionsalt';
 /** Keys in which Pulumi stores how the values of a file are encrypted. */
 export const ENCRYPTION_KEYS = [KEY, 'encryptedkey', 'secretsprovider'];
 
-/** Returns the salt in an environment file, if there is one. */
-export function saltIn(text: string): string | undefined {
-  const salt = parseEnvironmentFile(text)[KEY];
-  return typeof salt === 'string' ? salt : undefined;
+/**
+ * Adds the salt, or the key of another secrets provider, unless the file has it.
+ * @param written a file that Pulumi has written
+ * @throws RangeError if that can't be done without changing anything else
+ */
+export function withEncryptionOf(text: string, written: string): string {
+  const [own, other] = [parseEnvironmentFile(text), parseEnvironmentFile(written)];
+  const missing = ENCRYPTION_KEYS.filter((key) => key in other && !(key in own));
+  return missing.reduce((changed, key) => withValue(changed, [key], other[key]), text);
 }
 
-/** @throws RangeError if the salt can't be added without changing anything else */
-export function withSalt(text: string, salt: string): string {
-  return withValue(text, [KEY], salt);
-}
-
-/** Reverts {@link withSalt}. Files with encrypted values keep the salt, which is needed to decrypt them. */
+/** Removes the salt. Files with encrypted values keep the salt, which is needed to decrypt them. */
 export function withoutSalt(text: string): string {
   return hasEncryptedValues(text) ? text : withoutKey(text, [KEY]);
 }
 
 export function hasEncryptedValues(text: string): boolean {
   return JSON.stringify(parseEnvironmentFile(text)).includes('"secure":');
+}
+
+/** Returns true if the key for a file's encrypted values is only kept with its state, as Pulumi Cloud's own keys are. */
+export function needsKeyOfState(text: string): boolean {
+  const file = parseEnvironmentFile(text);
+  return hasEncryptedValues(text) && !(KEY in file || 'encryptedkey' in file);
 }
 
 /** Returns true if a file has a salt. Searches its text, so that an invalid file counts too. */

@@ -1,13 +1,15 @@
-/** Creates and forgets the Pulumi stack of an environment. */
+/** Creates and removes the Pulumi stack of an environment. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
+import { parseEnvironmentFile } from '../../config/file/environment-file';
 import { editFile } from '../edit-file';
-import { environmentFile, hasLocalMachines } from '../environment-file';
+import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
 import { ProgramFailure, runProgram } from '../process';
 import type { Project } from '../project';
-import { createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { backendOf, createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { isPulumiCloud } from './backend-url';
 import { missingPassphrase, requireState, stackExists, type Stack } from './presence';
-import { saltIn, usesPassphrase, withoutSalt, withSalt } from './salt';
+import { hasEncryptedValues, needsKeyOfState, usesPassphrase, withEncryptionOf, withoutSalt } from './salt';
 
 /** Creates and selects the stack if it doesn't exist. @throws Error if it exists in another checkout */
 export async function createStack(stack: Stack): Promise<{ isNew: boolean }> {
@@ -17,7 +19,7 @@ export async function createStack(stack: Stack): Promise<{ isNew: boolean }> {
     takeSalt(stack);
     return { isNew: false };
   }
-  const lacksPassphrase = hasOwnBackend(project.folder) && !hasPassphrase(project.folder);
+  const lacksPassphrase = !hasPassphrase(project.folder) && secretsProviderOf(stack) === undefined;
   if (lacksPassphrase && usesPassphrase(project.folder) && !hasLocalMachines(project, environment)) {
     throw missingPassphrase(
       `${environment} needs the passphrase of the other environments, which is not in this checkout`,
@@ -30,9 +32,8 @@ export async function createStack(stack: Stack): Promise<{ isNew: boolean }> {
 /**
  * Creates and selects an empty stack. Pulumi adds an encryption salt to the environment file, but would also reformat the
  * whole file. So it works on a copy, from which only the salt is taken over.
- * @param options of `pulumi stack init`
  */
-export async function initStack(stack: Stack, options: readonly string[] = []): Promise<void> {
+export async function initStack(stack: Stack): Promise<void> {
   const { project, environment } = stack;
   const file = environmentFile(project, environment);
   const copy = copyOf(stack);
@@ -43,10 +44,25 @@ export async function initStack(stack: Stack, options: readonly string[] = []): 
   }
   copyProject(project, file, copy);
   // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
-  const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...options];
+  const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...encryptionOptions(stack)];
   const status = await runProgram('pulumi', args, { env: project.variables, stdio: [0, 2, 2] });
   if (status !== 0) throw new ProgramFailure(status);
   takeSalt(stack);
+}
+
+/** Chooses the secrets provider. The default one of Pulumi Cloud has a key that is lost with the stack, and in no backup. */
+function encryptionOptions(stack: Stack): string[] {
+  const { project } = stack;
+  const named = secretsProviderOf(stack);
+  if (named !== undefined) return ['--secrets-provider', named];
+  // A CI job sets the variable to an empty text if the repository has no such secret.
+  const isUsable = hasPassphrase(project.folder) && process.env.PULUMI_CONFIG_PASSPHRASE !== '';
+  return isUsable && !hasOwnBackend(project.folder) ? ['--secrets-provider', 'passphrase'] : [];
+}
+
+function secretsProviderOf({ project, environment }: Stack): string | undefined {
+  const { secretsprovider: named } = readEnvironment(project, environment, parseEnvironmentFile);
+  return typeof named === 'string' ? named : undefined;
 }
 
 /** Completes {@link initStack}, also that of an interrupted run. */
@@ -54,8 +70,8 @@ function takeSalt(stack: Stack): void {
   const { project, environment } = stack;
   const [file, copy] = [environmentFile(project, environment), copyOf(stack)];
   if (!existsSync(copy)) return;
-  const salt = saltIn(readFileSync(path.join(copy, path.basename(file)), 'utf8'));
-  editFile(file, (text) => (salt === undefined || saltIn(text) !== undefined ? text : withSalt(text, salt)));
+  const written = readFileSync(path.join(copy, path.basename(file)), 'utf8');
+  editFile(file, (text) => withEncryptionOf(text, written));
   rmSync(copy, { recursive: true });
   project.pulumi(['stack', 'select', environment]);
 }
@@ -74,6 +90,37 @@ function copyProject({ folder }: Project, environmentPath: string, copy: string)
   for (const name of ['provider', 'node_modules']) {
     if (existsSync(path.join(folder, name))) symlinkSync(path.join(folder, name), path.join(copy, name));
   }
+}
+
+/**
+ * Removes an environment's state, so that the encrypted values of its file stay readable. Changes nothing on machines.
+ * @param force true to remove a state that still has resources
+ */
+export function removeState(stack: Stack, { force }: { force: boolean }): void {
+  const { project, environment } = stack;
+  const text = readEnvironment(project, environment, String);
+  const holdsKey = needsKeyOfState(text);
+  // In Pulumi Cloud, a removed stack can't be told from one that the login doesn't see: requireCloudStack.
+  if (holdsKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(text))) {
+    if (force) emptyState(stack);
+    const reason = holdsKey
+      ? `has the key for the encrypted values in Pulumi.${environment}.yaml`
+      : 'is for the next up';
+    console.log(`The empty Pulumi stack ${environment} stays: it ${reason}.`);
+  } else {
+    const args = ['stack', 'rm', environment, '--yes', '--preserve-config', ...(force ? ['--force'] : [])];
+    process.stdout.write(project.pulumi(args));
+  }
+  forgetState(stack);
+  if (hasOwnBackend(project.folder) && existsSync(project.statePath('passphrase'))) {
+    console.log('The passphrase stays in .state/passphrase: encrypted values or other environments need it.');
+  }
+}
+
+function emptyState({ project, environment }: Stack): void {
+  const state = JSON.parse(project.pulumi(['stack', 'export', '--stack', environment])) as { deployment?: object };
+  const deployment = { ...state.deployment, resources: [], pending_operations: [] };
+  project.pulumi(['stack', 'import', '--stack', environment], JSON.stringify({ ...state, deployment }));
 }
 
 /**

@@ -7,7 +7,8 @@ import { Project, UsageError } from '../project';
 import { backendOf, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from './backend-url';
 import { moveStates } from './move';
-import { requirePassphrase, stackExists } from './presence';
+import { findStack, requirePassphrase } from './presence';
+import { needsKeyOfState } from './salt';
 import { initStack } from './stack';
 
 export function addState(program: Command): void {
@@ -27,7 +28,13 @@ export function addState(program: Command): void {
       const target = targetOf(name);
       const { project, environment } = target;
       readEnvironment(project, environment, settingsIn);
-      if (stackExists(target)) throw new Error(`${environment} has a state already`);
+      if (findStack(target).exists) throw new Error(`${environment} has a state already`);
+      if (readEnvironment(project, environment, needsKeyOfState)) {
+        throw new Error(
+          `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them\n` +
+            `  fix: remove each, and set it again afterwards: ${subcommandLine('secret remove', environment, '<name>')}`,
+        );
+      }
       requirePassphrase(target);
       await initStack(target);
       console.log(`${environment} has an empty state. To take its swarm over: ${subcommandLine('up', environment)}`);

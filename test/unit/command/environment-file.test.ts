@@ -1,5 +1,6 @@
 /** What the command reads from environment files, and the line that it adds. */
-import { saltIn, withoutSalt, withSalt } from '../../../command/state/salt';
+import { withEncryptionOf, withoutSalt } from '../../../command/state/salt';
+import { parseEnvironmentFile } from '../../../config/file/environment-file';
 import { settingsIn } from '../../../command/environment-file';
 
 const SALT = 'v1:c2FsdA==:v1:bm9uY2U=:Y2hlY2s=';
@@ -13,14 +14,14 @@ describe('the salt', () => {
     ['one that begins with a marker', '%YAML 1.2\n---\nconfig:\n  swarm:environment: { nodes: [] }\n...\n'],
     ['one in braces', '{"config": {"swarm:environment": {"nodes": []}}}'],
   ])('is added to %s, and everything else stays', (_what, text) => {
-    const changed = withSalt(text, SALT);
-    expect(saltIn(changed)).toBe(SALT);
+    const changed = withEncryptionOf(text, `encryptionsalt: ${SALT}`);
+    expect(parseEnvironmentFile(changed).encryptionsalt).toBe(SALT);
     expect(withoutSalt(changed).trimEnd()).toBe(text.trimEnd());
     expect(changed.length - text.length).toBeLessThan(SALT.length + 24);
   });
 
   test('is not added where that would change something else', () => {
-    expect(() => withSalt('- a list\n', SALT)).toThrow("can't set encryptionsalt");
+    expect(() => withEncryptionOf('- a list\n', `encryptionsalt: ${SALT}`)).toThrow("can't set encryptionsalt");
   });
 
   test('stays where values are encrypted with it', () => {

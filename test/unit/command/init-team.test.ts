@@ -24,11 +24,11 @@ it('--state with a bucket names it in Pulumi.yaml, and makes a private passphras
   expect(statSync(path.join(folder(), '.state/passphrase')).mode & 0o077).toBe(0);
 });
 
-it('--state cloud names Pulumi Cloud, and makes no passphrase', async () => {
+it('--state cloud names Pulumi Cloud, and makes a passphrase, as the service’s own key is in no backup', async () => {
   await init('--state', 'cloud');
-  expect([parse(read('Pulumi.yaml')), has('.state')]).toMatchObject([
+  expect([parse(read('Pulumi.yaml')), has('.state/passphrase')]).toMatchObject([
     { backend: { url: 'https://api.pulumi.com' } },
-    false,
+    true,
   ]);
 });
 

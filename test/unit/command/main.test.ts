@@ -88,13 +88,13 @@ describe('init', () => {
     expect(readYaml(yaml, folder()).stacks).toMatchObject([{ name: 'web' }]);
   });
 
-  it('leaves alone what is there, and says so', async () => {
+  it('keeps what is there, and says so', async () => {
     write('index.js', 'mine');
     write('.gitignore', 'mine');
     await run('init', 'home');
-    expect([read('index.js'), read('.gitignore')]).toEqual(['mine', 'mine']);
+    expect([read('index.js'), read('.gitignore')]).toEqual(['mine', 'mine\n/node_modules/\n/.state/\n']);
     expect(said.join('\n')).toContain('kept  index.js (exists already)');
-    expect(said.join('\n')).toContain('make sure that it contains the lines /node_modules/ and /.state/');
+    expect(said.join('\n')).toContain('added /node_modules/ and /.state/ to .gitignore');
   });
 
   it('fails if the environment exists without the given machines, and succeeds if it has them', async () => {

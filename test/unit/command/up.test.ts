@@ -28,6 +28,13 @@ it('starts Pulumi twice: for the run, which asks nothing and goes on after a fai
   ]);
 });
 
+it('warns if git tracks the passphrase', () => {
+  clone.write('.state/passphrase', 'open sesame');
+  clone.bash('git init --quiet && git add .state');
+  const { status, stderr } = clone.command('up home');
+  expect([status, stderr]).toEqual([0, expect.stringContaining('warning: git tracks .state/passphrase')]);
+});
+
 it('passes further options on to Pulumi', () => {
   expect(up('--target some-urn')).toMatch(/ --target some-urn$/);
 });
