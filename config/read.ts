@@ -27,6 +27,7 @@ import { LoginSecrets } from './ssh/secrets';
 import { inspectStacks } from './stacks';
 import { availabilityOf } from './stacks/availability';
 import { type BuiltEnvironment, declareBuilds } from './stacks/builds';
+import { contextWarnings } from './stacks/context-secrets';
 import { dependencyProblems } from './stacks/dependencies';
 import { composeLoader, type LoadCompose, overridesPlaceOf } from './stacks/files';
 import { imageProblems } from './stacks/images';
@@ -146,6 +147,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     https,
     warnings: [
       ...builds.warnings,
+      ...contextWarnings(builds.environment, loadFiles),
       ...found.warnings,
       ...cycles.map(formatProblem),
       ...[

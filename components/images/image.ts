@@ -1,4 +1,3 @@
-import * as path from 'node:path';
 import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
 import { contentTag, readContext } from '../../core/docker/build-context';
@@ -8,6 +7,7 @@ import { joinScripts, scriptResource } from '../hosts';
 import { resourceName, type ComponentOptions } from '../options';
 import type { RegistryLoginArgs } from '../resources';
 import type { ImageBuilder } from './builder';
+import { dockerfileForPlugin } from './dockerfile';
 import pushIndex from './scripts/push-index.sh';
 
 export interface ImageArgs {
@@ -73,7 +73,7 @@ export class Image extends pulumi.ComponentResource {
         imageName,
         build: {
           context,
-          dockerfile: path.posix.join(context, dockerfile),
+          dockerfile: dockerfileForPlugin(context, dockerfile),
           platform,
           args,
           target,

@@ -11,6 +11,8 @@ import { choosesAgentKey, KeyFiles } from './key-files';
 
 export type { SshTarget } from './host-keys';
 
+export const DEFAULT_KEY_FILE = '~/.ssh/id_ed25519';
+
 type Ssh = EnvironmentFile['ssh'];
 
 /** Login of a lab machine. Its address and host key are known once the machine exists. */
@@ -122,7 +124,7 @@ export class Connections {
     const { privateKey, privateKeyPassword, agentSocketPath } = proof;
     if (privateKey !== undefined) return { privateKey };
     const isOpenSsh = usesOpenSsh(this.ssh);
-    const file = proof.privateKeyFile ?? (isOpenSsh || provesIdentity(proof) ? undefined : '~/.ssh/id_ed25519');
+    const file = proof.privateKeyFile ?? (isOpenSsh || provesIdentity(proof) ? undefined : DEFAULT_KEY_FILE);
     if (file === undefined) return {};
     if (!isOpenSsh && !(agentSocketPath !== undefined && choosesAgentKey(file, privateKeyPassword))) {
       return { privateKey: this.keys.read(file, name, at, newKey(file), privateKeyPassword) };

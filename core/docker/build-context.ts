@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import dockerignore, { type Ignore } from '@balena/dockerignore';
+import dockerignore from '@balena/dockerignore';
 import { chunksOf, requireBytes } from '../read-text';
+import { placesIn, stateIn, STATE_FOLDER, writtenByRuns } from './withheld';
 
 /** A file or symbolic link of a build context. */
 export interface ContextFile {
@@ -48,7 +49,7 @@ export function contentTag({ files, dockerfile, args, platforms, settings = {} }
  */
 export function readContext(folder: string, dockerfile: string): Pick<ImageContent, 'files' | 'dockerfile'> {
   return {
-    files: includedPaths(folder, dockerfile).flatMap((place) => readFile(folder, place)),
+    files: select(folder, dockerfile).included.flatMap((place) => readFile(folder, place)),
     dockerfile: requireBytes(path.join(folder, dockerfile)).toString(),
   };
 }
@@ -57,19 +58,68 @@ export function readContext(folder: string, dockerfile: string): Pick<ImageConte
 export function contextPaths(folder: string, dockerfile: string): string[] {
   const instructions = [path.posix.normalize(dockerfile), '.dockerignore'];
   const existing = instructions.filter((place) => fs.existsSync(path.join(folder, place)));
-  return [...new Set([...includedPaths(folder, dockerfile), ...existing])];
+  return [...new Set([...select(folder, dockerfile).included, ...existing])];
 }
 
-function includedPaths(folder: string, dockerfile: string): string[] {
+/**
+ * Returns the text of an ignore file that withholds the same files, for a builder that reads the folder by itself;
+ * undefined if the context's own ignore file does that.
+ */
+export function stricterRules(folder: string, dockerfile: string): string | undefined {
+  const { atRisk } = select(folder, dockerfile);
+  // For files in a folder, moby/patternmatcher skips the folder's pattern if an earlier one has ignored the folder as well.
+  const patterns = atRisk.map(patternFor).flatMap((pattern) => [pattern, `${pattern}/**`]);
+  return atRisk.length === 0 ? undefined : [readRules(folder, dockerfile), ...patterns, ''].join('\n');
+}
+
+/** Returns the path of the ignore file that counts for a build, even if there is none yet. */
+export function ignoreFileOf(folder: string, dockerfile: string): string {
+  const own = path.join(folder, `${dockerfile}.dockerignore`);
+  return fs.existsSync(own) ? own : path.join(folder, '.dockerignore');
+}
+
+/** Returns the line of an ignore file for a path. Docker's matchers differ in their escapes, but all know `?`. */
+export function patternFor(place: string): string {
+  return place.replaceAll(/^[\s!#]|[*[\]\\^\r\n]|\s$/g, '?');
+}
+
+/**
+ * Lists the paths of a context, without the ignored ones and those of withheld.ts.
+ * @returns in `atRisk` the withheld paths that the ignore file doesn't rule out, whether they exist or not
+ */
+function select(folder: string, dockerfile: string): { included: string[]; atRisk: string[] } {
   const rules = readRules(folder, dockerfile);
   // Docker's patterns are case-sensitive. Exceptions (`!`) may include files of an ignored folder.
-  return walk(folder, '', dockerignore({ ignorecase: false }).add(rules), /^!/m.test(rules));
+  const ignored = dockerignore({ ignorecase: false }).add(rules);
+  const hasExceptions = /^!/m.test(rules);
+  const root = fs.realpathSync(folder);
+  if (placesIn(root, STATE_FOLDER).includes('')) throw new Error('is the folder of the state; choose another one');
+  const withheld = new Set(writtenByRuns().flatMap((file) => placesIn(root, file)));
+  const walk = (below: string): string[] => {
+    const here = path.join(root, below);
+    const entries = fs.readdirSync(here, { withFileTypes: true });
+    const names = entries.map(({ name }) => name);
+    for (const place of stateIn(here, names).flatMap((file) => placesIn(root, file))) withheld.add(place);
+    return entries.flatMap((entry) => {
+      const place = below === '' ? entry.name : `${below}/${entry.name}`;
+      if (withheld.has(place)) return [];
+      const isIgnored = ignored.ignores(place);
+      const isEntered = entry.isDirectory() && (!isIgnored || hasExceptions);
+      return [...(isIgnored ? [] : [place]), ...(isEntered ? walk(place) : [])];
+    });
+  };
+  const found = walk('');
+  const places = [...withheld].filter((place) => place !== '').sort();
+  return {
+    // A link may lead to a folder that the walk had passed already.
+    included: found.filter((place) => !places.some((other) => `${place}/`.startsWith(`${other}/`))),
+    atRisk: places.filter((place) => hasExceptions || !ignored.ignores(place)),
+  };
 }
 
 function readRules(folder: string, dockerfile: string): string {
-  const candidates = [`${dockerfile}.dockerignore`, '.dockerignore'].map((name) => path.join(folder, name));
-  const file = candidates.find((candidate) => fs.existsSync(candidate));
-  if (file === undefined) return '';
+  const file = ignoreFileOf(folder, dockerfile);
+  if (!fs.existsSync(file)) return '';
   // Spaces around a pattern are ignored, but a # after spaces starts a pattern, not a comment (moby/patternmatcher,
   // ignorefile).
   const lines = requireBytes(file)
@@ -77,16 +127,6 @@ function readRules(folder: string, dockerfile: string): string {
     .replace(/^\ufeff/, '')
     .split('\n');
   return lines.map((line) => (line.startsWith('#') ? '' : line.trim().replace(/^#/, '\\#'))).join('\n');
-}
-
-function walk(folder: string, below: string, ignored: Ignore, hasExceptions: boolean): string[] {
-  const entries = fs.readdirSync(path.join(folder, below), { withFileTypes: true });
-  return entries.flatMap((entry) => {
-    const place = below === '' ? entry.name : `${below}/${entry.name}`;
-    const isIgnored = ignored.ignores(place);
-    const isEntered = entry.isDirectory() && (!isIgnored || hasExceptions);
-    return [...(isIgnored ? [] : [place]), ...(isEntered ? walk(folder, place, ignored, hasExceptions) : [])];
-  });
 }
 
 /** Returns the file with its digest. Folders, sockets, pipes and devices are left out. */

@@ -1,5 +1,7 @@
 /** Packs a build context for `docker build -`. */
 import { execFile } from 'node:child_process';
+import { lstatSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { contentTag, contextPaths, readContext } from '../../core/docker/build-context';
 import { messageOf, StepError } from '../../core/errors';
@@ -11,7 +13,7 @@ export type Build = Required<Pick<NodeImageInputs, 'image' | 'context' | 'docker
 /** Maximum size of the archive, which is kept in memory. */
 const MOST_BYTES = 2 ** 30;
 
-/** Returns the context as a compressed tar archive, without the files that .dockerignore lists. @throws StepError */
+/** Returns the context as a compressed tar archive, without ignored and withheld files. @throws StepError */
 export async function packContext({ image, context, dockerfile, args }: Build): Promise<Buffer> {
   const failure = (cause: string, fix: string): StepError =>
     new StepError({ machine: image, step: `packing ${context}`, cause, fix });
@@ -19,10 +21,17 @@ export async function packContext({ image, context, dockerfile, args }: Build): 
     throw failure(messageOf(error), 'list files that are unreadable, or make it larger than 1 GiB, in .dockerignore');
   });
   // The program has made the tag minutes ago, and a tag must stand for the same content on all nodes.
-  const tag = contentTag({ ...readContext(context, dockerfile), args, platforms: [] });
+  const content = readContext(context, dockerfile);
+  const tag = contentTag({ ...content, args, platforms: [] });
   if (isBuiltOnNodes(image) && !image.endsWith(`:${tag}`)) {
+    const [newest] = content.files
+      .map(({ path }) => ({
+        path,
+        time: lstatSync(join(context, path), { throwIfNoEntry: false })?.ctimeMs ?? Date.now(),
+      }))
+      .sort((one, other) => other.time - one.time);
     throw failure(
-      'its files have changed during this run',
+      `its files have changed during this run${newest ? `; the newest is ${newest.path}` : ''}`,
       'run it again; list files that keep changing in .dockerignore',
     );
   }

@@ -7,10 +7,13 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { packGo, provideBaseImages } from '../support/base-images';
 import { shippedOdroid } from '../support/boards';
+import { dockerPlugin } from '../support/docker-plugin/find';
 import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
+import { Installation } from '../support/installation';
 import { fetchText, labKeyFile } from '../support/lab';
 import { projectRoot } from '../support/plugin';
+import { labImage } from '../support/stack-trial';
 
 const PASSWORD = 'open sesame';
 const ADD_USER = `set -e
@@ -112,5 +115,64 @@ describe('images without a registry', () => {
     await declare(1, 2);
     succeed(await environment.up());
     expect(await imagesOn(2)).toEqual((await machines.run(1, "docker service ls --format '{{.Image}}'")).sort());
+  });
+});
+
+describe('a project of the package in the folder of its application', () => {
+  const machines = LabMachines.withDocker('ownfolder', '10.96.1', '22');
+  const installation = new Installation();
+  const plugin = dockerPlugin();
+  const COMPOSE = `services:
+  pushed: { build: ., env_file: app.env, stop_grace_period: 1s }
+  local: { image: '\${LOCAL}', stop_grace_period: 1s }`;
+
+  async function command(...words: string[]): Promise<string> {
+    const { status, text } = await installation.command(words, plugin.environmentVariables);
+    if (status !== 0) throw new Error(text);
+    return text;
+  }
+  const shell = async (script: string): Promise<string> => (await installation.run('sh', ['-c', script])).stdout;
+
+  beforeAll(async () => {
+    await machines.start();
+    await Promise.all([machines.boot(1), installation.pack().then(({ file }) => installation.install(file))]);
+    installation.write('.gitignore', 'app.env');
+    await command('init', 'home');
+    const environment = existingEnvironment([machines.node(1, 'manager')], {
+      images: { local: { context: '.' } },
+      build: { registry: 'registry.lab:5000', platforms: { 'linux/amd64': 'node1' } },
+      stacks: { app: { compose: 'compose.yaml', images: { LOCAL: 'local' } } },
+    });
+    installation.write('Pulumi.home.yaml', JSON.stringify({ config: { 'swarm:environment': environment } }));
+    installation.write('compose.yaml', COMPOSE);
+    installation.write('app.env', 'TOKEN=secret\n');
+    installation.write('Dockerfile', `FROM ${labImage('httpd:1')}\nCOPY . /app\n`);
+    installation.write('.dockerignore', 'node_modules\nvendor\n!.state\n');
+    await shell('git init -q && git add --all');
+  });
+
+  afterAll(async () => {
+    await machines.end();
+    installation.remove();
+  });
+
+  it(`gives its state neither to an image of the nodes, nor to one of ${plugin.name}`, async () => {
+    const text = await command('up', 'home');
+    expect(text.match(/add to the end of \.dockerignore:\s+app\.env/g)).toHaveLength(1);
+    expect(text).not.toContain('git tracks');
+    for (const service of ['pushed', 'local']) {
+      const files = await machines.run(1, `docker exec "$(docker ps -q -f name=app_${service})" ls -A /app`);
+      expect(files).toContain('compose.yaml');
+      expect(files.filter((file) => ['.state', 'Pulumi.home.yaml'].includes(file))).toEqual([]);
+    }
+  });
+
+  it('changes nothing in the next runs, and writes nothing else that a context could include', async () => {
+    expect(await command('preview', 'home', '--', '--expect-no-changes')).toContain('unchanged');
+    await command('secret', 'set', 'home', 'ssh.sudoPassword', '--generate');
+    await command('secret', 'remove', 'home', 'ssh.sudoPassword');
+    await command('up', 'home', '--', '--expect-no-changes');
+    const written = await shell("find . -type f -newer .dockerignore ! -path './.state/*' ! -path './.git/*'");
+    expect(written).toBe('./Pulumi.home.yaml\n');
   });
 });

@@ -1,5 +1,4 @@
 import { spawn } from 'node:child_process';
-import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { quote } from '../../../core/ssh/shell';
 import type {
@@ -13,6 +12,7 @@ import type {
   WithUnknowns,
 } from '../../../provider/protocol/resource';
 import { UNKNOWN } from '../../../provider/protocol/values';
+import { filesOf, type SentFiles } from './context';
 
 interface ImageInputs {
   imageName: string;
@@ -77,7 +77,7 @@ export class ImageResource implements Resource<ImageInputs, ImageOutputs> {
   }
 
   private async buildAndPush({ imageName, build }: ImageInputs, context: OperationContext): Promise<ImageOutputs> {
-    const dockerfile = path.relative(build.context, build.dockerfile);
+    const sent = filesOf(build);
     context.status('Building');
     const options = [
       '--quiet',
@@ -86,10 +86,10 @@ export class ImageResource implements Resource<ImageInputs, ImageOutputs> {
       '--tag',
       imageName,
       '--file',
-      dockerfile,
+      sent.dockerfile,
       ...optionsOf(build),
     ];
-    await this.docker(`build ${options.map(quote).join(' ')} -`, build.context);
+    await this.docker(`build ${options.map(quote).join(' ')} -`, sent);
     context.status('Pushing Image to the registry');
     await this.docker(`push --quiet ${imageName}`);
     const digests = await this.docker(`image inspect --format '{{join .RepoDigests "\\n"}}' ${imageName}`);
@@ -100,14 +100,18 @@ export class ImageResource implements Resource<ImageInputs, ImageOutputs> {
 
   /**
    * Runs a docker command over `ssh`, with the arguments that Docker's own client uses.
-   * @param folder sent as a tar archive
+   * @param files sent as a tar archive
    */
-  private async docker(command: string, folder?: string): Promise<string> {
+  private async docker(command: string, files?: SentFiles): Promise<string> {
     const { hostname, username, port } = new URL(this.host);
     const login = ['-l', username, '-p', port === '' ? '22' : port, '--', hostname];
     const ssh = spawn('ssh', [...this.sshOptions, ...login, `DOCKER_BUILDKIT=0 docker ${command}`]);
-    if (folder === undefined) ssh.stdin.end();
-    else spawn('tar', ['-C', folder, '-cf', '-', '.'], { stdio: ['ignore', 'pipe', 'inherit'] }).stdout.pipe(ssh.stdin);
+    if (files) {
+      const options = ['-C', files.folder, '-cf', '-', '--no-recursion', '--null', '-T', '-'];
+      const tar = spawn('tar', options, { stdio: ['pipe', 'pipe', 'inherit'] });
+      tar.stdin.end(files.paths.map((place) => `./${place}\0`).join(''));
+      tar.stdout.pipe(ssh.stdin);
+    } else ssh.stdin.end();
     const printed = { stdout: '', stderr: '' };
     ssh.stdout.on('data', (chunk: Buffer) => (printed.stdout += chunk.toString()));
     ssh.stderr.on('data', (chunk: Buffer) => (printed.stderr += chunk.toString()));

@@ -36,7 +36,7 @@ it('an image built on a node gets its context with modes, links and empty folder
 
 it('a build on a node refuses files that have changed since the tag was made', async () => {
   fs.writeFileSync(path.join(build.context, 'late'), '');
-  await expect(packContext(build)).rejects.toThrow('its files have changed during this run');
+  await expect(packContext(build)).rejects.toThrow('its files have changed during this run; the newest is');
 });
 
 it.each([
