@@ -33,6 +33,7 @@ import { composeLoader, type LoadCompose, overridesPlaceOf } from './stacks/file
 import { imageProblems } from './stacks/images';
 import { withNetworkDependencies } from './stacks/network-dependencies';
 import { withRegistryDependencies } from './stacks/registry-dependencies';
+import { retiredImageWarnings } from './stacks/retired-images';
 import { imagesByService, repositoryOf } from './stacks/stack-images';
 import { unusedRegistries } from './stacks/unused';
 import { volumePolicies } from './stacks/volumes';
@@ -148,6 +149,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     warnings: [
       ...builds.warnings,
       ...contextWarnings(builds.environment, loadFiles),
+      ...retiredImageWarnings(entries.images, found.images),
       ...found.warnings,
       ...cycles.map(formatProblem),
       ...[

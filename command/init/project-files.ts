@@ -62,7 +62,7 @@ ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(setti
 const COMPOSE = `# An example: a web page on port 80 of every node.
 services:
   web:
-    image: nginx:1.29-alpine
+    image: nginx:stable-alpine
     ports:
       - '80:80'
     deploy:

@@ -1,6 +1,6 @@
 services:
   web:
-    image: nginx:1.29-alpine
+    image: nginx:stable-alpine
     environment:
       NGINX_HOST: ${SERVER_NAME}
     ports:

@@ -45,6 +45,6 @@ nodes = []
 for machine in MACHINES:
     nodes.append(swarm("Node", machine["name"], {**machine, **in_cluster}, [engines[machine["name"]]]))
 
-compose = {"services": {"web": {"image": "nginx:1.29-alpine", "ports": ["80:80"], "deploy": {"replicas": 2}}}}
+compose = {"services": {"web": {"image": "nginx:stable-alpine", "ports": ["80:80"], "deploy": {"replicas": 2}}}}
 web = swarm("Stack", "web", {"name": "web", "file": "", "compose": compose, **in_cluster}, nodes, "services")
 export("services", web.services)

@@ -74,7 +74,7 @@ resources:
       file: ''
       compose:
         services:
-          web: { image: 'nginx:1.29-alpine', ports: ['80:80'], deploy: { replicas: 2 } }
+          web: { image: 'nginx:stable-alpine', ports: ['80:80'], deploy: { replicas: 2 } }
       managers: ${managers}
     options: { dependsOn: ['${node1}', '${node2}'] }
 

@@ -1,4 +1,4 @@
 # BASE is any image with a tail.
-ARG BASE=docker.io/library/alpine:3.22
+ARG BASE=docker.io/library/alpine:3
 FROM ${BASE}
 ENTRYPOINT ["tail", "-f", "/dev/null"]

@@ -4,7 +4,7 @@
 # WEB_PORT   the published port
 services:
   web:
-    image: ${WEB_IMAGE:-docker.io/library/nginx:1.28}
+    image: ${WEB_IMAGE:-docker.io/library/nginx:stable}
     ports: ['${WEB_PORT:-8080}:80']
     deploy:
       replicas: 2

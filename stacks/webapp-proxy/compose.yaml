@@ -6,7 +6,7 @@
 # WEBAPP_PROXY_PORT   the published port
 services:
   webapp-proxy:
-    image: ${WEBAPP_PROXY_IMAGE:-docker.io/library/nginx:1.28}
+    image: ${WEBAPP_PROXY_IMAGE:-docker.io/library/nginx:stable}
     ports: ['${WEBAPP_PROXY_PORT:-8080}:80']
     volumes: ['${WEBAPP_PROXY_CONF:-/mnt/docker/webapp-proxy/conf}:/etc/nginx/conf.d']
     deploy:

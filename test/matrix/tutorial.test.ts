@@ -23,8 +23,8 @@ const S3 = `${SUBNET}.1:9000`;
 
 /** Images of the lab, with the names and tags that they have on Docker Hub. */
 const PUBLIC_IMAGES = {
-  nginx: '1.29-alpine',
-  wordpress: '6-php8.4-apache',
+  nginx: 'stable-alpine',
+  wordpress: 'apache',
   mariadb: '11',
   caddy: '2.11',
   registry: '3',

@@ -1,6 +1,6 @@
 # WordPress, with room for pictures. No command is run in it while it is built, so that a machine of any platform can build
 # it for any other.
-ARG BASE=docker.io/library/wordpress:6-php8.4-apache
+ARG BASE=docker.io/library/wordpress:apache
 FROM ${BASE}
 COPY php.ini /usr/local/etc/php/conf.d/site.ini
 COPY entrypoint.sh /usr/local/bin/

@@ -1,0 +1,52 @@
+/** Warns of tags that earlier versions wrote into projects, and that get no more fixes. */
+import * as path from 'node:path';
+import { page } from '../../core/command-line';
+import { readText } from '../../core/read-text';
+import type { BuiltEnvironment } from './builds';
+
+/** Source: docker-library/official-images, library/. */
+const RETIRED: readonly { pattern: RegExp; successor: string; page?: string; note?: string }[] = [
+  {
+    pattern: /^wordpress:6[\d.]*-php8\.4-apache$/,
+    successor: 'wordpress:apache',
+    note: 'WordPress 6.9.0 to 6.9.4 can be taken over without a login',
+    page: 'wordpress.md',
+  },
+  { pattern: /^nginx:1\.29-alpine$/, successor: 'nginx:stable-alpine' },
+  { pattern: /^nginx:1\.28$/, successor: 'nginx:stable' },
+  { pattern: /^golang:1\.24-alpine$/, successor: 'golang:1-alpine' },
+];
+
+/** @param running images of all services */
+export function retiredImageWarnings(images: BuiltEnvironment['images'], running: readonly string[]): string[] {
+  const bases = Object.entries(images).flatMap(([name, { context, dockerfile = 'Dockerfile', args }]) => {
+    const file = path.join(context, dockerfile);
+    const read = readText(file);
+    return basesOf('text' in read ? read.text : '', args).flatMap((base) =>
+      warningOf(base, `image ${name}: its base`, Object.values(args).includes(base) ? 'its args' : file),
+    );
+  });
+  return [...new Set([...bases, ...running.flatMap((image) => warningOf(image, 'the image', 'the compose file'))])];
+}
+
+function warningOf(image: string, subject: string, place: string): string[] {
+  const tagged = image.replace(/^(docker\.io\/)?(library\/)?/, '');
+  const retired = RETIRED.find(({ pattern }) => pattern.test(tagged));
+  if (!retired) return [];
+  const note = retired.note === undefined ? '' : `, and ${retired.note}`;
+  const more = retired.page === undefined ? '' : `; see ${page(retired.page)}`;
+  return [
+    `${subject} ${tagged} gets no more security fixes${note}\n  fix: use ${retired.successor} in ${place}${more}`,
+  ];
+}
+
+/** Lists the images of a Dockerfile's FROM lines, with its build arguments filled in. */
+function basesOf(dockerfile: string, args: Readonly<Record<string, string>> = {}): string[] {
+  const defaults = [...dockerfile.matchAll(/^ARG +(\w+)="?([^\s"]*)/gim)].map(
+    ([, name = '', value]) => [name, value] as const,
+  );
+  const values = new Map([...defaults.reverse(), ...Object.entries(args)]);
+  return [...dockerfile.matchAll(/^FROM +(?:--\S+ +)*(\S+)/gim)].map(([, base = '']) =>
+    base.replaceAll(/\$\{?(\w+)\}?/g, (written, name: string) => values.get(name) ?? written),
+  );
+}
