@@ -10,6 +10,8 @@ import { type Cursor } from '../../core/swarm/compose/yaml/cursor';
 import { excludes } from '../../core/swarm/services/change';
 import { type Convergence, judgeConvergence } from '../../core/swarm/services/convergence';
 import { type Fingerprint } from '../../core/swarm/services/fingerprint';
+import { hasFailedTask, runningOnce } from '../../core/swarm/services/jobs';
+import { isJob } from '../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../core/swarm/services/rebalance';
 import { waitingServices, stackOf } from '../../core/swarm/services/refusals';
 import { type OperationContext } from '../protocol/resource';
@@ -18,6 +20,7 @@ import { release } from '../volumes/holds';
 import { type Deployment } from './deployment';
 import { explainFailures } from './failures';
 import { findImages, loginsFor, type Logins, type ServiceImage, withImage } from './images';
+import { watchingJobs } from './jobs';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { createObjects, findIds, removeUnused } from './objects';
 import { nameInStack, observeStack, type StackView, viewStack } from './observe';
@@ -51,7 +54,7 @@ export async function deploy(
     }),
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
-  const resolved = declared.map(([service, spec]) => withImage(spec, images.get(service)));
+  const resolved = declared.map(([service, spec]) => withImage(runningOnce(spec), images.get(service)));
   const toPin = { name, specs: resolved, policies: deployment.volumes };
   const { specs, placements } = await pinServices(toPin, access.shared, onManager, context);
   const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
@@ -124,7 +127,7 @@ async function imagesFor(
 
 /**
  * Returns the new value of `ForceUpdate`, which restarts all tasks, by service name. Restarts services that have to be
- * rebalanced, and services for which swarm starts no more tasks.
+ * rebalanced, services for which swarm starts no more tasks, and failed jobs that lack the default restart policy.
  */
 function forceUpdateValues(
   { services, tasks, nodes }: StackView,
@@ -132,7 +135,12 @@ function forceUpdateValues(
 ): Map<string, number> {
   const staying = servicesWithData(name, model, volumes);
   const toSpread = rebalance ? servicesToRebalance(model).filter((service) => !staying.includes(service)) : [];
-  const ended = judgeConvergence(services, tasks, nodes).services.filter((service) => service.ended);
+  const looping = services
+    .filter((job) => isJob(job.Spec.Mode) && !job.Spec.TaskTemplate.RestartPolicy && hasFailedTask(job, tasks))
+    .map(({ ID }) => ID);
+  const ended = judgeConvergence(services, tasks, nodes).services.filter(
+    (service) => service.ended || (!service.converged && looping.includes(service.id)),
+  );
   const toForce = [...toSpread.map((service) => `${name}_${service}`), ...ended.map((service) => service.name)];
   return new Map(
     services
@@ -163,17 +171,19 @@ async function deployWaves(
     const isInTheWay = (service: ApiService): boolean =>
       isUnwanted(service) && specs.some((spec) => excludes(spec, service.Spec));
     await onManager((manager) => pruneServices(manager, name, isInTheWay, context, all.removed));
-    await onManager((manager) => applyServices(manager, { ...all, specs }, context)).catch(async (error: unknown) => {
-      throw error instanceof ApiError ? await rollBackFailed(all, new Set(), error, onManager, context) : error;
+    await watchingJobs({ ...all, specs }, onManager, context, async () => {
+      await onManager((manager) => applyServices(manager, { ...all, specs }, context)).catch(async (error: unknown) => {
+        throw error instanceof ApiError ? await rollBackFailed(all, new Set(), error, onManager, context) : error;
+      });
+      for (const service of names.filter((one) => !all.waiting.has(one))) services.add(`${name}_${service}`);
+      const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
+      const convergence = await waitForServices(
+        { stack: name, services, touched: all.previousVersions, ...terms },
+        onManager,
+        context,
+      );
+      if (convergence.failed) await fail(root, all, convergence, onManager, context);
     });
-    for (const service of names.filter((one) => !all.waiting.has(one))) services.add(`${name}_${service}`);
-    const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
-    const convergence = await waitForServices(
-      { stack: name, services, touched: all.previousVersions, ...terms },
-      onManager,
-      context,
-    );
-    if (convergence.failed) await fail(root, all, convergence, onManager, context);
   }
 }
 

@@ -4,6 +4,8 @@ import { addressOf, compareNames, isManager, isReady, nameOf } from '../membersh
 import { quorumOf } from '../membership/quorum';
 import { isScheduled } from '../schedules/marks';
 import { judgeConvergence, type ServiceConvergence } from '../services/convergence';
+import { isStoppedJob } from '../services/jobs';
+import { isFailed, lastOf, reasonOf } from '../services/tasks';
 import { reasonToWait, type StatefulService, statefulServices } from '../volumes/location';
 import { replicasBeforeStop } from '../volumes/marks';
 
@@ -72,10 +74,12 @@ export function healthOf(look: {
   const stopped = new Set(
     look.services.filter(({ Spec }) => replicasBeforeStop(Spec) !== undefined).map(({ ID }) => ID),
   );
+  const jobs = new Set(look.services.filter(({ Spec }) => isStoppedJob(Spec)).map(({ ID }) => ID));
   const services = judged.services.map((service) => ({
     ...serviceHealth(service, updates.get(service.id)),
     ...volumeProblem(service, stateful.get(service.id)),
     ...(stopped.has(service.id) && { problems: [STOPPED] }),
+    ...(jobs.has(service.id) && stoppedJobProblem(service, look.tasks)),
   }));
   return {
     isHealthy:
@@ -119,6 +123,19 @@ function serviceHealth(judged: ServiceConvergence, update: ApiService['UpdateSta
     nodes,
     problems: [...(isShort ? [line.replace(`${name} `, ''), ...errors, ...advice] : []), ...paused],
     ...(isShort && lastFailed !== undefined && { failedTask: lastFailed }),
+  };
+}
+
+/** Explains a job that a failed deployment has stopped: swarm only says that no node meets its constraints. */
+function stoppedJobProblem({ id }: ServiceConvergence, tasks: readonly ApiTask[]): Partial<ServiceHealth> {
+  const last = lastOf(
+    tasks.filter((task) => task.ServiceID === id && (isFailed(task) || task.Status.State === 'complete')),
+  );
+  const failed = last && isFailed(last) ? last : undefined;
+  const reason = failed && reasonOf(failed);
+  return {
+    problems: ['stopped after its deployment failed; the next one runs it again', ...(reason ? [reason] : [])],
+    failedTask: failed?.Status.ContainerStatus?.ContainerID ? failed.ID : undefined,
   };
 }
 

@@ -3,6 +3,7 @@ import type { ApiService, ServiceSpec, TaskSpec } from '../../docker/types';
 import { withReportOf } from '../schedules/marks';
 import { withoutMarks } from '../volumes/marks';
 import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
+import { runningOnce } from './jobs';
 import { isJob, modeName } from './mode';
 import { forceUpdateOf } from './rebalance';
 
@@ -29,9 +30,9 @@ export function changeOf(
   // service.
   if (running.UpdateStatus?.State.endsWith('paused')) return 'update';
   if (forceUpdateOf(running) < forced) return 'update';
-  // An update runs a job again, so a job gets its pin with its next change.
+  // An update runs a job again, so a job gets its pin and the default restart policy with its next change.
   const printOf = (spec: ServiceSpec): Fingerprint =>
-    fingerprintService(isJob(spec.Mode) ? withoutMarks(spec) : spec, networkNames);
+    fingerprintService(isJob(spec.Mode) ? runningOnce(withoutMarks(spec)) : spec, networkNames);
   return isSame(printOf(running.Spec), printOf(wanted)) ? 'keep' : 'update';
 }
 

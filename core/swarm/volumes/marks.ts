@@ -6,6 +6,7 @@
  */
 import type { ServiceSpec } from '../../docker/types';
 import { isRunConstraint } from '../schedules/marks';
+import { STOPPED_JOB } from '../services/jobs';
 
 const PIN_PREFIX = 'pulumi-swarm.pin.';
 const LIVE_PREFIX = 'pulumi-swarm.volume.';
@@ -66,7 +67,7 @@ export function pinConstraints({ TaskTemplate }: ServiceSpec): string[] {
 
 /** Returns the constraints that the user has declared. */
 export function ownConstraints(spec: ServiceSpec): string[] {
-  return otherConstraints(spec).filter((constraint) => !isRunConstraint(constraint));
+  return otherConstraints(spec).filter((constraint) => !isRunConstraint(constraint) && constraint !== STOPPED_JOB);
 }
 
 function otherConstraints({ TaskTemplate }: ServiceSpec): string[] {

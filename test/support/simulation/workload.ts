@@ -20,6 +20,8 @@ export class Workload {
   readonly earlyTasks = new Map<string, number>();
   /** Milliseconds after which the process of an image fails. */
   readonly crashes = new Map<string, number>();
+  /** Milliseconds that the job of an image takes. Default: as the pace says. */
+  readonly jobTimes = new Map<string, number>();
   private tasks: Task[] = [];
 
   constructor(private readonly pace: Pick<Pace, 'stop' | 'job'>) {}
@@ -83,7 +85,7 @@ export class Workload {
   settle(members: readonly Member[]): void {
     for (const task of this.tasks) {
       this.follow(task, members);
-      task.settle(this.pace, this.crashes.get(task.image));
+      task.settle({ job: this.jobTimes.get(task.image) ?? this.pace.job }, this.crashes.get(task.image));
     }
     // Swarm deletes the tasks of a removed service when they have ended.
     const isKept = ({ service, isScaledAway }: Task): boolean => this.services.has(service.ID) && !isScaledAway;

@@ -1,0 +1,49 @@
+/** How often the jobs of a deployment run, and what becomes of them if it fails. */
+import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
+import { isJob } from './mode';
+import { isCurrent, isFailed, isWanted } from './tasks';
+
+/**
+ * No node meets it. A restart policy alone doesn't end a failed job: swarm runs it again when the leader changes
+ * (swarmkit, jobs/replicated/reconciler.go). Unlike a removal, this keeps the logs.
+ */
+export const STOPPED_JOB = 'node.id==stopped-after-failure';
+
+/** Gives a job without a restart policy that of `docker compose`. Swarm would repeat it until it succeeds. */
+export function runningOnce(spec: ServiceSpec): ServiceSpec {
+  if (!isJob(spec.Mode) || spec.TaskTemplate.RestartPolicy) return spec;
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, RestartPolicy: { Condition: 'none' } } };
+}
+
+/** Returns the spec of a job that starts no more tasks until its next deployment. */
+export function stoppedJob(spec: ServiceSpec): ServiceSpec {
+  if (isStoppedJob(spec)) return spec;
+  const { Placement } = spec.TaskTemplate;
+  const Constraints = [...(Placement?.Constraints ?? []), STOPPED_JOB];
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...Placement, Constraints } } };
+}
+
+export function isStoppedJob({ TaskTemplate }: ServiceSpec): boolean {
+  return TaskTemplate.Placement?.Constraints?.includes(STOPPED_JOB) ?? false;
+}
+
+/** True if swarm starts another task after a failed one. */
+export function isRetried({ TaskTemplate }: ServiceSpec): boolean {
+  return TaskTemplate.RestartPolicy?.Condition !== 'none';
+}
+
+/** True if a task of the job's last run has failed. */
+export function hasFailedTask(job: ApiService, tasks: readonly ApiTask[]): boolean {
+  return tasksOfRun(job, tasks).some(isFailed);
+}
+
+/** True if a job is in its first attempt. Stopping it could leave a migration half done. */
+export function isInFirstAttempt(job: ApiService, tasks: readonly ApiTask[]): boolean {
+  // A task with a healthcheck is `starting` until that passes.
+  const isAtWork = (task: ApiTask): boolean => isWanted(task) && ['starting', 'running'].includes(task.Status.State);
+  return tasksOfRun(job, tasks).some(isAtWork) && !(isRetried(job.Spec) && hasFailedTask(job, tasks));
+}
+
+function tasksOfRun(job: ApiService, tasks: readonly ApiTask[]): ApiTask[] {
+  return tasks.filter((task) => task.ServiceID === job.ID && isCurrent(task, job));
+}
