@@ -5,7 +5,7 @@ import type { Settings } from './environment-file';
 import { allResourcesOf } from './nodes';
 import { previewSteps } from './pulumi/preview-steps';
 import { confirm, yesFlag } from './question';
-import { describeRemovals, removalsIn, type Removals } from './removals';
+import { describeRemovals, removalsIn, type Step } from './removals';
 import { requireUnclaimed } from './state/exclusive';
 
 /** True if the environment has `confirm`, and no option agrees beforehand. */
@@ -29,8 +29,9 @@ export async function confirmDown(target: Target): Promise<void> {
   requireUnclaimed(target);
 }
 
-async function confirmRemovals(target: Target, removals: Removals): Promise<void> {
-  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals) : undefined;
+async function confirmRemovals(target: Target, steps: readonly Step[]): Promise<void> {
+  const removals = removalsIn(steps);
+  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals, steps) : undefined;
   if (text !== undefined) await confirm(target.environment, `This removes parts of ${target.environment}:\n${text}`);
 }
 
@@ -45,10 +46,10 @@ async function confirmDeletion(target: Target): Promise<void> {
 }
 
 /** @throws Error if the preview fails, as the run could still remove something */
-function previewRemovals(target: Target, command: readonly string[]): Removals {
+function previewRemovals(target: Target, command: readonly string[]): Step[] {
   console.error(`environment ${target.environment}: checking whether nodes or stacks would be removed`);
   const steps = previewSteps(target, command);
-  if (steps) return removalsIn(steps);
+  if (steps) return steps;
   throw new Error(
     `the preview failed, so it is unknown what would be removed; nothing was changed\n` +
       `  fix: correct the error above; or add ${yesFlag()} to run without this check`,

@@ -1,8 +1,11 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
 import { align } from '../core/columns';
 import { compareNames } from '../core/swarm/membership/nodes';
+import { describeSwitch, keepingLine } from '../core/swarm/volumes/switches';
+import { type PropertyMap } from '../provider/protocol/values';
 import { nodesAmong, type Resource } from './nodes';
 import { stacksAmong } from './stacks';
+import { switchesBetween } from './volume-switches';
 
 /** What a run does to resources, by URN. */
 export type Removals = ReadonlyMap<string, 'remove' | 'replace'>;
@@ -20,6 +23,7 @@ interface StepState {
   inputs?: { address?: unknown; isMade?: boolean };
 }
 
+const STACK = 'swarm:index:Stack';
 const NODE = 'swarm:index:Node';
 /** Matches the URN of the resource that creates a machine, and captures its name. */
 const MACHINE = /swarm:machines:(?:Aws\$aws:ec2\/instance:Instance|(?:Uml|VirtualBox)\$command:local:Command)::(.+)$/;
@@ -48,9 +52,14 @@ function existingAddress(state: StepState | undefined): unknown {
 /**
  * Describes what goes and what stays.
  * @param resources the whole state before the run
+ * @param steps of the run. Default: it deploys nothing
  * @returns undefined if no stack, node, machine or file system goes
  */
-export function describeRemovals(resources: readonly Resource[], removals: Removals): string | undefined {
+export function describeRemovals(
+  resources: readonly Resource[],
+  removals: Removals,
+  steps: readonly Step[] = [],
+): string | undefined {
   const rows = resources.flatMap((resource) => {
     const action = removals.get(resource.urn);
     const cells = action && cellsOf(resource);
@@ -59,7 +68,19 @@ export function describeRemovals(resources: readonly Resource[], removals: Remov
   if (rows.length === 0) return undefined;
   rows.sort((one, other) => compareNames(one.join(' '), other.join(' ')));
   const going = resources.filter(({ urn }) => removals.has(urn));
-  return [align(rows), ...whatStays(resources, going)].join('\n');
+  return [align(rows), ...whatStays(resources, going), ...emptyVolumeLines(resources, removals, steps)].join('\n');
+}
+
+/** That a volume stays is no comfort if its service gets another one. */
+function emptyVolumeLines(resources: readonly Resource[], removals: Removals, steps: readonly Step[]): string[] {
+  const before = resources.filter(({ type }) => type === STACK);
+  const changed = steps.flatMap(({ newState }) => (newState?.type === STACK ? [newState] : []));
+  const stacks = (all: readonly { inputs?: object }[]) =>
+    all.map(({ inputs = {} }) => ({ inputs: inputs as PropertyMap }));
+  const after = [...before.filter(({ urn }) => !removals.has(urn)), ...changed];
+  return switchesBetween(stacks(before), stacks(after)).map(
+    (one) => `But ${describeSwitch(one)}.\n  To keep the data, don’t agree, and ${keepingLine(one)}.`,
+  );
 }
 
 function cellsOf(resource: Resource): string[] | undefined {

@@ -1,8 +1,10 @@
 /** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
 import { tolerates } from '../../core/swarm/membership/quorum';
+import { serviceNameOf } from '../../core/swarm/volumes/switches';
 import { CONSEQUENCE } from '../../provider/cluster/fixed-settings';
 import { expectedRank } from '../../provider/engine/diff';
 import { type EngineInputs, type EngineOutputs } from '../../provider/engine/properties';
+import { switchesBetween } from '../volume-switches';
 import { titleOf } from './changes';
 import { md } from './markdown';
 import { ofType, type Plan, type ResourceChange, type Resources } from './plan';
@@ -55,6 +57,7 @@ export function effectsOf({ before, after, changes: all }: Pick<Plan, 'before' |
   const stacks = changes.filter((change) => is('Stack', 'update')(change) && Object.keys(change.diff).length > 0);
   const others = changes.filter((change) => !stacks.includes(change) && !isInGroups(change));
   return [
+    ...emptyVolumeLines(before, after),
     ...managerLines(before, after),
     ...GROUPS.flatMap(({ has, line }) => (changes.some(has) ? line(namesOf(changes.filter(has))) : [])),
     ...stacks.flatMap(serviceLines),
@@ -104,6 +107,15 @@ function restartsDocker(change: ResourceChange): boolean {
 function buildsImage({ kind, resource, diff }: ResourceChange): boolean {
   const isImage = ['swarm:index:NodeImage', 'docker:index/image:Image'].includes(resource.type);
   return isImage && (kind === 'add' || 'image' in diff || 'imageName' in diff);
+}
+
+function emptyVolumeLines(before: Resources, after: Resources): string[] {
+  return switchesBetween(ofType(before, 'Stack'), ofType(after, 'Stack')).map(
+    ({ from, to }) =>
+      md`⚠️ **Empty volume**: ${serviceNameOf(to)} gets ${to.volume} in place of ${from.volume}, which ` +
+      '`up` refuses unless it has data already. ' +
+      md`To keep the data, set ${`name: ${from.volume}`} under ${`volumes.${to.key}`} in stack ${to.stack}`,
+  );
 }
 
 function managerLines(before: Resources, after: Resources): string[] {

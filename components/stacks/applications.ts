@@ -6,7 +6,7 @@ import type { ComponentOptions } from '../options';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
 /** Arguments that are the same for all stacks. */
-type SharedArgs = 'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'stacks';
+type SharedArgs = 'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'stacks' | 'outlines';
 
 /** A compose application of an environment, with the names of what it depends on. */
 export interface StackDeclaration extends Omit<ComposeStackArgs, SharedArgs | 'rebalance'> {
@@ -43,7 +43,7 @@ export interface ImageDeclaration {
   dependsOn: readonly string[];
 }
 
-export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks'> {
+export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks' | 'outlines'> {
   stacks: readonly StackDeclaration[];
   images: readonly ImageDeclaration[];
   /** References of the images that all nodes of the swarm have built, by name. Default: none. */
@@ -61,6 +61,10 @@ export class Applications {
   private readonly stacks = new Map<string, ComposeStack>();
   private readonly images = new Map<string, Image>();
   private readonly builders = new Map<string, ImageBuilder>();
+  /** Resolved after the constructor, when all stacks exist. */
+  private readonly outlines = Promise.resolve().then(() =>
+    Object.fromEntries([...this.stacks].map(([name, { outline }]) => [name, outline])),
+  );
 
   /** @param options of every stack and image; only stacks wait for `dependsOn` */
   constructor(
@@ -108,6 +112,7 @@ export class Applications {
           limits,
           volumes,
           stacks: this.stackDependencies(),
+          outlines: this.outlines,
         },
         // With the images among the dependencies, another stack releases its exclusive resources only when they are
         // pushed.

@@ -1,11 +1,13 @@
 import * as pulumi from '@pulumi/pulumi';
 import { readSource } from '../../core/read-text';
+import { mapValues } from '../../core/records';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
 import { type ComposeFiles, fromCompose } from '../../core/swarm/compose/files';
 import { overrideName, type ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import type { ComposeFile } from '../../core/swarm/compose/parse';
 import { unreadVariables } from '../../core/swarm/compose/unread-variables';
+import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/volumes/outline';
 import { knownTexts } from '../later';
 import { resourceName, type ComponentOptions } from '../options';
 import {
@@ -82,14 +84,21 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
    * is deployed. Default: none; Pulumi then removes deleted stacks last.
    */
   claims?: readonly string[];
-  /** Names of all declared stacks, with those that each depends on. Default: only this one. */
+  /**
+   * Names of all declared stacks, with those that each depends on. With them, a renamed stack doesn't start on empty
+   * volumes. Default: only this one.
+   */
   stacks?: ClaimArgs['stacks'];
+  /** The `outline` of each declared stack, by which services are recognised in another one. Default: only this one's. */
+  outlines?: Promise<StackOutlines>;
 }
 
 /** A compose application on a swarm. */
 export class ComposeStack extends pulumi.ComponentResource {
   /** URLs of published ports, by service. */
   readonly endpoints: pulumi.Output<Record<string, string[]>>;
+  /** Images and volumes of the services, as far as they are known before any resource; null if they aren't. */
+  readonly outline: StackOutline | null;
 
   constructor(name: string, args: ComposeStackArgs, options?: ComponentOptions) {
     // Passes the dependencies on to the resources inside. If the component itself had them, Pulumi could delete them
@@ -103,8 +112,12 @@ export class ComposeStack extends pulumi.ComponentResource {
     // Whoever has read the files already has warned too.
     const unread = args.files ? undefined : unreadVariables(sources.now.compose, sources.now, readSource);
     if (unread !== undefined) void pulumi.log.warn(unread, this);
+    const { model, isOpen, dependents, compose } = sources.now;
+    this.outline = isOpen ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
+    const own = { [name]: this.outline };
+    const outlines = args.outlines ?? (args.stacks && { ...mapValues(args.stacks, () => null), ...own });
     const claims = (args.claims ?? []).map((claimed) => {
-      const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] } };
+      const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] }, outlines: outlines ?? own };
       return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn }).name;
     });
     const stack = new Stack(
@@ -130,6 +143,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         rebalance: args.rebalance,
         volumes: args.volumes,
         ...(claims.length > 0 && { claims }),
+        outlines,
         ...pickUnchanged(args),
       },
       { parent: this, dependsOn },

@@ -46,6 +46,13 @@ export const registryLogin = object(
   ['username', 'password'],
 );
 
+const outlines = setting(
+  any,
+  'All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service ' +
+    'is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: ' +
+    'volumes are only compared within a stack.',
+);
+
 export const claim = {
   description:
     'Something that only one stack can have at a time, such as a published port. When it moves to another stack and the ' +
@@ -59,6 +66,7 @@ export const claim = {
     stacks: setting(map(list(text)), 'All declared stacks, each with the names of the stacks that it depends on.', {
       plain: true,
     }),
+    outlines,
   },
   outputs: {},
 } satisfies ResourceDefinition;
@@ -134,6 +142,7 @@ export const stack = {
       'Triggers for rebalancing: when a value is added or changes, running tasks are redistributed over the nodes.',
     ),
     claims: setting(list(text), 'Names of the claims of this stack, as their outputs give them.'),
+    outlines,
     ...unchanged,
     volumes,
     managers,

@@ -584,6 +584,8 @@ export interface ClaimInputs {
   stack: string;
   /** All declared stacks, each with the names of the stacks that it depends on. */
   stacks: Record<string, string[]>;
+  /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
+  outlines?: unknown;
 }
 
 /** Inputs of the resource `Stack`. */
@@ -620,6 +622,8 @@ export interface StackInputs {
   rebalance?: Record<string, string>;
   /** Names of the claims of this stack, as their outputs give them. */
   claims?: string[];
+  /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
+  outlines?: unknown;
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: string;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */

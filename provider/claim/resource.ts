@@ -1,5 +1,6 @@
 /** `swarm:index:Claim`: an exclusive resource, such as a published port, which only one stack at a time can use. */
 import { StepError } from '../../core/errors';
+import { type StackOutlines } from '../../core/swarm/volumes/outline';
 import {
   type CheckResult,
   type Diff,
@@ -9,7 +10,7 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../protocol/resource';
-import { isResolved, isPresent, valueDiff } from '../shared/inputs';
+import { getResolved, isResolved, isPresent, valueDiff } from '../shared/inputs';
 import { type Run } from '../shared/run';
 
 export interface ClaimOutputs {
@@ -22,6 +23,8 @@ export interface ClaimOutputs {
 export interface ClaimInputs extends ClaimOutputs {
   /** All declared stacks, each with the names of the stacks that it depends on. */
   stacks: Record<string, string[]>;
+  /** Only in `check`. */
+  outlines?: StackOutlines;
 }
 
 /**
@@ -35,13 +38,16 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
 
   constructor(private readonly run: Run) {}
 
-  check({ stacks }: PreviewInputs<ClaimInputs>): CheckResult {
+  check({ stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
     if (isPresent(stacks)) this.run.declareStacks(stacks);
-    return { failures: [] };
+    // The old stack is deleted before its successor is checked.
+    this.run.declareOutlines(getResolved(outlines) ?? {});
+    return { failures: [], derived: { outlines: undefined } };
   }
 
   diff({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { stack, stacks }: PreviewInputs<ClaimInputs>): Diff {
     const isHolderGone = isResolved(stacks) && !Object.hasOwn(stacks, outputs.stack);
+    if (isHolderGone && isResolved(stack)) this.run.handOver(outputs.stack, outputs.name, stack);
     return { changes: valueDiff('stack', outputs.stack, stack, { replace: isHolderGone }), deleteBeforeReplace: true };
   }
 

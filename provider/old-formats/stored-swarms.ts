@@ -22,6 +22,7 @@ const ATTEMPTS = 5;
 /** A resource in an exported state, whose secrets are encrypted. */
 export interface StoredResource {
   type: string;
+  urn?: string;
   inputs?: PropertyMap;
   outputs?: PropertyMap;
 }
@@ -103,7 +104,7 @@ function managersIn({ type, inputs = {}, outputs }: StoredResource): ManagerEndp
 }
 
 /** Needs neither the passphrase nor the lock, which the running command has. */
-async function exportState(stack: string, signal: AbortSignal): Promise<StoredResource[]> {
+export async function exportState(stack: string, signal: AbortSignal): Promise<StoredResource[]> {
   // The Pulumi that has started this process may not be in PATH.
   const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
   const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';

@@ -83,6 +83,7 @@ export class Operations {
     if (request.getPreview()) this.notePreview(request, resource, inputs);
     await showChanges(this.log, request.getUrn(), resource, inputs);
     if (request.getPreview()) {
+      await this.warnInPreview(request, resource, inputs);
       const outputs = resource.preview(inputs.value) as PropertyMap;
       return new rpc.CreateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
@@ -115,6 +116,7 @@ export class Operations {
     if (request.getPreview()) this.notePreview(request, resource, inputs);
     await showChanges(this.log, request.getUrn(), resource, inputs, old);
     if (request.getPreview()) {
+      await this.warnInPreview(request, resource, inputs, old);
       const outputs = resource.preview(inputs.value, old) as PropertyMap;
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
@@ -167,6 +169,18 @@ export class Operations {
     this.definition.progress?.previewed(request.getUrn(), resource.blocksDeletions?.(inputs.value) ?? true);
   }
 
+  private async warnInPreview(
+    request: OperationRequest,
+    resource: AnyResource,
+    inputs: Decoded,
+    old?: ExistingWithSecrets,
+  ): Promise<void> {
+    if (!resource.warnInPreview) return;
+    await this.operate(request, resource, inputs, async (context) =>
+      resource.warnInPreview?.(inputs.value, old, context),
+    );
+  }
+
   /** Runs a creation or an update. */
   private change<Response>(
     request: OperationRequest,
@@ -190,11 +204,16 @@ export class Operations {
     inputs: Decoded,
     work: (context: OperationContext) => Promise<Response>,
   ): Promise<Response> {
-    const mask = maskOf(secretTexts(inputs, resource.derived));
+    const secrets = secretTexts(inputs, resource.derived);
+    let masking = maskOf(secrets);
+    const mask = (text: string): string => masking(text);
+    const reveal = (names: readonly string[]): void => {
+      masking = maskOf(secrets.filter((secret) => !names.some((name) => name.includes(secret))));
+    };
     const { end, ...lines } = linesTo(this.log, request.getUrn(), mask);
     try {
       return await cancellable(this.cancellation.signal, request.getTimeout(), (signal) =>
-        work({ urn: request.getUrn(), signal, ...lines }),
+        work({ urn: request.getUrn(), signal, reveal, ...lines }),
       );
     } catch (error) {
       throw operationError(error, { resource, inputs, mask });

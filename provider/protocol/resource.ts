@@ -75,6 +75,8 @@ export interface OperationContext {
   /** Shows a line that stays in the output. */
   info(message: string): void;
   warn(message: string): void;
+  /** Stops masking secrets that are part of these public names, such as the value `shop` in the stack `shop`. */
+  reveal?(names: readonly string[]): void;
 }
 
 export interface Existing<Inputs, Outputs> {
@@ -96,6 +98,12 @@ export interface Resource<Inputs, Outputs> {
   diff(old: Existing<Inputs, Outputs>, news: PreviewInputs<Inputs>, context: DiffContext): Diff;
   /** Returns the outputs as far as they are known before the deployment. @param old set for an update */
   preview(news: PreviewInputs<Inputs>, old?: Existing<Inputs, Outputs>): WithUnknowns<Outputs>;
+  /** Warns in a preview of what the creation or update may refuse. Never connects to a machine. Default: no warnings. */
+  warnInPreview?(
+    news: PreviewInputs<Inputs>,
+    old: Existing<Inputs, Outputs> | undefined,
+    context: OperationContext,
+  ): Promise<void>;
   create(inputs: Inputs, context: OperationContext): Promise<{ id: string; outputs: Outputs }>;
   /**
    * Describes what a creation, or an update of `old`, changes, one line per change; shown in the preview and in the

@@ -1,6 +1,7 @@
 /** Data that the resources of one run share: Pulumi gives each resource only its own properties. */
 import { type ApiNode } from '../../core/docker/types';
 import { type VolumePolicies } from '../../core/swarm/volumes/local';
+import { type StackOutline } from '../../core/swarm/volumes/outline';
 import { type MemberHost } from '../host/member-host';
 import { type Unknown } from '../protocol/values';
 import { type MachineEndpoint, type ManagerEndpoint } from './endpoints';
@@ -39,6 +40,14 @@ export class Run {
   private readonly settledStacks = new Set<string>();
   /** Names of the stacks that each stack depends on. */
   private readonly neededStacks = new Map<string, readonly string[]>();
+  /** Stacks that are removed before their successors start, each with the exclusive resources that it hands over. */
+  private readonly handovers = new Map<string, { claim: string; successor: string }[]>();
+  /** Names of the stacks that this run has removed. */
+  readonly removedStacks = new Set<string>();
+  /** The declared stacks that are known so far, by name; null if only the name is. */
+  readonly outlines = new Map<string, StackOutline | null>();
+  /** URNs of the stacks that came with a list of all stacks beside them. */
+  readonly listedStacks = new Set<string>();
   /** Names of the machines that passed preflight in an earlier run. */
   readonly foundBefore = new Set<string>();
   /** Names of the machines whose interface has a larger MTU than their network. */
@@ -134,6 +143,28 @@ export class Run {
     }
   }
 
+  /** Adds declared stacks. A stack's own check knows more of it than the program, so nothing known is replaced. */
+  declareOutlines(outlines: Readonly<Record<string, StackOutline | null>>): void {
+    for (const [stack, outline] of Object.entries(outlines))
+      this.outlines.set(stack, this.outlines.get(stack) ?? outline);
+  }
+
+  /** Records that `successor` only starts when `stack` is removed, as it gets an exclusive resource of it. */
+  handOver(stack: string, claim: string, successor: string): void {
+    this.handovers.set(stack, [...(this.handovers.get(stack) ?? []), { claim, successor }]);
+  }
+
+  /** Returns the exclusive resources of a removed stack that other stacks get, such as `port 8080/tcp`. */
+  handedOverBy(stack: string): string[] {
+    return (this.handovers.get(stack) ?? []).map(({ claim }) => claim);
+  }
+
+  /** Returns true if Pulumi deploys a stack only after it has removed another one. */
+  waitsForRemovalOf(stack: string, removed: string): boolean {
+    const successors = (this.handovers.get(removed) ?? []).map(({ successor }) => successor);
+    return successors.some((successor) => successor === stack || this.dependsOn(stack, successor));
+  }
+
   /** Runs a change or removal of a stack and records its result. */
   async changeStack<T>(stack: string, work: () => Promise<T>): Promise<T> {
     this.openStacks.set(stack, undefined);
@@ -172,7 +203,7 @@ export class Run {
       .some((failed) => failed === holder || this.dependsOn(holder, failed));
     if (isPassedOver || !this.openStacks.has(holder)) return false;
     for (let at: string | undefined = holder; at !== undefined; at = this.openStacks.get(at)) {
-      if (at === stack || this.dependsOn(at, stack)) return false;
+      if (at === stack || this.dependsOn(at, stack) || this.waitsForRemovalOf(at, stack)) return false;
     }
     this.openStacks.set(stack, holder);
     return true;

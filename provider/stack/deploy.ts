@@ -13,10 +13,9 @@ import { type Fingerprint } from '../../core/swarm/services/fingerprint';
 import { hasFailedTask, runningOnce } from '../../core/swarm/services/jobs';
 import { isJob } from '../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../core/swarm/services/rebalance';
-import { waitingServices, stackOf } from '../../core/swarm/services/refusals';
+import { waitingServices } from '../../core/swarm/services/refusals';
 import { type OperationContext } from '../protocol/resource';
 import { type Access, type RunOnManager, type SwarmTarget } from '../shared/access';
-import { release } from '../volumes/holds';
 import { type Deployment } from './deployment';
 import { explainFailures } from './failures';
 import { findImages, loginsFor, type Logins, type ServiceImage, withImage } from './images';
@@ -24,9 +23,10 @@ import { watchingJobs } from './jobs';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { createObjects, findIds, removeUnused } from './objects';
 import { nameInStack, observeStack, type StackView, viewStack } from './observe';
-import { assertNoneLost, pinServices, waitingForVolumes } from './pins';
+import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './pins';
+import { removeAbandonedNetworks } from './remove';
 import { rollBackFailed } from './roll-back';
-import { applyServices, assertUnchanged, pruneServices, type Wave } from './services';
+import { applyServices, assertUnchanged, pruneServices, removePredecessors, type Wave } from './services';
 import { waitForServices } from './wait';
 
 /**
@@ -55,7 +55,7 @@ export async function deploy(
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
   const resolved = declared.map(([service, spec]) => withImage(runningOnce(spec), images.get(service)));
-  const toPin = { name, specs: resolved, policies: deployment.volumes };
+  const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs, placements } = await pinServices(toPin, access.shared, onManager, context);
   const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
   for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);
@@ -79,9 +79,8 @@ export async function deploy(
     await removeUnused(manager, name, [...objects.values()], context);
     return observeStack(manager.api, deployment, signal);
   });
-  if (placements.some(({ kind }) => kind === 'held')) {
-    await release(onManager, ({ service }) => stackOf(service.Spec) === name, context);
-  }
+  await releaseServices(name, { specs, placements }, onManager, context);
+  await removeAbandonedNetworks(name, before.services, access.shared.run, onManager, context);
   assertNoneLost(name, placements, context);
   return deployed;
 }
@@ -160,7 +159,7 @@ async function deployWaves(
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<void> {
-  const { name, model, root, limitSeconds } = deployment;
+  const { name, model, root, limitSeconds, predecessors = [] } = deployment;
   const isUnwanted = isUnwantedIn(deployment);
   const before = new Set(found.tasks.map(({ ID }) => ID));
   const services = new Set<string>();
@@ -171,6 +170,8 @@ async function deployWaves(
     const isInTheWay = (service: ApiService): boolean =>
       isUnwanted(service) && specs.some((spec) => excludes(spec, service.Spec));
     await onManager((manager) => pruneServices(manager, name, isInTheWay, context, all.removed));
+    if (predecessors.length > 0)
+      await onManager((manager) => removePredecessors(manager, predecessors, { ...all, specs }, context));
     await watchingJobs({ ...all, specs }, onManager, context, async () => {
       await onManager((manager) => applyServices(manager, { ...all, specs }, context)).catch(async (error: unknown) => {
         throw error instanceof ApiError ? await rollBackFailed(all, new Set(), error, onManager, context) : error;

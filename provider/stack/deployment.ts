@@ -23,6 +23,8 @@ export interface Deployment {
   rebalance: boolean;
   /** Default: none. */
   volumes?: VolumePolicies;
+  /** Names of other stacks' services that are no longer declared, and write to volumes that this one gets. Default: none. */
+  predecessors?: readonly string[];
   contents: Contents;
   /** Logins by registry host. If empty, those of the user on the manager are used. */
   registries: Readonly<Record<string, RegistryLogin>>;

@@ -1,5 +1,5 @@
 /** Leaves no job of a failed deployment behind unnoticed. */
-import { commandLine } from '../../core/command-line';
+import { subcommandLine } from '../../core/command-line';
 import { messageOf } from '../../core/errors';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
 import { isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
@@ -65,5 +65,5 @@ async function stopUnfinished(
 }
 
 function followUp({ urn }: OperationContext): string {
-  return `see ${commandLine('status', environmentOf(urn))}; the next deployment waits for a running job, and repeats a failed one`;
+  return `see ${subcommandLine('status', environmentOf(urn))}; the next deployment waits for a running job, and repeats a failed one`;
 }

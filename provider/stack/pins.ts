@@ -2,6 +2,7 @@
 import { type ApiNode, type ApiVolume, type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { addressOf, isReady } from '../../core/swarm/membership/nodes';
+import { stackOf } from '../../core/swarm/services/refusals';
 import { lostVolumeFix, moveCommand, policyLine, useCopyCommand } from '../../core/swarm/volumes/advice';
 import { localNames, volumeMounts, volumesText, writesTo } from '../../core/swarm/volumes/local';
 import { nodesText, reasonToWait } from '../../core/swarm/volumes/location';
@@ -17,10 +18,10 @@ import {
 } from '../../core/swarm/volumes/plan';
 import { type OperationContext } from '../protocol/resource';
 import { environmentOf } from '../protocol/urn';
-import { type Access, type RunOnManager } from '../shared/access';
+import { type Access, type ConnectedMachine, type RunOnManager } from '../shared/access';
 import { SHORT_TIMEOUTS } from '../shared/inputs';
 import { readSwarm } from '../shared/services';
-import { hold, servicesToHold } from '../volumes/holds';
+import { hold, release, servicesToHold } from '../volumes/holds';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../volumes/labels';
 import { nameInStack } from './observe';
 
@@ -56,6 +57,26 @@ export async function pinServices(
   });
 }
 
+/** Ends the holds of a stack that has been deployed. */
+export async function releaseServices(
+  stack: string,
+  { specs, placements }: Omit<PinPlan, 'refusals'>,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<void> {
+  if (!placements.some(({ kind }) => kind === 'held')) return;
+  await release(onManager, ({ service }) => stackOf(service.Spec) === stack, context);
+  if (!placements.some(({ isHeir }) => isHeir)) return;
+  await labelNodes(
+    onManager,
+    labelsOf(
+      specs,
+      placements.filter(({ kind }) => kind === 'pinned'),
+    ),
+    context,
+  );
+}
+
 /** Returns the pinned services that can't run now, by their names in the compose file, with the reason. */
 export function waitingForVolumes(stack: string, placements: readonly Placement[]): [string, string][] {
   return placements.flatMap((placement): [string, string][] => {
@@ -88,8 +109,10 @@ function labelsOf(specs: readonly ServiceSpec[], placements: readonly Placement[
   );
   const written = localNames(specs.flatMap(volumeMounts).filter(({ isWritable }) => isWritable));
   const live = written.map((volume) => {
+    // If the deployment fails before an heir exists, only the label tells the next one where the data is.
     const writers = placements.filter(
-      ({ spec, kind, volumes }) => kind === 'pinned' && volumes.includes(volume) && writesTo(spec, volume),
+      ({ spec, kind, isHeir = false, volumes }) =>
+        (kind === 'pinned' || isHeir) && volumes.includes(volume) && writesTo(spec, volume),
     );
     return [liveLabel(volume), writers.flatMap(({ nodes }) => nodes)] as const;
   });
@@ -101,16 +124,23 @@ async function findCopies(access: Access, nodes: readonly ApiNode[], context: Op
   const copies = new Map<string, ApiVolume[]>();
   await Promise.all(
     nodes.filter(isReady).map(async (node) => {
-      const machine = access.run.nodesByAddress.get(addressOf(node));
-      if (!machine) return;
-      const connection = { ...machine.connection, ...SHORT_TIMEOUTS };
-      const { api } = await access.connect({ ...machine, connection }, context);
-      copies.set(node.ID, await api.volumes({ signal: context.signal }));
+      const machine = await machineOf(access, node, context);
+      if (machine) copies.set(node.ID, await machine.api.volumes({ signal: context.signal }));
     }),
   );
   const unknown = nodes.filter(({ ID }) => !copies.has(ID));
   if (unknown.length > 0) context.warn(`volumes on ${nodesText(unknown)} are unknown, except for pinned ones`);
   return copies;
+}
+
+/** Connects to a node's machine. @returns undefined if the program doesn't declare it */
+export async function machineOf(
+  access: Access,
+  node: ApiNode,
+  context: OperationContext,
+): Promise<ConnectedMachine | undefined> {
+  const machine = access.run.nodesByAddress.get(addressOf(node));
+  return machine && access.connect({ ...machine, connection: { ...machine.connection, ...SHORT_TIMEOUTS } }, context);
 }
 
 function refusalError(stack: string, { reason, service, volume, nodes }: PinRefusal, environment: string): StepError {

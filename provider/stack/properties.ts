@@ -3,12 +3,15 @@ import { type StackInputs as StackSettings } from '../../core/settings/values';
 import { type StackModel } from '../../core/swarm/compose/model';
 import { type Fingerprint } from '../../core/swarm/services/fingerprint';
 import { type Triggers } from '../../core/swarm/services/rebalance';
+import { type StackOutlines } from '../../core/swarm/volumes/outline';
 import { type PropertyMap } from '../protocol/values';
 import { type Checked } from '../shared/unchecked';
 import { type ServiceSummary } from './summary';
 
 export interface StackInputs extends StackSettings {
   compose: string | PropertyMap;
+  /** Only in `check`. */
+  outlines?: StackOutlines;
   /** Computed by `check` from the compose file, so that a diff can name services and keys. */
   model?: StackModel;
   /** Computed by `check`: secret values of `.env` files, each by itself, so that they are masked in messages and logs. */

@@ -1,11 +1,15 @@
 /** Removes a stack, completely enough to deploy it again right after. */
+import { type ApiNetwork, type ApiService } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
+import { HTTPS_STACK } from '../../core/https/sites';
 import { nameOf } from '../../core/swarm/membership/nodes';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { unfinished } from '../../core/swarm/services/tasks';
 import { type OperationContext } from '../protocol/resource';
-import { type Access, type ConnectedMachine, type SwarmTarget } from '../shared/access';
+import { type Access, type ConnectedMachine, type RunOnManager, type SwarmTarget } from '../shared/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../shared/limits';
+import { type Run } from '../shared/run';
+import { changeService } from '../shared/services';
 import { waitUntil, type Observation } from '../shared/wait';
 import { isConnected, removeIfFree } from './networks';
 import { removeUnused } from './objects';
@@ -25,10 +29,13 @@ export async function removeStack(
   swarm: SwarmTarget & { convergeTimeoutSeconds?: number },
   context: OperationContext,
 ): Promise<void> {
-  await access.onManager(swarm, context, async (manager) => {
+  const { run } = access;
+  const onManager: RunOnManager = (work) => access.onManager(swarm, context, work);
+  await onManager(async (manager) => {
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, stack, [], context);
   });
+  run.removedStacks.add(stack);
   const wait = {
     machine: `stack ${stack}`,
     step: 'its networks and tasks to be gone',
@@ -37,16 +44,24 @@ export async function removeStack(
   };
   const begun = Date.now();
   const check = async (): Promise<Observation<Held[]>> => {
-    const { left, held } = await access.onManager(swarm, context, (manager) => removeNetworks(manager, stack, context));
-    const isOpen = ({ holder }: Held): boolean => holder !== undefined && access.run.canWaitFor(holder, stack);
+    const found = await onManager((manager) => removeNetworks(manager, stack, context));
+    // A stack that waits for this removal can't leave a network before it ends. Its own deployment removes the network.
+    const later = found.held.filter(({ holder }) => holder !== undefined && run.waitsForRemovalOf(holder, stack));
+    const held = found.held.filter((one) => !later.includes(one));
+    const needed = later.filter(
+      ({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.handedOverBy(stack)),
+    );
+    for (const one of needed) await disconnect(one, onManager, context);
+    const left = [...found.left, ...needed.map(({ network }) => network.Name)];
+    const isOpen = ({ holder }: Held): boolean => holder !== undefined && run.canWaitFor(holder, stack);
     const isPatient =
-      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!access.run.failures.isRunEnding && held.some(isOpen));
+      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!run.failures.isRunEnding && held.some(isOpen));
     if (left.length === 0 && (held.length === 0 || !isPatient)) return { done: held };
-    return { pending: [...left, ...held.map(({ network }) => network)].join(', ') };
+    return { pending: [...left, ...held.map(({ network }) => network.Name)].join(', ') };
   };
   try {
     for (const { network, service } of await waitUntil(wait, context, check)) {
-      context.warn(`the network ${network} is not removed, as the service ${service} uses it`);
+      context.warn(`the network ${network.Name} is not removed, as the service ${service.Spec.Name} uses it`);
     }
   } catch (error) {
     context.warn(messageOf(error));
@@ -55,9 +70,64 @@ export async function removeStack(
 
 /** A network that a service outside of the stack uses. `holder`: the stack of that service. */
 interface Held {
-  network: string;
-  service: string;
+  network: ApiNetwork;
+  service: ApiService;
   holder?: string;
+}
+
+/** True if another stack gets the name or a subnet of this network. */
+function isAmong({ Name, IPAM }: ApiNetwork, claims: readonly string[]): boolean {
+  const subnets = (IPAM?.Config ?? []).map(({ Subnet = '' }) => `subnet ${Subnet}`);
+  return [`network ${Name}`, ...subnets].some((claim) => claims.includes(claim));
+}
+
+/** Takes the proxies off a network. Their routes change with the stack, so their deployment follows in this run. */
+function disconnect({ network, service }: Held, onManager: RunOnManager, context: OperationContext): Promise<void> {
+  return changeService(onManager, service.ID, context, (spec) => {
+    const Networks = spec.TaskTemplate.Networks?.filter(({ Target }) => Target !== network.Id);
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } };
+  });
+}
+
+/**
+ * Removes the networks of removed stacks that the services of a deployed stack were the last to use. The proxies are only
+ * on the networks of their sites, so for them the stack may also have gone in an earlier run.
+ * @param before the services of the stack before its deployment
+ */
+export async function removeAbandonedNetworks(
+  stack: string,
+  before: readonly ApiService[],
+  run: Run,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<void> {
+  if (before.length === 0 || (stack !== HTTPS_STACK && run.removedStacks.size === 0)) return;
+  const { signal } = context;
+  const wait = {
+    machine: `stack ${stack}`,
+    step: 'the networks of removed stacks to be gone',
+    limitSeconds: SHARED_NETWORK_SECONDS,
+    fix: 'remove them with `docker network rm`',
+  };
+  const check = async ({ api }: ConnectedMachine): Promise<Observation<true>> => {
+    const [networks, services] = await Promise.all([api.networks({}, { signal }), api.services({}, { signal })]);
+    const isGone = (owner: string): boolean =>
+      (run.removedStacks.has(owner) || stack === HTTPS_STACK) &&
+      !run.outlines.has(owner) &&
+      !services.some(({ Spec }) => stackOf(Spec) === owner);
+    const abandoned = networks.filter((network) => {
+      const owner = stackOf(network);
+      const isUsedBy = (service: ApiService): boolean => isConnected(service, network);
+      return owner !== undefined && isGone(owner) && before.some(isUsedBy) && !services.some(isUsedBy);
+    });
+    const left: string[] = [];
+    for (const { Id, Name } of abandoned) if (!(await removeIfFree(api, Id, signal))) left.push(Name);
+    return left.length === 0 ? { done: true } : { pending: left.join(', ') };
+  };
+  await waitUntil(wait, context, () => onManager(check)).catch((error: unknown) => {
+    signal.throwIfAborted();
+    context.warn(messageOf(error));
+  });
 }
 
 /** Removes the free networks. @returns `left`: what still exists; `held`: the networks that others use */
@@ -77,9 +147,9 @@ async function removeNetworks(
   });
   const held = networks.flatMap((network): Held[] => {
     const other = all.find((service) => stackOf(service.Spec) !== stack && isConnected(service, network));
-    return other ? [{ network: network.Name, service: other.Spec.Name, holder: stackOf(other.Spec) }] : [];
+    return other ? [{ network, service: other, holder: stackOf(other.Spec) }] : [];
   });
-  const own = networks.filter(({ Name }) => !held.some(({ network }) => network === Name));
+  const own = networks.filter(({ Name }) => !held.some(({ network }) => network.Name === Name));
   if (services.length + containers.length === 0) {
     for (const { Id } of own) await removeIfFree(api, Id, signal);
   }

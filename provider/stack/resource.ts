@@ -5,6 +5,7 @@ import { type Contents, missingContents } from '../../core/swarm/compose/objects
 import { contentsWithProblems } from '../../core/swarm/compose/objects/sizes';
 import { formatProblem } from '../../core/swarm/compose/yaml/source';
 import { changedTriggers } from '../../core/swarm/services/rebalance';
+import { outlineOf } from '../../core/swarm/volumes/outline';
 import { type Importer } from '../import/importer';
 import {
   IncompleteError,
@@ -22,10 +23,11 @@ import {
 } from '../protocol/resource';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../protocol/values';
 import { type Access } from '../shared/access';
-import { isComplete, isResolved, machineFailures, stackNameFailures, valueDiff } from '../shared/inputs';
+import { getResolved, isComplete, isResolved, machineFailures, stackNameFailures, valueDiff } from '../shared/inputs';
 import { DEFAULT_CONVERGE_SECONDS, limitFailures } from '../shared/limits';
 import { uncheckedDiff } from '../shared/unchecked';
 import { describeStack, stackChanges } from './changes';
+import { DataGuard } from './data-guard';
 import { deploy } from './deploy';
 import { asFound, importStack } from './import';
 import { observeStack } from './observe';
@@ -49,6 +51,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   constructor(
     private readonly access: Access,
     private readonly importer: Importer,
+    private readonly guard = new DataGuard(access),
   ) {}
 
   check(inputs: PreviewInputs<StackInputs>, { secretPaths, urn }: CheckContext): CheckResult {
@@ -61,6 +64,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     ];
     const read = parseDeclared(inputs, secretPaths);
     const { model, complete, hiddenValues = [] } = read;
+    this.declare(inputs, model, urn);
     for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
     const warnings = read.warnings.map(formatProblem);
     if (model === undefined) return { failures, warnings };
@@ -73,7 +77,11 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
         ...unfit.map(({ kind, key, problem }) => contentFailure(inputs.file as string, kind, key, problem)),
       );
     }
-    const derived = { model: model as unknown as PropertyMap, ...(hiddenValues.length > 0 && { hiddenValues }) };
+    const derived = {
+      model: model as unknown as PropertyMap,
+      outlines: undefined,
+      ...(hiddenValues.length > 0 && { hiddenValues }),
+    };
     const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));
     return { failures, warnings, derived, derivedSecretPaths: [...read.secretPaths, ...hiddenPaths] };
   }
@@ -115,6 +123,14 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const nameKey = old?.outputs.nameKey ?? UNKNOWN;
     const rebalanced = news.rebalance ?? {};
     return { clusterId, name, file, services, deployed: UNKNOWN, rebalanced, nameKey };
+  }
+
+  warnInPreview(
+    news: PreviewInputs<StackInputs>,
+    old: Existing<StackInputs, StackOutputs> | undefined,
+    context: OperationContext,
+  ): Promise<void> {
+    return this.guard.warn(news, old?.inputs, context);
   }
 
   async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
@@ -163,7 +179,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   async delete({ id, inputs }: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {
     // If the resource was renamed in the program, the new one manages the stack now.
     if (this.access.run.belongsToOtherResource(idOf(id), context.urn)) return;
-    await this.access.run.changeStack(id, () => removeStack(this.access, id, inputs, context));
+    await this.access.run.changeStack(id, async () => {
+      await this.guard.beforeRemoval(inputs, context);
+      await removeStack(this.access, id, inputs, context);
+    });
   }
 
   secretOutputs(
@@ -171,6 +190,16 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     outputs: WithUnknowns<Partial<StackOutputs>> & object,
   ): ReadonlySet<PropertyPath> {
     return secretOutputs(secretInputs, outputs);
+  }
+
+  /** Tells the other stacks of this run about this one, and about those that the program lists. */
+  private declare({ name, outlines }: PreviewInputs<StackInputs>, model: unknown, urn: string): void {
+    const { run } = this.access;
+    if (isResolved(name)) run.outlines.set(name, outlineOf(name, model));
+    const listed = getResolved(outlines);
+    if (!listed) return;
+    run.declareOutlines(listed);
+    run.listedStacks.add(urn);
   }
 
   private async converge(
@@ -186,6 +215,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
     const access = { shared: this.access, swarm: inputs };
     const { root } = parseResolved(inputs);
+    const predecessors = await this.guard.beforeDeployment(inputs, old?.inputs, context);
     await assertDeployable({ name, model, root, limitSeconds }, access, context);
     try {
       const deployed = await deploy(
@@ -196,6 +226,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           previous: old?.inputs.model,
           deployed: old?.outputs.deployed ?? {},
           volumes: inputs.volumes,
+          predecessors,
           contents,
           registries: inputs.registries ?? {},
           nameKey,

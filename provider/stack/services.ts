@@ -1,21 +1,21 @@
 /** Creates, updates and removes the services of a stack. Each update is based on the version that was just read. */
 import { setTimeout } from 'node:timers/promises';
-import { ApiError, isNotFound, type EngineApi } from '../../core/docker/engine-api';
+import { ApiError, isNotFound } from '../../core/docker/engine-api';
 import { type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { STACK_LABEL } from '../../core/swarm/compose/objects';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
-import { changeOf, storageOf, updateFor } from '../../core/swarm/services/change';
+import { changeOf, excludes, storageOf, updateFor } from '../../core/swarm/services/change';
 import { isJob } from '../../core/swarm/services/mode';
 import { canonical, unfinished } from '../../core/swarm/services/tasks';
 import { type OperationContext } from '../protocol/resource';
 import { type ConnectedMachine } from '../shared/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../shared/limits';
+import { readSwarm } from '../shared/services';
 import { isRace } from '../shared/versioned';
 import { waitUntil, type Observation } from '../shared/wait';
 import { changeBetweenRuns } from './between-runs';
 import { authenticationFor, type Logins } from './images';
-import { stackFilter, viewServices, viewStack, type ServicesView } from './observe';
+import { stackFilter, viewServices, type ServicesView } from './observe';
 
 /** Services that are deployed together. */
 export interface Wave {
@@ -139,15 +139,15 @@ async function change(
 }
 
 export async function createService(
-  { api }: ConnectedMachine,
+  manager: ConnectedMachine,
   spec: ServiceSpec,
   logins: Logins,
   context: OperationContext,
 ): Promise<void> {
-  await waitForStorage(api, spec, context);
+  await waitForStorage(manager, spec, context);
   context.status(`creating the service ${spec.Name}`);
   const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
-  await api.serviceCreate(spec, authentication, { signal: context.signal });
+  await manager.api.serviceCreate(spec, authentication, { signal: context.signal });
 }
 
 /**
@@ -155,8 +155,8 @@ export async function createService(
  * database.
  */
 async function waitForStorage(
-  api: EngineApi,
-  { Name, Labels, TaskTemplate }: ServiceSpec,
+  manager: ConnectedMachine,
+  { Name, TaskTemplate }: ServiceSpec,
   context: OperationContext,
 ): Promise<void> {
   const wanted = storageOf(TaskTemplate);
@@ -168,7 +168,7 @@ async function waitForStorage(
     fix: 'find out why these tasks don’t stop (docker stack ps), then run it again',
   };
   await waitUntil(wait, context, async (): Promise<Observation<true>> => {
-    const { services, tasks, nodes } = await viewStack(api, Labels?.[STACK_LABEL] ?? '', context.signal);
+    const { services, tasks, nodes } = await readSwarm((work) => work(manager), context);
     const left = unfinished(tasks, nodes).filter(
       ({ ServiceID, Spec }) =>
         !services.some(({ ID }) => ID === ServiceID) && storageOf(Spec).some((place) => wanted.includes(place)),
@@ -223,6 +223,24 @@ export async function pruneServices(
 ): Promise<void> {
   const services = await manager.api.services(stackFilter(stack), { signal: context.signal });
   for (const service of services.filter(isUnwanted)) {
+    removed.set(service.Spec.Name, service.Spec);
+    await removeService(manager, service, context);
+  }
+}
+
+/**
+ * Removes services of other stacks that write to the volumes of a wave. Pulumi deletes their stack at the end of the run,
+ * and two databases must never run on the same files.
+ */
+export async function removePredecessors(
+  manager: ConnectedMachine,
+  names: readonly string[],
+  { specs, removed }: Wave,
+  context: OperationContext,
+): Promise<void> {
+  const services = await manager.api.services({}, { signal: context.signal });
+  for (const service of services.filter(({ Spec }) => names.includes(Spec.Name))) {
+    if (!specs.some((spec) => excludes(spec, service.Spec))) continue;
     removed.set(service.Spec.Name, service.Spec);
     await removeService(manager, service, context);
   }

@@ -55,6 +55,7 @@ export const DURATIONS: Durations = {
   preflight: 70,
   registry: 360,
   reliability: 330,
+  renames: 600,
   'schedule-faults': 1000,
   schedules: 860,
   simulation: 250,

@@ -22,6 +22,8 @@ interface Demand {
   volumes: string[];
   /** The service as it is now. */
   running?: ApiService;
+  /** True if it gets a volume that has data, and that no service keeps on a node any more. */
+  isHeir?: boolean;
 }
 
 export interface Placement extends Demand {
@@ -48,6 +50,8 @@ export interface StackToPin {
   name: string;
   specs: readonly ServiceSpec[];
   policies?: VolumePolicies;
+  /** Names of other stacks' services that are removed, as this stack gets their volumes. Default: none. */
+  predecessors?: readonly string[];
 }
 
 /** True if the plan depends on the volumes on the machines. It doesn't for services that stay pinned as they are. */
@@ -78,19 +82,24 @@ class Planner {
   private readonly placements: Placement[] = [];
 
   constructor(
-    { name, specs, policies }: StackToPin,
+    { name, specs, policies, predecessors = [] }: StackToPin,
     private readonly look: SwarmLook,
     private readonly copies: Copies,
   ) {
     const isFree = (volume: string): boolean => policyOf(volume, policies) === 'disposable' || this.isShared(volume);
     this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
-    this.future = [...this.specs, ...look.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) !== name)];
+    const stays = (spec: ServiceSpec): boolean => stackOf(spec) !== name && !predecessors.includes(spec.Name);
+    this.future = [...this.specs, ...look.services.map(({ Spec }) => Spec).filter(stays)];
     this.demands = this.specs.flatMap((spec): Demand[] => {
       const volumes = dataVolumes(spec, this.future);
       if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
       const running = look.services.find(({ Spec }) => Spec.Name === spec.Name);
       const demand = { spec, volumes, running };
       if (volumes.some((volume) => policyOf(volume, policies) === 'pinned')) return [{ ...demand, kind: 'pinned' }];
+      const added = volumes.filter((volume) => !running || !mounts(running.Spec, volume));
+      const isHeir = added.some((volume) => this.losesWriter(volume));
+      // Swarm would start it on any node, where Docker creates the volume again.
+      if (isHeir && !isAnyJob(spec)) return [{ ...demand, kind: 'held', isHeir }];
       return running && pinOf(running.Spec) && !isAnyJob(spec) ? [{ ...demand, kind: 'held' }] : [];
     });
   }
@@ -111,6 +120,14 @@ class Planner {
     }
     const pinned = new Map(this.placements.map(({ spec }) => [spec.Name, spec]));
     return { specs: this.specs.map((spec) => pinned.get(spec.Name) ?? spec), placements: this.placements, refusals };
+  }
+
+  /** True for a volume in a known place whose service has been removed, or is about to be. */
+  private losesWriter(volume: string): boolean {
+    const writers = this.look.services.filter(({ Spec }) => writesTo(Spec, volume) && !isAnyJob(Spec));
+    const goes = ({ Spec }: ApiService): boolean =>
+      !this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume));
+    return (writers.length === 0 || writers.some(goes)) && liveNodes(volume, this.look).length > 0;
   }
 
   /** Returns the pin to nodes that have left the swarm with the service's data. Other copies are older. */

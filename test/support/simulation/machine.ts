@@ -54,6 +54,8 @@ export class SimulatedMachine {
   readonly networks = new Map<string, ApiNetwork>();
   /** Volumes on its disk, by name. */
   readonly volumes = new Map<string, ApiVolume>();
+  /** Names of the volumes without any file. */
+  readonly emptyVolumes = new Set<string>();
   /** Images that it has built, with their tags. */
   readonly images = new Set<string>();
   /** Open connections. */

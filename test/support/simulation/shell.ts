@@ -48,6 +48,12 @@ const READS_SCRIPT = 'sh -c "$(cat)"';
 const SCRIPTS: Script[] = [
   { name: 'true', matches: (command) => command === 'true', run: () => '' },
   {
+    name: 'volume files',
+    matches: (command) => command.endsWith(' -mindepth 1 -print -quit'),
+    run: ({ emptyVolumes }, _, command) =>
+      [...emptyVolumes].some((name) => command.includes(`/${name}/`)) ? '' : 'file\n',
+  },
+  {
     name: 'running engine',
     matches: (command) => command.startsWith('grep -lsx dockerd '),
     run: ({ isOnline }) => (isOnline ? '/proc/700/comm\n' : ''),

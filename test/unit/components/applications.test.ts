@@ -91,7 +91,12 @@ describe('a registry, images that are pushed to it, and a stack that runs them',
   it('claim a stack’s ports only after everything else that the stack waits for', async () => {
     const recording = await run({});
     const { inputs, dependsOn } = recording.get('Claim port 8080/tcp');
-    expect(inputs).toEqual({ name: 'port 8080/tcp', stack: 'home', stacks: { home: ['registry'], registry: [] } });
+    expect(inputs).toMatchObject({
+      name: 'port 8080/tcp',
+      stack: 'home',
+      stacks: { home: ['registry'], registry: [] },
+    });
+    expect(inputs).toHaveProperty('outlines.registry.registry.mounts.0.volume', 'registry_data');
     expect(dependsOn).toEqual([
       ...['Claim port 5000/tcp', 'Stack registry', 'Stack swarm'],
       ...['index/image:Image httpd', 'index/image:Image visualizer'],

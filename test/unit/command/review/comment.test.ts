@@ -29,6 +29,19 @@ describe('the comment says', () => {
     expect(review(plan(manager('n1')), plan(manager('n1')))).toContain('Nothing: no environment changes.');
   });
 
+  it('that a renamed stack would start on an empty volume, and how it keeps the data', () => {
+    const withVolume = (name: string, volume: object = {}) => {
+      const db = { image: 'db:1', deploy: {}, volumes: [{ type: 'volume', source: 'data', target: '/data' }] };
+      return plan(
+        resource('Stack', name, { model: { services: { db }, volumes: { data: { external: false, ...volume } } } }),
+      );
+    };
+    expect(review(withVolume('shop'), withVolume('store'))).toMatch(
+      /- ⚠️ \*\*Empty volume\*\*: `store_db` gets `store_data` .* set `name: shop_data` under `volumes.data` in stack `store`/,
+    );
+    expect(review(withVolume('shop'), withVolume('store', { name: 'shop_data' }))).not.toContain('Empty volume');
+  });
+
   it('what becomes of managers and nodes', () => {
     const text = review(plan(manager('a'), node('b'), node('c')), plan(manager('a'), manager('b'), manager('d')));
     expect(text).toContain('- **Managers**: 1 → 3. The swarm survives the loss of 1 (before: 0).');

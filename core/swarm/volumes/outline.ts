@@ -1,0 +1,96 @@
+/** The little that is needed to recognise a service with data under another name: its image and its volumes. */
+import type { ApiMount, ServiceSpec } from '../../docker/types';
+import { grouped, isRecord, mapValues } from '../../records';
+import { isBuiltOnNodes } from '../../registries';
+import { normalImage } from '../compose/image';
+import type { MountModel, VolumeModel } from '../compose/model';
+import { mountsOf } from '../compose/swarm-spec/mounts';
+import { overlap } from '../compose/yaml/paths';
+import { stackOf } from '../services/refusals';
+
+/** A named volume in a container. */
+export interface MountOutline {
+  target: string;
+  /** Its name on the swarm. */
+  volume: string;
+  /** Its name in the compose file. For a running service, the name on the swarm without the stack's prefix. */
+  key: string;
+  /** True if its options say where the data is, as for NFS, so that its name doesn't matter. */
+  hasDevice: boolean;
+}
+
+export interface ServiceOutline {
+  /** Without a tag. Absent if it is unknown, or built for the stack, whose name it may have. */
+  image?: string;
+  /** Absent if they are unknown. */
+  mounts?: MountOutline[];
+}
+
+/** By the services' names in the compose file. */
+export type StackOutline = Record<string, ServiceOutline>;
+
+/** By name of the stack; null if its services are unknown. */
+export type StackOutlines = Readonly<Record<string, StackOutline | null>>;
+
+/**
+ * @param model of a stack, in which any part may be unknown or encrypted
+ * @param open further places in it whose values must not be used
+ */
+export function outlineOf(
+  stack: string,
+  model: unknown,
+  open: readonly (readonly string[])[] = [],
+): StackOutline | null {
+  if (!isRecord(model) || !isRecord(model.services)) return null;
+  if (open.some(([section = 'services', service]) => section === 'services' && service === undefined)) return null;
+  const isOpen = (...place: string[]): boolean => open.some((one) => overlap(one, place));
+  const volumes = isRecord(model.volumes) ? model.volumes : {};
+  const isKnown = (mount: unknown): mount is MountModel => {
+    if (!isRecord(mount) || typeof mount.type !== 'string') return false;
+    if (mount.type !== 'volume' || mount.source === undefined) return true;
+    if (typeof mount.source !== 'string' || typeof mount.target !== 'string') return false;
+    const volume = volumes[mount.source];
+    const isNamed = isRecord(volume) && typeof volume.external === 'boolean' && typeof (volume.name ?? '') === 'string';
+    return isNamed && !isOpen('volumes', mount.source, 'name');
+  };
+  const outlineMount = (mount: MountModel): MountOutline[] =>
+    mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> }).flatMap((one) =>
+      mountOutline(one, mount.source ?? ''),
+    );
+  return mapValues(model.services, (service, name): ServiceOutline => {
+    const { image, volumes: mounts } = isRecord(service) ? service : {};
+    const hasImage = typeof image === 'string' && !isOpen('services', name, 'image');
+    const hasMounts = Array.isArray(mounts) && mounts.every(isKnown) && !isOpen('services', name, 'volumes');
+    return { ...(hasImage && imageOutline(stack, image)), ...(hasMounts && { mounts: mounts.flatMap(outlineMount) }) };
+  });
+}
+
+/** Returns the stacks that run in a swarm. */
+export function runningOutlines(specs: readonly ServiceSpec[]): Record<string, StackOutline> {
+  const inStacks = specs.filter((spec) => spec.Name.startsWith(`${stackOf(spec) ?? '/'}_`));
+  const stacks = [...grouped(inStacks, (spec) => stackOf(spec) ?? '')].map(([stack, own]): [string, StackOutline] => {
+    const short = (name: string): string => (name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name);
+    const services = own.map(({ Name, TaskTemplate: { ContainerSpec } }): [string, ServiceOutline] => {
+      const mounts = (ContainerSpec?.Mounts ?? []).flatMap((mount) => mountOutline(mount, short(mount.Source ?? '')));
+      return [short(Name), { ...imageOutline(stack, ContainerSpec?.Image ?? ''), mounts }];
+    });
+    return [stack, Object.fromEntries(services)];
+  });
+  return Object.fromEntries(stacks);
+}
+
+/** Lists the volumes that the services of a stack mount. */
+export function volumesIn(outline: StackOutline | null | undefined): string[] {
+  return Object.values(outline ?? {}).flatMap(({ mounts = [] }) => mounts.map(({ volume }) => volume));
+}
+
+function mountOutline({ Type, Source, Target, VolumeOptions }: ApiMount, key: string): MountOutline[] {
+  if (Type !== 'volume' || !Source) return [];
+  const hasDevice = VolumeOptions?.DriverConfig?.Options?.device !== undefined;
+  return [{ target: Target.replace(/(?<=.)\/+$/, ''), volume: Source, key, hasDevice }];
+}
+
+function imageOutline(stack: string, reference: string): Pick<ServiceOutline, 'image'> {
+  const image = normalImage(reference).replace(/(:[^:/@]*)?(@.*)?$/, '');
+  return isBuiltOnNodes(reference) || image.includes(`/${stack}-`) ? {} : { image };
+}
