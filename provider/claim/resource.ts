@@ -6,12 +6,17 @@ import {
   type Diff,
   type Existing,
   type Found,
+  type OperationContext,
   type PreviewInputs,
   type Resource,
   type WithUnknowns,
 } from '../protocol/resource';
 import { getResolved, isResolved, isPresent, valueDiff } from '../shared/inputs';
 import { type Run } from '../shared/run';
+import { pollUntilDone, type Observation } from '../shared/wait';
+
+/** Milliseconds for Pulumi to begin the deletion of a stack. It never does after a failure in another provider. */
+const START_MS = 30_000;
 
 export interface ClaimOutputs {
   /** Name of the exclusive resource, such as `port 8080/tcp`. */
@@ -38,7 +43,8 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
 
   constructor(private readonly run: Run) {}
 
-  check({ stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
+  check({ name, stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
+    if (isResolved(name)) this.run.claims.add(name);
     if (isPresent(stacks)) this.run.declareStacks(stacks);
     // The old stack is deleted before its successor is checked.
     this.run.declareOutlines(getResolved(outlines) ?? {});
@@ -47,7 +53,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
 
   diff({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { stack, stacks }: PreviewInputs<ClaimInputs>): Diff {
     const isHolderGone = isResolved(stacks) && !Object.hasOwn(stacks, outputs.stack);
-    if (isHolderGone && isResolved(stack)) this.run.handOver(outputs.stack, outputs.name, stack);
+    if (isHolderGone && isResolved(stack)) this.run.handOver(outputs.stack, stack);
     return { changes: valueDiff('stack', outputs.stack, stack, { replace: isHolderGone }), deleteBeforeReplace: true };
   }
 
@@ -73,8 +79,27 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     return Promise.resolve(old);
   }
 
-  async delete(): Promise<void> {
-    return Promise.resolve();
+  /**
+   * Of several claims of a stack, Pulumi lets only the first wait for its deletion. If that is refused, the others must stay
+   * with it, too.
+   */
+  async delete(
+    { outputs: { name, stack } }: Existing<ClaimInputs, ClaimOutputs>,
+    context: OperationContext,
+  ): Promise<void> {
+    const { run } = this;
+    if (!run.hasSuccessor(stack)) return;
+    const wait = { machine: name, step: `the removal of the stack ${stack}` };
+    const deadline = Date.now() + START_MS;
+    await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
+      const isPending = run.leavingStacks.has(stack);
+      const isLate = isPending && !run.isOpen(stack) && (run.failures.isRunEnding || Date.now() > deadline);
+      if (isLate || run.failures.names('stack').includes(stack)) {
+        run.failures.isRunEnding = true;
+        run.failures.abandonWaitIfEnding(wait, context);
+      }
+      return Promise.resolve(isPending ? { pending: 'not removed yet' } : { done: true });
+    });
   }
 
   /** @throws StepError if the stack that uses it is updated after the new one, which would wait forever */

@@ -40,8 +40,12 @@ export class Run {
   private readonly settledStacks = new Set<string>();
   /** Names of the stacks that each stack depends on. */
   private readonly neededStacks = new Map<string, readonly string[]>();
-  /** Stacks that are removed before their successors start, each with the exclusive resources that it hands over. */
-  private readonly handovers = new Map<string, { claim: string; successor: string }[]>();
+  /** Stacks that are removed before their successors start, each with the names of these. */
+  private readonly successors = new Map<string, string[]>();
+  /** Names of the stacks that Pulumi is about to delete in the middle of the run, until it has tried. */
+  readonly leavingStacks = new Set<string>();
+  /** The exclusive resources of the declared stacks, such as `port 8080/tcp`. */
+  readonly claims = new Set<string>();
   /** Names of the stacks that this run has removed. */
   readonly removedStacks = new Set<string>();
   /** The declared stacks that are known so far, by name; null if only the name is. */
@@ -150,18 +154,17 @@ export class Run {
   }
 
   /** Records that `successor` only starts when `stack` is removed, as it gets an exclusive resource of it. */
-  handOver(stack: string, claim: string, successor: string): void {
-    this.handovers.set(stack, [...(this.handovers.get(stack) ?? []), { claim, successor }]);
+  handOver(stack: string, successor: string): void {
+    this.successors.set(stack, [...(this.successors.get(stack) ?? []), successor]);
   }
 
-  /** Returns the exclusive resources of a removed stack that other stacks get, such as `port 8080/tcp`. */
-  handedOverBy(stack: string): string[] {
-    return (this.handovers.get(stack) ?? []).map(({ claim }) => claim);
+  hasSuccessor(stack: string): boolean {
+    return this.successors.has(stack);
   }
 
   /** Returns true if Pulumi deploys a stack only after it has removed another one. */
   waitsForRemovalOf(stack: string, removed: string): boolean {
-    const successors = (this.handovers.get(removed) ?? []).map(({ successor }) => successor);
+    const successors = this.successors.get(removed) ?? [];
     return successors.some((successor) => successor === stack || this.dependsOn(stack, successor));
   }
 
@@ -178,9 +181,15 @@ export class Run {
     }
   }
 
+  /** Returns true while a stack is being changed or removed, or is still to be updated. */
+  isOpen(stack: string): boolean {
+    return this.openStacks.has(stack);
+  }
+
   /** Records that a stack will not release anything more in this run. */
   markStackFinished(stack: string): void {
     this.openStacks.delete(stack);
+    this.leavingStacks.delete(stack);
     this.settledStacks.add(stack);
   }
 

@@ -48,9 +48,7 @@ export async function removeStack(
     // A stack that waits for this removal can't leave a network before it ends. Its own deployment removes the network.
     const later = found.held.filter(({ holder }) => holder !== undefined && run.waitsForRemovalOf(holder, stack));
     const held = found.held.filter((one) => !later.includes(one));
-    const needed = later.filter(
-      ({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.handedOverBy(stack)),
-    );
+    const needed = later.filter(({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.claims));
     for (const one of needed) await disconnect(one, onManager, context);
     const left = [...found.left, ...needed.map(({ network }) => network.Name)];
     const isOpen = ({ holder }: Held): boolean => holder !== undefined && run.canWaitFor(holder, stack);
@@ -76,9 +74,9 @@ interface Held {
 }
 
 /** True if another stack gets the name or a subnet of this network. */
-function isAmong({ Name, IPAM }: ApiNetwork, claims: readonly string[]): boolean {
+function isAmong({ Name, IPAM }: ApiNetwork, claims: ReadonlySet<string>): boolean {
   const subnets = (IPAM?.Config ?? []).map(({ Subnet = '' }) => `subnet ${Subnet}`);
-  return [`network ${Name}`, ...subnets].some((claim) => claims.includes(claim));
+  return [`network ${Name}`, ...subnets].some((claim) => claims.has(claim));
 }
 
 /** Takes the proxies off a network. Their routes change with the stack, so their deployment follows in this run. */

@@ -104,6 +104,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       // A failed deployment is repeated even without any change.
       ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
     };
+    if (news.claims === UNKNOWN) this.access.run.leavingStacks.add(old.outputs.name);
     // Unknown values may turn out to be changes.
     if (isResolved(news) && Object.keys(changes).length === 0) this.access.run.markStackFinished(old.outputs.name);
     return { changes, deleteBeforeReplace: true };

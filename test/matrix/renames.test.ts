@@ -76,24 +76,24 @@ function configure(change: Partial<typeof application>): void {
   installation.write(FILE, stringify(file));
 }
 
-async function up(change: Partial<typeof application>, label: string): Promise<Result & { seconds: number }> {
+async function up(change: Partial<typeof application>, label: string): Promise<Result> {
   configure(change);
   const begin = Date.now();
   const result = await installation.command(['up', '--yes']);
   const seconds = Math.round((Date.now() - begin) / 1000);
   process.stderr.write(`  ${label}: status ${result.status} after ${seconds} s\n`);
-  return { ...result, seconds };
+  return result;
 }
 
-async function deploy(change: Partial<typeof application>, label: string): Promise<number> {
-  const { status, text, seconds } = await up(change, label);
+async function deploy(change: Partial<typeof application>, label: string): Promise<string> {
+  const { status, text } = await up(change, label);
   if (status !== 0) throw new Error(text);
   expect(text).not.toMatch(/timed out|is not removed/);
-  return seconds;
+  return text;
 }
 
 /** Expects a warning and a refusal that changes no task, and then follows the line that they print. */
-async function renameAsAdvised(change: Partial<typeof application>, label: string): Promise<number> {
+async function renameAsAdvised(change: Partial<typeof application>, label: string): Promise<string> {
   const tasks = (): Promise<string[]> => machines.run(1, 'docker service ps -q $(docker service ls -q) | sort');
   const before = await tasks();
   const refused = await up({ ...change, volume: {} }, `${label}, refused`);
@@ -145,10 +145,11 @@ it('keeps the rows of a renamed service that is not pinned', async () => {
 });
 
 it('keeps the rows of a renamed stack, whose site is back as after a deployment, and leaves no network', async () => {
-  const seconds = await renameAsAdvised({ stack: 'store' }, 'stack renamed');
+  const text = await renameAsAdvised({ stack: 'store' }, 'stack renamed');
   expect(await site()).toContain('<html');
   expect(await networks()).toEqual(['https_default', 'ingress', 'store_default']);
-  expect(seconds).toBeLessThan(200);
+  // Its tasks get ten seconds to stop.
+  expect(Number(/Stack shop deleted original \(([\d.]+)s\)/.exec(text)?.[1])).toBeLessThan(60);
 });
 
 it('keeps the rows of a pinned service if all is renamed at once, and passes on a network with a fixed name', async () => {

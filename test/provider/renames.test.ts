@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { PROXY_SERVICE } from '../../core/https/sites';
-import { type Environment, succeed } from '../support/environment';
+import { changesOf, type Environment, succeed } from '../support/environment';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
@@ -28,7 +28,7 @@ describe('a stack with a database behind HTTPS', () => {
     // By default, each new task is monitored for five seconds.
     const deploy = { update_config: { monitor: '100ms' } };
     const services = {
-      web: { image: 'web:1', deploy, ports: hasPort ? ['8080:80'] : [] },
+      web: { image: 'web:1', deploy, ports: hasPort ? ['8080:80', '8081:81'] : [] },
       db: { image: 'db:1', deploy, volumes: [`${key}:/data`], environment: { NAME: '${DB_NAME}' } },
     };
     const compose = path.join(folder, 'compose.yaml');
@@ -98,6 +98,13 @@ describe('a stack with a database behind HTTPS', () => {
       await expectRefusal('`name: shop_data` under volumes.data in the compose file of store', 'shop_db');
     },
   );
+
+  it('is left alone when a refused name is taken back', async () => {
+    configure({ stack: 'store' });
+    expect((await environment.up()).succeeded).toBe(false);
+    configure({ stack: 'shop' });
+    expect(changesOf(succeed(await environment.up()))).toEqual(['delete ComposeStack store']);
+  });
 
   it('gets a question that doesn’t reassure', async () => {
     configure({ stack: 'store', confirm: true });
