@@ -65,7 +65,10 @@ export function findStack({ project, environment }: Stack): { exists: boolean; o
 /** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
 export function requireState(stack: Stack): void {
   const { project, environment } = stack;
-  const isSalted = hasSalt(environmentFile(project, environment));
+  const file = environmentFile(project, environment);
+  // A program that uses the library needs no file in Pulumi Cloud.
+  if (!existsSync(file)) return;
+  const isSalted = hasSalt(file);
   const isInCloud = isPulumiCloud(backendOf(project.folder));
   // Everybody has their own machines of the lab or of VirtualBox, and so their own state.
   if ((isSalted || isInCloud) && !hasLocalMachines(project, environment)) {

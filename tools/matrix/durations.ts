@@ -44,7 +44,7 @@ export const DURATIONS: Durations = {
   mtu: 240,
   nftables: 600,
   'no-checkpoints': 150,
-  'node-images': 500,
+  'node-images': 650,
   odroid: 1800,
   openssh: 150,
   'openssh-switch': 30,

@@ -1,5 +1,5 @@
 /** A teammate's checkout: the environment file has the salt of a state that is somewhere else. */
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { Project } from '../../../command/project';
 import { requireState } from '../../../command/state/presence';
@@ -51,6 +51,12 @@ it('with a shared state, the missing passphrase is named, and the variable is en
   write('Pulumi.yaml', 'name: test\nbackend: { url: s3://states }\n');
   expect(check).toThrow(/passphrase of home is not in this checkout\n.*copy .state\/passphrase/);
   process.env.PULUMI_CONFIG_PASSPHRASE = 'theirs';
+  expect(check).not.toThrow();
+});
+
+it('a program in Pulumi Cloud needs no environment file', () => {
+  write('Pulumi.yaml', 'name: test\nbackend: { url: http://127.0.0.1 }\n');
+  rmSync(path.join(folder(), 'Pulumi.home.yaml'));
   expect(check).not.toThrow();
 });
 
