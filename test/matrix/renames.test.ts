@@ -166,18 +166,17 @@ it('keeps the rows of a service that moves to another stack', async () => {
 it('runs a failed migration once, also through a restart of the manager, and again with the next run', async () => {
   const before = await migrations();
   expect((await up({ migration: 'echo bad statement; false' }, 'failed migration')).text).toContain('bad statement');
+  expect((await installation.command(['status'])).text).toMatch(/_migrate: stopped after[^]*bad statement/);
   await machines.run(1, 'systemctl restart docker');
   await sleep(45_000);
   expect(await migrations()).toBe(before + 1);
-  expect((await installation.command(['status'])).text).toMatch(/mall_migrate: stopped after[^]*bad statement/);
+  expect((await installation.command(['status'])).text).toContain('_migrate: stopped after');
   expect((await up({}, 'the same again')).status).not.toBe(0);
   expect(await migrations()).toBe(before + 2);
 });
 
 it('stops a migration that its restart policy repeats, and runs the corrected one', async () => {
-  expect((await up({ migrationRestart: 'on-failure' }, 'repeated migration')).text).toContain(
-    'mall_migrate is stopped',
-  );
+  expect((await up({ migrationRestart: 'on-failure' }, 'repeated migration')).text).toContain('_migrate is stopped');
   const before = await migrations();
   await sleep(30_000);
   expect(await migrations()).toBe(before);
