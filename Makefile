@@ -7,6 +7,8 @@ ARGS =
 # YES=1 agrees beforehand where up, down, off and on would ask.
 YES =
 YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
+# LEAVE=1 makes down forget the environment, and leave everything running.
+LEAVE =
 # Parts of the tests. Default: all of lint unit provider visualizer browser e2e. Also parts of the benchmark.
 PARTS =
 # Test files for test-all, such as: ONLY='quorum storage'
@@ -64,8 +66,8 @@ review: ## describe the changes to each environment since BASE=origin/main, as a
 drift: ## report manual changes (drift) without changing anything
 	@exec setup/command drift '$(ENV)'
 
-down: ## delete the environment, its state and the machines created for it; ARGS can select single resources
-	@exec setup/command down '$(ENV)' $(YES_OPTION) -- $(ARGS)
+down: ## delete the environment, its state and the machines created for it; ARGS can select single resources; LEAVE=1 only forgets it
+	@exec setup/command down '$(ENV)' $(YES_OPTION) $(if $(LEAVE),--leave) -- $(ARGS)
 
 status: ## show nodes, quorum and services, with the reasons for problems, which make it fail; JSON=1, WATCH=1
 	@exec setup/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)

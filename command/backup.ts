@@ -15,7 +15,7 @@ import { type BackupNode, connectTo, nodesWithBackups, readSnapshots } from './b
 import { environmentCommand, targetOf, type Target } from './environment';
 import { runOn, textOf, type Target as Node } from './nodes';
 import type { Project } from './project';
-import { tellAbout } from './swarm';
+import { requireOwnSwarm, tellAbout } from './swarm';
 
 /** The nodes that make backups, and the connections to them. */
 interface Fleet {
@@ -43,6 +43,7 @@ export function addBackup(program: Command): void {
         pool: new ConnectionPool(),
         signal: new AbortController().signal,
       };
+      await requireOwnSwarm(target, fleet.nodes);
       await (list ? listBackups(fleet) : backUp(target, fleet, verify ?? false)).finally(() => fleet.pool.close());
     });
 }

@@ -1,41 +1,54 @@
 import type { Command } from 'commander';
 import { commandLine } from '../core/command-line';
+import { foreignContents } from '../core/swarm/takeover/stacks';
 import { operationContext } from '../operations/context';
 import { Access } from '../provider/shared/access';
 import { SHORT_TIMEOUTS } from '../provider/shared/inputs';
+import { allowsServiceLoss, serviceLossError } from '../provider/shared/ownership';
+import { readContents } from '../provider/shared/services';
 import { confirmDown, mustAsk } from './confirm-removals';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from './environment';
 import { readEnvironment, settingsIn, type Settings } from './environment-file';
 import { labSharer, removeLab } from './lab';
-import { nodesAmong, allResourcesOf, type Resource } from './nodes';
+import { leave } from './leave';
+import { nodesAmong, allResourcesOf, ofOneSwarm, type Resource } from './nodes';
 import { ProgramFailure } from './process';
+import { UsageError } from './project';
 import { runOperation } from './pulumi/operation';
 import { backendOf, hasOwnBackend } from './pulumi/settings';
 import { yesOption } from './question';
 import { whatStays } from './removals';
 import { installAwsPlugin } from './setup';
+import { stacksAmong } from './stacks';
 import { requireUnclaimed } from './state/exclusive';
 import { requireCompleteState } from './state/journal';
 import { requireState, stackExists } from './state/presence';
 import { recover } from './state/recover';
 import { forgetState, removeState } from './state/stack';
-import { interruption } from './swarm';
+import { accessOf, interruption, managersAmong } from './swarm';
 
 /** Kinds of machines that are created and deleted with their environment. */
 const CREATED_MACHINES = ['uml', 'aws', 'virtualbox'];
+
+interface Options {
+  yes?: true;
+  leave?: true;
+}
 
 export function addDown(program: Command): void {
   const description = 'delete an environment with its state and all machines created for it';
   withPulumiOptions(environmentCommand(program, 'down', description))
     .addOption(yesOption())
-    .action(async (name: string | undefined, more: string[], { yes }: { yes?: true }) => {
-      await down(targetOf(name, more), yes === true);
+    .option('--leave', 'only forget the environment: its swarm and everything on its machines keep running')
+    .action(async (name: string | undefined, more: string[], chosen: Options) => {
+      await down(targetOf(name, more), chosen);
     });
 }
 
 /** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
-async function down(target: Target, isAgreed: boolean): Promise<void> {
+async function down(target: Target, { yes, leave: leaves }: Options): Promise<void> {
   const { project, environment, options } = target;
+  if (leaves && options.length > 0) throw new UsageError('--leave takes no options for Pulumi\n  fix: remove them');
   const settings = readEnvironment(project, environment, settingsIn);
   requireState(target);
   requireUnclaimed(target);
@@ -43,7 +56,7 @@ async function down(target: Target, isAgreed: boolean): Promise<void> {
   // Another environment's machines may be in the lab.
   const ownsLab = settings.lab !== '' && labSharer(target, settings.lab) === undefined;
   if (!stackExists(target)) {
-    if (ownsLab && options.length === 0) await removeLab(target, settings.lab);
+    if (ownsLab && options.length === 0 && !leaves) await removeLab(target, settings.lab);
     const place = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
     console.error(`environment ${environment}: nothing to delete, as it has no state in ${place}`);
     forgetState(target);
@@ -52,17 +65,51 @@ async function down(target: Target, isAgreed: boolean): Promise<void> {
   if (settings.kind === 'aws') await installAwsPlugin(project);
   recover(target);
   const isPreview = options.some((option) => /^--preview-only(=true)?$/.test(option));
-  if (!isPreview && !isAgreed && mustAsk(settings, options)) await confirmDown(target);
-  if (options.length === 0) await deleteEnvironment(target, settings, ownsLab);
+  const asks = !isPreview && !yes && mustAsk(settings, options);
+  if (leaves) return leave(target, { asks });
+  const deletesMachines = CREATED_MACHINES.includes(settings.kind);
+  const resources = deletesMachines || options.length > 0 ? [] : allResourcesOf(target);
+  await requireOnlyOwnWork(target, resources);
+  if (asks) await confirmDown(target);
+  if (options.length === 0) await deleteEnvironment(target, settings, ownsLab, resources);
   // Pulumi rejects --yes together with --preview-only.
   else process.exitCode = (await runOperation(target, 'destroy', isPreview ? options : ['--yes', ...options])).status;
 }
 
-/** Lab machines are removed even if `pulumi destroy` fails. */
-async function deleteEnvironment(target: Target, { kind, lab }: Settings, ownsLab: boolean): Promise<void> {
+/**
+ * The provider refuses the same, but only after the question, and after the environment's own stacks are removed.
+ * @throws Error if the swarm is another environment's, or has services that this one didn't make
+ */
+async function requireOnlyOwnWork(target: Target, resources: Resource[]): Promise<void> {
+  const { environment } = target;
+  const own = ofOneSwarm(resources, environment) ?? [];
+  const nodes = nodesAmong(own).filter(({ isMade }) => !isMade);
+  if (nodes.length === 0) return;
+  const access = accessOf(target);
+  const context = { signal: new AbortController().signal, status: (): void => undefined };
+  try {
+    const manager = await access.checkOwner(managersAmong(nodes), context);
+    if (!manager || allowsServiceLoss(environment)) return;
+    const stacks = stacksAmong(resources).map(({ name }) => name);
+    const foreign = foreignContents(await readContents(manager, context), stacks);
+    if (foreign.length > 0) throw serviceLossError(environment, foreign, 'down');
+  } finally {
+    await access.close();
+  }
+}
+
+/**
+ * Lab machines are removed even if `pulumi destroy` fails.
+ * @param formerResources the state of an environment of existing machines
+ */
+async function deleteEnvironment(
+  target: Target,
+  { kind, lab }: Settings,
+  ownsLab: boolean,
+  formerResources: readonly Resource[],
+): Promise<void> {
   const { environment } = target;
   const deletesMachines = CREATED_MACHINES.includes(kind);
-  const formerResources = deletesMachines ? [] : allResourcesOf(target);
   // Tells the provider that all machines will be deleted, so it needn't clean up on them.
   if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
   const { status, isInterrupted } = await runOperation(target, 'destroy', ['--yes']);

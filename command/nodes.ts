@@ -25,6 +25,8 @@ export interface Target {
   address: string;
   connection: Connection;
   labels?: Record<string, string>;
+  /** True if the environment has created its machine. */
+  isMade?: boolean;
   /** Longest waits, as the environment file has them. */
   limits?: Partial<Limits>;
 }

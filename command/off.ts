@@ -15,7 +15,7 @@ import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } fr
 import { shutDown, shutDownGroups, unreachableError } from '../operations/power/shut-down';
 import { stopOrder } from '../operations/power/stop-order';
 import { stopServices } from '../operations/power/stop-services';
-import { Access, type RunOnManager } from '../provider/shared/access';
+import { type Access, type RunOnManager } from '../provider/shared/access';
 import { readSwarm } from '../provider/shared/services';
 import { hold, servicesToHold } from '../provider/volumes/holds';
 import { environmentCommand, targetOf, type Target } from './environment';
@@ -23,7 +23,7 @@ import { exclusively } from './state/exclusive';
 import { nodesOf, resourcesOf, runOn, type Resource, type Target as Node } from './nodes';
 import { confirm, yesOption } from './question';
 import { stackOrders } from './stacks';
-import { interruption, managersAmong, tellAbout } from './swarm';
+import { accessOf, interruption, managersAmong, requireOwnSwarm, tellAbout } from './swarm';
 
 /** Wait for a new leader if one dies: an election begins after 10 to 20 s. Longer would use up the battery in an emergency. */
 const ELECTION_SECONDS = 30;
@@ -37,7 +37,7 @@ export function addOff(program: Command): void {
       const resources = resourcesOf(target);
       if (!yes && mustAsk(target)) await confirm(target.environment, consequences(target, resources));
       const signal = interruption();
-      const access = new Access();
+      const access = accessOf(target);
       try {
         await exclusively(target, () => switchOff(target, resources, access, signal));
       } catch (error) {
@@ -75,6 +75,7 @@ function consequences(target: Target, resources: Resource[]): string {
 async function switchOff(target: Target, resources: Resource[], access: Access, signal: AbortSignal): Promise<void> {
   const { project, environment } = target;
   const machines = nodesOf(target, resources);
+  await requireOwnSwarm(target, machines, access);
   const tell = tellAbout(machines);
   const before = readRecord(project.folder, environment);
   if (before.unfinished === 'off' && project.isUnfinished(environment)) {

@@ -13,6 +13,7 @@ import { UsageError } from './project';
 import { showSummary } from './show-summary';
 import { requireState, stackExists } from './state/presence';
 import { recover } from './state/recover';
+import { requireOwnSwarm } from './swarm';
 import { up } from './up';
 import { changeVolume } from './volumes';
 
@@ -98,7 +99,9 @@ function readRequest(record: string): RestoreRequest {
  */
 async function forgetSwarm(target: Target, isContinued: boolean): Promise<void> {
   const { environment } = target;
-  const results = await runOn(nodesAmong(resourcesOf(target)), SWARM_STATE, () => undefined);
+  const nodes = nodesAmong(resourcesOf(target));
+  await requireOwnSwarm(target, nodes);
+  const results = await runOn(nodes, SWARM_STATE, () => undefined);
   const members = results.filter(({ stdout }) => stdout.trim() === 'active').map(({ name }) => name);
   if (members.length === 0) {
     forgetMachines(target);

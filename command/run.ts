@@ -3,6 +3,7 @@ import { commandLine, isPackaged } from '../core/command-line';
 import { selectNodes, nodesOf, runOn, textOf, prefixLines } from './nodes';
 import { Project, UsageError } from './project';
 import { remoteCommand, SPLIT_WARNING } from './remote-command';
+import { requireOwnSwarm } from './swarm';
 
 interface Options {
   nodes: string;
@@ -24,7 +25,10 @@ export function addRun(program: Command): void {
       if (splitsWords) console.error(SPLIT_WARNING);
       const sample = isPackaged() ? `${commandLine('run', environment)} uptime` : "make run CMD='uptime'";
       if (command.trim() === '') throw new UsageError(`no command is given\n  fix: add one, as in: ${sample}`);
-      const chosen = selectNodes(nodesOf({ project: Project.find(), environment }), nodes);
+      const target = { project: Project.find(), environment };
+      const all = nodesOf(target);
+      const chosen = selectNodes(all, nodes);
+      await requireOwnSwarm(target, all);
       const width = Math.max(...chosen.map(({ name }) => name.length));
       const results = await runOn(chosen, command, (result) => {
         if (!json) console.log(prefixLines(result.name, width, textOf(result)));

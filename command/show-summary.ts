@@ -2,8 +2,8 @@ import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { HTTPS_STACK } from '../core/https/sites';
 import { usesOpenSsh } from '../core/ssh/connection';
-import { Access } from '../provider/shared/access';
 import { withDefaultLimits } from '../provider/shared/limits';
+import { ForeignSwarm } from '../provider/shared/ownership';
 import { readSwarm } from '../provider/shared/services';
 import { pollUntilDone } from '../provider/shared/wait';
 import type { Target } from './environment';
@@ -14,7 +14,7 @@ import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
 import type { Project } from './project';
 import { stacksAmong, type StoredStack } from './stacks';
 import { askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
-import { managersAmong } from './swarm';
+import { accessOf, managersAmong } from './swarm';
 
 /** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
 const RECOVERY_SECONDS = 120;
@@ -36,7 +36,7 @@ export async function showSummary(target: Target, { allNodes = false } = {}): Pr
   const nodes = nodesAmong(resources);
   const connections = nodes.map(({ connection }) => connection);
   const [findings, managers, endpoints] = await Promise.all([
-    askSwarm(nodes, stacksAmong(resources), allNodes),
+    askSwarm(target, nodes, stacksAmong(resources), allNodes),
     // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
     askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
     withoutAliases(stored.endpoints, connections),
@@ -62,11 +62,16 @@ function assertRunning(environment: string, { services, nodes, failure }: Findin
 }
 
 /** Asks a manager what runs, and waits for services that may still be starting. */
-async function askSwarm(nodes: readonly Node[], stacks: readonly StoredStack[], allNodes: boolean): Promise<Findings> {
+async function askSwarm(
+  target: Target,
+  nodes: readonly Node[],
+  stacks: readonly StoredStack[],
+  allNodes: boolean,
+): Promise<Findings> {
   const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [] };
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) return unknown;
-  const access = new Access();
+  const access = accessOf(target);
   const swarm = { managers: managersAmong(nodes), limits: nodes[0]?.limits };
   const context = { isRefresh: true, signal: new AbortController().signal, status: console.error };
   const limits = new Map(stacks.map(({ name, convergeTimeoutSeconds }) => [name, convergeTimeoutSeconds]));
@@ -82,6 +87,7 @@ async function askSwarm(nodes: readonly Node[], stacks: readonly StoredStack[], 
       return pending === undefined ? { done: found } : { pending };
     });
   } catch (error) {
+    if (error instanceof ForeignSwarm) throw error;
     return { ...unknown, failure: messageOf(error) };
   } finally {
     await access.close();

@@ -1,10 +1,13 @@
 /** The running swarm of an environment, reached as its state says: so it works with every kind of machine. */
+import { type Owner } from '../core/swarm/owner';
 import { type Tell } from '../operations/context';
 import { Access, type ConnectedMachine, type RunOnManager } from '../provider/shared/access';
 import { type ManagerEndpoint } from '../provider/shared/endpoints';
 import type { Target } from './environment';
 import { nodesOf, prefixLines, type Target as Node } from './nodes';
 import { UsageError } from './project';
+import { readProjectFile } from './pulumi/settings';
+import type { Stack } from './state/presence';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */
 const QUORUM_SECONDS = 15;
@@ -24,15 +27,43 @@ export async function withSwarm<T>(
   nodes: readonly Node[] = nodesOf(target),
 ): Promise<T> {
   const swarm = { managers: managersAmong(nodes), limits: { quorumSeconds: QUORUM_SECONDS } };
-  const access = new Access();
+  const access = accessOf(target);
   const context = { isRefresh: true, status: (): void => undefined, signal };
+  let ownerCheck: Promise<unknown> | undefined;
   try {
     return await work(
       (task) => access.onManager(swarm, context, task),
-      (node) => access.connect(withOneTry(node), context),
+      async (node) => {
+        await (ownerCheck ??= access.checkOwner(swarm.managers, context));
+        return access.connect(withOneTry(node), context);
+      },
     );
   } finally {
     await access.close();
+  }
+}
+
+/** Returns an environment as the mark of its swarm names it. */
+export function ownerOf({ project, environment }: Stack): Owner {
+  return { project: readProjectFile(project.folder).name ?? '', environment };
+}
+
+/** Returns new connections for an environment. Managers of another environment's swarm are refused. */
+export function accessOf(target: Stack): Access {
+  return new Access(ownerOf(target));
+}
+
+/**
+ * For commands that act on machines without asking a manager first.
+ * @param shared the command's connections. Default: new ones, which are closed again
+ * @throws ForeignSwarm if the nodes are in the swarm of another environment
+ */
+export async function requireOwnSwarm(target: Stack, nodes: readonly Node[], shared?: Access): Promise<void> {
+  const access = shared ?? accessOf(target);
+  try {
+    await access.checkOwner(managersAmong(nodes), { signal: new AbortController().signal, status: () => undefined });
+  } finally {
+    if (!shared) await access.close();
   }
 }
 

@@ -5,13 +5,13 @@ import { messageOf } from '../core/errors';
 import { hostnameOf, isAt } from '../core/swarm/membership/nodes';
 import { findUpdates, updateNodes, type NodeUpdate } from '../operations/update/update';
 import { isDrainedByProvider } from '../provider/engine/drain';
-import { Access } from '../provider/shared/access';
+import { type Access } from '../provider/shared/access';
 import { readSwarm } from '../provider/shared/services';
 import { pauseNotice, servicesToHold } from '../provider/volumes/holds';
 import { environmentCommand, targetOf } from './environment';
 import { exclusively } from './state/exclusive';
 import { selectNodes, nodesOf, type Target } from './nodes';
-import { interruption, managersAmong, tellAbout } from './swarm';
+import { accessOf, interruption, managersAmong, requireOwnSwarm, tellAbout } from './swarm';
 
 interface Options {
   check?: true;
@@ -32,10 +32,12 @@ export function addUpdate(program: Command): void {
     .action(async (name: string | undefined, { check, nodes }: Options) => {
       const target = targetOf(name);
       const all = nodesOf(target);
-      const access = new Access();
+      const access = accessOf(target);
       const signal = interruption();
       try {
-        const found = await findUpdates(access, selectNodes(all, nodes), signal);
+        const chosen = selectNodes(all, nodes);
+        await requireOwnSwarm(target, all, access);
+        const found = await findUpdates(access, chosen, signal);
         console.log(updatesTable(found));
         await announcePauses(access, all, found, signal);
         const isDone = check

@@ -7,12 +7,11 @@ import { sizeText } from '../operations/volumes/files';
 import { listVolumes, type VolumeCopy } from '../operations/volumes/list';
 import { type Move, moveVolume } from '../operations/volumes/move';
 import { RunningSwarm } from '../operations/volumes/swarm';
-import { Access } from '../provider/shared/access';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 import { environmentCommand, targetOf, type Target } from './environment';
 import { exclusively } from './state/exclusive';
 import { nodesOf, resourcesOf, type Target as Node } from './nodes';
-import { interruption, managersAmong } from './swarm';
+import { accessOf, interruption, managersAmong } from './swarm';
 
 export function addVolumes(program: Command): void {
   const volumes = environmentCommand(program, 'volumes', 'list the volumes with node, size, service and last backup')
@@ -21,7 +20,7 @@ export function addVolumes(program: Command): void {
       const target = targetOf(name);
       const resources = resourcesOf(target);
       const backingUp = backupNodesAmong(resources);
-      const list = await withRunningSwarm(nodesOf(target, resources), console.error, (swarm) =>
+      const list = await withRunningSwarm(target, nodesOf(target, resources), console.error, (swarm) =>
         listVolumes(swarm, async () => (backingUp.length > 0 ? readSnapshots(backingUp, swarm.context.signal) : [])),
       );
       console.log(json ? JSON.stringify(list, undefined, 2) : volumesTable(list.copies));
@@ -50,15 +49,16 @@ export async function changeVolume(
   const print = (message: string): void => {
     console.log(`${volume}  ${message}`);
   };
-  await exclusively(target, () => withRunningSwarm(nodesOf(target), print, work));
+  await exclusively(target, () => withRunningSwarm(target, nodesOf(target), print, work));
 }
 
 async function withRunningSwarm<T>(
+  target: Target,
   nodes: readonly Node[],
   print: (message: string) => void,
   work: (swarm: RunningSwarm) => Promise<T>,
 ): Promise<T> {
-  const access = new Access();
+  const access = accessOf(target);
   const context = operationContext('', interruption(), (_machine, message) => {
     print(message);
   });

@@ -3,16 +3,28 @@ import { replacedWith } from './machines';
 import { Backup, type BackupArgs, type FolderBackup, type Limits } from './resources';
 
 /** Backups of all machines of an environment. */
-export interface BackupSettings extends Omit<BackupArgs, 'name' | 'connection' | 'limits' | 'folders'> {
+export interface BackupSettings extends Omit<BackupArgs, 'name' | 'connection' | 'managers' | 'limits' | 'folders'> {
   /** Folders by path, with the names of the machines that have them. Default: all have them. */
   folders?: Readonly<Record<string, FolderBackup & { nodes?: readonly string[] }>>;
 }
 
 /** Sets up backups on all hosts, once Docker runs there. */
-export function backUp(hosts: readonly Host[], settings: BackupSettings, limits: Limits | undefined): Backup[] {
+export function backUp(
+  hosts: readonly Host[],
+  settings: BackupSettings,
+  limits: Limits | undefined,
+  managers?: BackupArgs['managers'],
+): Backup[] {
   return hosts.map((host) => {
     const { name, connection, madeBy } = host.machine;
-    const args = { ...settings, folders: foldersOf(name, settings), name, connection, ...(limits && { limits }) };
+    const args = {
+      ...settings,
+      folders: foldersOf(name, settings),
+      name,
+      connection,
+      managers,
+      ...(limits && { limits }),
+    };
     const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine), dependsOn: host.engine };
     return new Backup(host.resourceName, args, options);
   });

@@ -11,6 +11,7 @@ import type {
   RegistryLoginArgs,
 } from '../components/resources';
 import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
+import type { StackModel } from '../core/swarm/compose/model';
 import { type VolumePolicies } from '../core/swarm/volumes/local';
 import type { HttpsSettings } from './https';
 import type { EnvironmentFile } from './schema';
@@ -41,6 +42,8 @@ export interface Environment {
   images: ImageDeclaration[];
   /** Sorted by name. */
   stacks: StackDeclaration[];
+  /** By name, the compose files of the stacks that depend on no output, with images that are still to be built. */
+  models: Record<string, StackModel>;
   /** The proxies, whose stack is among `stacks`. Default: none. */
   https?: HttpsSettings;
   /** Settings that are allowed but probably unintended, one line each with file and place. */

@@ -145,6 +145,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
       .sort(byName),
     stacks: stacks.sort(byName),
+    models: found.models,
     https,
     warnings: [
       ...builds.warnings,

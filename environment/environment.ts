@@ -12,6 +12,7 @@ import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
+import { declareIntent } from './intent';
 import type { EnvironmentArgs } from './args';
 
 /** Outputs of an environment. */
@@ -73,12 +74,13 @@ export class Environment extends pulumi.ComponentResource {
 
     const factory = new MachineFactory(child);
     const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
-    const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, child);
+    const afterIntent = { ...child, dependsOn: declareIntent(environment, provider) };
+    const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, afterIntent);
     const managers = managerEndpoints(machines);
     const files = factory.access.sharedFiles;
     const members = prepareHosts(name, machines, { preflight, settings, engine, limits, managers, files }, child);
     const hosts = members.map(({ host }) => host);
-    const backups = environment.backup ? backUp(hosts, environment.backup, limits) : [];
+    const backups = environment.backup ? backUp(hosts, environment.backup, limits, managers) : [];
     // Services must not start before their data is there.
     const after = restoreRequest(name) ? backups : [];
     const unpushed = environment.images.filter(({ repository }) => isBuiltOnNodes(repository));

@@ -1,6 +1,7 @@
 /** The provider `swarm`: its resources, which share the connections to the machines. */
 import { messageOf } from '../core/errors';
 import { NOTES_VARIABLE } from '../core/failure-notes';
+import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 import { BackupResource } from './backup/resource';
 import { ClaimResource } from './claim/resource';
 import { ClusterResource } from './cluster/resource';
@@ -28,6 +29,7 @@ import { ScriptResource } from './script/resource';
 import { Access } from './shared/access';
 import { withConnectionLines } from './shared/connection-encoding';
 import { WaitAbandoned } from './shared/failures';
+import { withOwnerCheck } from './shared/owner-check';
 import { PowerCheck } from './shared/power-check';
 import { type MachineEndpoint, type ManagerEndpoint } from './shared/endpoints';
 import { withLogins } from './shared/inputs';
@@ -72,7 +74,7 @@ export function provider(
     new SchedulerResource(access),
   ];
   const wrap = (resource: AnyResource): AnyResource => {
-    const wrapped = Object.assign(withSharedFailures(resource, access, power), {
+    const wrapped = Object.assign(withOwnerCheck(withSharedFailures(resource, access, power), access), {
       stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
     } satisfies Pick<AnyResource, 'stateEncoding'>);
     return resource.token === 'swarm:index:Node' ? withStoredManagers(wrapped, new StoredSwarms()) : wrapped;
@@ -85,6 +87,9 @@ export function provider(
     retired: ['swarm:index:AdvertiseAddress'],
     resources: (resources as unknown as AnyResource[]).map(wrap),
     functions: {
+      [DECLARE_INTENT]: ({ intent }) => {
+        access.firstContact.intent = JSON.parse(intent as string) as Intent;
+      },
       'swarm:index:tellMachines': (args) => {
         const { machines, found } = args as unknown as ToldMachines;
         if (found) access.run.members ??= membersAmong(machines, found);

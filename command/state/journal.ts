@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
+import { CONTINUED } from '../../provider/shared/first-contact';
 import type { Target } from '../environment';
 import { readEnvironment, removablePartsIn, type Settings } from '../environment-file';
 import { wasKilled, type Exit } from '../process';
@@ -38,6 +39,7 @@ export async function upWithJournal(
   const isContinued = hasJournal(target);
   beginJournal(target);
   process.env.SWARM_JOURNAL = journalOf(target);
+  if (isContinued) process.env[CONTINUED] = environment;
   if (!checkpoints) process.env.PULUMI_SKIP_CHECKPOINTS = 'true';
   if (isContinued) {
     // A refresh only asks the managers in the state. If the killed run has replaced them, it would take the swarm for gone.

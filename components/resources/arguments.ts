@@ -439,6 +439,8 @@ export interface BackupArgs {
   name: pulumi.Input<string>;
   /** How to reach the machine. */
   connection: ConnectionArgs;
+  /** All managers of the swarm, which know whose it is. Default: only the machine itself is asked. */
+  managers?: readonly ManagerEndpoint[];
   /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
   /** Name of the environment, which its backups are marked with. */
@@ -493,7 +495,7 @@ export interface NodeImageArgs {
 export interface ClusterArgs {
   /** Name of the swarm, for messages. */
   name: pulumi.Input<string>;
-  /** Settings that can change while the swarm runs. */
+  /** Settings that can change while the swarm runs. Those that are left out stay as they are in the swarm. */
   spec?: ClusterSpec;
   /** Networks in CIDR form from which overlay networks get their subnets. A change rebuilds the swarm, see `protect`. Default: 10.0.0.0/8. */
   defaultAddressPools?: pulumi.Input<pulumi.Input<string>[]>;

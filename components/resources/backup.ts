@@ -1,6 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { BackupArgs } from './arguments';
-import { withSecrets } from './connection';
+import { managersWithSecrets, withSecrets } from './connection';
 
 /** Backups of one machine on a schedule. Deleting this resource ends the schedule, and keeps all backups. */
 export class Backup extends pulumi.CustomResource {
@@ -12,6 +12,7 @@ export class Backup extends pulumi.CustomResource {
     const inputs = {
       ...args,
       connection: withSecrets(args.connection),
+      managers: args.managers && managersWithSecrets(args.managers, args.connection),
       repository: secret(args.repository),
       password: secret(args.password),
       credentials: secret(args.credentials),

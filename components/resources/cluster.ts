@@ -3,7 +3,8 @@ import type { ClusterArgs, ClusterSpec } from './arguments';
 import { managersWithSecrets } from './connection';
 
 /**
- * The swarm. A swarm that exists on one of the managers is adopted; otherwise one is created. Join tokens are never stored.
+ * The swarm. A swarm that exists on one of the managers is taken over, unless it belongs to another environment; otherwise
+ * one is created. Join tokens are never stored.
  */
 export class Cluster extends pulumi.CustomResource {
   declare readonly name: pulumi.Output<string>;

@@ -1,4 +1,4 @@
-import { knownText, knownTexts } from '../../components/later';
+import { isLater, knownText, knownTexts } from '../../components/later';
 import type { Problem } from '../../core/problem';
 import { readSource } from '../../core/read-text';
 import { withHidden } from '../../core/swarm/compose/hidden-values';
@@ -27,6 +27,8 @@ import { unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings }
 
 /** Findings in the compose files that affect the rest of the environment. */
 export interface ComposeFindings {
+  /** By name, the stacks whose variables are no outputs of other resources. */
+  models: Record<string, ParsedStack['model']>;
   /** Published TCP ports, ascending. */
   ports: number[];
   /** Ports published through the routing mesh, on which every node answers, as `tcp/80`. */
@@ -126,7 +128,9 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     ...placementWarnings(stack, declared),
     ...unpinnedWarnings(stack, declared, policies),
   ]);
+  const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isLater));
   return {
+    models: Object.fromEntries(known.map(({ name, model }) => [name, model])),
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
     encryptedNetworks: read.some(({ model: { networks } }) => Object.values(networks).some(isEncrypted)),

@@ -1,5 +1,5 @@
 /** Backups of a machine's volumes and folders, made by restic. */
-import { ownConnection } from './connection';
+import { managers, ownConnection } from './connection';
 import { boolean, integer, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
 
@@ -43,6 +43,10 @@ export const backup = {
   echoed: { name: setting(text, 'Name of the machine.') },
   inputs: {
     connection: ownConnection,
+    managers: {
+      ...managers,
+      description: 'All managers of the swarm, which know whose it is. Default: only the machine itself is asked.',
+    },
     limits: { ...limits, description: 'How long to wait, in seconds. Only `installSeconds` is used.' },
     environment: setting(text, 'Name of the environment, which its backups are marked with.'),
     repository: setting(

@@ -4,7 +4,7 @@ import { managers } from './connection';
 import { boolean, integer, list, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
 
-/** Defaults are those of Docker. Source: Docker documentation, `docker swarm init` and `docker swarm update`. */
+/** Defaults are those of Docker, for a new swarm and for a key that is removed. Source: Docker documentation, `docker swarm init` and `docker swarm update`. */
 export const clusterSpec = object('ClusterSpec', 'Settings of the swarm that can change while it runs.', {
   autolock: setting(
     boolean,
@@ -34,11 +34,16 @@ export const DATA_PATH_PORT = 4789;
 const REBUILDS = 'A change rebuilds the swarm, see `protect`.';
 
 export const cluster = {
-  description: 'The swarm. A swarm that exists on one of the managers is adopted; otherwise one is created.',
+  description:
+    'The swarm. A swarm that exists on one of the managers is taken over, unless it belongs to another environment; otherwise one is created.',
   required: ['name', 'managers'],
   echoed: {
     name: setting(text, 'Name of the swarm, for messages.'),
-    spec: setting(clusterSpec, 'Settings that can change while the swarm runs.', { plain: true }),
+    spec: setting(
+      clusterSpec,
+      'Settings that can change while the swarm runs. Those that are left out stay as they are in the swarm.',
+      { plain: true },
+    ),
     defaultAddressPools: setting(
       list(text),
       `Networks in CIDR form from which overlay networks get their subnets. ${REBUILDS}`,
@@ -92,6 +97,7 @@ export const cluster = {
     createdAt: setting(text, 'Time when the swarm was created, RFC 3339.'),
   },
   optional: {
+    owner: setting(text, 'The environment that the swarm belongs to, as `project/environment`.'),
     locked: setting(list(text), 'Names of the managers that need the unlock key, now or when their engines start.'),
     formerManagers: {
       ...managers,

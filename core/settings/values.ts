@@ -472,6 +472,8 @@ export interface BackupInputs {
   name: string;
   /** How to reach the machine. */
   connection: Connection;
+  /** All managers of the swarm, which know whose it is. Default: only the machine itself is asked. */
+  managers?: ManagerEndpoint[];
   /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
   /** Name of the environment, which its backups are marked with. */
@@ -526,7 +528,7 @@ export interface NodeImageInputs {
 export interface ClusterInputs {
   /** Name of the swarm, for messages. */
   name: string;
-  /** Settings that can change while the swarm runs. */
+  /** Settings that can change while the swarm runs. Those that are left out stay as they are in the swarm. */
   spec?: ClusterSpec;
   /** Networks in CIDR form from which overlay networks get their subnets. A change rebuilds the swarm, see `protect`. Default: 10.0.0.0/8. */
   defaultAddressPools?: string[];

@@ -66,6 +66,7 @@ export function checkClusterSettings(
   return [
     ...numbers,
     ...(useless ? [{ path: pathOf('rotateUnlockKey'), message }] : []),
+    ...checkSubnetSize(settings, pathOf('subnetSize')),
     ...checkAddressPools(settings, pathOf('defaultAddressPools')),
   ];
 }
@@ -73,6 +74,16 @@ export function checkClusterSettings(
 function outOfBounds(value: number | undefined, least: number, most: number): string | undefined {
   if (value === undefined || (Number.isInteger(value) && value >= least && value <= most)) return undefined;
   return `${String(value)} is not a whole number from ${least} to ${most}`;
+}
+
+/** Without pools, networks are cut out of the default one, and the ingress network takes the first. */
+function checkSubnetSize({ defaultAddressPools, subnetSize = size.default }: ClusterSettings, path: string): Problem[] {
+  const [pool = ''] = pools.default;
+  const isTooLarge = subnetSize > 0 && subnetSize <= (parseNetwork(pool)?.prefix ?? 0);
+  if (defaultAddressPools !== undefined || !isTooLarge) return [];
+  return [
+    { path, message: `the default pool ${pool} has no room for two networks with the prefix length /${subnetSize}` },
+  ];
 }
 
 function checkAddressPools(settings: ClusterSettings, path: string): Problem[] {

@@ -65,6 +65,7 @@ const REPOSITORY_SECONDS = 120;
 
 export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   readonly token = 'swarm:index:Backup';
+  readonly readsOwnMachine = true;
 
   /** Two machines that create the same repository at once would leave one that can't be read. */
   private readonly preparing = new Mutex();
@@ -142,6 +143,10 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
       ...old,
       outputs: { name, ...(restored !== undefined && { restored }), ...(hasChanged && { hasChanged }) },
     };
+  }
+
+  outputsWhenUnreachable({ outputs }: Existing<BackupInputs, BackupOutputs>): BackupOutputs {
+    return { ...outputs, isUnchecked: true };
   }
 
   /** The backups stay in their repository. */

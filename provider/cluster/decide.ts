@@ -7,8 +7,9 @@ import { type ClusterSettings } from '../../core/swarm/cluster-settings';
 import { type Diff, type Existing, type PreviewInputs, type WithUnknowns } from '../protocol/resource';
 import { UNKNOWN, type PropertyMap, type Unknown } from '../protocol/values';
 import { type ManagerEndpoint } from '../shared/endpoints';
-import { getResolved, isResolved } from '../shared/inputs';
+import { getResolved, isResolved, valueDiff } from '../shared/inputs';
 import { allowsLostManagers } from '../shared/override';
+import { isTakingFromOwner } from '../shared/ownership';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
 /** Returns the path of the input with a setting that the rules for a cluster check. */
@@ -51,6 +52,12 @@ export function locksDiff({ locked = [] }: ClusterOutputs): Diff['changes'] {
  */
 export function quorumDiff(urn: string): Diff['changes'] {
   return allowsLostManagers(urn) ? { quorum: { kind: 'add', input: false } } : {};
+}
+
+/** Returns a change unless the swarm is known to have this environment's mark. */
+export function ownerDiff({ owner }: ClusterOutputs, news: PreviewInputs<ClusterInputs>): Diff['changes'] {
+  // The state doesn't know that another environment has taken the swarm since.
+  return isTakingFromOwner() ? { owner: { kind: 'update' } } : valueDiff('owner', owner, news.owner);
 }
 
 /** Returns which tokens and keys have to be rotated because their setting has changed; undefined if none. */

@@ -4,7 +4,7 @@ import { type ApiSwarm } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { cluster } from '../../core/settings/cluster';
 import { ETHERNET_MTU } from '../../core/swarm/mtu';
-import { type PropertyChange, type PreviewInputs } from '../protocol/resource';
+import { type Existing, type PropertyChange, type PreviewInputs } from '../protocol/resource';
 import { UNKNOWN } from '../protocol/values';
 import { isResolved, valueDiff } from '../shared/inputs';
 import { type ClusterInputs, type FixedSettings } from './properties';
@@ -29,6 +29,43 @@ export function fixedOf({ DefaultAddrPool: pools, SubnetSize, DataPathPort }: Ap
     subnetSize: SubnetSize ?? DEFAULTS.subnetSize,
     dataPathPort: DataPathPort ?? DEFAULTS.dataPathPort,
   };
+}
+
+/**
+ * Returns the address pools for a new swarm. The Engine API takes them and their subnet size only together: it ignores a
+ * size without pools, and allocates no network at all from pools without a size.
+ */
+export function poolsOf({ defaultAddressPools, subnetSize }: ClusterInputs): Partial<FixedSettings> {
+  if (defaultAddressPools === undefined && subnetSize === undefined) return {};
+  return {
+    defaultAddressPools: defaultAddressPools ?? DEFAULTS.defaultAddressPools,
+    subnetSize: subnetSize ?? DEFAULTS.subnetSize,
+  };
+}
+
+/** Returns true for a swarm that was formed with pools but no subnet size: no task on a network ever starts there. */
+export function hasNoNetworks({ subnetSize }: FixedSettings): boolean {
+  return subnetSize === 0;
+}
+
+export const NO_NETWORKS_WARNING =
+  'the swarm was formed with address pools but no subnet size, so no task on an overlay network can start in it: ' +
+  'it is formed again; volumes are kept';
+
+/** Returns true if the swarm was formed with this `subnetSize` and no pools, so that Docker has ignored it. */
+export function isSubnetSizeIgnored(
+  { inputs, outputs }: Existing<ClusterInputs, FixedSettings>,
+  { subnetSize, protect }: PreviewInputs<ClusterInputs>,
+): boolean {
+  const wasAlone = inputs.defaultAddressPools === undefined && inputs.subnetSize === subnetSize;
+  return wasAlone && subnetSize !== undefined && subnetSize !== outputs.subnetSize && protect !== false;
+}
+
+export function ignoredSubnetSizeWarning({ subnetSize }: FixedSettings): string {
+  return (
+    `subnetSize was not applied when the swarm was formed: its networks have the prefix length ${subnetSize}\n` +
+    `  fix: remove it from \`cluster\`; or set \`protect: false\` there for one run, which replaces the swarm: ${CONSEQUENCE}`
+  );
 }
 
 /** Returns the settings as far as they are known before the deployment: an adopted swarm may have any. */
@@ -82,8 +119,8 @@ export function assertAdoptable(
   const list = differing.map((key) => `${key} ${String(found[key])} instead of ${String(wanted[key])}`).join(', ');
   throw new StepError({
     machine: cluster,
-    step: 'adopting the swarm',
+    step: 'taking the swarm over',
     cause: `the existing swarm ${id} has ${list}, which can’t be changed`,
-    fix: `remove ${differing.join(' and ')} from the environment file to adopt the swarm as it is`,
+    fix: `remove ${differing.join(' and ')} from the environment file to take the swarm over as it is`,
   });
 }

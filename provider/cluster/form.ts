@@ -1,9 +1,11 @@
 import { StepError } from '../../core/errors';
 import { decideFormation } from '../../core/swarm/membership/formation';
 import { ETHERNET_MTU } from '../../core/swarm/mtu';
+import { withMark } from '../../core/swarm/owner';
 import { type OperationContext } from '../protocol/resource';
+import { ownerOf } from '../protocol/urn';
 import { type Access } from '../shared/access';
-import { assertAdoptable, fixedOf } from './fixed-settings';
+import { assertAdoptable, fixedOf, poolsOf } from './fixed-settings';
 import { fitNewSwarm, readMtu } from './mtu';
 import { type ClusterInputs } from './properties';
 import { lockedAmong, survey } from './survey';
@@ -35,11 +37,12 @@ async function adopt(
   const target = { ...inputs, clusterId };
   const manager = await access.liveManager(target, context);
   const { name, swarm } = manager;
+  access.firstContact.noteSwarm(swarm, context.urn);
   assertAdoptable(inputs.name, swarm.ID, fixedOf(swarm), inputs);
   await fitNewSwarm(manager, inputs, context);
   const mtu = (await readMtu(manager, context.signal)) ?? ETHERNET_MTU;
   assertAdoptable(inputs.name, swarm.ID, { mtu }, inputs);
-  context.info(`adopting the existing swarm ${clusterId} (found on ${name})`);
+  context.info(`takes over the swarm ${clusterId} (found on ${name})`);
   if (locked.length > 0) await unlockManagers(access, target, [], context);
 }
 
@@ -48,8 +51,8 @@ async function init(access: Access, inputs: ClusterInputs, on: string, context: 
   if (!manager) throw new Error(`${on} is not among the managers`);
   context.status(`initialising the swarm on ${on}`);
   const machine = await access.connect(manager, context);
-  const { defaultAddressPools, subnetSize, dataPathPort } = inputs;
-  const options = { advertiseAddress: manager.address, defaultAddressPools, subnetSize, dataPathPort };
+  const spec = withMark({}, ownerOf(context.urn));
+  const options = { advertiseAddress: manager.address, ...poolsOf(inputs), dataPathPort: inputs.dataPathPort, spec };
   await machine.api.swarmInit(options, { signal: context.signal });
   await fitNewSwarm(machine, inputs, context);
 }

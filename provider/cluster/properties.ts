@@ -5,6 +5,8 @@ import { type ManagerEndpoint } from '../shared/endpoints';
 export interface ClusterInputs extends ClusterSettings {
   /** Computed by `check`: the advertise address of each manager by name, so that a diff can show who comes and goes. */
   managerAddresses?: Record<string, string>;
+  /** Computed by `check`: the mark that the swarm gets. */
+  owner?: string;
 }
 
 /** Settings that a swarm keeps for as long as it exists. Without `mtu`, it has Docker's default. */
@@ -14,6 +16,8 @@ export type FixedSettings = Required<Pick<ClusterInputs, 'defaultAddressPools' |
 export interface ClusterOutputs extends FixedSettings {
   name: string;
   clusterId: string;
+  /** The environment whose mark the swarm has, as `project/environment`. Absent in a swarm of an earlier release. */
+  owner?: string;
   /** Time when the swarm was created, RFC 3339. */
   createdAt: string;
   spec: Required<ClusterSpec>;

@@ -1,8 +1,10 @@
 /** `swarm:index:Cluster`: a single Docker swarm and its settings. */
 import { checkClusterSettings } from '../../core/swarm/cluster-settings';
+import { markOf, ownerName, withMark } from '../../core/swarm/owner';
 import { checkManagerCount, checkNodes } from '../../core/swarm/rules';
 import { type Importer } from '../import/importer';
 import {
+  type CheckContext,
   type CheckResult,
   type Diff,
   type DiffContext,
@@ -13,10 +15,19 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../protocol/resource';
+import { ownerOf } from '../protocol/urn';
 import { UNKNOWN, type PropertyMap, type PropertyPath } from '../protocol/values';
 import { type Access, type SwarmTarget } from '../shared/access';
 import { type ManagerEndpoint } from '../shared/endpoints';
-import { deepDiff, toCheckFailure, isComplete, isResolved, machineFailures, valueDiff } from '../shared/inputs';
+import {
+  deepDiff,
+  toCheckFailure,
+  isComplete,
+  isPresent,
+  isResolved,
+  machineFailures,
+  valueDiff,
+} from '../shared/inputs';
 import { limitFailures } from '../shared/limits';
 import { isSwarmLocked } from '../shared/no-manager';
 import { changeVersioned } from '../shared/versioned';
@@ -26,6 +37,7 @@ import {
   everyManager,
   knownSettings,
   locksDiff,
+  ownerDiff,
   replacedKeys,
   replacedManagers,
   quorumDiff,
@@ -33,14 +45,24 @@ import {
   settingPath,
 } from './decide';
 import { removeSwarm } from './remove';
-import { fixedChanges, fixedOf, previewFixed, replacementWarning, replacementError } from './fixed-settings';
+import {
+  fixedChanges,
+  fixedOf,
+  hasNoNetworks,
+  ignoredSubnetSizeWarning,
+  isSubnetSizeIgnored,
+  NO_NETWORKS_WARNING,
+  previewFixed,
+  replacementWarning,
+  replacementError,
+} from './fixed-settings';
 import { formSwarm } from './form';
 import { assertTransition } from './guard';
 import { importCluster } from './import';
 import { readMtu, warnOfMtu } from './mtu';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { ensureQuorum } from './recovery';
-import { fromApi, swarmSpec, withSpecDefaults } from './spec';
+import { expectedSpec, fromApi, settingsToApply, swarmSpec } from './spec';
 import { allOutside, hasManager, lockedAmong, survey } from './survey';
 import { readUnlockKey, unlockManagers } from './unlock';
 
@@ -53,10 +75,10 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     private readonly importer: Importer,
   ) {}
 
-  check(inputs: PreviewInputs<ClusterInputs>): CheckResult {
+  check(inputs: PreviewInputs<ClusterInputs>, { urn }: CheckContext): CheckResult {
     const { managers } = inputs;
     const problems = checkClusterSettings(knownSettings(inputs), settingPath);
-    const derived: PropertyMap = { managerAddresses: addressesOf(managers) };
+    const derived: PropertyMap = { managerAddresses: addressesOf(managers), owner: ownerName(ownerOf(urn)) };
     if (managers === UNKNOWN) return { failures: problems.map(toCheckFailure), derived };
     problems.push(...checkManagerCount(managers.length, 'managers'));
     const known = managers.filter(isResolved) as ManagerEndpoint[];
@@ -67,39 +89,38 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   }
 
   /** @throws StepError if a change requires a new swarm and `protect` is on */
-  diff(
-    { inputs, outputs }: Existing<ClusterInputs, ClusterOutputs>,
-    news: PreviewInputs<ClusterInputs>,
-    context: DiffContext,
-  ): Diff {
+  diff(old: Existing<ClusterInputs, ClusterOutputs>, news: PreviewInputs<ClusterInputs>, context: DiffContext): Diff {
+    const { inputs, outputs } = old;
+    this.access.firstContact.isStored = true;
     this.access.run.registerResource(outputs.clusterId, context.urn);
     this.access.run.addFormerManagers(outputs.clusterId, everyManager(inputs, outputs));
-    const fixed = fixedChanges(outputs, news);
-    const rebuilds = Object.keys(fixed);
-    if (rebuilds.length > 0) {
-      if (news.protect !== false) throw replacementError(outputs.name, rebuilds);
-      context.warn(replacementWarning(rebuilds));
-      this.access.run.markAsReplaced(outputs.clusterId);
-    }
+    const fixed = this.rebuildingChanges(old, news, context);
+    const isRebuilt = Object.keys(fixed).length > 0;
+    if (isRebuilt) this.access.run.markAsReplaced(outputs.clusterId);
     warnOfMtu(outputs, news, context);
     const changes = {
       ...valueDiff('name', outputs.name, news.name),
       ...deepDiff('managerAddresses', addressesOf(inputs.managers), addressesOf(news.managers)),
-      ...deepDiff('spec', outputs.spec, withSpecDefaults(news.spec)),
+      ...deepDiff('spec', outputs.spec, expectedSpec(news.spec, old)),
+      ...ownerDiff(outputs, news),
       ...valueDiff('rotateJoinTokens', outputs.rotateJoinTokens, news.rotateJoinTokens),
       ...valueDiff('rotateUnlockKey', outputs.rotateUnlockKey, news.rotateUnlockKey),
       ...locksDiff(outputs),
       ...quorumDiff(context.urn),
       ...fixed,
     };
-    return { changes, deleteBeforeReplace: rebuilds.length > 0 };
+    return { changes, deleteBeforeReplace: isRebuilt };
+  }
+
+  describe({ owner }: PreviewInputs<ClusterInputs>, old?: Existing<ClusterInputs, ClusterOutputs>): string[] {
+    return old && isPresent(owner) && old.outputs.owner !== owner ? [`marks the swarm as that of ${owner}`] : [];
   }
 
   preview(
     news: PreviewInputs<ClusterInputs>,
     old?: Existing<ClusterInputs, ClusterOutputs>,
   ): WithUnknowns<ClusterOutputs> {
-    const spec = withSpecDefaults(news.spec);
+    const spec = expectedSpec(news.spec, old);
     const found = old?.outputs;
     const sameKey = found?.unlockKey !== undefined && found.rotateUnlockKey === news.rotateUnlockKey;
     return {
@@ -110,6 +131,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
       rotateUnlockKey: news.rotateUnlockKey,
       clusterId: found?.clusterId ?? UNKNOWN,
       createdAt: found?.createdAt ?? UNKNOWN,
+      owner: news.owner,
       ...(isResolved(spec) && !spec.autolock ? {} : { unlockKey: sameKey ? found.unlockKey : UNKNOWN }),
     };
   }
@@ -136,7 +158,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     const areUnlocked = mayBeLocked && (await unlockManagers(this.access, swarm, keys, context));
     await ensureQuorum(this.access, swarm, context);
     await assertTransition(this.access, old, inputs, context);
-    const outputs = await this.converge(inputs, old.outputs, context);
+    const outputs = await this.converge(inputs, old, context);
     // A manager that went down before the key changed still needs the old one.
     const formerUnlockKeys = replacedKeys(areUnlocked ? everyKey({ unlockKey }) : keys, outputs.unlockKey);
     return { ...outputs, formerUnlockKeys, formerManagers: replacedManagers(old, inputs.managers) };
@@ -183,20 +205,44 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     return new Set([...secretInputs, 'unlockKey', 'formerUnlockKeys', 'formerManagers']);
   }
 
-  /** Applies the settings and rotates tokens and keys. */
+  /** Returns the changes that need a new swarm. @throws StepError if `protect` forbids them */
+  private rebuildingChanges(
+    old: Existing<ClusterInputs, ClusterOutputs>,
+    news: PreviewInputs<ClusterInputs>,
+    context: DiffContext,
+  ): Diff['changes'] {
+    const { outputs } = old;
+    if (hasNoNetworks(outputs)) {
+      context.warn(NO_NETWORKS_WARNING);
+      this.access.firstContact.isRepairingSwarm = news.protect !== false;
+      return { ...fixedChanges(outputs, news), subnetSize: { kind: 'update', replace: true, input: false } };
+    }
+    const isIgnored = isSubnetSizeIgnored(old, news);
+    if (isIgnored) context.warn(ignoredSubnetSizeWarning(outputs));
+    const changes = fixedChanges(outputs, isIgnored ? { ...news, subnetSize: undefined } : news);
+    const keys = Object.keys(changes);
+    if (keys.length > 0 && news.protect !== false) throw replacementError(outputs.name, keys);
+    if (keys.length > 0) context.warn(replacementWarning(keys));
+    return changes;
+  }
+
+  /** Applies the settings, marks the swarm, and rotates tokens and keys. */
   private async converge(
     inputs: ClusterInputs,
-    old: ClusterOutputs | undefined,
+    old: Existing<ClusterInputs, ClusterOutputs> | undefined,
     context: OperationContext,
   ): Promise<ClusterOutputs> {
-    const target = { ...inputs, clusterId: old?.clusterId };
-    const wanted = withSpecDefaults(inputs.spec);
-    const rotation = old && rotationOf(old, inputs);
+    const target = { ...inputs, clusterId: old?.outputs.clusterId };
+    const wanted = settingsToApply(inputs.spec, old?.inputs.spec);
+    const rotation = old && rotationOf(old.outputs, inputs);
+    const owner = ownerOf(context.urn);
     await this.access.onManager(target, context, ({ api }) =>
       changeVersioned(async () => {
         const swarm = await api.swarmInspect({ signal: context.signal });
-        const spec = swarmSpec(swarm.Spec, wanted) ?? (rotation && swarm.Spec);
-        if (spec) await api.swarmUpdate(swarm.Version.Index, spec, rotation, { signal: context.signal });
+        const changed = swarmSpec(swarm.Spec, wanted);
+        if (!changed && !rotation && markOf(swarm.Spec) === ownerName(owner)) return;
+        const spec = withMark(changed ?? swarm.Spec, owner);
+        await api.swarmUpdate(swarm.Version.Index, spec, rotation, { signal: context.signal });
       }),
     );
     return this.observe(target, context);
@@ -213,6 +259,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
         rotateJoinTokens,
         rotateUnlockKey,
         clusterId: swarm.ID,
+        owner: markOf(swarm.Spec),
         createdAt: swarm.CreatedAt,
         spec: fromApi(swarm.Spec),
         ...fixedOf(swarm),

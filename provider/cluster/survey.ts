@@ -1,17 +1,10 @@
 /** Asks managers for their state in the swarm. */
 import { messageOf } from '../../core/errors';
-import { needsSudo } from '../../core/ssh/shell';
 import { within } from '../../core/ssh/time-limit';
 import { type Candidate } from '../../core/swarm/membership/formation';
 import { type OperationContext } from '../protocol/resource';
-import { type Access } from '../shared/access';
+import { type Access, patienceWith } from '../shared/access';
 import { type ManagerEndpoint } from '../shared/endpoints';
-
-/** Timeout in seconds for one manager: the answers of the others are enough to continue. */
-const PATIENCE_SECONDS = 10;
-
-/** With sudo, the engine is reached through a program, which starts beside those of all other reads of a refresh. */
-const SUDO_PATIENCE_SECONDS = 30;
 
 /**
  * Asks all managers at the same time. One that does not answer in time has no `swarm` in the result and causes a
@@ -24,7 +17,7 @@ export async function survey(
 ): Promise<Candidate[]> {
   const answers = managers.map(async (manager): Promise<Candidate> => {
     const { name } = manager;
-    const seconds = needsSudo(manager.connection) ? SUDO_PATIENCE_SECONDS : PATIENCE_SECONDS;
+    const seconds = patienceWith([manager]);
     try {
       return await within({ signal: context.signal, seconds }, async (signal) => {
         const { api } = await access.connect(manager, { ...context, signal });

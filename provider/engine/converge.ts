@@ -1,19 +1,21 @@
 /** Installs, configures and updates the engine of a machine. */
-import { chooseSoftware, isRefusal, type Refusal, type Software } from '../../core/engine/software';
-import { StepError } from '../../core/errors';
+import { type Software } from '../../core/engine/software';
 import { type SshConnection } from '../../core/ssh/session';
+import { type Harm } from '../../core/swarm/takeover/harm';
 import { type OperationContext } from '../protocol/resource';
 import { type Access } from '../shared/access';
 import { withDefaultLimits, type Limits } from '../shared/limits';
+import { allowsTakeover, assertHarmless } from '../shared/ownership';
 import { waitForEngine } from './wait-for-engine';
 import { applyDaemonFile, validateDaemonFile } from './daemon';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type DaemonConfiguration, type MachineFacts } from './facts';
 import { carryImages, mayChangeStore } from './image-store';
 import { changePackages } from './install';
-import { changedDaemonKeys, daemonFileFor, planEngine, type EnginePlan } from './plan';
+import { changedDaemonKeys, planFor, type EnginePlan } from './plan';
 import { outputsOf, type EngineInputs, type EngineOutputs } from './properties';
 import { removeRepository, writeRepository } from './repository';
+import { engineHarms } from './takeover';
 import { type EngineUpdater } from './engine-updater';
 
 /** The update of one engine. */
@@ -50,11 +52,11 @@ export async function convergeEngine(
   context.status('checking its engine');
   const formerlyPinned = before?.version === undefined ? [] : before.packages;
   const facts = await collectFacts(ssh, [...packages, ...formerlyPinned], context.signal);
-  const software = softwareFor(inputs, facts);
-  const { source, version } = inputs;
-  const daemon = daemonFileFor(inputs.daemon, facts);
+  const planned = planFor(inputs, facts, formerlyPinned);
+  const { software, daemon, plan } = planned;
   await assertDataStays(ssh, daemon, facts, context);
-  const plan = planEngine({ software, hasSource: source !== undefined, version, formerlyPinned, daemon }, facts);
+  if (!before && facts.isRunning) await assertCareful(access, inputs, engineHarms(name, planned, facts), context);
+  const { version } = inputs;
   const found = { version: before?.installedVersion, daemon: facts.daemonFile };
   const next = { version: plan.install ? version : found.version, daemon: daemon ?? found.daemon };
   const changesStore = plan.disruptive && mayChangeStore(found, next);
@@ -73,16 +75,18 @@ export async function convergeEngine(
   return outputsOf(inputs, await collectFacts(ssh, packages, context.signal), answer);
 }
 
-/** Returns undefined if Docker is installed from an unknown source and no source or version is declared. */
-function softwareFor(inputs: EngineInputs, facts: MachineFacts): Software | undefined {
-  const choice = chooseSoftware(inputs, facts);
-  if (!isRefusal(choice)) return choice;
-  if (facts.hasDocker && inputs.source === undefined && inputs.version === undefined) return undefined;
-  throw noSoftware(inputs.name, choice);
-}
-
-function noSoftware(machine: string, refusal: Refusal): StepError {
-  return new StepError({ machine, step: 'choosing the packages of Docker (nothing was changed)', ...refusal });
+/** Preflight has compared the engine too, unless the program didn't tell it the settings, or the file has changed since. */
+async function assertCareful(
+  access: Access,
+  inputs: EngineInputs,
+  harms: readonly Harm[],
+  context: OperationContext,
+): Promise<void> {
+  const { urn, signal } = context;
+  if (harms.length === 0 || allowsTakeover(urn) || !access.firstContact.mayBeInUse(inputs.name, urn)) return;
+  const { ContainersRunning, Swarm } = await (await access.connect(inputs, context)).api.info({ signal });
+  const isInUse = ContainersRunning > 0 || Swarm.LocalNodeState !== 'inactive';
+  if (isInUse) assertHarmless(harms, `Docker on ${inputs.name} was not changed`, context);
 }
 
 /** Does everything that is possible, and checks everything that can be checked, while the engine keeps running. */

@@ -2,7 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withLogRotation } from '../../core/engine/daemon-file';
 import { REPOSITORY_MARK } from '../../core/engine/repository';
-import { type Software } from '../../core/engine/software';
+import { chooseSoftware, isRefusal, type Software } from '../../core/engine/software';
+import { StepError } from '../../core/errors';
+import { type DeclaredEngine } from '../../core/swarm/takeover/intent';
 import { type DaemonConfiguration, type MachineFacts } from './facts';
 
 /**
@@ -102,6 +104,35 @@ export function daemonFileFor(
   { hasDocker, daemonFile }: Pick<MachineFacts, 'hasDocker' | 'daemonFile'>,
 ): DaemonConfiguration | undefined {
   return wanted ?? (hasDocker || daemonFile !== undefined ? undefined : withLogRotation({}));
+}
+
+/** A plan, with the software and the daemon.json that it leads to. */
+export interface PlannedEngine extends Pick<WantedEngine, 'software' | 'daemon'> {
+  plan: EnginePlan;
+}
+
+/** Plans the changes of a machine's engine from its settings. @throws StepError if no packages fit them */
+export function planFor(
+  declared: DeclaredEngine & { name: string },
+  facts: MachineFacts,
+  formerlyPinned: readonly string[] = [],
+): PlannedEngine {
+  const { source, version } = declared;
+  const [software, daemon] = [softwareFor(declared, facts), daemonFileFor(declared.daemon, facts)];
+  const plan = planEngine({ software, hasSource: source !== undefined, version, formerlyPinned, daemon }, facts);
+  return { software, daemon, plan };
+}
+
+/** Returns undefined if Docker is installed from an unknown source and no source or version is declared. */
+function softwareFor(declared: DeclaredEngine & { name: string }, facts: MachineFacts): Software | undefined {
+  const choice = chooseSoftware(declared, facts);
+  if (!isRefusal(choice)) return choice;
+  if (facts.hasDocker && declared.source === undefined && declared.version === undefined) return undefined;
+  throw new StepError({
+    machine: declared.name,
+    step: 'choosing the packages of Docker (nothing was changed)',
+    ...choice,
+  });
 }
 
 /** Plans the changes of an engine. Without a known source, Docker is used as it is on the machine. */

@@ -1,6 +1,7 @@
 /** Decisions of the Node resource, without any access to machines. */
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { hostOf } from '../../core/ip-addresses';
 import { targetLabels, userLabels } from '../../core/swarm/membership/labels';
 import { nameOf } from '../../core/swarm/membership/nodes';
 import { managersOf, type MembershipPlan } from '../../core/swarm/membership/plan';
@@ -116,19 +117,24 @@ export function hasOtherRunningNodes(observed: readonly ApiNode[], nodeId: strin
   return observed.some(({ ID, Status }) => ID !== nodeId && Status.State !== 'down');
 }
 
+/** @param managers addresses of that swarm's managers, if the machine knows them */
+export function otherSwarmError(name: string, id: string, managers: readonly string[] = []): StepError {
+  const where = managers.length > 0 ? `, with managers at ${managers.map(hostOf).sort().join(', ')}` : '';
+  return new StepError({
+    machine: name,
+    step: 'joining the swarm',
+    cause: `it is a member of another swarm (${id}${where})`,
+    fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${name}, then run this again`,
+  });
+}
+
 /**
  * Refuses a machine that is a member of another swarm.
  * @param found id of the swarm that the machine is a member of, if any
  * @throws StepError that names the other swarm
  */
 export function refuseOtherSwarm({ name, clusterId }: NodeInputs, found: string | undefined): void {
-  if (found === undefined || found === clusterId) return;
-  throw new StepError({
-    machine: name,
-    step: 'joining the swarm',
-    cause: `it is a member of another swarm (${found})`,
-    fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${name}, then run this again`,
-  });
+  if (found !== undefined && found !== clusterId) throw otherSwarmError(name, found);
 }
 
 /**

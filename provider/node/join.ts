@@ -1,14 +1,17 @@
 /** Makes a machine a node of the swarm, or adopts the node that it already is. */
-import { type ApiInfo } from '../../core/docker/types';
+import { type ApiInfo, type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isNameless } from '../../core/swarm/membership/nodes';
 import { planJoin } from '../../core/swarm/membership/plan';
+import { memberHarms } from '../../core/swarm/takeover/nodes';
 import { IncompleteError, type OperationContext } from '../protocol/resource';
 import { type Access, type ConnectedMachine } from '../shared/access';
 import { withDefaultLimits } from '../shared/limits';
+import { allowsTakeover, assertHarmless } from '../shared/ownership';
+import { readSwarm } from '../shared/services';
 import { waitUntil, type Observation } from '../shared/wait';
 import { swarmIdOf } from './certificate';
-import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode } from './decide';
+import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode, withDefaults } from './decide';
 import { executeSteps } from './execute';
 import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
 import { changeManagersAlone, listBeforeJoin, listNodes } from './observe';
@@ -35,6 +38,8 @@ export async function joinSwarm(
       // A machine that was off while the swarm was replaced is still in the old one.
       if (!access.run.isBeingReplaced(swarm ?? '')) refuseOtherSwarm(inputs, swarm);
     }
+    if (own && access.firstContact.mayBeInUse(inputs.name, context.urn))
+      await assertCareful(access, own, inputs, context);
     const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
     const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
     const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
@@ -54,6 +59,18 @@ export async function joinSwarm(
   const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(access, inputs, context, join) : join());
   await restorePins(access, inputs, nodeId, volumes, context);
   return nodeId;
+}
+
+/** Preflight has compared the node too, unless the program didn't tell it the labels, or the file has changed since. */
+async function assertCareful(
+  access: Access,
+  node: ApiNode,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<void> {
+  if (allowsTakeover(context.urn)) return;
+  const swarm = await readSwarm((work) => access.onManager(inputs, context, work), context);
+  assertHarmless(memberHarms(node, withDefaults(inputs), swarm), `the node ${inputs.name} was not changed`, context);
 }
 
 /** Timeout in milliseconds for checking a machine after a failed join. */

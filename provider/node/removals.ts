@@ -9,6 +9,7 @@ import { withDefaultLimits } from '../shared/limits';
 import { waitUntil, type Observation } from '../shared/wait';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersFirst } from './decide';
+import { assertNothingForeign } from './end';
 import { executeSteps } from './execute';
 import { waitDown } from './members';
 import { changeManagersAlone, listNodes } from './observe';
@@ -21,6 +22,8 @@ export class Removals {
   private readonly leaving = new Set<string>();
   /** Removals by advertise address. */
   private readonly underWay = new Map<string, Promise<void>>();
+  /** Shared by all removals, as the last ones find no swarm to ask. */
+  private foreignCheck: Promise<void> | undefined;
 
   constructor(private readonly access: Access) {}
 
@@ -51,6 +54,10 @@ export class Removals {
     if (refusal) throw refusedChangeError(inputs.name, refusal);
     const { machine, ended } = await this.checkMachine(inputs, nodeId, context);
     if (ended) return;
+    const { run } = this.access;
+    if (!inputs.isMade && (!run.isUpdate || this.access.firstContact.isRepairingSwarm)) {
+      await (this.foreignCheck ??= assertNothingForeign(this.access, inputs, run.isUpdate ? 'up' : 'down', context));
+    }
     const target = { ...inputs, machine, nodeId };
     if (this.access.run.isBeingReplaced(inputs.clusterId)) {
       if (machine) await executeSteps(this.access, [{ kind: 'leave', force: true }], target, context);

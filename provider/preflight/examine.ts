@@ -1,7 +1,9 @@
 /** Checks all machines at the same time, including the connections between them. */
+import { type ApiInfo } from '../../core/docker/types';
 import { StepError, messageOf, type FailureParts } from '../../core/errors';
 import { isInNetwork } from '../../core/ip-addresses';
 import { NO_HOST_KEY } from '../../core/ssh/host-key';
+import { type SshConnection } from '../../core/ssh/session';
 import { Slots } from '../../core/ssh/slots';
 import { TimeLimitError, within } from '../../core/ssh/time-limit';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../core/swarm/preflight/advertise-address';
@@ -20,7 +22,7 @@ import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } fr
 import { checkConnections, type Candidate } from './connection-check';
 
 /** Maximum number of connections that are opened at the same time: with more, a slow computer runs into timeouts. */
-const AT_ONCE = 32;
+export const AT_ONCE = 32;
 
 /** Timeout in seconds for a machine that has passed before; without an answer it is skipped. */
 const PATIENCE_WITH_OLD_SECONDS = 10;
@@ -43,7 +45,15 @@ export function withPreviousAddress(machine: PreflightMachine, before: Preflight
 
 type Settings = ReachabilitySettings & Plans & Pick<PreflightInputs, 'bootSeconds' | 'unreachableHint'>;
 
+/** A machine that has answered. */
+export interface Examined extends Candidate {
+  ssh: SshConnection;
+  /** The state of its engine, if the machine has to pass and Docker runs there. */
+  info?: ApiInfo;
+}
+
 export interface Examination {
+  examined: Examined[];
   findings: Finding[];
   /** State of each machine that could be checked, by name. */
   states: Map<string, MachineState>;
@@ -105,7 +115,7 @@ export async function examine(
     ...ofConnections,
     ...mtuFindings(new Map([...mtus].filter(([name]) => newOnes.has(name)))),
   ];
-  return { findings, states, addresses, mtus };
+  return { examined: candidates, findings, states, addresses, mtus };
 }
 
 async function checkMachine(
@@ -114,7 +124,7 @@ async function checkMachine(
   isNew: boolean,
   settings: Settings,
   context: OperationContext,
-): Promise<Candidate> {
+): Promise<Examined> {
   const seconds = isNew ? Infinity : PATIENCE_WITH_OLD_SECONDS;
   return within({ signal: context.signal, seconds }, async (signal) => {
     await assertHostKeyKnown(access, machine, { ...context, signal });
@@ -122,11 +132,11 @@ async function checkMachine(
       findMachine(access, machine, machine.comesTo?.foundAt, { ...context, signal: booting }),
     );
     const state = await readState(ssh, settings, signal);
-    if (isNew) await checkEngineAccess(ssh, state, signal);
+    const info = isNew ? await checkEngineAccess(ssh, state, signal) : undefined;
     const { address, connection, formerAddress } = machine;
     const choice = address ? { address } : chooseAdvertiseAddress(state.addresses, connection.host, formerAddress);
     const reachableAt = 'address' in choice ? addressForCheck(machine, choice.address, host) : undefined;
-    return { machine, isNew, ssh, choice, reachableAt, state };
+    return { machine, isNew, ssh, choice, reachableAt, state, info };
   });
 }
 

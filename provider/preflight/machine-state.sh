@@ -107,13 +107,14 @@ free_under() {
   df -Pk "$folder" 2>/dev/null | { read -r _ && read -r _ _ _ free _ && echo "$free"; }
 }
 
-# Checks whether the machine is a manager, by its certificate, which also works while its engine is stopped.
+# Checks whether the machine is a member of a swarm, and a manager, by its certificate, which also works while its engine is stopped.
 swarm_role() {
   root=
   [ ! -r /etc/docker/daemon.json ] ||
     root=$(sed -n 's/.*"data-root" *: *"\([^"]*\)".*/\1/p' /etc/docker/daemon.json)
   certificate=${root:-/var/lib/docker}/swarm/certificates/swarm-node.crt
   [ -r "$certificate" ] || return
+  echo isMember=yes
   case $(grep -v '^-' "$certificate" | base64 -d 2>/dev/null | LC_ALL=C tr -cd 'a-z-') in
     *swarm-manager*) echo managesSwarm=yes ;;
     *swarm-worker*) ;;

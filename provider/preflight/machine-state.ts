@@ -81,6 +81,7 @@ export function parseLook(output: string, times: { sentAt: number; answeredAt: n
     hasNameServer: values.has('nameServer'),
     namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,
     portOwners: isKnown('ports') ? portOwners : undefined,
+    ...(values.has('isMember') && { isMember: true }),
     managesSwarm: managesSwarm || (isKnown('role') ? false : undefined),
     features: isKnown('features') ? (new Map(under('feature.')) as Map<string, FeatureState>) : undefined,
   };

@@ -29,6 +29,7 @@ import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examine, withPreviousAddress } from './examine';
 import { readState } from './machine-state';
 import { machineEncoding } from './state-encoding';
+import { assertCarefulTakeover, meetMachines } from './takeover';
 import {
   knownSettings,
   settingsOf,
@@ -53,6 +54,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.access.run.isUpdate = true;
     this.access.run.volumePolicies = getResolved(volumes);
     if (Array.isArray(machines)) this.access.run.machineCount = machines.length;
+    this.access.firstContact.managers = managersAmong(getResolved(machines) ?? []);
     return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
   }
 
@@ -143,14 +145,17 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const newOnes = machinesToCheck(inputs, old);
     const found = new Map(Object.entries(before?.found ?? {}));
     if (newOnes.size > 0) {
-      const { findings, states, addresses, mtus } = await examine(
+      const { examined, findings, states, addresses, mtus } = await examine(
         this.access,
         machines.map((machine) => withPreviousAddress(machine, before)),
         newOnes,
         { ...inputs, ...settings, setupOpensPorts },
         context,
       );
+      // The owner comes first: the fix of a finding must not lead anybody to change another environment's machine.
+      const encounter = await meetMachines(this.access, examined, old, context);
       this.judge(machines, findings, context);
+      await assertCarefulTakeover(this.access, encounter, machines, context);
       for (const { name, role, connection } of machines) {
         const [state, address] = [states.get(name), addresses.get(name)];
         if (!newOnes.has(name) || !state || !address) continue;

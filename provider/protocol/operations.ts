@@ -81,14 +81,15 @@ export class Operations {
     const resource = this.resource(request.getUrn());
     const inputs = readProperties(resource, request.getProperties());
     if (request.getPreview()) this.notePreview(request, resource, inputs);
-    await showChanges(this.log, request.getUrn(), resource, inputs);
+    const describe = (): Promise<void> => showChanges(this.log, request.getUrn(), resource, inputs);
+    if (request.getPreview() || !resource.mayTakeOver) await describe();
     if (request.getPreview()) {
       await this.warnInPreview(request, resource, inputs);
       const outputs = resource.preview(inputs.value) as PropertyMap;
       return new rpc.CreateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
     return this.change(request, resource, inputs, async (context) => {
-      const { id, outputs } = await resource.create(known(inputs.value), context);
+      const { id, outputs } = await resource.create(known(inputs.value), { ...context, describe });
       return new rpc.CreateResponse().setId(id).setProperties(writeOutputs(resource, inputs, outputs));
     });
   }

@@ -77,6 +77,8 @@ export interface OperationContext {
   warn(message: string): void;
   /** Stops masking secrets that are part of these public names, such as the value `shop` in the stack `shop`. */
   reveal?(names: readonly string[]): void;
+  /** Only in `create` of a resource with `mayTakeOver`: shows the lines of `describe`. */
+  describe?(): Promise<void>;
 }
 
 export interface Existing<Inputs, Outputs> {
@@ -123,6 +125,8 @@ export interface Resource<Inputs, Outputs> {
     old: { id: string; inputs: Partial<Inputs>; outputs: Partial<Outputs> },
     context: OperationContext,
   ): Promise<Found<Inputs, Outputs> | undefined>;
+  /** True if `create` may find its object there, and so decides itself whether the lines of `describe` are shown. */
+  readonly mayTakeOver?: boolean;
   /** True if `read` asks the machine in the inputs `name` and `connection`, and needs no manager. Default: false. */
   readonly readsOwnMachine?: boolean;
   /** Returns the outputs to store while no manager of the swarm can be reached. Default: the last known state. */

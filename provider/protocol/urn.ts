@@ -1,4 +1,5 @@
 /** Parts of a resource's URN: `urn:pulumi:<environment>::<project>::<types>::<name>`. */
+import { type Owner } from '../../core/swarm/owner';
 
 /** Returns the name of the Pulumi stack, which is the environment. */
 export function environmentOf(urn: string): string {
@@ -8,6 +9,11 @@ export function environmentOf(urn: string): string {
 /** Returns the name of the Pulumi project. */
 export function projectOf(urn: string): string {
   return urn.split('::')[1] ?? '';
+}
+
+/** Returns the environment and its project. */
+export function ownerOf(urn: string): Owner {
+  return { project: projectOf(urn), environment: environmentOf(urn) };
 }
 
 /** Returns the type of the resource, without those of its parents: `swarm:index:Node`. */

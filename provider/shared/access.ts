@@ -7,11 +7,16 @@ import { type HostKey } from '../../core/ssh/host-key';
 import { ConnectionPool } from '../../core/ssh/pool';
 import { type GetOptions } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
+import { needsSudo } from '../../core/ssh/shell';
+import { within } from '../../core/ssh/time-limit';
+import { type Owner } from '../../core/swarm/owner';
 import { type OperationContext } from '../protocol/resource';
 import { type MachineEndpoint, type ManagerEndpoint } from './endpoints';
+import { FirstContact } from './first-contact';
 import { withDefaultLimits, type Limits } from './limits';
 import { Mutexes } from './mutex';
 import { isServerError, mayComeBack, NoManager } from './no-manager';
+import { assertOwnedBy, ForeignSwarm } from './ownership';
 import { Run } from './run';
 
 /** A swarm, identified by its managers and, if known, by its id. Managers of another swarm are refused. */
@@ -42,6 +47,17 @@ const MANAGER_RETRY_MS = 500;
 /** Milliseconds for which the manager that answered last is used again unasked, as it would answer the same. */
 const REUSE_MS = 250;
 
+/** Timeout in seconds for a question that can do without an answer. */
+const PATIENCE_SECONDS = 10;
+
+/** With sudo, the engine is reached through a program, which starts beside those of all other reads of a refresh. */
+const SUDO_PATIENCE_SECONDS = 30;
+
+/** Returns how many seconds to wait for machines that may be down, if the work can go on without them. */
+export function patienceWith(machines: readonly MachineEndpoint[]): number {
+  return machines.some(({ connection }) => needsSudo(connection)) ? SUDO_PATIENCE_SECONDS : PATIENCE_SECONDS;
+}
+
 /** Runs repeatable work on any manager that works; see {@link Access.onManager}. */
 export type RunOnManager = <T>(work: (manager: ConnectedMachine) => Promise<T>) => Promise<T>;
 
@@ -52,11 +68,15 @@ export class Access {
   /** For changes of which a swarm allows only one at a time. */
   readonly mutexes = new Mutexes();
   readonly run = new Run();
+  readonly firstContact = new FirstContact();
   private readonly pool = new ConnectionPool();
   /** The manager that answered last, and when. */
   private last: { manager: LiveManager; at: number } | undefined;
   /** Timestamp until which a refresh waits for a manager. All resources share it. */
   private refreshDeadline: number | undefined;
+
+  /** @param owner the environment that acts: a manager of another one's swarm is refused with {@link ForeignSwarm} */
+  constructor(public owner?: Owner) {}
 
   async ssh({ name, connection }: MachineEndpoint, context: Context): Promise<SshConnection> {
     return this.pool.get(name, connection, retryOptions(context));
@@ -143,8 +163,35 @@ export class Access {
     return this.askManagers(this.allManagersOf(swarm), swarm.clusterId, context);
   }
 
+  /**
+   * Refuses the swarm of another environment, for work that needs no manager itself. That work goes on if none answers,
+   * as it may be what brings them back.
+   * @returns the manager that has answered, if any
+   * @throws ForeignSwarm
+   */
+  async checkOwner(managers: readonly MachineEndpoint[], context: Context): Promise<LiveManager | undefined> {
+    const limits = { signal: context.signal, seconds: patienceWith(managers) };
+    return within(limits, (signal) => this.askManagers(managers, undefined, { ...context, signal })).catch(
+      (error: unknown) => {
+        if (error instanceof ForeignSwarm || context.signal.aborted) throw error;
+        return undefined;
+      },
+    );
+  }
+
   private async askManagers(
-    managers: ManagerEndpoint[],
+    managers: readonly MachineEndpoint[],
+    clusterId: string | undefined,
+    context: Context,
+  ): Promise<LiveManager> {
+    const live = await this.firstToAnswer(managers, clusterId, context);
+    if (this.owner) assertOwnedBy(this.owner, live.name, live.swarm);
+    this.last = { manager: live, at: Date.now() };
+    return live;
+  }
+
+  private async firstToAnswer(
+    managers: readonly MachineEndpoint[],
     clusterId: string | undefined,
     context: Context,
   ): Promise<LiveManager> {
@@ -161,9 +208,7 @@ export class Access {
     });
     const attempts = [first, ...rest];
     try {
-      const live = await Promise.race([Promise.any(attempts), rejectIfLeaderless(attempts)]);
-      this.last = { manager: live, at: Date.now() };
-      return live;
+      return await Promise.race([Promise.any(attempts), rejectIfLeaderless(attempts)]);
     } catch (error) {
       context.signal.throwIfAborted();
       const errors = error instanceof AggregateError ? error.errors : [error];
@@ -172,7 +217,7 @@ export class Access {
   }
 
   private async askManager(
-    manager: ManagerEndpoint,
+    manager: MachineEndpoint,
     clusterId: string | undefined,
     context: Context,
   ): Promise<LiveManager> {

@@ -2,7 +2,7 @@
 import { page } from '../../core/command-line';
 import { ApiError, isLocked } from '../../core/docker/engine-api';
 import { isConnectionFailure, messageOf, StepError, type FailureParts } from '../../core/errors';
-import { type ManagerEndpoint } from './endpoints';
+import { type MachineEndpoint } from './endpoints';
 
 /** No manager answers and has quorum. */
 export class NoManager extends StepError {
@@ -11,7 +11,7 @@ export class NoManager extends StepError {
   /** True if at least one manager answers, so that the cause may just be an election. */
   readonly mayBeElection: boolean;
 
-  constructor(managers: ManagerEndpoint[], errors: unknown[]) {
+  constructor(managers: readonly MachineEndpoint[], errors: unknown[]) {
     const causes = errors.map((error, index) => {
       const cause = error instanceof StepError ? error.parts.cause : messageOf(error);
       return `${managers[index]?.name ?? '?'}: ${cause.split('\n')[0] ?? ''}`;

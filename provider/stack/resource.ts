@@ -40,6 +40,7 @@ import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
 import { summarize } from './summary';
 import { assertDeployable } from './survey';
+import { takeOverStack } from './takeover';
 import { volumeChanges } from './volume-changes';
 
 /** A stack. The id of the resource is the name of the stack. */
@@ -47,6 +48,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly token = 'swarm:index:Stack';
   readonly derived = ['model', 'hiddenValues'];
   readonly stateEncoding = stackEncoding;
+  readonly mayTakeOver = true;
 
   constructor(
     private readonly access: Access,
@@ -135,7 +137,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 
   async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
-    const outputs = await this.access.run.changeStack(inputs.name, () => this.converge(inputs, newNameKey(), context));
+    const outputs = await this.access.run.changeStack(inputs.name, async () => {
+      if (!(await takeOverStack(this.access, inputs, context))) await context.describe?.();
+      return this.converge(inputs, newNameKey(), context);
+    });
     return { id: inputs.name, outputs };
   }
 

@@ -28,6 +28,14 @@ export class StoredStacks {
     return Object.fromEntries(stacks);
   }
 
+  /** Returns the names of all stacks of a swarm. */
+  async namesIn(urn: string, clusterId: string): Promise<string[]> {
+    const resources = await (this.resources ??= this.readAll(environmentOf(urn)));
+    return resources.flatMap(({ type, inputs: { name, clusterId: swarm } = {} }) =>
+      type === 'swarm:index:Stack' && swarm === clusterId && typeof name === 'string' ? name : [],
+    );
+  }
+
   private async readAll(environment: string): Promise<StoredResource[]> {
     const signal = AbortSignal.timeout(EXPORT_MS);
     for (let attempt = 1; ; attempt++) {

@@ -3,22 +3,12 @@ import { StepError } from '../../core/errors';
 import { type StackModel } from '../../core/swarm/compose/model';
 import { type Cursor } from '../../core/swarm/compose/yaml/cursor';
 import { formatProblem } from '../../core/swarm/compose/yaml/source';
-import { refusalsOf, type StackRefusal, type SwarmContents } from '../../core/swarm/services/refusals';
+import { refusalsOf, type StackRefusal } from '../../core/swarm/services/refusals';
 import { type OperationContext } from '../protocol/resource';
-import { type Access, type ConnectedMachine, type SwarmTarget } from '../shared/access';
+import { type Access, type SwarmTarget } from '../shared/access';
 import { warnAboutDownNodes } from '../shared/down-nodes';
+import { readContents } from '../shared/services';
 import { waitUntil, type Observation } from '../shared/wait';
-
-async function survey({ api }: ConnectedMachine, signal: AbortSignal): Promise<SwarmContents> {
-  const [nodes, services, networks, configs, secrets] = await Promise.all([
-    api.nodes({}, { signal }),
-    api.services({}, { signal }),
-    api.networks({}, { signal }),
-    api.configs({}, { signal }),
-    api.secrets({}, { signal }),
-  ]);
-  return { nodes, services, networks, configs, secrets };
-}
 
 export interface Surveyed {
   name: string;
@@ -43,7 +33,7 @@ export async function assertDeployable(
     intervalMs: 1000,
   };
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
-    const contents = await shared.onManager(swarm, context, (manager) => survey(manager, context.signal));
+    const contents = await shared.onManager(swarm, context, (manager) => readContents(manager, context));
     warnAboutDownNodes(shared.run, contents.nodes, context);
     const found = refusalsOf(model, name, contents);
     const passing = found.find(({ holder }) => holder !== undefined && shared.run.canWaitFor(holder, name));

@@ -148,22 +148,22 @@ describe('the nodes of a swarm', () => {
     expect(await machines.run(4, "docker info --format '{{.Swarm.LocalNodeState}}'")).toEqual(['inactive']);
   });
 
-  it('are adopted as they are by an environment that has never seen them: nothing restarts', async () => {
+  it('are taken over as they are after the state is lost: nothing restarts', async () => {
     const containers = async (): Promise<string[]> =>
       (await Promise.all([2, 3, 5, 6].map((number) => machines.run(number, 'docker ps -q --no-trunc')))).flat();
     await swarm.expectReplicas(2);
     const [before, ids] = [await containers(), await machines.run(2, 'docker node ls -q')];
     swarm.environment.forget();
-    await swarm.create('e2e-members2');
+    await swarm.create('e2e-members');
     const outcome = succeed(await swarm.environment.up());
-    expect(outcome.text).toMatch(/adopting the existing swarm/);
+    expect(outcome.text).toMatch(/takes over the swarm/);
     expect(await containers()).toEqual(before);
     expect((await machines.run(2, 'docker node ls -q')).sort()).toEqual(ids.sort());
     expect((await swarm.environment.up()).operations).toEqual([]);
   });
 
   it('are imported by their ids, the swarm and its stack with them, and nothing is left to change', async () => {
-    const name = 'e2e-members3';
+    const name = 'e2e-members';
     const list = await swarm.importList(name, 2);
     swarm.environment.forget();
     await swarm.create(name);
@@ -202,7 +202,7 @@ describe('the nodes of a swarm', () => {
     await machines.run(2, 'docker service create --quiet --name byhand registry.lab:5000/swarm/httpd:1');
     const tasks = 'docker service ps --quiet --filter desired-state=running byhand';
     const before = await machines.run(2, tasks);
-    expect(succeed(await swarm.environment.up()).text).toMatch(/adopting the existing swarm/);
+    expect(succeed(await swarm.environment.up()).text).toMatch(/takes over the swarm/);
     await swarm.expectMembers(2);
     expect(await machines.run(2, tasks)).toEqual(before);
     expect((await swarm.environment.up()).operations).toEqual([]);

@@ -53,7 +53,10 @@ describe('stacks on a running swarm', () => {
     await machines.boot(1, 2, 3);
     const both = { ...stacks.web('first', 'one'), ...stacks.others('good') };
     environment = await Environment.create('e2e-stack-faults', config(both));
-    second = await Environment.create('e2e-stack-faults-second', config(stacks.web('second', 'two')));
+    second = await Environment.create('e2e-stack-faults-second', config(stacks.web('second', 'two')), {
+      SWARM_TAKE_FROM: 'swarm/e2e-stack-faults',
+      SWARM_ALLOW_TAKEOVER: 'e2e-stack-faults-second',
+    });
     succeed(await up());
     await machines.run(1, IN_THE_WAY);
     load = new Load(urls(), 200);
@@ -136,6 +139,11 @@ describe('stacks on a running swarm', () => {
   });
 
   describe('that two people deploy at once', () => {
+    // Two states of one environment would share its file here, so two environments take the swarm from each other.
+    beforeAll(() => {
+      process.env.SWARM_TAKE_FROM = 'swarm/e2e-stack-faults-second';
+    });
+
     it('are deployed once the faults are fixed; a second run in one state is refused, one with its own adopts the swarm', async () => {
       environment.configure(config({ ...stacks.web('first', 'two'), ...stacks.others('good') }));
       const runs = [up(), environment.up()];

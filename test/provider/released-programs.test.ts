@@ -1,7 +1,7 @@
 /** The index.ts and the documented programs of released versions (test/released), built against this version. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { makeHome, removeHome } from '../support/environment-file';
-import { hostConversion, programOf, readDev, readReleased } from '../support/released/fixtures';
+import { programOf, readDev, readReleased, upgradeChanges } from '../support/released/fixtures';
 import { ReleasedMachines } from '../support/released/machines';
 import { Project, realChanges } from '../support/released/project';
 import { HOME_FILES } from '../support/released/registered';
@@ -39,7 +39,7 @@ describe('a preview', () => {
     await project.open(state);
     await project.configure(config);
     const result = await project.run('preview');
-    expect(realChanges(result)).toEqual([...hostConversion(state), ...added].sort());
+    expect(realChanges(result)).toEqual([...upgradeChanges(state), ...added].sort());
     expect(result.unchanged).toBeGreaterThan(35);
   });
 
@@ -74,6 +74,7 @@ describe('the import.json in import.md of 1764206', () => {
   it('imports a swarm that up then keeps', async () => {
     const { project, simulation } = machines;
     await machines.start();
+    for (const machine of simulation.machines) machine.hostname = names[machine.name] ?? machine.name;
     await project.open();
     writeFileSync(project.file('web.yaml'), "services: { web: { image: 'nginx:1.29-alpine', ports: ['80:80'] } }");
     const { machines: kind, ssh, nodes } = machines.config;

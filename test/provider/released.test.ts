@@ -5,6 +5,7 @@ import {
   readReleased,
   releasedEnvironments,
   type SimulatedEnvironment,
+  upgradeChanges,
 } from '../support/released/fixtures';
 import { ReleasedMachines } from '../support/released/machines';
 import { realChanges } from '../support/released/project';
@@ -16,7 +17,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   const conversion = hostConversion(released.state);
   // Since 1764206, a service is pinned to the node with its volume if that is backed up.
   const pinned = name === 'combined' ? ['data_database'] : [];
-  const firstChanges = [...conversion, ...pinned.map(() => 'update swarm:index:Stack data')];
+  const firstChanges = [...upgradeChanges(released.state), ...pinned.map(() => 'update swarm:index:Stack data')];
   const worker = nodes.find(({ role }) => role === 'worker')?.name;
   let machines: ReleasedMachines;
 
@@ -30,7 +31,10 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     expect(updated.map(({ Spec }) => Spec.Name)).toEqual(pinned);
     // A pin takes labels of the node and a constraint of the service.
     expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
-    if (pinned.length === 0) expect(changed).toEqual([]);
+    // The only change is the mark.
+    if (pinned.length === 0) expect(changed).toHaveLength(1);
+    const Labels = { 'pulumi-swarm.owner': expect.stringMatching(`/e2e-${name}$`) as string };
+    expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
     const tasks = simulation.swarm.workload
       .list()
       .filter(({ ServiceID }) => updated.some(({ ID }) => ID === ServiceID));

@@ -59,13 +59,14 @@ describe('a worker that has a volume before the first run', () => {
     expect(busy()).toEqual(['n1']);
   });
 
-  it('is no obstacle to a destroy, nor is a service that was made by hand', async () => {
+  it('is no obstacle to a destroy, nor is a service that was made by hand and is given up', async () => {
     const { swarm } = simulation;
     const ContainerSpec = { Image: 'notes:1', Mounts: [{ Type: 'volume', Source: 'notes', Target: '/notes' }] };
     swarm.workload.deploy(
       { Name: 'notes', Mode: { Replicated: {} }, TaskTemplate: { ContainerSpec } },
       swarm.nextVersion(),
     );
+    jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_SERVICE_LOSS: 'e2e-pinned' });
     expect(succeed(await environment.destroy()).done).toContain('delete Node n1');
   });
 });

@@ -28,6 +28,8 @@ export const DURATIONS: Durations = {
   'engine-roll': 560,
   events: 480,
   existing: 80,
+  takeover: 300,
+  'cluster-keys': 400,
   faults: 80,
   hosts: 90,
   https: 1800,

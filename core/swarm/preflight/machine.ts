@@ -76,6 +76,8 @@ export interface MachineState {
   namesNotFound?: readonly string[];
   /** The program that uses a port that the swarm or a service needs: name of a process, or `kernel`. */
   portOwners?: ReadonlyMap<string, string>;
+  /** Set if it has the certificate of a member of a swarm. */
+  isMember?: true;
   /** True if it is already a manager of a swarm. */
   managesSwarm?: boolean;
   /** By name of the module, or of the option if there is no module. */

@@ -111,6 +111,15 @@ export function hostConversion({ deployment }: ExportedState): string[] {
   return hosts.flatMap((host) => [`create swarm:index:Host ${host}`, `delete command:remote:Command ${host}`]).sort();
 }
 
+/** Returns all changes of the first run on a released state: its hosts are converted, and its swarm gets the owner's mark. */
+export function upgradeChanges(state: ExportedState): string[] {
+  const swarms = state.deployment.resources.filter(({ type }) => type === 'swarm:index:Cluster');
+  return [
+    ...hostConversion(state),
+    ...swarms.map(({ urn }) => `update swarm:index:Cluster ${urn.replace(/.*::/, '')}`),
+  ];
+}
+
 /** Returns the key for logging in to the machines: the first private key in the inputs of any resource. */
 export function loginKeyOf({ deployment }: ExportedState): KeyPair {
   const given = JSON.stringify((deployment.resources as StoredResource[]).map(({ inputs }) => inputs));

@@ -58,6 +58,8 @@ export class SimulatedMachine {
   readonly emptyVolumes = new Set<string>();
   /** Images that it has built, with their tags. */
   readonly images = new Set<string>();
+  /** Number of running containers that are no tasks. */
+  containers = 0;
   /** Open connections. */
   readonly connections = new Set<Closable>();
   /** Open connections to the engine. */
@@ -133,7 +135,7 @@ export class SimulatedMachine {
       CgroupVersion: '2',
       NCPU: 2,
       MemTotal: 1e9,
-      ContainersRunning: 0,
+      ContainersRunning: this.containers,
       LiveRestoreEnabled: false,
       Warnings: null,
       Swarm: this.swarmInfo(),

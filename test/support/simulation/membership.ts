@@ -28,9 +28,10 @@ const MANAGER = 'You are attempting to leave the swarm on a node that is partici
 export function init(simulation: Simulation, machine: SimulatedMachine, request: InitRequest): string {
   if (machine.membership) throw new Refusal(503, ALREADY);
   simulation.record.note({ kind: 'init', machine }, simulation.swarms);
+  // Docker 26 ignores a size without pools, and has no default size for given pools: test/matrix/cluster-keys.test.ts.
   const fixed = {
     DefaultAddrPool: request.DefaultAddrPool ?? ['10.0.0.0/8'],
-    SubnetSize: request.SubnetSize ?? 24,
+    SubnetSize: request.DefaultAddrPool ? (request.SubnetSize ?? 0) : 24,
     DataPathPort: request.DataPathPort ?? 4789,
   };
   const swarm = new SimulatedSwarm(simulation.pace, fixed, request.Spec ?? {});

@@ -189,6 +189,7 @@ function look({ installed, clockAheadSeconds, addresses, membership }: Simulated
     sshPort: '22',
     'cgroups.2': 'cpu memory pids',
     nameServer: '10.0.0.1',
+    ...(membership && { isMember: 'yes' }),
     ...(membership?.member.isManager && { managesSwarm: 'yes' }),
     ...Object.fromEntries(features.map((feature) => [`feature.${feature}`, 'available'])),
   });

@@ -1,5 +1,6 @@
 /** What a Cluster does to the swarm as a whole, on a swarm in memory. */
 import { importSource } from '../../../environment/import-source';
+import { poolsOf } from '../../../provider/cluster/fixed-settings';
 import { type ClusterInputs, type ClusterOutputs } from '../../../provider/cluster/properties';
 import { ClusterResource } from '../../../provider/cluster/resource';
 import { unlockIfLocked } from '../../../provider/cluster/unlock';
@@ -152,14 +153,48 @@ describe('a cluster', () => {
       swarm.swarm = { ...swarm.swarm, DefaultAddrPool: ['10.30.0.0/16'], SubnetSize: 26 };
       const { outputs } = await cluster.create(inputsOf(), context);
       expect(outputs).toMatchObject({ defaultAddressPools: ['10.30.0.0/16'], subnetSize: 26, dataPathPort: 4789 });
-      expect(cluster.diff({ ...existing(), outputs }, inputsOf({ subnetSize: 26 }), context).changes).toEqual({});
+      const news = inputsOf({ subnetSize: 26, owner: outputs.owner });
+      expect(cluster.diff({ ...existing(), outputs }, news, context).changes).toEqual({});
     });
 
     it('is refused if it differs in a setting that can’t be changed', async () => {
       const { cluster } = begin({ node1: 'active' });
       await expect(cluster.create(inputsOf({ subnetSize: 26 }), context)).rejects.toThrow(
-        /^dev: adopting the swarm failed: the existing swarm ours has subnetSize 24 instead of 26.*\n\s+fix: remove subnetSize /,
+        /^dev: taking the swarm over failed: the existing swarm ours has subnetSize 24 instead of 26.*\n\s+fix: remove subnetSize /,
       );
+    });
+  });
+
+  describe('with one of the two settings of address pools', () => {
+    const warnings: string[] = [];
+    const diffOf = (old: ReturnType<typeof existing>, inputs: ClusterInputs) => {
+      warnings.length = 0;
+      const { cluster } = begin({ node1: 'active' });
+      return cluster.diff(old, inputs, { ...context, warn: (line) => warnings.push(line) }).changes;
+    };
+    beforeEach(() => begin({ node1: 'active' }));
+
+    it('is formed with both', () => {
+      const pools = ['10.120.0.0/16'];
+      expect(poolsOf(inputsOf({ defaultAddressPools: pools }))).toEqual({ defaultAddressPools: pools, subnetSize: 24 });
+      expect(poolsOf(inputsOf({ subnetSize: 20 }))).toEqual({ defaultAddressPools: ['10.0.0.0/8'], subnetSize: 20 });
+      expect(poolsOf(inputsOf())).toEqual({});
+    });
+
+    it('is formed again if it has no subnet size, despite protect', () => {
+      const pools = { defaultAddressPools: ['10.120.0.0/16'] };
+      expect(diffOf(existing({ ...pools, subnetSize: 0 }), inputsOf(pools))).toMatchObject({
+        subnetSize: { replace: true },
+      });
+      expect(warnings).toEqual([expect.stringContaining('no task on an overlay network can start')]);
+    });
+
+    it('only warns of a subnet size that Docker has ignored, and still refuses a new one', () => {
+      const old = { ...existing(), inputs: inputsOf({ subnetSize: 20 }) };
+      expect(diffOf(old, old.inputs)).toEqual({});
+      expect(warnings).toEqual([expect.stringContaining('subnetSize was not applied')]);
+      expect(diffOf(old, { ...old.inputs, protect: false })).toMatchObject({ subnetSize: { replace: true } });
+      expect(() => diffOf(existing(), old.inputs)).toThrow('this replaces the swarm');
     });
   });
 

@@ -76,11 +76,21 @@ export function swarmObjects(
       const hashed = JSON.stringify([kind, base, object.labels, data, ...(template === undefined ? [] : [template])]);
       const hash = kind === 'secret' ? createHmac('sha256', nameKey) : createHash('sha256');
       const digest = hash.update(hashed).digest('hex').slice(0, HASH_DIGITS);
-      const name = `${base.slice(0, LONGEST_NAME - HASH_DIGITS - 1)}-${digest}`;
+      const name = prefixOf(base) + digest;
       const labels = { ...object.labels, [STACK_LABEL]: stack };
       return [`${kind}s.${key}`, { kind, name, data, labels, ...(template !== undefined && { template }) }];
     }),
   );
+}
+
+/** Returns true if a name ends in a hash, as those of {@link swarmObjects} do. @param base the name without it; default: any */
+export function isVersionOf(name: string, base?: string): boolean {
+  const hasHash = new RegExp(`-[0-9a-f]{${HASH_DIGITS}}$`).test(name);
+  return hasHash && (base === undefined || name.slice(0, -HASH_DIGITS) === prefixOf(base));
+}
+
+function prefixOf(base: string): string {
+  return `${base.slice(0, LONGEST_NAME - HASH_DIGITS - 1)}-`;
 }
 
 function declared(model: StackModel): { kind: 'config' | 'secret'; key: string; object: FileObjectModel }[] {

@@ -16,7 +16,7 @@ import { parseDuration } from '../units';
 import { mountsOf } from './mounts';
 
 /** Label with the image as written in the compose file. The service itself has the digest. */
-const IMAGE_LABEL = 'com.docker.stack.image';
+export const IMAGE_LABEL = 'com.docker.stack.image';
 
 /** The configs and secrets in the swarm, by the keys in the compose file. */
 export type FileIds = Record<'configs' | 'secrets', Readonly<Record<string, { id: string; name: string }>>>;

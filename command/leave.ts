@@ -1,0 +1,115 @@
+/** Forgets an environment, and leaves everything on its machines running (docs/import.md). */
+import { align } from '../core/columns';
+import { commandLine, page } from '../core/command-line';
+import { markOf, ownerName, withMark } from '../core/swarm/owner';
+import { ForeignSwarm, takeFromHint } from '../provider/shared/ownership';
+import { changeVersioned } from '../provider/shared/versioned';
+import type { Target } from './environment';
+import { allResourcesOf, nodesAmong, ofOneSwarm, type Resource } from './nodes';
+import { confirm } from './question';
+import { stacksAmong } from './stacks';
+import { requireUnclaimed } from './state/exclusive';
+import { removeState } from './state/stack';
+import { accessOf, managersAmong, ownerOf } from './swarm';
+
+/** @throws Error if something would be lost with the state */
+export async function leave(target: Target, { asks }: { asks: boolean }): Promise<void> {
+  const { environment } = target;
+  const resources = allResourcesOf(target);
+  assertOnlySwarm(environment, resources);
+  const stays = whatStaysRunning(resources);
+  if (asks) {
+    await confirm(environment, [`This deletes the state of ${environment}.`, ...stays].join('\n'));
+    requireUnclaimed(target);
+  }
+  const mark = await removeMark(target, resources);
+  removeState(target, { force: true });
+  console.log([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...mark].join('\n'));
+}
+
+/** Only the state knows the machines that were created for an environment, and has their key. */
+function assertOnlySwarm(environment: string, resources: readonly Resource[]): void {
+  const isOfOthers = ({ type, id }: Resource): boolean =>
+    id !== undefined && !/^(swarm|pulumi|docker|command:remote):/.test(type);
+  const [other] = resources.filter(isOfOthers);
+  if (other === undefined && ofOneSwarm([...resources], '') !== undefined) return;
+  throw new Error(
+    `the state of ${environment} has more than a swarm on existing machines (${other?.type ?? 'several swarms'}), ` +
+      'and nothing would know that afterwards\n' +
+      `  fix: to delete all of it: ${commandLine('down', environment)}; to forget it anyway, see ${page('import.md')}`,
+  );
+}
+
+/** Frees the swarm for another environment. @returns lines about its mark */
+async function removeMark(target: Target, resources: readonly Resource[]): Promise<string[]> {
+  const managers = managersAmong(nodesAmong(resources));
+  if (managers.length === 0) return [];
+  const access = accessOf(target);
+  try {
+    const manager = await access.checkOwner(managers, { signal: new AbortController().signal, status: console.error });
+    if (!manager) return [markStays(target, resources)];
+    const { api } = manager;
+    await changeVersioned(async () => {
+      const { Version, Spec } = await api.swarmInspect();
+      if (markOf(Spec) !== undefined) await api.swarmUpdate(Version.Index, withMark(Spec, undefined));
+    });
+    return ['The swarm belongs to no environment now: any can take it over.'];
+  } catch (error) {
+    if (error instanceof ForeignSwarm) return [`The swarm stays with ${error.mark}.`];
+    throw error;
+  } finally {
+    await access.close();
+  }
+}
+
+/** @throws Error if the state may have the only key to the swarm */
+function markStays(target: Target, resources: readonly Resource[]): string {
+  const { environment } = target;
+  const takeFrom = takeFromHint(ownerName(ownerOf(target)));
+  if (!hasAutolock(resources))
+    return `No manager answers, so the swarm keeps its mark: the next environment needs ${takeFrom}.`;
+  throw new Error(
+    `no manager answers, and the state of ${environment} has the key that unlocks them; nothing was changed\n` +
+      `  fix: start and unlock them first: ${commandLine('up', environment, '--refresh')}; ` +
+      `if they are gone for good, see ${page('import.md')}`,
+  );
+}
+
+function hasAutolock(resources: readonly Resource[]): boolean {
+  return resources.some(
+    ({ type, outputs }) => type === 'swarm:index:Cluster' && Boolean((outputs as { unlockKey?: string }).unlockKey),
+  );
+}
+
+/** The settings of hosts that are in a state, with what they leave on a machine. */
+interface HostInputs {
+  firewall?: { policy: string };
+  nfs?: { exports: unknown[]; mounts: unknown[] };
+  sshKeys?: unknown[];
+  entries?: boolean;
+}
+
+/** Returns the lines about what stays on the machines; none if the environment has never reached them. */
+function whatStaysRunning(resources: readonly Resource[]): string[] {
+  const inputsOf = (type: string): object[] =>
+    resources.filter((resource) => resource.type === `swarm:index:${type}`).map(({ inputs = {} }) => inputs);
+  const hosts: HostInputs[] = inputsOf('Host');
+  const nodes = nodesAmong(resources).map(({ name }) => name);
+  const stacks = stacksAmong(resources)
+    .map(({ name }) => name)
+    .sort();
+  const rows: [stays: boolean, what: string, detail: string][] = [
+    [nodes.length > 0, 'swarm', `${nodes.join(', ')}, with their labels`],
+    [stacks.length > 0, 'stacks', `${stacks.join(', ')}, with their volumes, configs and secrets`],
+    [hosts.length > 0, 'hosts', 'host names, Docker and its daemon.json, packages, kernel settings under /etc'],
+    [hosts.some(({ firewall }) => firewall && firewall.policy !== 'none'), 'firewall', 'it lets no new node in'],
+    [hosts.some(({ nfs }) => nfs && nfs.exports.length + nfs.mounts.length > 0), 'NFS', 'exports and mounts'],
+    [hosts.some(({ sshKeys }) => sshKeys?.length), 'SSH keys', 'the machines can log in to each other'],
+    [hosts.some(({ entries }) => entries), '/etc/hosts', 'the names of the machines'],
+    [inputsOf('Backup').length > 0, 'backups', 'their timers go on; keep their password'],
+    [inputsOf('Scheduler').length > 0, 'schedules', 'their timers go on starting jobs'],
+    [hasAutolock(resources), 'autolock', 'save the key now, on a manager: docker swarm unlock-key'],
+  ];
+  const staying = rows.filter(([stays]) => stays).map(([, ...cells]) => ['', ...cells]);
+  return staying.length === 0 ? [] : ['This stays on the machines:', align(staying)];
+}

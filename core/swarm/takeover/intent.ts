@@ -1,0 +1,19 @@
+/** What a run is going to do, as the program tells the provider before any machine is changed. It isn't stored. */
+import type { EngineInputs } from '../../settings/values';
+import type { StackModel } from '../compose/model';
+import type { DeclaredNode } from './nodes';
+
+export type DeclaredEngine = Pick<EngineInputs, 'source' | 'version' | 'packages' | 'daemon'>;
+
+export interface Intent {
+  nodes: readonly DeclaredNode[];
+  engine: DeclaredEngine;
+  hasFirewall: boolean;
+  /** By name, the stacks that depend on no output of another resource. */
+  stacks: Readonly<Record<string, StackModel>>;
+  /** Repositories of the images that the run builds. */
+  built: readonly string[];
+}
+
+/** The provider's function that takes the intent, as JSON in its argument `intent`. */
+export const DECLARE_INTENT = 'swarm:index:declareIntent';

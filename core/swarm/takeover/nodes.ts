@@ -1,0 +1,101 @@
+/** Compares machines that are in use already with their entries in the environment file. */
+import type { ApiNode, NodeSpec } from '../../docker/types';
+import { targetLabels, userLabels, volumeLabels, type OtherLabels } from '../membership/labels';
+import { addressOf, hostnameOf, nameOf } from '../membership/nodes';
+import { matchesConstraints } from '../services/constraints';
+import type { SwarmLook } from '../services/replicas';
+import { isWanted } from '../services/tasks';
+import { yamlText, type Harm } from './harm';
+
+/** The settings of a node. Without `availability`, it is unknown what becomes of its labels and availability. */
+export interface DeclaredNode {
+  name: string;
+  role: NodeSpec['Role'];
+  labels?: Record<string, string>;
+  otherLabels?: OtherLabels;
+  availability?: NodeSpec['Availability'];
+}
+
+/** @param hostname the machine's current one */
+export function renameHarms(name: string, hostname: string): Harm[] {
+  if (hostname.toLowerCase() === name.toLowerCase()) return [];
+  const effect = `rename the machine ${hostname} to ${name}`;
+  return [{ entry: `node ${name}`, effect, keep: [`name: ${yamlText(hostname)}`] }];
+}
+
+/**
+ * Lists what the settings take from a member of the swarm, and the tasks that would have to leave it.
+ * @param engineLabels those that its engine gets. Default: they stay
+ */
+export function memberHarms(
+  node: ApiNode,
+  declared: DeclaredNode,
+  swarm: Pick<SwarmLook, 'services' | 'tasks'>,
+  engineLabels?: Record<string, string>,
+): Harm[] {
+  const after = afterRun(node, declared, engineLabels);
+  const harm = (effect: string, ...keep: string[]): Harm => ({ entry: `node ${declared.name}`, effect, keep });
+  const [now, next] = [node.Spec, after.Spec];
+  const harms = Object.entries(userLabels(now.Labels)).flatMap(([key, value]) => {
+    const other = next.Labels?.[key];
+    if (other === value) return [];
+    const effect = other === undefined ? `drop the label ${key}=${value}` : `set the label ${key}=${value} to ${other}`;
+    return harm(effect, `labels: { ${yamlText(key)}: ${yamlText(value)} }`);
+  });
+  if (now.Role === 'manager' && next.Role === 'worker') harms.push(harm('demote it to a worker', 'role: manager'));
+  const keepAvailability = `availability: ${now.Availability}`;
+  if (now.Availability !== 'active' && next.Availability === 'active') {
+    harms.push(harm(`let it take tasks, although it is set to ${now.Availability}`, keepAvailability));
+  }
+  const busy = new Set(swarm.tasks.filter((task) => task.NodeID === node.ID && isWanted(task)).map((t) => t.ServiceID));
+  const services = swarm.services.filter(({ ID }) => busy.has(ID));
+  if (now.Availability !== 'drain' && next.Availability === 'drain' && services.length > 0) {
+    const names = services.map(({ Spec }) => Spec.Name).sort();
+    harms.push(harm(`drain it, which stops its tasks of ${names.join(', ')}`, keepAvailability));
+  }
+  const evicted = services.flatMap(({ Spec }) => {
+    const broken = (Spec.TaskTemplate.Placement?.Constraints ?? []).filter(
+      (constraint) => matchesConstraints(node, [constraint]) && !matchesConstraints(after, [constraint]),
+    );
+    if (broken.length === 0) return [];
+    const effect = `stop its tasks of ${Spec.Name}, which need ${broken.join(' and ')}`;
+    return harm(effect, ...broken.flatMap((constraint) => keepMatching(node, constraint)));
+  });
+  return [...harms, ...evicted];
+}
+
+/** Returns the line that keeps a constraint true, unless the harm of a name, label or demotion has it already. */
+function keepMatching({ Spec }: ApiNode, constraint: string): string[] {
+  if (/^\s*node\.role/i.test(constraint)) return Spec.Role === 'worker' ? ['role: worker'] : [];
+  if (/^\s*engine\./i.test(constraint)) return ['the labels of /etc/docker/daemon.json under engine.daemon.labels'];
+  const label = /^\s*node\.labels\.([^\s=!]+)/i.exec(constraint)?.[1];
+  return label === undefined || Spec.Labels?.[label] !== undefined ? [] : [`leave ${label} out of its labels`];
+}
+
+function afterRun(node: ApiNode, declared: DeclaredNode, engineLabels?: Record<string, string>): ApiNode {
+  const { name, role, labels = {}, otherLabels = 'remove', availability } = declared;
+  const own = targetLabels(userLabels(node.Spec.Labels), labels, [], availability ? otherLabels : 'keep');
+  const Engine = { ...node.Description.Engine, ...(engineLabels && { Labels: engineLabels }) };
+  return {
+    ...node,
+    Description: { ...node.Description, Hostname: name, Engine },
+    Spec: {
+      Role: role,
+      Availability: availability ?? node.Spec.Availability,
+      Labels: { ...own, ...volumeLabels(node.Spec.Labels) },
+    },
+  };
+}
+
+/** @param others the members that the file doesn't name: its firewall opens the swarm's ports to its own nodes only */
+export function firewallHarms(others: readonly ApiNode[]): Harm[] {
+  return others
+    .filter(({ Status }) => Status.State !== 'down')
+    .map((node) => ({
+      entry: 'hosts.firewall',
+      effect: `shut the node ${nameOf(node)} out of the swarm`,
+      keep: [
+        `under nodes: - { name: ${yamlText(hostnameOf(node))}, role: ${node.Spec.Role}, address: ${addressOf(node)} }`,
+      ],
+    }));
+}

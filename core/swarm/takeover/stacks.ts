@@ -1,0 +1,192 @@
+/** Compares a stack that runs already with the compose file that is to take it over. */
+import type { ApiService, ServiceSpec } from '../../docker/types';
+import { isRecord, mapValues } from '../../records';
+import { type Change, diffTrees, effectOf } from '../compose/diff';
+import { hasName, normalImage } from '../compose/image';
+import type { StackModel } from '../compose/model';
+import { isVersionOf } from '../compose/objects';
+import { serviceSpecs } from '../compose/swarm-spec';
+import { IMAGE_LABEL, type FileIds } from '../compose/swarm-spec/service';
+import { changeOf } from '../services/change';
+import { matchesConstraints } from '../services/constraints';
+import { fingerprintService } from '../services/fingerprint';
+import { isJob } from '../services/mode';
+import { stackOf, type SwarmContents } from '../services/refusals';
+import type { SwarmLook } from '../services/replicas';
+import { isWanted } from '../services/tasks';
+import { withoutMarks } from '../volumes/marks';
+import type { Harm } from './harm';
+
+export type RunningSwarm = SwarmContents & Pick<SwarmLook, 'tasks'>;
+
+export interface DeclaredStack {
+  name: string;
+  model: StackModel;
+  /** Repositories of images that are still to be built: the model has them without a tag. Default: none. */
+  built?: readonly string[];
+  /**
+   * True if this environment has deployed the stack, and has lost its state. Its secrets then get new names, which
+   * isn't held against it: their contents can't be compared.
+   */
+  isOwn: boolean;
+}
+
+type Kind = 'configs' | 'secrets';
+
+/** Lists the services that a deployment would remove, or whose tasks it would stop. */
+export function stackHarms(stack: DeclaredStack, swarm: RunningSwarm): Harm[] {
+  const { name, model } = stack;
+  const running = swarm.services.filter(({ Spec }) => stackOf(Spec) === name);
+  const harms = running.flatMap((service): Omit<Harm, 'entry'>[] => {
+    const key = Object.keys(model.services).find((one) => `${name}_${one}` === service.Spec.Name);
+    if (key !== undefined) return serviceHarms(stack, key, service, swarm);
+    const keep = [`add it to the compose file, or give the stack in the file another name than ${name}`];
+    return [{ effect: `remove the service ${service.Spec.Name}`, keep }];
+  });
+  return [...harms, ...unusedObjects(stack, swarm)].map((harm) => ({ entry: `stack ${name}`, ...harm }));
+}
+
+function serviceHarms(
+  stack: DeclaredStack,
+  key: string,
+  service: ApiService,
+  swarm: RunningSwarm,
+): Omit<Harm, 'entry'>[] {
+  const now = withoutMarks(service.Spec);
+  const ids = { configs: idsOf('configs', stack, now), secrets: idsOf('secrets', stack, now) };
+  const declared = serviceSpecs(stack.model, stack.name, ids)[key];
+  if (!declared) return [];
+  const wanted = withSameImage(declared, now, stack.built?.includes(stack.model.services[key]?.image ?? '') === true);
+  const networkNames = Object.fromEntries(swarm.networks.map(({ Id, Name }) => [Id, Name]));
+  if (changeOf({ ...service, Spec: now }, wanted, networkNames) === 'keep') return [];
+  const changes = diffTrees(
+    fingerprintService(now, networkNames),
+    fingerprintService(wanted, networkNames),
+    () => false,
+  )
+    .filter(({ keys }) => keys.at(-1) !== IMAGE_LABEL)
+    .filter((change) => isJob(now.Mode) || isHarmful(change, service, wanted, swarm));
+  if (changes.length === 0) return [];
+  const keep = changes.flatMap((change) => keepLines(key, change, stack, now));
+  return [{ effect: effectText(now, changes), keep: [...new Set(keep)] }];
+}
+
+function effectText({ Name, Mode }: ServiceSpec, changes: readonly Change[]): string {
+  if (isJob(Mode)) return `run the job ${Name} again`;
+  const paths = changes.map(({ keys }) => keys.slice(0, 2).join('.'));
+  if (paths.every((path) => path === 'deploy.labels')) return `change labels of the service ${Name}`;
+  const onlyStops = paths.every((path) => ['deploy.labels', 'deploy.replicas', 'deploy.placement'].includes(path));
+  return `${onlyStops ? 'stop' : 'replace the'} tasks of the service ${Name}`;
+}
+
+/** More replicas, further labels, rules for later updates and constraints that all tasks meet take nothing away. */
+function isHarmful(change: Change, { ID }: ApiService, wanted: ServiceSpec, { tasks, nodes }: RunningSwarm): boolean {
+  const { keys, kind } = change;
+  const [, part, detail] = keys;
+  const effect = effectOf({ keys: ['services', '', ...keys], kind });
+  if (effect === 'moves' && detail === 'constraints') {
+    const used = new Set(tasks.filter((task) => task.ServiceID === ID && isWanted(task)).map(({ NodeID }) => NodeID));
+    const constraints = wanted.TaskTemplate.Placement?.Constraints ?? [];
+    return nodes.some((node) => used.has(node.ID) && !matchesConstraints(node, constraints));
+  }
+  if (effect === 'moves') return detail !== 'preferences' && kind !== 'delete';
+  if (effect !== 'inPlace') return true;
+  return part === 'replicas' ? Number(change.new) < Number(change.old) : part === 'labels' && kind !== 'add';
+}
+
+/** A service keeps its digest while its tag stays. The tag of an image that isn't built yet is compared later. */
+function withSameImage(wanted: ServiceSpec, now: ServiceSpec, isUnbuilt: boolean): ServiceSpec {
+  const { ContainerSpec: container, Placement } = wanted.TaskTemplate;
+  const image = now.TaskTemplate.ContainerSpec?.Image ?? '';
+  if (!container) return wanted;
+  const repository = (reference: string): string => normalImage(reference).replace(/(:[^/@]*)?(@.*)?$/, '');
+  const isSame = isUnbuilt ? repository(image) === repository(container.Image) : hasName(image, container.Image);
+  const label = now.Labels?.[IMAGE_LABEL];
+  return {
+    ...wanted,
+    ...(isUnbuilt && label !== undefined && { Labels: { ...wanted.Labels, [IMAGE_LABEL]: label } }),
+    TaskTemplate: {
+      ...wanted.TaskTemplate,
+      ContainerSpec: isSame ? { ...container, Image: image } : container,
+      Placement: { ...Placement, Platforms: now.TaskTemplate.Placement?.Platforms },
+    },
+  };
+}
+
+/** Returns the names that configs or secrets get. Those with a hash of their content are taken to be unchanged. */
+function idsOf(kind: Kind, { name: stack, model, isOwn }: DeclaredStack, now: ServiceSpec): FileIds[Kind] {
+  return mapValues(model[kind], ({ external, name }, key) => {
+    if (external) return { id: '', name: name ?? key };
+    const base = name ?? `${stack}_${key}`;
+    const kept = kind === 'configs' || isOwn ? usedBy(kind, now).find((one) => isVersionOf(one, base)) : undefined;
+    return { id: '', name: kept ?? `${base}-new` };
+  });
+}
+
+function usedBy(kind: Kind, { TaskTemplate: { ContainerSpec } }: ServiceSpec): string[] {
+  return kind === 'configs'
+    ? (ContainerSpec?.Configs ?? []).map(({ ConfigName }) => ConfigName)
+    : (ContainerSpec?.Secrets ?? []).map(({ SecretName }) => SecretName);
+}
+
+/** A deployment removes the configs and secrets with the stack's label that no service uses. */
+function unusedObjects({ name: stack }: DeclaredStack, swarm: RunningSwarm): Omit<Harm, 'entry'>[] {
+  return (['configs', 'secrets'] as const).flatMap((kind) => {
+    const used = new Set(swarm.services.flatMap(({ Spec }) => usedBy(kind, Spec)));
+    return swarm[kind]
+      .filter(({ Spec }) => stackOf(Spec) === stack && !used.has(Spec.Name) && !isVersionOf(Spec.Name))
+      .map(({ Spec }) => ({
+        effect: `remove the ${kind.slice(0, -1)} ${Spec.Name}, which no service uses`,
+        keep: [`give the stack in the file another name than ${stack}`],
+      }));
+  });
+}
+
+/** Keys whose values are never secret. Others are only named. */
+const SHOWN =
+  /^(image|ports|deploy\.(?!labels).*|user|hostname|working_dir|init|read_only|stop_.*|healthcheck\.(?!test).*)$/;
+
+/** Returns what the compose file has to say for one setting to stay as it is. */
+function keepLines(service: string, { keys, old }: Change, stack: DeclaredStack, now: ServiceSpec): string[] {
+  const [first = '', second = ''] = keys;
+  const path = keys.join('.');
+  const place = `services.${service}.${path}`;
+  const external = first === 'configs' || first === 'secrets' ? asExternal(first, stack, now) : [];
+  if (external.length > 0) return external;
+  if (first === 'other') return [`no key of a compose file sets its ${second}`];
+  if (old === undefined) return [`leave out ${place}`];
+  if (first === 'volumes' && typeof old === 'string') {
+    // The options of a mount may contain a password.
+    return [`services.${service}.volumes: the ${old.replace(/ ?\{.*/, '')} at ${second}, with its options`];
+  }
+  if (!SHOWN.test(path) || isRecord(old)) return [`${place} as in: docker service inspect ${now.Name}`];
+  const value = typeof old === 'string' ? old : JSON.stringify(old).replaceAll(' ingress"', '"');
+  return [`${place}: ${first === 'image' ? value.replace(/@.*/, '') : value}`];
+}
+
+/** Returns the entries with which a service goes on using the configs or secrets that it has. */
+function asExternal(kind: Kind, { name: stack, model }: DeclaredStack, now: ServiceSpec): string[] {
+  return Object.entries(model[kind]).flatMap(([key, { external, name: base = `${stack}_${key}` }]) => {
+    const used = usedBy(kind, now).find((one) => one === base || (kind === 'secrets' && isVersionOf(one, base)));
+    return external || used === undefined ? [] : `${kind}.${key}: { external: true, name: ${used} }`;
+  });
+}
+
+/**
+ * Lists what would end with the swarm and isn't the environment's, such as `service notes`. Configs and secrets of
+ * other stacks aren't listed beside their services.
+ * @param ownStacks names of the environment's stacks
+ */
+export function foreignContents(
+  { services, configs, secrets }: Pick<SwarmContents, 'services' | Kind>,
+  ownStacks: readonly string[],
+): string[] {
+  const loose = (kind: string, files: SwarmContents[Kind]): string[] =>
+    files.filter(({ Spec }) => stackOf(Spec) === undefined).map(({ Spec }) => `${kind} ${Spec.Name}`);
+  const others = services.filter(({ Spec }) => !ownStacks.includes(stackOf(Spec) ?? ''));
+  return [
+    ...others.map(({ Spec }) => `service ${Spec.Name}`).sort(),
+    ...loose('secret', secrets).sort(),
+    ...loose('config', configs).sort(),
+  ];
+}

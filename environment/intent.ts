@@ -1,0 +1,26 @@
+/** Tells the provider what the run is going to do, so that Preflight can compare it with a swarm that exists. */
+import * as pulumi from '@pulumi/pulumi';
+import type { Environment } from '../config';
+import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
+
+/**
+ * As inputs of Preflight, every compose file would be in the state twice.
+ * @returns no resources, once the provider knows: for Preflight to depend on
+ */
+export async function declareIntent(
+  { nodes, engine, hosts, models, images }: Environment,
+  provider: pulumi.ProviderResource,
+): Promise<pulumi.Resource[]> {
+  if (pulumi.runtime.isDryRun()) return [];
+  const intent: Intent = {
+    nodes: nodes.map(({ name, role, labels, otherLabels, availability }) => {
+      return { name, role, labels, otherLabels, availability };
+    }),
+    engine,
+    hasFirewall: hosts.firewall !== undefined,
+    stacks: models,
+    built: images.map(({ repository }) => repository),
+  };
+  await pulumi.runtime.invoke(DECLARE_INTENT, { intent: pulumi.secret(JSON.stringify(intent)) }, { provider });
+  return [];
+}
