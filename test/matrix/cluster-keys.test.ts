@@ -3,7 +3,7 @@ import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';
 
-const machines = LabMachines.withDocker('cluster-keys', '10.153.0');
+const machines = LabMachines.withDocker('clusterkeys', '10.153.0');
 let environment: Environment;
 
 const STACKS = { web: { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '1' } } };
