@@ -26,7 +26,7 @@ export function contextWarnings(environment: BuiltEnvironment, load: LoadCompose
     .map(
       ([file, { names, places }]) =>
         `image ${names.join(', ')}: the build context includes files with secrets, which may end up in the image\n` +
-        `  fix: add to the end of ${file}:${places.map((place) => `\n    ${patternFor(place)}`).join('')}`,
+        `  fix: images that are built meanwhile keep them, so change those secrets; and add to the end of ${file}:${places.map((place) => `\n    ${patternFor(place)}`).join('')}`,
     );
 }
 

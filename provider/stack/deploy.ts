@@ -76,7 +76,7 @@ export async function deploy(
   const deployed = await onManager(async (manager) => {
     await assertUnchanged(manager, all, context);
     await pruneServices(manager, name, isUnwantedIn(deployment), context);
-    await removeUnused(manager, name, [...objects.values()], context);
+    await removeUnused(manager, deployment, [...objects.values()], context);
     return observeStack(manager.api, deployment, signal);
   });
   await releaseServices(name, { specs, placements }, onManager, context);

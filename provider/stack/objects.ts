@@ -2,7 +2,7 @@
 import { isNotFound, type EngineApi } from '../../core/docker/engine-api';
 import { type ApiSwarmFile } from '../../core/docker/types';
 import { type StackModel } from '../../core/swarm/compose/model';
-import { type SwarmObject } from '../../core/swarm/compose/objects';
+import { isVersionOf, type SwarmObject } from '../../core/swarm/compose/objects';
 import { contentBytes } from '../../core/swarm/compose/objects/content';
 import { type FileIds } from '../../core/swarm/compose/swarm-spec/service';
 import { type OperationContext } from '../protocol/resource';
@@ -55,15 +55,25 @@ async function list(api: EngineApi, signal: AbortSignal): Promise<Record<'config
   return { config: byName(configs), secret: byName(secrets) };
 }
 
-/** Removes old versions of configs and secrets. Swarm refuses to remove those that a task still uses; they stay. */
+/**
+ * Removes old versions of configs and secrets. Swarm refuses to remove those that a task still uses; they stay. So do
+ * external ones and those of `docker stack deploy`, although they have the stack's label: nothing could make them again.
+ */
 export async function removeUnused(
   { api }: ConnectedMachine,
-  stack: string,
+  { name: stack, model }: { name: string; model?: StackModel },
   objects: readonly SwarmObject[],
   context: OperationContext,
 ): Promise<void> {
   const { signal } = context;
-  const wanted = new Set(objects.map(({ kind, name }) => `${kind} ${name}`));
+  const externals = (['config', 'secret'] as const).flatMap((kind) =>
+    Object.entries(model?.[`${kind}s`] ?? {}).flatMap(([key, { external, name = key }]) =>
+      external ? { kind, name } : [],
+    ),
+  );
+  const wanted = new Set([...objects, ...externals].map(({ kind, name }) => `${kind} ${name}`));
+  const isOld = (kind: SwarmObject['kind'], name: string): boolean =>
+    isVersionOf(name) && !wanted.has(`${kind} ${name}`);
   const [configs, secrets] = await Promise.all([
     api.configs(stackFilter(stack), { signal }),
     api.secrets(stackFilter(stack), { signal }),
@@ -72,9 +82,9 @@ export async function removeUnused(
     if (!isNotFound(error) && !String(error).includes('is in use')) throw error;
   };
   for (const { ID, Spec } of configs) {
-    if (!wanted.has(`config ${Spec.Name}`)) await api.configRemove(ID, { signal }).catch(inUse);
+    if (isOld('config', Spec.Name)) await api.configRemove(ID, { signal }).catch(inUse);
   }
   for (const { ID, Spec } of secrets) {
-    if (!wanted.has(`secret ${Spec.Name}`)) await api.secretRemove(ID, { signal }).catch(inUse);
+    if (isOld('secret', Spec.Name)) await api.secretRemove(ID, { signal }).catch(inUse);
   }
 }

@@ -14,6 +14,7 @@ import { waitUntil, type Observation } from '../shared/wait';
 import { isConnected, removeIfFree } from './networks';
 import { removeUnused } from './objects';
 import { stackFilter, viewStack } from './observe';
+import { type StackInputs } from './properties';
 import { pruneServices } from './services';
 
 /** Seconds to wait for a network that services of other stacks use: the same run may remove them too. */
@@ -26,14 +27,14 @@ const SHARED_NETWORK_SECONDS = 20;
 export async function removeStack(
   access: Access,
   stack: string,
-  swarm: SwarmTarget & { convergeTimeoutSeconds?: number },
+  swarm: SwarmTarget & Pick<StackInputs, 'convergeTimeoutSeconds' | 'model'>,
   context: OperationContext,
 ): Promise<void> {
   const { run } = access;
   const onManager: RunOnManager = (work) => access.onManager(swarm, context, work);
   await onManager(async (manager) => {
     await pruneServices(manager, stack, () => true, context);
-    await removeUnused(manager, stack, [], context);
+    await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
   });
   run.removedStacks.add(stack);
   const wait = {

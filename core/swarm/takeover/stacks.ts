@@ -43,7 +43,7 @@ export function stackHarms(stack: DeclaredStack, swarm: RunningSwarm): Harm[] {
     const keep = [`add it to the compose file, or give the stack in the file another name than ${name}`];
     return [{ effect: `remove the service ${service.Spec.Name}`, keep }];
   });
-  return [...harms, ...unusedObjects(stack, swarm)].map((harm) => ({ entry: `stack ${name}`, ...harm }));
+  return harms.map((harm) => ({ entry: `stack ${name}`, ...harm }));
 }
 
 function serviceHarms(
@@ -129,19 +129,6 @@ function usedBy(kind: Kind, { TaskTemplate: { ContainerSpec } }: ServiceSpec): s
     : (ContainerSpec?.Secrets ?? []).map(({ SecretName }) => SecretName);
 }
 
-/** A deployment removes the configs and secrets with the stack's label that no service uses. */
-function unusedObjects({ name: stack }: DeclaredStack, swarm: RunningSwarm): Omit<Harm, 'entry'>[] {
-  return (['configs', 'secrets'] as const).flatMap((kind) => {
-    const used = new Set(swarm.services.flatMap(({ Spec }) => usedBy(kind, Spec)));
-    return swarm[kind]
-      .filter(({ Spec }) => stackOf(Spec) === stack && !used.has(Spec.Name) && !isVersionOf(Spec.Name))
-      .map(({ Spec }) => ({
-        effect: `remove the ${kind.slice(0, -1)} ${Spec.Name}, which no service uses`,
-        keep: [`give the stack in the file another name than ${stack}`],
-      }));
-  });
-}
-
 /** Keys whose values are never secret. Others are only named. */
 const SHOWN =
   /^(image|ports|deploy\.(?!labels).*|user|hostname|working_dir|init|read_only|stop_.*|healthcheck\.(?!test).*)$/;
@@ -181,9 +168,14 @@ export function foreignContents(
   { services, configs, secrets }: Pick<SwarmContents, 'services' | Kind>,
   ownStacks: readonly string[],
 ): string[] {
-  const loose = (kind: string, files: SwarmContents[Kind]): string[] =>
-    files.filter(({ Spec }) => stackOf(Spec) === undefined).map(({ Spec }) => `${kind} ${Spec.Name}`);
   const others = services.filter(({ Spec }) => !ownStacks.includes(stackOf(Spec) ?? ''));
+  const otherStacks = new Set(others.flatMap(({ Spec }) => stackOf(Spec) ?? []));
+  const isLoose = ({ Spec }: SwarmContents[Kind][number]): boolean => {
+    const stack = stackOf(Spec);
+    return stack === undefined || (!otherStacks.has(stack) && !isVersionOf(Spec.Name));
+  };
+  const loose = (kind: string, files: SwarmContents[Kind]): string[] =>
+    files.filter(isLoose).map(({ Spec }) => `${kind} ${Spec.Name}`);
   return [
     ...others.map(({ Spec }) => `service ${Spec.Name}`).sort(),
     ...loose('secret', secrets).sort(),

@@ -162,7 +162,7 @@ stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: 'HOME/.env' } }`,
     expect(warnings()).toEqual([
       [
         'image shop.web, shop.worker: the build context includes files with secrets, which may end up in the image',
-        '  fix: add to the end of .dockerignore:',
+        '  fix: images that are built meanwhile keep them, so change those secrets; and add to the end of .dockerignore:',
         ...lines.map((line) => `    ${line}`),
       ].join('\n'),
     ]);

@@ -37,3 +37,18 @@ it('a failed deployment is repeated by the next run, also after a refresh', asyn
   expect(scene.service('app_web').Spec.TaskTemplate.ContainerSpec?.Image).toContain('web:2');
   expect(await run.up(next)).toEqual([]);
 });
+
+it('secrets with the stack’s label that it didn’t make, or declares external, outlast the stack', async () => {
+  const { objects } = scene.simulation.swarm;
+  const names = ['app_by_hand', 'app_token', 'app_key-0123456789ab'];
+  for (const Name of names) objects.createFile('secrets', { Name, Labels: { 'com.docker.stack.namespace': 'app' } });
+  const stack = new StackRun(scene);
+  await stack.up(
+    `services: { web: { image: 'web:1', secrets: [token, key, own] } }
+secrets: { token: { external: true, name: app_token }, key: { external: true, name: ${names[2]} }, own: { file: own } }`,
+    { secrets: { own: 'sesame' } },
+  );
+  expect(objects.secrets.size).toBe(4);
+  await stack.down();
+  expect([...objects.secrets.values()].map(({ Spec }) => Spec.Name)).toEqual(names);
+});

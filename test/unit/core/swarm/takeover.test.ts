@@ -153,19 +153,17 @@ describe('a stack that runs', () => {
     expect(harms(swarmWith(text, { secrets: named(deployed) }), text, { isOwn: true })).toEqual([]);
   });
 
-  it('would lose a secret that no service uses; an end of the swarm would lose what is in no stack of the environment', () => {
+  it('would end with the swarm unless it is the environment’s, and so would secrets that were made by hand', () => {
     const secret = (Name: string, Labels = {}) => ({
       ID: Name,
       Version: { Index: 1 },
       CreatedAt: '',
       Spec: { Name, Labels },
     });
-    const secrets = [secret('shop_old', { 'com.docker.stack.namespace': 'shop' }), secret('loose')];
+    const inShop = { 'com.docker.stack.namespace': 'shop' };
+    const secrets = [secret('shop_old', inShop), secret('shop_pw-0123456789ab', inShop), secret('loose')];
     const swarm = { ...swarmWith(file('image: a')), secrets };
-    expect(harms(swarm, file('image: a')).map(([effect]) => effect)).toEqual([
-      'remove the secret shop_old, which no service uses',
-    ]);
-    expect(foreignContents(swarm, ['shop'])).toEqual(['secret loose']);
+    expect(foreignContents(swarm, ['shop'])).toEqual(['secret loose', 'secret shop_old']);
     expect(foreignContents(swarm, [])).toEqual(['service shop_web', 'secret loose']);
   });
 });
