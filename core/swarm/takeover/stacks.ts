@@ -75,6 +75,9 @@ function effectText({ Name, Mode }: ServiceSpec, changes: readonly Change[]): st
   if (isJob(Mode)) return `run the job ${Name} again`;
   const paths = changes.map(({ keys }) => keys.slice(0, 2).join('.'));
   if (paths.every((path) => path === 'deploy.labels')) return `change labels of the service ${Name}`;
+  if (paths.every((path) => path === 'configs' || path === 'secrets')) {
+    return `replace the tasks of the service ${Name} once, to give them the configs and secrets of the file`;
+  }
   const onlyStops = paths.every((path) => ['deploy.labels', 'deploy.replicas', 'deploy.placement'].includes(path));
   return `${onlyStops ? 'stop' : 'replace the'} tasks of the service ${Name}`;
 }

@@ -145,7 +145,10 @@ describe('a stack that runs', () => {
   it('would get new tasks for a secret, unless only the state was lost', () => {
     const text = file('image: a, secrets: [pw]', 'secrets: { pw: { file: pw } }');
     const replaced = (name: string) => [
-      ['replace the tasks of the service shop_web', `secrets.pw: { external: true, name: ${name} }`],
+      [
+        expect.stringMatching(/^replace the tasks of the service shop_web once/) as string,
+        `secrets.pw: { external: true, name: ${name} }`,
+      ],
     ];
     const [byHand, deployed] = ['shop_pw', 'shop_pw-0123456789ab'] as const;
     expect(harms(swarmWith(text, { secrets: named(byHand) }), text, { isOwn: true })).toEqual(replaced(byHand));
