@@ -146,7 +146,8 @@ describe('the MTU of a swarm', () => {
   it('changes only with a new swarm, and its present value ends the warning', async () => {
     const { scene, cluster, inputs, create } = begin();
     const old = { ...(await create({})), inputs: inputs({}) };
-    const diff = (more: Partial<ClusterInputs>) => cluster.diff(old, inputs({ pathMtu: 1400, ...more }), scene.context);
+    const diff = (more: Partial<ClusterInputs>) =>
+      cluster.diff(old, inputs({ pathMtu: 1400, owner: old.outputs.owner, ...more }), scene.context);
     expect([diff({ mtu: 1500 }).changes, scene.warnings]).toEqual([{}, []]);
     expect([diff({}).changes, scene.warnings.length]).toEqual([{}, 1]);
     expect(() => diff({ mtu: 1400 })).toThrow('this replaces the swarm');
