@@ -35,6 +35,8 @@ export interface Encounter {
   manager?: LiveManager;
   /** True if the environment has had no manager in a swarm so far. */
   isFirst: boolean;
+  /** True if the environment has had machines before, and so may have a swarm although no manager answers. */
+  mayHaveSwarm: boolean;
 }
 
 /**
@@ -68,7 +70,7 @@ export async function meetMachines(
   const manager = known ?? leading.find(({ machine }) => machine.role === 'manager');
   if (manager) firstContact.noteSwarm(manager.swarm, context.urn);
   if (manager ?? !before) firstContact.ownerCheck ??= Promise.resolve();
-  return { newcomers, manager, isFirst: known === undefined };
+  return { newcomers, manager, isFirst: known === undefined, mayHaveSwarm: before !== undefined };
 }
 
 /**
@@ -78,16 +80,17 @@ export async function meetMachines(
  */
 export async function assertCarefulTakeover(
   access: Access,
-  { newcomers, manager, isFirst }: Encounter,
+  encounter: Encounter,
   machines: readonly PreflightMachine[],
   context: OperationContext,
 ): Promise<void> {
   const { firstContact } = access;
+  const { newcomers, manager, isFirst } = encounter;
   const inUse = newcomers.filter(isInUse);
   if (inUse.length === 0 || firstContact.isContinued(context.urn)) return;
   const managers = newcomers.filter(({ machine }) => machine.role === 'manager');
   if (managers.length === machines.filter(({ role }) => role === 'manager').length && isFirst) assertOneSwarm(managers);
-  for (const newcomer of inUse) assertComparable(newcomer, manager, context);
+  for (const newcomer of inUse) assertComparable(newcomer, encounter, context);
   const swarm = manager && (await readRunningSwarm(manager, context));
   const harms = (await eachOf(inUse, context, (one) => machineHarms(access, one, swarm, context))).flat();
   const { intent, isOwnSwarm: isOwn } = firstContact;
@@ -153,24 +156,30 @@ function assertOneSwarm(managers: readonly Newcomer[]): void {
 /** @throws StepError if the machine is in another swarm, or in one that can't be looked at */
 function assertComparable(
   { name, info, swarmId }: Newcomer,
-  manager: LiveManager | undefined,
+  { manager, mayHaveSwarm }: Encounter,
   { urn }: OperationContext,
 ): void {
-  if (!info) {
-    if (allowsTakeover(urn)) return;
-    throw new StepError({
-      machine: name,
-      step: 'looking at what runs there (no machine was changed)',
-      cause: 'it belongs to a swarm, but its Docker is stopped',
-      fix: `start Docker there (systemctl start docker), then run this again; or go on without a look: ${takeoverHint(urn)}`,
-    });
+  if (info && (swarmId === undefined || swarmId === manager?.swarm.ID)) return;
+  if (info && swarmId !== undefined && (manager !== undefined || !mayHaveSwarm)) {
+    throw otherSwarmError(
+      name,
+      swarmId,
+      info.Swarm.RemoteManagers?.map(({ Addr }) => Addr),
+    );
   }
-  if (swarmId === undefined || swarmId === manager?.swarm.ID) return;
-  throw otherSwarmError(
-    name,
-    swarmId,
-    info.Swarm.RemoteManagers?.map(({ Addr }) => Addr),
-  );
+  if (allowsTakeover(urn)) return;
+  const [reason, fix] = info
+    ? [
+        'no manager of this environment says that it is theirs',
+        'start the managers that are down, or take the machine out of that swarm',
+      ]
+    : ['its Docker is stopped', 'start Docker there: systemctl start docker'];
+  throw new StepError({
+    machine: name,
+    step: 'looking at what runs there (no machine was changed)',
+    cause: `it belongs to a swarm, but ${reason}`,
+    fix: `${fix}; or go on without a look: ${takeoverHint(urn)}`,
+  });
 }
 
 async function machineHarms(

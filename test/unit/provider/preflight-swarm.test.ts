@@ -1,6 +1,7 @@
 /** Machines that are in a swarm when preflight meets them; they are simulated. */
 import { type PreflightInputs, type PreflightMachine } from '../../../provider/preflight/properties';
 import { PreflightResource } from '../../../provider/preflight/resource';
+import { environmentOf } from '../../../provider/protocol/urn';
 import { Access } from '../../../provider/shared/access';
 import { operation } from '../../support/operation';
 import { Lan } from '../../support/simulation/lan';
@@ -52,7 +53,17 @@ describe('the manager of a swarm that was made by hand', () => {
     const [first, , third] = simulation.machines;
     if (third) init(simulation, third.prepare(), {});
     first?.setPower('off');
-    const later = await preflight.update({ id: 'preflight', inputs, outputs }, inputsOf('n1'), context);
-    expect(Object.keys(later.found)).toContain('n3');
+    const update = () => preflight.update({ id: 'preflight', inputs, outputs }, inputsOf('n1'), context);
+    await expect(update()).rejects.toThrow(/n3: .* no manager of this environment says that it is theirs/);
+    jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_TAKEOVER: environmentOf(context.urn) });
+    expect(Object.keys((await update()).found)).toContain('n3');
+  });
+
+  it('is refused while its Docker is stopped, as nothing can be compared', async () => {
+    const [first] = simulation.machines;
+    first?.setPower('on');
+    first?.setEngine('down');
+    const refused = preflight.create({ machines: inputsOf('n1').machines.slice(0, 1) }, context);
+    await expect(refused).rejects.toThrow(/n1: .* it belongs to a swarm, but its Docker is stopped/);
   });
 });
