@@ -221,11 +221,13 @@ describe('the npm package', () => {
       installation.write('index.js', program);
     });
 
-    it('changes nothing after the project got another name', async () => {
+    it('changes only the swarm’s mark after the project got another name', async () => {
       const rename = ['stack', 'rename', `organization/cluster/${environment.name}`, '--stack', environment.name];
       expect(await installation.run('pulumi', rename, pulumiVariables(environment))).toMatchObject({ status: 0 });
       callProject('cluster');
-      expect(isUnchanged(await preview())).toBe(true);
+      const { text } = await preview();
+      expect(text).toContain('marks the swarm as that of cluster/e2e-package');
+      expect(text).toMatch(/^Resources:\n\s+~ 1 to update\n\s+\d+ unchanged\n/m);
     });
   });
 });
