@@ -115,8 +115,8 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   const stacks = Object.entries(entries.stacks).map(([stack, entry]) =>
     stackSettings(stack, entry, { file, load, images: entries.images, claims: found.claims[stack], encrypted }),
   );
-  const { protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } =
-    entries.cluster;
+  const { protect, rotateJoinTokens, rotateUnlockKey, encryptNetworks, ...others } = entries.cluster;
+  const { defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } = others;
   const [first] = nodes.sort(byName).map(({ machine }) => machine);
   return {
     name,
@@ -128,10 +128,20 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     backup: backupSettings(entries, name),
     volumes: volumePolicies(entries),
     limits: entries.limits,
-    cluster: { spec, protect, rotateJoinTokens, rotateUnlockKey, defaultAddressPools, subnetSize, dataPathPort, mtu },
+    cluster: {
+      spec,
+      protect,
+      rotateJoinTokens,
+      rotateUnlockKey,
+      defaultAddressPools,
+      subnetSize,
+      dataPathPort,
+      mtu,
+      encryptNetworks,
+    },
     preflight: {
       dataPathPort,
-      encryptedNetworks: found.encryptedNetworks,
+      encryptedNetworks: encryptNetworks === true || found.encryptedNetworks,
       architecture: expectedArchitecture(entries),
       setupOpensPorts: entries.hosts.firewall && true,
       setupOpensFirewalls: entries.hosts.openSwarmPorts,

@@ -22,6 +22,7 @@ export const cluster = z.strictObject({
   subnetSize: z.int().optional().meta(about(echoed.subnetSize)),
   dataPathPort: z.int().optional().meta(about(echoed.dataPathPort)),
   mtu: z.int().optional().meta(about(echoed.mtu)),
+  encryptNetworks: z.boolean().optional().meta(about(echoed.encryptNetworks)),
   protect: z.boolean().optional().meta(about(inputs.protect)),
 });
 

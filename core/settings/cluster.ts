@@ -63,6 +63,12 @@ export const cluster = {
         `overlay networks of stacks. ${REBUILDS} Default: what preflight measures when the swarm is formed, at most ${ETHERNET_MTU}.`,
       { example: 1400 },
     ),
+    encryptNetworks: setting(
+      boolean,
+      'Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A ' +
+        'change on a running swarm stops the services on these networks, replaces the networks, and starts the services again.',
+      { default: false, example: true },
+    ),
     rotateJoinTokens: setting(
       text,
       'Any text, such as a date. When it changes, the join tokens of managers and workers are replaced.',
