@@ -134,7 +134,8 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
   });
 
   it('run WordPress, whose pages a browser shows once it is set up', async () => {
-    await site.install('Five boards and a swarm');
+    const print = 'docker exec $(docker ps -qf name=wordpress_wordpress) cat /run/installer-password';
+    await site.install('Five boards and a swarm', (await machines.run(1, print)).join());
     await site.publish('The first winter');
     expect(await site.read()).toEqual({
       title: 'Five boards and a swarm',

@@ -72,8 +72,13 @@ export class WordPressSite {
   }
 
   /** Completes WordPress' installation form, and logs in. */
-  async install(title: string): Promise<void> {
+  async install(title: string, installerPassword: string): Promise<void> {
     await this.desk.goto(this.url);
+    await this.desk.getByLabel('Installer password').fill(installerPassword);
+    await this.desk.getByRole('button', { name: 'Continue' }).click();
+    // The form's scripts copy the password to a hidden field, once they are loaded.
+    await this.desk.getByLabel('Site Title').waitFor();
+    await this.desk.waitForLoadState();
     await this.desk.getByLabel('Site Title').fill(title);
     await this.desk.locator('#user_login').fill(LOGIN.user);
     await this.desk.locator('#pass1').fill(LOGIN.password);

@@ -51,7 +51,7 @@ it('the example of pull in deployments.md is a valid environment', async () => {
 });
 
 it('the example of wordpress.md is a valid environment with two images and two stacks', async () => {
-  const example = changedAt(exampleOf('# WordPress', 'wordpress.md'), ['stacks', 'wordpress', 'secrets'], {
+  const example = changedAt(exampleOf('## With the data on NFS', 'wordpress.md'), ['stacks', 'wordpress', 'secrets'], {
     'db-password': 'x',
   });
   const { images, stacks } = await environmentOf({ ...BOARDS, ...(example as object) }, ['c2-swarm-00', 'c2-swarm-01']);
