@@ -1,6 +1,7 @@
 /** The stacks that `add` copies into a project. None needs a registry: every node builds their images. */
 import { secretSetLine } from '../../config/file/secret-names';
 import { page, subcommandLine } from '../../core/command-line';
+import type { StackPort } from './ports';
 
 export const RECEIVERS = ['webhook', 'ntfy'] as const;
 
@@ -20,10 +21,13 @@ export interface ShippedStack {
   images: Readonly<Record<string, { context: string }>>;
   /** Its entry for `stacks`. */
   entry: Readonly<Record<string, unknown>>;
+  published?: StackPort;
+  /** Files that protect it, with a word that they lack in copies of earlier releases. */
+  protection?: { files: readonly string[]; word: string; risk: string };
   /** Commands to run before `up`, and after it. */
   before: readonly string[];
   after: readonly string[];
-  note?: string;
+  note: string;
 }
 
 export const CATALOG = { visualizer, registry, wordpress };
@@ -44,7 +48,9 @@ function visualizer({ environment, alarms }: AddRequest): ShippedStack {
     },
     before: alarms ? [secretSetLine(environment, ['stacks', 'visualizer', 'secrets', `${alarms}-url`])] : [],
     after: [subcommandLine('tunnel', environment, 'visualizer_visualizer:8080')],
-    note: alarms ? undefined : 'It shows alarms. To have them sent, see stacks/visualizer/visualizer/README.md.',
+    note:
+      'The page has no login, so it publishes no port: `tunnel` opens it.' +
+      (alarms ? '' : '\nIt shows alarms. To have them sent, see stacks/visualizer/visualizer/README.md.'),
   };
 }
 
@@ -56,11 +62,10 @@ function registry({ manager }: AddRequest): ShippedStack {
       compose: 'stacks/registry/compose.yaml',
       variables: { REGISTRY_PLACEMENT: `node.hostname == ${manager}` },
     },
+    published: { port: 5000, audience: 'members' },
     before: [],
     after: [],
-    note:
-      'warning: whoever reaches port 5000 of a node can pull and push images. Block it for other networks before `up`: ' +
-      page('images.md'),
+    note: `Every node pulls and pushes at 127.0.0.1:5000: ${page('images.md')}`,
   };
 }
 
@@ -76,9 +81,17 @@ function wordpress({ environment }: AddRequest): ShippedStack {
       compose: 'stacks/wordpress/compose.yaml',
       images: { WORDPRESS_IMAGE: 'wordpress', DB_IMAGE: 'wordpress-db' },
     },
+    published: { port: 8000, audience: 'everybody' },
+    protection: {
+      files: ['wordpress/Dockerfile', 'wordpress/entrypoint.sh', 'wordpress/php.ini'],
+      word: 'installer-password',
+      risk: 'anybody could set WordPress up',
+    },
     before: [`${secretSetLine(environment, ['stacks', 'wordpress', 'secrets', 'db-password'])} --generate`],
-    after: [],
-    note: 'It answers on port 8000 of every node. Whoever comes there first sets it up, so do that at once.',
+    after: [subcommandLine('exec', environment, 'wordpress_wordpress -- cat /run/installer-password')],
+    note:
+      'The installer asks for a password, which the last command prints. Open it at the address that visitors are to use,\n' +
+      `as WordPress keeps that: http://<a node>:8000/, or a domain with HTTPS (${page('wordpress.md')}).`,
   };
 }
 

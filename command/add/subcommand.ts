@@ -1,9 +1,9 @@
 /** Copies a stack that ships into the project, and adds it to an environment. */
-import { readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Argument, Option, type Command } from 'commander';
-import { valueAt, withValue } from '../../config/file/edit';
+import { valueAt, withItem, withValue } from '../../config/file/edit';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import { commandLine, isPackaged } from '../../core/command-line';
 import { requireBytes } from '../../core/read-text';
@@ -14,6 +14,7 @@ import { writeNewFiles, type NewFile } from '../new-files';
 import { UsageError } from '../project';
 import { home } from '../scripts';
 import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
+import { planPort } from './ports';
 
 /** Tests of the visualizer, which a clone has beside its source. */
 const FOR_TESTS = /_test\.go$|(^|\/)testdata\//;
@@ -42,17 +43,35 @@ function add({ project, environment }: Target, name: keyof typeof CATALOG, alarm
   const stack = CATALOG[name]({ environment, manager: firstManager(settings, environment), alarms });
   const file = environmentFile(project, environment);
   const entries = newEntries(settings, name, stack, path.basename(file));
+  const { addition, note } = stack.published ? planPort(settings, stack.published, path.basename(file)) : {};
   const files = filesOf(stack);
   const folder = `stacks/${name}`;
+  checkProtection(project.folder, folder, stack);
   const kept = writeNewFiles(path.join(project.folder, folder), files);
   if (kept.length < Object.keys(files).length) console.log(`wrote ${folder}`);
   if (kept.length > 0) console.log(`kept  ${folder}: ${kept.length} of its files exist already`);
-  editFile(file, (text) =>
-    entries.reduce((at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value), text),
-  );
+  editFile(file, (text) => {
+    const changed = entries.reduce((at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value), text);
+    return addition ? withItem(changed, ['config', CONFIG_KEY, ...addition.keys], addition.rule) : changed;
+  });
   for (const [keys] of entries) console.log(`added ${keys.join('.')} to ${path.basename(file)}`);
+  if (addition) console.log(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file)}`);
   const next = [...stack.before, commandLine('up', environment), ...stack.after];
-  console.log([...(stack.note ? ['', stack.note] : []), '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
+  console.log(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
+}
+
+/** @throws Error if the project has files of the stack that would be kept, and that lack its protection */
+function checkProtection(projectFolder: string, folder: string, { protection }: ShippedStack): void {
+  if (!protection) return;
+  const lacking = protection.files.filter((file) => {
+    const place = path.join(projectFolder, folder, file);
+    return existsSync(place) && !requireBytes(place).includes(protection.word);
+  });
+  if (lacking.length === 0) return;
+  throw new Error(
+    `${folder} has ${lacking.join(', ')} without ${protection.word}, so ${protection.risk}\n` +
+      '  fix: move those files away, run this again, then take over your own changes',
+  );
 }
 
 function firstManager(settings: unknown, environment: string): string {

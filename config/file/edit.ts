@@ -33,6 +33,24 @@ export function withValue(text: string, keys: Keys, value: unknown): string {
 }
 
 /**
+ * Appends an item to a list, and creates the list if there is none.
+ * @throws RangeError if that would change anything else
+ */
+export function withItem(text: string, keys: Keys, item: unknown): string {
+  const { document, value: before } = parseEnvironmentDocument(text);
+  const present = valueAt(before, keys);
+  const items = [...(Array.isArray(present) ? (present as unknown[]) : []), item];
+  const { map, rest } = deepestMap(document?.contents, keys);
+  const list = rest.length === 1 ? pairIn(map, rest[0])?.value : undefined;
+  if (!isSeq(list) || list.items.length === 0) return withValue(text, keys, items);
+  const end = endOf(text, list.items.at(-1));
+  const way = list.flow
+    ? spliced(text, end, end, `, ${inFlowStyle([item])}`)
+    : appended(text, endOfLine(text, end), columnOf(text, startOf(list)), [item]);
+  return firstThatHolds([way], changedAt(before, keys, items), `add to ${keys.join('.')}`);
+}
+
+/**
  * Removes a key, and the mappings above it that have no other key.
  * @throws RangeError if that would change anything else
  */

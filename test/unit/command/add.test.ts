@@ -1,5 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
+import { valueAt } from '../../../config/file/edit';
 import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
 import { commandInFolder } from '../../support/command';
 import { readYaml } from '../../support/environment-file';
@@ -72,3 +73,59 @@ it.each(['stacks: { wordpress: { compose: blog.yaml } }', 'images: { wordpress: 
     expect(readdirSync(folder()).sort()).toEqual(['Pulumi.home.yaml', 'Pulumi.yaml']);
   },
 );
+
+it('add wordpress refuses a copy whose installer asks for no password', async () => {
+  write('stacks/wordpress/wordpress/php.ini', 'memory_limit = 256M\n');
+  expect([await run('add', 'wordpress'), said[0]]).toEqual([
+    1,
+    expect.stringContaining('anybody could set WordPress up'),
+  ]);
+  expect(read('Pulumi.home.yaml')).toBe(FILE);
+});
+
+describe('the port of a stack', () => {
+  const MEMBERS = { port: 5000, from: ['members'] };
+  const firewall = (settings: object): string => `${FILE}    hosts: { firewall: ${JSON.stringify(settings)} }\n`;
+  const aws = (publish: object[]): string => FILE.replace('existing', `aws, publish: ${JSON.stringify(publish)}`);
+  const rules = (): unknown => {
+    const settings = environmentIn(parseEnvironmentFile(read('Pulumi.home.yaml')));
+    return valueAt(settings, ['hosts', 'firewall', 'allow']) ?? valueAt(settings, ['machines', 'publish']);
+  };
+  const office = { port: '5000-8000', from: ['203.0.113.0/24'] };
+  const udp = { port: 5000, protocol: 'udp' };
+
+  it.each([
+    ['registry', 'without a firewall', FILE, [MEMBERS], "only open to the nodes. So are the swarm's own ports"],
+    ['registry', 'beside a rule for UDP', firewall({ allow: [udp] }), [udp, MEMBERS], 'only open to the nodes.\n'],
+    ['registry', 'beside a rule for a network', firewall({ allow: [office] }), [office, MEMBERS], 'to 203.0.113.0/24'],
+    ['registry', 'on AWS', aws([]), [], 'only open to the nodes.\n'],
+    ['wordpress', 'without a firewall', FILE, undefined, 'Port 8000 is open to everybody'],
+    ['wordpress', 'with closed ports', firewall({ publishedPorts: 'closed' }), [{ port: 8000 }], 'added port 8000'],
+    [
+      'wordpress',
+      'with a rule of its own',
+      firewall({ publishedPorts: 'closed', allow: [office] }),
+      [office],
+      'only open to 203.0.113.0/24',
+    ],
+    ['wordpress', 'on AWS', aws([{ port: 80 }]), [{ port: 80 }, { port: 8000 }], 'added port 8000 to machines.publish'],
+  ])('gets the right rule, once: %s %s', async (name, _, file, expected, message) => {
+    write('Pulumi.home.yaml', file);
+    expect([await run('add', name), await run('add', name), rules()]).toEqual([0, 0, expected]);
+    expect(said.join('\n')).toContain(message);
+  });
+
+  it.each([
+    ['a rule for it', firewall({ allow: [{ port: 5000 }] })],
+    ['a range', firewall({ allow: [MEMBERS, { port: '4000-6000', from: ['::/0'] }] })],
+    ['a rule for all ports', firewall({ allow: [{ protocol: 'tcp' }] })],
+    ['a security group', aws([{ port: 5000 }])],
+  ])('add registry writes nothing if %s lets everybody in', async (_, file) => {
+    write('Pulumi.home.yaml', file);
+    expect([await run('add', 'registry'), said[0]]).toEqual([
+      1,
+      expect.stringContaining('opens port 5000 to everybody'),
+    ]);
+    expect([read('Pulumi.home.yaml'), readdirSync(folder()).length]).toEqual([file, 2]);
+  });
+});

@@ -1,10 +1,30 @@
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { changedAt, valueAt, withoutKey, withValue } from '../../../config/file/edit';
+import { changedAt, valueAt, withItem, withoutKey, withValue } from '../../../config/file/edit';
 import { parseEnvironmentFile } from '../../../config/file/environment-file';
 import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
 
 const RUNS = { seed: 31, numRuns: 300 };
+
+describe('withItem', () => {
+  it.each([
+    [
+      'after the last one, whose comments stay',
+      'a:\n  # first\n  - x: 1 # one\nz: 2\n',
+      'a:\n  # first\n  - x: 1 # one\n  - b: v\nz: 2\n',
+    ],
+    ['to a list without indentation', 'a:\r\n- 1', 'a:\r\n- 1\r\n- b: v\r\n'],
+    ['into brackets', 'a: [1] # one\n', 'a: [1, { "b": "v" }] # one\n'],
+    ['to an empty list', 'a: []\n', 'a:\n  - b: v\n'],
+    ['to a new list', 'z: 2\n', 'z: 2\na:\n  - b: v\n'],
+  ])('adds an item %s', (_, before, after) => {
+    expect(withItem(before, ['a'], { b: 'v' })).toBe(after);
+  });
+
+  it('refuses a list that another key shares', () => {
+    expect(() => withItem('a: &list [1]\nz: *list\n', ['a'], 2)).toThrow("can't add to a without changing");
+  });
+});
 
 describe('withValue', () => {
   it.each([
