@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
+import { valueAt } from '../config/file/edit';
 import { page } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { requireBytes } from '../core/read-text';
@@ -103,12 +104,18 @@ async function backUpNode({ nodes, pool, signal }: Fleet, node: Node): Promise<B
 
 /** Stores the project with the state of its environments, through the first node that takes it. @returns 0 or 1 */
 async function storeProject({ project, environment }: Target, nodes: readonly Node[]): Promise<number> {
-  const archive = archiveOf(project, environment);
+  const state = project.pulumi(['stack', 'export', '--stack', environment]);
+  const archive = archiveOf(project, environment, state);
+  // The key of Pulumi Cloud, or of a cloud's key service, never leaves it.
+  const key =
+    valueAt(JSON.parse(state), ['deployment', 'secrets_providers', 'type']) === 'passphrase'
+      ? 'and its passphrase'
+      : `but not the key of its secrets: ${page('state.md')}`;
   let refusals = 0;
   for (const node of nodes) {
     const [result] = await runOn([node], `${BACKUP_PROGRAM} store`, () => undefined, archive);
     if (result?.status === 0) {
-      console.log(`project: ${Math.ceil(archive.length / 1e6)} MB saved, with the state and what decrypts it`);
+      console.log(`project: ${Math.ceil(archive.length / 1e6)} MB saved, with the state ${key}`);
       return 0;
     }
     if (result) tellAbout(nodes)(node.name, `the project could not be stored: ${textOf(result)}`);
@@ -122,12 +129,11 @@ async function storeProject({ project, environment }: Target, nodes: readonly No
  * Returns the project's folder as a compressed archive, with a copy of Pulumi's state and of a passphrase that the user has
  * set: both may be kept outside of the folder.
  */
-function archiveOf(project: Project, environment: string): Buffer {
+function archiveOf(project: Project, environment: string, state: string): Buffer {
   const copy = project.statePath('copy');
   try {
     mkdirSync(copy, { recursive: true, mode: 0o700 });
     const options = { mode: 0o600 };
-    const state = project.pulumi(['stack', 'export', '--stack', environment]);
     writeFileSync(path.join(copy, `${environment}.json`), state, options);
     const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
     const passphrase = given ?? (file ? requireBytes(path.resolve(project.folder, file)) : undefined);

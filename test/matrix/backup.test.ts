@@ -85,7 +85,7 @@ describe('a swarm that is backed up and lost', () => {
     expect(text).toMatch(/^node5 +volume shop_data: saved in \d+ s \(\S+B, not in use\)$/m);
     expect(text).toMatch(/^node5 +folder \/srv\/photos: saved in \d+ s \(8B\)$/m);
     expect(text.match(/state of the swarm: saved/g)).toHaveLength(1);
-    expect(text).toMatch(/^project: \d+ MB saved/m);
+    expect(text).toMatch(/^project: \d+ MB saved, with the state and its passphrase/m);
     expect(text).toMatch(/^node4 +volume shop_data, on node5: \S+ restored and compared \(\S+Z\)$/m);
     await expect(environment.make('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
   });
