@@ -18,6 +18,12 @@ config:
       user: deploy
       sudo: true
     hosts:
+      # Only nodes reach the swarm's own ports and the registry. The port of a further service needs a rule here.
+      firewall:
+        publishedPorts: closed
+        allow:
+          - port: 5000
+            from: [members]
       nfs:
         mounts:
           # The home of the user `deploy` is in it, with the key that lets this computer in: else it is not mounted.
@@ -44,6 +50,9 @@ config:
         log-opts:
           max-size: 10m
           max-file: '3'
+    cluster:
+      # Leave it out only if you trust the network between the machines.
+      encryptNetworks: true
     membership:
       drainManagers: true
     nodes:

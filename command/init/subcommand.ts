@@ -83,6 +83,7 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   const added = completeGitignore(folder);
   if (added.length > 0) console.log(`added ${added.join(' and ')} to .gitignore`);
   checkKept(folder, kept, settings);
+  if (!kept.includes(`Pulumi.${environment}.yaml`)) tellOfPorts(settings);
   if (!isNew || backend === undefined) return nextSteps(settings);
   const needsFile = !hasPassphrase(folder);
   if (needsFile) createPassphrase(folder);
@@ -207,6 +208,14 @@ function checkKept(
       `${file} exists already, and does not mention ${missing.join(', ')}\n  fix: edit it; or move it away, then run this again`,
     );
   }
+}
+
+function tellOfPorts({ kind }: ProjectSettings): void {
+  if (kind === 'virtualbox') return;
+  const list = kind === 'aws' ? 'machines.publish' : 'hosts.firewall.allow';
+  console.log(
+    `\nServices only answer on port 80. To open another port, add a line like \`- port: 8080\` under ${list}.`,
+  );
 }
 
 function nextSteps({ environment, kind }: ProjectSettings): string {

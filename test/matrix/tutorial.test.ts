@@ -106,7 +106,7 @@ it('step 1 makes a swarm of three managers that serves the example', async () =>
 });
 
 it('step 2 runs WordPress, whose database has the generated password', async () => {
-  expect(await reader.follow(step(2))).toMatch(/WordPress &rsaquo; Installation[^]*healthy[^]*\bibdata1\b/);
+  expect(await reader.follow(step(2))).toMatch(/Installer password[^]*\b[\da-f-]{36}\n[^]*healthy[^]*\bibdata1\b/);
 });
 
 it('step 3 makes a verified backup, and leaves no secret in the file', async () => {
