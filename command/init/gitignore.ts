@@ -49,7 +49,7 @@ export function warnOfTrackedPassphrase({ folder }: Project): void {
     console.error(
       `warning: git tracks ${shown}, which decrypts the secrets of the state and of the environment files\n` +
         `  fix: add ${untracked} to .gitignore, and run in the project's folder: git rm -rf --cached ${quote(untracked)}\n` +
-        `       if it was pushed, other checkouts need a copy before they pull; and change the secrets: ${page('state.md')}`,
+        `       if it was pushed, other checkouts need a copy before they pull; and change the secrets: ${page('security.md')}`,
     );
   }
 }
