@@ -103,6 +103,7 @@ function whatStaysRunning(resources: readonly Resource[]): string[] {
     [stacks.length > 0, 'stacks', `${stacks.join(', ')}, with their volumes, configs and secrets`],
     [hosts.length > 0, 'hosts', 'host names, Docker and its daemon.json, packages, kernel settings under /etc'],
     [hosts.some(({ firewall }) => firewall && firewall.policy !== 'none'), 'firewall', 'it lets no new node in'],
+    [inputsOf('PortFilter').length > 0, 'ports', 'the rules for published ports, in /etc/pulumi-swarm/ports'],
     [hosts.some(({ nfs }) => nfs && nfs.exports.length + nfs.mounts.length > 0), 'NFS', 'exports and mounts'],
     [hosts.some(({ sshKeys }) => sshKeys?.length), 'SSH keys', 'the machines can log in to each other'],
     [hosts.some(({ entries }) => entries), '/etc/hosts', 'the names of the machines'],

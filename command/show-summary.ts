@@ -2,6 +2,7 @@ import { commandLine } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { HTTPS_STACK } from '../core/https/sites';
 import { usesOpenSsh } from '../core/ssh/connection';
+import { type PortStatus, portStatuses, runningPorts } from '../core/swarm/ports';
 import { withDefaultLimits } from '../provider/shared/limits';
 import { ForeignSwarm } from '../provider/shared/ownership';
 import { readSwarm } from '../provider/shared/services';
@@ -12,7 +13,7 @@ import { withoutAliases } from './local-ssh';
 import { nodesAmong, ofOneSwarm, outputsIn, resourcesIn, type Target as Node } from './nodes';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
 import type { Project } from './project';
-import { stacksAmong, type StoredStack } from './stacks';
+import { exposuresOf, stacksAmong, type StoredStack } from './stacks';
 import { askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
 import { accessOf, managersAmong } from './swarm';
 
@@ -23,6 +24,7 @@ interface Findings {
   services: ServiceOutcome[];
   /** A line for each node that isn't ready. */
   nodes: string[];
+  ports: PortStatus[];
   /** Why the swarm couldn't be asked. */
   failure?: string;
 }
@@ -44,7 +46,10 @@ export async function showSummary(target: Target, { allNodes = false } = {}): Pr
   const outputs = { ...stored, endpoints };
   const [answers, https] = await Promise.all([askEndpoints(outputs), summarizeHttps(target, resources)]);
   // The proxies have a section of their own.
-  const details = { services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK) };
+  const details = {
+    services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK),
+    ports: findings.ports,
+  };
   console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
   if (https) console.log(https.text);
   for (const line of https?.warnings ?? []) console.error(`warning: ${line}`);
@@ -68,7 +73,7 @@ async function askSwarm(
   stacks: readonly StoredStack[],
   allNodes: boolean,
 ): Promise<Findings> {
-  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [] };
+  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [], ports: [] };
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) return unknown;
   const access = accessOf(target);
@@ -80,7 +85,11 @@ async function askSwarm(
   try {
     return await pollUntilDone<Findings>({ step: 'the swarm', intervalMs: 1000 }, context, async () => {
       const view = await readSwarm((work) => access.onManager(swarm, context, work));
-      const found: Findings = { services: serviceOutcomes(stacks, view), nodes: nodeProblems(nodes, view) };
+      const found: Findings = {
+        services: serviceOutcomes(stacks, view),
+        nodes: nodeProblems(nodes, view),
+        ports: portStatuses(runningPorts(view.services), exposuresOf(stacks)),
+      };
       const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
       const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);
       const pending = service?.problem ?? (waitsForNodes ? found.nodes[0] : undefined);

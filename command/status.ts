@@ -1,12 +1,14 @@
-/** Shows nodes, quorum, services, schedules and backups of a running swarm, with reasons for problems. */
+/** Shows nodes, quorum, services, ports, schedules and backups of a running swarm, with reasons for problems. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { messageOf } from '../core/errors';
+import type { Exposure } from '../core/hosts/published-ports';
 import { type CertificateHealth, certificatesText } from '../core/https/certificate-health';
 import { ConnectionPool } from '../core/ssh/pool';
 import { healthOf } from '../core/swarm/health';
 import { withEnvironmentNames } from '../core/swarm/health/names';
 import { healthText } from '../core/swarm/health/text';
+import { portStatuses, portsText, runningPorts } from '../core/swarm/ports';
 import { jobHealthText } from '../core/swarm/schedules/health';
 import { type BackupHealth, backupHealthText } from '../operations/backup/health';
 import { readJobHealth } from '../operations/jobs';
@@ -16,6 +18,7 @@ import { backupNodesAmong, readBackupHealth } from './backup-nodes';
 import { environmentCommand, targetOf } from './environment';
 import { httpsAmong, readCertificates } from './https/certificates';
 import { nodesOf, resourcesOf, type Target as Node } from './nodes';
+import { exposuresOf, stacksAmong } from './stacks';
 import { interruption, withSwarm } from './swarm';
 
 /** Lines of a failed task's log: enough for the reason, few enough to keep the table visible. */
@@ -30,7 +33,7 @@ export function addStatus(program: Command): void {
   environmentCommand(
     program,
     'status',
-    'show nodes, quorum, services, schedules and backups, with the reasons for problems',
+    'show nodes, quorum, services, ports, schedules and backups, with the reasons for problems',
   )
     .option('--json', 'print the status as JSON')
     .option('--watch', 'refresh every two seconds')
@@ -39,6 +42,7 @@ export function addStatus(program: Command): void {
       const signal = interruption();
       const resources = resourcesOf(target);
       const nodes = nodesOf(target, resources);
+      const exposures = exposuresOf(stacksAmong(resources));
       const pool = new ConnectionPool();
       const readBackups = (): Promise<BackupHealth[]> =>
         Promise.all(backupNodesAmong(resources).map((node) => readBackupHealth(pool, node, signal)));
@@ -46,7 +50,14 @@ export function addStatus(program: Command): void {
         const certificates = (): Promise<CertificateHealth[]> =>
           readCertificates(httpsAmong(resources), { pool, onManager, signal });
         const show = (): Promise<boolean> =>
-          showStatus({ ...target, nodes }, onManager, readBackups(), certificates(), json ? 'json' : 'text', signal);
+          showStatus(
+            { ...target, nodes, exposures },
+            onManager,
+            readBackups(),
+            certificates(),
+            json ? 'json' : 'text',
+            signal,
+          );
         if (watch) await repeat(show, signal);
         else if (!(await show())) process.exitCode = 1;
       };
@@ -66,17 +77,18 @@ async function repeat(show: () => Promise<unknown>, signal: AbortSignal): Promis
 
 /** Prints the state of the swarm. @returns true if it is healthy */
 async function showStatus(
-  { environment, nodes }: { environment: string; nodes: readonly Node[] },
+  { environment, nodes, exposures }: { environment: string; nodes: readonly Node[]; exposures: readonly Exposure[] },
   onManager: RunOnManager,
   pendingBackups: Promise<BackupHealth[]>,
   pendingCertificates: Promise<CertificateHealth[]>,
   format: 'text' | 'json',
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { swarm, jobs, logs } = await onManager(async (manager) => {
+  const { swarm, jobs, ports, logs } = await onManager(async (manager) => {
     const look = await readSwarm((work) => work(manager));
     const seen = {
       swarm: withEnvironmentNames(healthOf(look), nodes),
+      ports: portStatuses(runningPorts(look.services), exposures),
       jobs: await readJobHealth(manager, look, signal),
     };
     const all = [...seen.swarm.services, ...seen.jobs];
@@ -91,11 +103,13 @@ async function showStatus(
   const health = {
     ...swarm,
     isHealthy,
+    ...(ports.length > 0 && { ports }),
     ...(jobs.length > 0 && { jobs }),
     ...(backups.length > 0 && { backups }),
     ...(certificates.length > 0 && { certificates }),
   };
   console.log(logs ? healthText(environment, health, logs) : JSON.stringify(health, undefined, 2));
+  if (logs && ports.length > 0) console.log(`\n${portsText(ports)}`);
   if (logs && jobs.length > 0) console.log(`\n${jobHealthText(environment, jobs, logs)}`);
   if (logs && backups.length > 0) console.log(`\n${backupHealthText(environment, backups)}`);
   if (logs && certificates.length > 0) console.log(`\n${certificatesText(certificates)}`);

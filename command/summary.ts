@@ -8,6 +8,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { align } from '../core/columns';
 import { commandLine, dockerCommand } from '../core/command-line';
+import { type PortStatus, portsText } from '../core/swarm/ports';
 import { isOnThisComputer } from './local-urls';
 import type { ServiceOutcome } from './outcome';
 
@@ -40,6 +41,8 @@ const NO_ANSWER = 'no answer';
 export interface Details {
   /** All services of the stacks. The outputs only have those with a published port. */
   services?: readonly ServiceOutcome[];
+  /** All published ports. Default: unknown. */
+  ports?: readonly PortStatus[];
 }
 
 /**
@@ -54,12 +57,14 @@ export function renderSummary(
   details: Details = {},
 ): string {
   const services = listServices(outputs, details.services);
+  const { ports = [] } = details;
   const sections = [
     `Environment ${environment}: ${counted(outputs.nodes.length, 'node')}, ${counted(services.length, 'service')}`,
   ];
   if (outputs.nodes.length > 0) sections.push(table(['NODE', 'ROLE', 'ADDRESS', 'LABELS'], outputs.nodes.map(nodeRow)));
   const heading = ['SERVICE', 'TASKS', 'URL', answers.size > 0 ? 'ANSWER' : ''];
-  if (services.length > 0) sections.push(table(heading, services.flatMap(serviceRows(answers))));
+  if (services.length > 0) sections.push(table(heading, services.flatMap(serviceRows(answers, ports))));
+  if (ports.length > 0) sections.push(portsText(ports));
   if (services.some(({ urls }) => urls.some((url) => !answers.has(url)))) {
     sections.push('Not all URLs were tested: a firewall may keep this computer out.');
   }
@@ -101,10 +106,11 @@ function nodeRow({ name, role, address, labels = {} }: Outputs['nodes'][number])
   return [name, role, address, pairs.join(' ')];
 }
 
-function serviceRows(answers: Answers) {
+function serviceRows(answers: Answers, ports: readonly PortStatus[]) {
+  const publishing = new Set(ports.map(({ service }) => service));
   return ({ name, tasks, urls }: Service): string[][] =>
     urls.length === 0
-      ? [[name, tasks, 'no published port', '']]
+      ? [[name, tasks, publishing.has(name.replace(' ', '_')) ? 'see its ports below' : 'no published port', '']]
       : urls.map((url, index) => [...(index === 0 ? [name, tasks] : ['', '']), url, answers.get(url) ?? '']);
 }
 

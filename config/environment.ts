@@ -6,6 +6,7 @@ import type {
   NodeAvailability,
   NodeRole,
   OtherLabels,
+  PortRules,
   PreflightArgs,
   ProviderArgs,
   RegistryLoginArgs,
@@ -29,6 +30,8 @@ export interface Environment {
   registries: Record<string, RegistryLoginArgs>;
   /** Operating system settings of all hosts. */
   hosts: HostSettings;
+  /** Who may reach published ports. Default: anybody. */
+  portRules?: PortRules;
   /** Default: none. */
   backup?: BackupSettings;
   /** Default: none. */

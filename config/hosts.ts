@@ -23,9 +23,16 @@ export function hostSettings({ hosts, cluster, registries }: EnvironmentFile): H
   return {
     ...others,
     ...(authorities.length > 0 ? { registryAuthorities: Object.fromEntries(authorities) } : {}),
-    ...(firewall ? { firewall: { ...firewall, dataPathPort } } : {}),
+    ...(firewall ? { firewall: { ...forOwnPrograms(firewall), dataPathPort } } : {}),
     ...(openSwarmPorts ? { openSwarmPorts: { dataPathPort } } : {}),
   };
+}
+
+type Firewall = NonNullable<EnvironmentFile['hosts']['firewall']>;
+
+/** Leaves out what only concerns the port filters (ports.ts). */
+function forOwnPrograms({ publishedPorts: _, ...firewall }: Firewall): Omit<Firewall, 'publishedPorts'> {
+  return firewall;
 }
 
 /** Returns the separate disk for Docker's data; undefined if the node has none. */

@@ -18,6 +18,7 @@ import { withHomeFolder } from './file/paths';
 import { dockerDiskOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
 import { declareMachine } from './machines';
+import { declarePorts } from './ports';
 import { EnvironmentError, placeIn, problemLine, schemaProblems } from './problems';
 import { ruleProblems } from './rules';
 import { environmentSchema, type EnvironmentFile } from './schema';
@@ -70,6 +71,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     withRegistryDependencies(proxies.environment, found.registryDependencies),
     found.networkDependencies,
   );
+  const ports = declarePorts(entries, found.published, https);
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun());
   const secrets = new LoginSecrets();
   const names = entries.nodes.map((node) => node.name);
@@ -82,7 +84,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       connections,
       secrets,
       ports: found.ports,
-      https,
+      awsPorts: ports.aws,
       dataPathPort: entries.cluster.dataPathPort,
     });
     const { role, labels, packages } = node;
@@ -93,6 +95,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       packages,
       dockerDisk: dockerDiskOf(entries, node),
       ...(https?.nodes.includes(node.name) && { openPorts: https.ports }),
+      portFilter: ports.filterOf(node.name),
       otherLabels: entries.membership.otherLabels,
       availability: availabilityOf(entries, node),
       machine,
@@ -106,6 +109,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     ...imageProblems(written, nodes),
     ...found.problems,
     ...proxies.problems,
+    ...ports.problems,
     // A program's own environment has no file to put them in; the provider reports those.
     ...(fileText === undefined ? [] : found.missingSecrets.map((keys) => missingSecret(name, keys))),
   ];
@@ -125,6 +129,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     engine: { ...entries.engine, daemon: entries.engine.daemon && withLogRotation(entries.engine.daemon) },
     registries: registryLogins(entries.registries),
     hosts: hostSettings(entries),
+    portRules: ports.rules,
     backup: backupSettings(entries, name),
     volumes: volumePolicies(entries),
     limits: entries.limits,
@@ -166,6 +171,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
       ...[
         ...found.unused,
         ...proxies.warnings,
+        ...ports.warnings,
         ...unusedRegistries(entries, found.images),
         ...addressWarnings(entries),
         ...(fileText === undefined ? [] : checkpointWarnings(entries)),

@@ -38,7 +38,7 @@ export interface EnvironmentOutputs {
 /** Arguments of a {@link ComposeStack} that say where it runs. */
 type Target = Pick<
   ComposeStackArgs,
-  'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes' | 'provider'
+  'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes' | 'portRules' | 'provider'
 >;
 
 /**
@@ -64,7 +64,7 @@ export class Environment extends pulumi.ComponentResource {
   constructor(first?: string | ComponentOptions, args?: EnvironmentArgs, last?: ComponentOptions) {
     const isNamed = typeof first === 'string';
     const environment = isNamed ? environmentOf(first, args) : loadEnvironment();
-    const { name, engine, limits, hosts: settings, registries, volumes, login } = environment;
+    const { name, engine, limits, hosts: settings, registries, volumes, portRules, login } = environment;
     const { namePrefix = isNamed ? `${name}-` : '', ...options } = (isNamed ? last : first) ?? {};
     // With one type for both, the former names of prefixed resources would be the current ones of an unprefixed environment.
     super(namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment', name, {}, options);
@@ -90,7 +90,16 @@ export class Environment extends pulumi.ComponentResource {
     const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };
     this.swarm = new Swarm(name, { members: joining, managers, cluster, after, limits }, child);
     const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
-    this.target = { clusterId: this.swarm.clusterId, managers, endpoints, registries, limits, volumes, provider };
+    this.target = {
+      clusterId: this.swarm.clusterId,
+      managers,
+      endpoints,
+      registries,
+      limits,
+      volumes,
+      portRules,
+      provider,
+    };
 
     const { stacks, access: https } = serveHttps(
       environment,

@@ -17,6 +17,7 @@ import { Duplicates } from './node/duplicates';
 import { NodeResource } from './node/resource';
 import { withStoredManagers } from './old-formats/missing-managers';
 import { StoredSwarms } from './old-formats/stored-swarms';
+import { PortFilterResource } from './port-filter/resource';
 import { type LookedAt, type PreflightMachine } from './preflight/properties';
 import { PreflightResource } from './preflight/resource';
 import { type AnyResource, type Existing, type Found } from './protocol/resource';
@@ -63,6 +64,7 @@ export function provider(
     new HostKeyResource(access),
     new PreflightResource(access, power),
     new HostResource(access),
+    new PortFilterResource(access),
     new ScriptResource(access),
     new EngineResource(access),
     new BackupResource(access),

@@ -40,6 +40,8 @@ const ASSUMED: Readonly<Record<string, (inputs: PropertyMap) => PropertyMap>> = 
 /** These compare with what they have seen on the machines, which can't be assumed. */
 const OBSERVERS = ['swarm:index:Preflight', 'swarm:index:HostKey'];
 
+const TOLD_OF_MEMBERS = ['swarm:index:Host', 'swarm:index:PortFilter'];
+
 /** Returns the plan of an update from one revision to the other. Changes that the provider refuses are its errors. */
 export function planBetween(earlier: Resources, later: Resources): Plan {
   const { resources } = provider('', () => Promise.reject(new Error('a review imports nothing')));
@@ -75,7 +77,7 @@ function withMembers(resources: Resources): Resources {
   const nodes = ofType(resources, 'Node').sort((one, other) => (one.name < other.name ? -1 : 1));
   const members = nodes.map(({ name, inputs: { address } }): PropertyMap => ({ name, address }));
   const told = (one: PlannedResource): PlannedResource => ({ ...one, inputs: { members, ...one.inputs } });
-  return new Map([...resources].map(([urn, one]) => [urn, one.type === 'swarm:index:Host' ? told(one) : one]));
+  return new Map([...resources].map(([urn, one]) => [urn, TOLD_OF_MEMBERS.includes(one.type) ? told(one) : one]));
 }
 
 /** @throws StepError if the provider refuses the change */

@@ -1,9 +1,13 @@
 /** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
+import { describePorts, type Exposure, newlyOpen } from '../../core/hosts/published-ports';
 import { tolerates } from '../../core/swarm/membership/quorum';
 import { serviceNameOf } from '../../core/swarm/volumes/switches';
 import { CONSEQUENCE } from '../../provider/cluster/fixed-settings';
 import { expectedRank } from '../../provider/engine/diff';
 import { type EngineInputs, type EngineOutputs } from '../../provider/engine/properties';
+import { exposureOf } from '../../provider/stack/ports';
+import { type StackInputs } from '../../provider/stack/properties';
+import { stackEncoding } from '../../provider/stack/state-encoding';
 import { switchesBetween } from '../volume-switches';
 import { titleOf } from './changes';
 import { md } from './markdown';
@@ -42,6 +46,10 @@ const GROUPS: readonly Group[] = [
   { ...nodeGets('availability', 'drain'), line: (names) => md`**Drained**: ${names}; their tasks move to other nodes` },
   { has: restartsDocker, line: (names) => md`**Docker restarts** on ${names}, one drained node after another` },
   { has: is('Host', 'update'), line: (names) => md`**Host settings change** on ${names}` },
+  {
+    has: is('PortFilter', 'add', 'update', 'replace', 'delete'),
+    line: (names) => md`**Rules for published ports change** on ${names}`,
+  },
   { has: is('Backup', 'delete'), line: (names) => md`**Backups end** on ${names}` },
   { has: buildsImage, line: (names) => md`**Images that are built**: ${names}; services that run them get new tasks` },
   { has: is('Stack', 'add'), line: (names) => md`**New stacks**: ${names}` },
@@ -58,6 +66,7 @@ export function effectsOf({ before, after, changes: all }: Pick<Plan, 'before' |
   const others = changes.filter((change) => !stacks.includes(change) && !isInGroups(change));
   return [
     ...emptyVolumeLines(before, after),
+    ...openPortLines(before, after),
     ...managerLines(before, after),
     ...GROUPS.flatMap(({ has, line }) => (changes.some(has) ? line(namesOf(changes.filter(has))) : [])),
     ...stacks.flatMap(serviceLines),
@@ -81,7 +90,7 @@ function isInGroups(change: ResourceChange): boolean {
 function goesWithItsNode({ kind, resource }: ResourceChange, changes: readonly ResourceChange[]): boolean {
   if (
     !['add', 'delete'].includes(kind) ||
-    !/^swarm:index:(Host|Engine|Backup|NodeImage|Scheduler)$/.test(resource.type)
+    !/^swarm:index:(Host|PortFilter|Engine|Backup|NodeImage|Scheduler)$/.test(resource.type)
   )
     return false;
   return changes.some((node) => is('Node', kind)(node) && node.resource.name === resource.inputs.name);
@@ -116,6 +125,15 @@ function emptyVolumeLines(before: Resources, after: Resources): string[] {
       '`up` refuses unless it has data already. ' +
       md`To keep the data, set ${`name: ${from.volume}`} under ${`volumes.${to.key}`} in stack ${to.stack}`,
   );
+}
+
+function openPortLines(before: Resources, after: Resources): string[] {
+  const exposuresIn = (resources: Resources): Exposure[] =>
+    ofType(resources, 'Stack').map(({ inputs, secretPaths }) =>
+      exposureOf(stackEncoding.decode(inputs) as unknown as StackInputs, secretPaths),
+    );
+  const opened = describePorts(newlyOpen(exposuresIn(before), exposuresIn(after)));
+  return opened.length === 0 ? [] : [md`⚠️ **Open to all**: ${opened}`];
 }
 
 function managerLines(before: Resources, after: Resources): string[] {

@@ -8,6 +8,7 @@ import {
   Engine,
   Host as HostResource,
   lacksKey,
+  PortFilter,
   type EngineArgs,
   type HostParts,
   type Limits,
@@ -41,6 +42,8 @@ export class Host extends pulumi.ComponentResource {
   readonly told?: pulumi.Resource;
   /** The resource that opens the swarm's ports in the machine's firewall, if any does. */
   readonly portsOpened?: pulumi.Resource;
+  /** The rules for published ports, if there are any. A stack that depends on it is removed before them. */
+  readonly portFilter?: pulumi.Resource;
 
   constructor(hostName: string, args: HostArgs, options?: ComponentOptions) {
     const name = resourceName(hostName, options);
@@ -61,10 +64,13 @@ export class Host extends pulumi.ComponentResource {
     }
     if (memberConcerns.length > 0)
       this.told = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.told ?? setup);
+    // Before the engine, and so before the node joins and any stack publishes a port.
+    this.portFilter =
+      args.portFilter && new PortFilter(name, { ...host, ...args.portFilter }, { ...child, dependsOn: setup });
     this.engine = new Engine(
       name,
       { name: machine.name, connection, ...engine, managers, limits },
-      { ...child, dependsOn: setup },
+      { ...child, dependsOn: [setup, ...(this.portFilter ? [this.portFilter] : [])] },
     );
     this.registerOutputs({});
   }

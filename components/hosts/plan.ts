@@ -10,6 +10,7 @@ import {
   type HostParts,
   type NfsService,
   type NfsSettings,
+  type PortFilterArgs,
   type Preflight,
   type UserKeyArgs,
 } from '../resources';
@@ -47,10 +48,12 @@ export interface OwnSettings {
   dockerDisk?: DockerDisk;
   /** TCP ports that its firewall opens to everyone, if it has one. Default: none. */
   openPorts?: readonly number[];
+  /** Its rules for the ports that services publish. Default: none. */
+  portFilter?: Pick<PortFilterArgs, 'rules' | 'ports'>;
 }
 
 /** All settings that apply to one host. */
-export interface HostConcerns {
+export interface HostConcerns extends Pick<OwnSettings, 'portFilter'> {
   /** Settings that only concern the host itself, applied before Docker is installed. */
   parts?: HostParts;
   /** Settings that depend on other hosts. Default: none. */
@@ -112,6 +115,7 @@ export class HostPlan {
         ...(!isServer && folders),
       },
       ...(Object.keys(memberParts).length > 0 && { memberParts }),
+      ...(own.portFilter && { portFilter: own.portFilter }),
       concerns: [],
       memberConcerns: [],
     };
@@ -122,14 +126,14 @@ export class HostPlan {
     return this.settings.nfs?.server === name;
   }
 
-  private packagesOf(name: string, { packages: more = [], dockerDisk: disk }: OwnSettings): string[] {
+  private packagesOf(name: string, { packages: more = [], dockerDisk: disk, portFilter }: OwnSettings): string[] {
     const { packages: all = [], nfs, firewall } = this.settings;
     const names = [
       ...all,
       ...more,
       ...(disk ? dockerDiskPackages(disk) : []),
       ...(nfs ? nfsPackages(nfs, name) : []),
-      ...(firewall ? FIREWALL_PACKAGES : []),
+      ...((firewall ?? portFilter) ? FIREWALL_PACKAGES : []),
     ];
     return [...new Set(names)];
   }

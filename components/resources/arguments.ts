@@ -106,6 +106,26 @@ export interface NfsSettings {
   service?: NfsService;
 }
 
+/** Who may reach the ports that the services of a swarm publish. */
+export interface PortRules {
+  /** Whether strangers reach a published port that no rule names. */
+  policy: 'open' | 'closed';
+  /** Traffic to let in. All rules that match a port add up. */
+  allow: readonly AllowedTraffic[];
+}
+
+/** A published port that is not open to all. */
+export interface FilteredPort {
+  /** Port on the node. */
+  published: number;
+  /** Protocol of the port. */
+  protocol: 'tcp' | 'udp';
+  /** Whether it is published through the routing mesh. */
+  mode: 'ingress' | 'host';
+  /** True if only the node itself may reach it, whatever the rules say. */
+  loopback?: boolean;
+}
+
 /** How a volume is backed up. Commands run in a container that uses the volume. */
 export interface VolumeBackup {
   /** Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`. */
@@ -401,6 +421,22 @@ export interface HostArgs {
   members?: pulumi.Input<pulumi.Input<MemberHostArgs>[]>;
 }
 
+/** Inputs of the resource `PortFilter`. */
+export interface PortFilterArgs {
+  /** Name of the machine. */
+  name: pulumi.Input<string>;
+  /** How to reach the machine. */
+  connection: ConnectionArgs;
+  /** Who may reach published ports. */
+  rules: PortRules;
+  /** The published ports that are not open to all. The rules also hold for ports that are missing here, but for those in host mode only over IPv4. */
+  ports: readonly FilteredPort[];
+  /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
+  members?: pulumi.Input<pulumi.Input<MemberHostArgs>[]>;
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
+  limits?: Limits;
+}
+
 /** Inputs of the resource `Script`. */
 export interface ScriptArgs {
   /** Name of the machine. */
@@ -595,6 +631,8 @@ export interface StackArgs {
   claims?: pulumi.Input<pulumi.Input<string>[]>;
   /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
   outlines?: unknown;
+  /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
+  portRules?: PortRules;
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: pulumi.Input<string>;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */

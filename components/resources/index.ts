@@ -10,6 +10,7 @@ export * from './host-key';
 export * from './key-pair';
 export * from './node';
 export * from './node-image';
+export * from './port-filter';
 export * from './preflight';
 export * from './provider';
 export * from './scheduler';

@@ -11,6 +11,8 @@ export interface PublishedPort {
   protocol: 'tcp' | 'udp' | 'sctp';
   /** `ingress`: all nodes answer on the port; `host`: only nodes that run a task of the service. */
   mode: 'ingress' | 'host';
+  /** True if it only answers on the nodes themselves, at 127.0.0.1. */
+  loopback?: true;
 }
 
 /** A service of a deployed stack. */

@@ -6,7 +6,8 @@ import type { ComponentOptions } from '../options';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
 /** Arguments that are the same for all stacks. */
-type SharedArgs = 'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'stacks' | 'outlines';
+type SharedArgs =
+  'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'portRules' | 'stacks' | 'outlines';
 
 /** A compose application of an environment, with the names of what it depends on. */
 export interface StackDeclaration extends Omit<ComposeStackArgs, SharedArgs | 'rebalance'> {
@@ -86,7 +87,7 @@ export class Applications {
 
   private stack(name: string): ComposeStack {
     return once(this.stacks, name, () => {
-      const { clusterId, registries, managers, endpoints, limits, volumes } = this.args;
+      const { clusterId, registries, managers, endpoints, limits, volumes, portRules, hosts } = this.args;
       const { images, serviceImages, dependsOn, variables, overrides, rebalance, ...declared } = find(
         this.args.stacks,
         name,
@@ -111,6 +112,7 @@ export class Applications {
           endpoints,
           limits,
           volumes,
+          portRules,
           stacks: this.stackDependencies(),
           outlines: this.outlines,
         },
@@ -118,7 +120,12 @@ export class Applications {
         // pushed.
         {
           ...this.options,
-          dependsOn: [this.options.dependsOn, ...dependsOn.map((other) => this.stack(other)), ...needed],
+          dependsOn: [
+            this.options.dependsOn,
+            ...hosts.flatMap(({ portFilter }) => portFilter ?? []),
+            ...dependsOn.map((other) => this.stack(other)),
+            ...needed,
+          ],
         },
       );
     });

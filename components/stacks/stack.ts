@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { sourcesOf as sourcesOfPort } from '../../core/hosts/published-ports';
 import { readSource } from '../../core/read-text';
 import { mapValues } from '../../core/records';
 import { registriesOf } from '../../core/registries';
@@ -17,6 +18,8 @@ import {
   Stack,
   type StackArgs,
   type ManagerEndpoint,
+  type PortRules,
+  type PublishedPort,
   type RegistryLoginArgs,
   type ServiceOverrideArgs,
   type StackService,
@@ -43,7 +46,7 @@ export interface EndpointArgs {
   openPorts?: readonly number[];
 }
 
-export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes'> {
+export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes' | 'portRules'> {
   clusterId: pulumi.Input<string>;
   /** The provider of the swarm's environment, as in its `target`. Default: as the options say. */
   provider?: pulumi.ProviderResource;
@@ -144,6 +147,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         volumes: args.volumes,
         ...(claims.length > 0 && { claims }),
         outlines,
+        portRules: args.portRules,
         ...pickUnchanged(args),
       },
       { parent: this, dependsOn },
@@ -152,7 +156,9 @@ export class ComposeStack extends pulumi.ComponentResource {
     this.endpoints = pulumi
       .all([stack.services, pulumi.output(args.endpoints)])
       // Mocks that only return a resource's inputs have no services.
-      .apply(([services, endpoints]) => urlsOf((services as typeof services | undefined) ?? {}, endpoints));
+      .apply(([services, endpoints]) =>
+        urlsOf((services as typeof services | undefined) ?? {}, endpoints, args.portRules),
+      );
     this.registerOutputs({ endpoints: this.endpoints });
   }
 }
@@ -206,15 +212,24 @@ function loginsFor(registries: Record<string, RegistryLoginArgs>, sources: Compo
 
 /**
  * Lists the URLs of every service that publishes TCP ports through the routing mesh, one for each port and address
- * where it is open. Ports in host mode are left out, as they only answer on nodes with a task.
+ * where it is open. Ports in host mode are left out, as they only answer on nodes with a task, and so are ports that
+ * only nodes may reach.
  */
 export function urlsOf(
   services: Record<string, Pick<StackService, 'ports'>>,
   endpoints: readonly pulumi.Unwrap<EndpointArgs>[],
+  rules?: PortRules,
 ): Record<string, string[]> {
+  const isForOthers = (port: PublishedPort): boolean => {
+    const sources = sourcesOfPort(port, rules);
+    return sources === 'anybody' || sources.some((source) => source !== 'members');
+  };
   const urls = Object.entries(services).map(([service, { ports }]): [string, string[]] => {
     const meshed = ports.filter(({ protocol, mode }) => protocol === 'tcp' && mode === 'ingress');
-    const numbers = meshed.map(({ published }) => published).sort((one, other) => one - other);
+    const numbers = meshed
+      .filter(isForOthers)
+      .map(({ published }) => published)
+      .sort((one, other) => one - other);
     return [
       service,
       numbers.flatMap((port) => addressesOpenTo(port, endpoints).map((address) => urlOf(address, port))),

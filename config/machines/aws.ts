@@ -1,7 +1,6 @@
 /** Declares AWS machines, and checks their settings. */
 import type { MachineDeclaration } from '../../components/machines';
 import { IMAGES } from '../../components/machines/aws/images';
-import type { PublishedPort } from '../../components/machines/aws/security-groups';
 import type { PreflightArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { DATA_PATH_PORT } from '../../core/settings/cluster';
@@ -22,7 +21,7 @@ import type { DeclarationContext } from './context';
 export function declareAws(
   machines: AwsMachines,
   hosts: EnvironmentFile['hosts'],
-  { environment, node, names, https, dataPathPort = DATA_PATH_PORT }: DeclarationContext,
+  { environment, node, names, awsPorts, dataPathPort = DATA_PATH_PORT }: DeclarationContext,
 ): MachineDeclaration {
   const { region, publicAddresses, sshFrom, publish, loadBalancer, sharedFiles } = machines;
   const { name, role } = node;
@@ -39,7 +38,8 @@ export function declareAws(
       region,
       publicAddresses,
       sshFrom,
-      publish: withProxyPorts(publish, https),
+      publish: awsPorts?.publish ?? publish,
+      amongNodes: awsPorts?.amongNodes,
       loadBalancer,
       sharedFiles,
       dataPathPort,
@@ -52,15 +52,6 @@ export function declareAws(
       ],
     },
   };
-}
-
-/** Opens the ports of the proxies to everyone, unless `publish` has networks for them. */
-function withProxyPorts(publish: AwsMachines['publish'], https: DeclarationContext['https']): PublishedPort[] {
-  const ofProxies = (https?.ports ?? []).map((port) => {
-    const listed = publish.find((entry) => entry.port === port && entry.protocol === 'tcp');
-    return { port, protocol: 'tcp' as const, from: listed?.from ?? ['0.0.0.0/0'], machines: https?.nodes };
-  });
-  return [...publish.filter(({ port, protocol }) => protocol !== 'tcp' || !https?.ports.includes(port)), ...ofProxies];
 }
 
 /** Checks the settings of AWS machines. */

@@ -1,7 +1,7 @@
-import type { HttpsSettings } from '../https';
 import type { NodeEntry } from '../schema';
 import type { Connections } from '../ssh';
 import type { LoginSecrets } from '../ssh/secrets';
+import type { AwsPorts } from './aws-ports';
 
 /** What is needed to declare a machine, in addition to the settings under `machines`. */
 export interface DeclarationContext {
@@ -16,8 +16,8 @@ export interface DeclarationContext {
   secrets: LoginSecrets;
   /** TCP ports that the stacks publish. */
   ports: readonly number[];
-  /** The proxies. Default: none. */
-  https?: HttpsSettings;
+  /** On AWS, the ports that security groups open. Default: those in `machines.publish`. */
+  awsPorts?: AwsPorts;
   /** UDP port of overlay traffic. Default: Docker's. */
   dataPathPort?: number;
 }

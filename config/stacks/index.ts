@@ -6,6 +6,7 @@ import { VARIABLES_FROM } from '../../core/swarm/compose/load';
 import type { NetworkModel } from '../../core/swarm/compose/model';
 import { unreadVariables } from '../../core/swarm/compose/unread-variables';
 import { type ComposeProblem, formatProblem } from '../../core/swarm/compose/yaml/source';
+import type { DeclaredPort } from '../ports';
 import type { EnvironmentFile } from '../schema';
 import { availabilityOf } from './availability';
 import {
@@ -21,6 +22,7 @@ import { exclusiveResources } from './exclusive-resources';
 import { contentProblems, missingSecrets } from './contents';
 import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
+import { declaredPorts } from './ports';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
 import { unusedByStack, unusedProfiles } from './unused';
 import { unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
@@ -33,6 +35,8 @@ export interface ComposeFindings {
   ports: number[];
   /** Ports published through the routing mesh, on which every node answers, as `tcp/80`. */
   meshPorts: string[];
+  /** All published ports, with their services. */
+  published: DeclaredPort[];
   /** True if any overlay network is encrypted. */
   encryptedNetworks: boolean;
   /** Images of all services. */
@@ -133,6 +137,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     models: Object.fromEntries(known.map(({ name, model }) => [name, model])),
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
+    published: declaredPorts(read, declared),
     encryptedNetworks: read.some(({ model: { networks } }) => Object.values(networks).some(isEncrypted)),
     images: read.flatMap(knownImages),
     registryDependencies: findRegistryDependencies(environment, read),

@@ -12,6 +12,7 @@ import { limitsType } from './limits';
 import { addressToCome, hostKey, keyPair, preflight, preflightMachine, staticAddress } from './machines';
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
 import { nodeImage } from './node-image';
+import { filteredPort, portFilter, portRules } from './port-filter';
 import { scheduler } from './scheduler';
 import { script } from './script';
 import { claim, composeLayer, registryLogin, serviceOverride, stack } from './stack';
@@ -23,6 +24,7 @@ export const resources: Readonly<Record<string, ResourceDefinition>> = {
   HostKey: hostKey,
   Preflight: preflight,
   Host: host.host,
+  PortFilter: portFilter,
   Script: script,
   Engine: engine,
   Backup: backup,
@@ -46,6 +48,8 @@ export const types: readonly NamedType[] = [
   host.nfsMount,
   host.nfsService,
   host.hostFolders,
+  portRules,
+  filteredPort,
   volumeBackup,
   folderBackup,
   keep,

@@ -3,6 +3,7 @@ import { mapValues } from '../records';
 import { managers } from './connection';
 import { any, document, integer, list, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
+import { portRules } from './port-filter';
 import { volumes } from './volumes';
 
 export const composeLayer = object(
@@ -143,6 +144,12 @@ export const stack = {
     ),
     claims: setting(list(text), 'Names of the claims of this stack, as their outputs give them.'),
     outlines,
+    portRules: setting(
+      portRules,
+      'The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a ' +
+        'port. It changes nothing by itself. Default: all ports are open.',
+      { plain: true },
+    ),
     ...unchanged,
     volumes,
     managers,

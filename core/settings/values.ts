@@ -105,6 +105,26 @@ export interface HostFolders {
   service?: NfsService;
 }
 
+/** Who may reach the ports that the services of a swarm publish. */
+export interface PortRules {
+  /** Whether strangers reach a published port that no rule names. */
+  policy: 'open' | 'closed';
+  /** Traffic to let in. All rules that match a port add up. */
+  allow: AllowedTraffic[];
+}
+
+/** A published port that is not open to all. */
+export interface FilteredPort {
+  /** Port on the node. */
+  published: number;
+  /** Protocol of the port. */
+  protocol: 'tcp' | 'udp';
+  /** Whether it is published through the routing mesh. */
+  mode: 'ingress' | 'host';
+  /** True if only the node itself may reach it, whatever the rules say. */
+  loopback?: boolean;
+}
+
 /** How a volume is backed up. Commands run in a container that uses the volume. */
 export interface VolumeBackup {
   /** Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`. */
@@ -434,6 +454,22 @@ export interface HostInputs {
   members?: MemberHost[];
 }
 
+/** Inputs of the resource `PortFilter`. */
+export interface PortFilterInputs {
+  /** Name of the machine. */
+  name: string;
+  /** How to reach the machine. */
+  connection: Connection;
+  /** Who may reach published ports. */
+  rules: PortRules;
+  /** The published ports that are not open to all. The rules also hold for ports that are missing here, but for those in host mode only over IPv4. */
+  ports: FilteredPort[];
+  /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
+  members?: MemberHost[];
+  /** How long to wait, in seconds. Only `installSeconds` is used. */
+  limits?: Limits;
+}
+
 /** Inputs of the resource `Script`. */
 export interface ScriptInputs {
   /** Name of the machine. */
@@ -628,6 +664,8 @@ export interface StackInputs {
   claims?: string[];
   /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
   outlines?: unknown;
+  /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
+  portRules?: PortRules;
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: string;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */

@@ -1,5 +1,6 @@
 /** Rejects settings of a host that would be invalid or have another meaning on the machine. */
 import * as rules from '../../core/hosts/rules';
+import { type AllowedTraffic } from '../../core/hosts/settings';
 import { type CheckFailure, type PreviewInputs } from '../protocol/resource';
 import { childPath, type PropertyPath } from '../protocol/values';
 import { connectionFailures, getResolved } from '../shared/inputs';
@@ -47,7 +48,16 @@ function partFailures(inputs: PreviewInputs<HostInputs>): CheckFailure[] {
     const plain: unknown = getResolved(value);
     return plain === undefined || name === 'connection' ? [] : [[name, plain]];
   });
-  return triedValues(Object.fromEntries(known) as HostParts).flatMap(([property, value, { isGood, error }]) => {
+  return failuresAmong(triedValues(Object.fromEntries(known) as HostParts));
+}
+
+/** Returns the invalid values in a list of firewall rules. */
+export function allowedTrafficFailures(path: PropertyPath, allow: readonly AllowedTraffic[]): CheckFailure[] {
+  return failuresAmong(allowedValues(path, allow));
+}
+
+function failuresAmong(values: readonly Tried[]): CheckFailure[] {
+  return values.flatMap(([property, value, { isGood, error }]) => {
     return value === undefined || isGood(String(value)) ? [] : [{ property, reason: error }];
   });
 }
@@ -83,12 +93,16 @@ function firewallValues(firewall: HostParts['firewall']): Tried[] {
     ['firewall.policy', firewall.policy, policy],
     ['firewall.dataPathPort', firewall.dataPathPort, rules.portOrRange],
     ...each('firewall.sshFrom', sshFrom, rules.membersOrNetwork),
-    ...allow.flatMap((traffic, index): Tried[] => [
-      [`firewall.allow[${index}].port`, traffic.port, rules.portOrRange],
-      [`firewall.allow[${index}].protocol`, traffic.protocol, protocol],
-      ...each(`firewall.allow[${index}].from`, traffic.from, rules.membersOrNetwork),
-    ]),
+    ...allowedValues('firewall.allow', allow),
   ];
+}
+
+function allowedValues(path: PropertyPath, allow: readonly AllowedTraffic[]): Tried[] {
+  return allow.flatMap((traffic, index): Tried[] => [
+    [`${path}[${index}].port`, traffic.port, rules.portOrRange],
+    [`${path}[${index}].protocol`, traffic.protocol, protocol],
+    ...each(`${path}[${index}].from`, traffic.from, rules.membersOrNetwork),
+  ]);
 }
 
 function nfsValues(nfs: HostParts['nfs']): Tried[] {

@@ -98,7 +98,7 @@ function under<Value>(
 }
 
 /** Formats a list of allowed traffic: `80 udp from members, 443`. */
-function formatTraffic(value: unknown): string {
+export function formatTraffic(value: unknown): string {
   if (!Array.isArray(value)) return String(value);
   const descriptions = value.map((one: unknown) => {
     if (typeof one !== 'object' || one === null) return String(one);

@@ -15,7 +15,7 @@ export interface FirewallRules extends FirewallSettings {
 export const SSH_PORT = '{ssh_port}';
 export const SSH_CLIENT = { 4: '{ssh_client_4}', 6: '{ssh_client_6}' } as const;
 
-type Family = 4 | 6;
+export type Family = 4 | 6;
 
 /** Allowed traffic: from anywhere without `from`, and of any kind without `protocol`. */
 interface Permit {
@@ -151,7 +151,7 @@ function iptablesPermits({ protocol, port, from }: Permit, members: readonly str
 }
 
 /** Returns the addresses, networks and placeholders of one IP version, in a format that all tools accept. */
-function ofFamily(sources: readonly string[], family: Family): string[] {
+export function ofFamily(sources: readonly string[], family: Family): string[] {
   return sources.flatMap((source) => {
     if (source === 'members') return [];
     if (source === SSH_CLIENT[4] || source === SSH_CLIENT[6]) return source === SSH_CLIENT[family] ? [source] : [];

@@ -7,6 +7,7 @@ import { type Candidate as FormationCandidate, decideFormation } from '../../cor
 import { isAt } from '../../core/swarm/membership/nodes';
 import { type Harm } from '../../core/swarm/takeover/harm';
 import { firewallHarms, memberHarms, renameHarms } from '../../core/swarm/takeover/nodes';
+import { portHarms } from '../../core/swarm/takeover/ports';
 import { type RunningSwarm, stackHarms } from '../../core/swarm/takeover/stacks';
 import { collectFacts } from '../engine/facts';
 import { planFor } from '../engine/plan';
@@ -98,6 +99,7 @@ export async function assertCarefulTakeover(
     const others = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
     harms.push(
       ...(intent.hasFirewall ? firewallHarms(others) : []),
+      ...(intent.hasFirewall && !isOwn ? portHarms(swarm.services, intent.portRules) : []),
       ...Object.entries(intent.stacks).flatMap(([name, model]) =>
         stackHarms({ name, model, built: intent.built, isOwn }, swarm),
       ),

@@ -1,5 +1,6 @@
 /** Data that the resources of one run share: Pulumi gives each resource only its own properties. */
 import { type ApiNode } from '../../core/docker/types';
+import { type PortFilterInputs } from '../../core/settings/values';
 import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
 import { type MemberHost } from '../host/member-host';
@@ -8,6 +9,9 @@ import { type MachineEndpoint, type ManagerEndpoint } from './endpoints';
 import { Failures, WaitAbandoned } from './failures';
 
 type Managers = Map<string, Map<string, ManagerEndpoint>>;
+
+/** The settings of a machine's port filter; `unreachable` if it could not be set up. */
+export type FilterState = Pick<PortFilterInputs, 'rules' | 'ports'> | 'unreachable';
 
 export class Run {
   /** Managers that the environment declares, by swarm id and machine name. */
@@ -29,6 +33,8 @@ export class Run {
   readonly busyMachines = new Set<string>();
   /** The machines of the environment, as listed on each host; undefined until Preflight has been checked. */
   members: MemberHost[] | Unknown | undefined;
+  /** The port filters that were checked so far, by machine name. */
+  readonly portFilters = new Map<string, FilterState>();
   /** Number of machines that the environment declares; 1 until it is known. */
   machineCount = 1;
   /** The first node list of each swarm, by swarm id. */

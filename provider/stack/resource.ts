@@ -32,6 +32,7 @@ import { deploy } from './deploy';
 import { asFound, importStack } from './import';
 import { observeStack } from './observe';
 import { stackEncoding } from './state-encoding';
+import { assertFilterDeclared, exposureLines, newLoopbackPorts } from './ports';
 import { type StackInputs, type StackOutputs } from './properties';
 import { looksUpTags, pullChanges } from './pull';
 import { parseDeclared, parseResolved } from './parse';
@@ -91,8 +92,11 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   diff(
     old: Existing<StackInputs, StackOutputs>,
     news: PreviewInputs<StackInputs>,
-    { secretPaths = new Set() }: DiffContext,
+    { secretPaths = new Set(), warn }: DiffContext,
   ): Diff {
+    // Here and not in `describe`, as rules may change while the stack doesn't.
+    const exposure = exposureLines(old.inputs, news, secretPaths);
+    if (exposure.length > 0) warn(exposure.join('\n'));
     const changes = {
       ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: true }),
       ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
@@ -117,7 +121,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     old: Existing<StackInputs, StackOutputs> | undefined,
     secretPaths: ReadonlySet<PropertyPath>,
   ): string[] {
-    return describeStack(news, old, secretPaths);
+    const exposure = old ? [] : exposureLines(undefined, news, secretPaths);
+    return [...describeStack(news, old, secretPaths), ...exposure];
   }
 
   preview(news: PreviewInputs<StackInputs>, old?: Existing<StackInputs, StackOutputs>): WithUnknowns<StackOutputs> {
@@ -133,6 +138,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     old: Existing<StackInputs, StackOutputs> | undefined,
     context: OperationContext,
   ): Promise<void> {
+    assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.access.run);
     return this.guard.warn(news, old?.inputs, context);
   }
 
@@ -222,7 +228,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const access = { shared: this.access, swarm: inputs };
     const { root } = parseResolved(inputs);
     const predecessors = await this.guard.beforeDeployment(inputs, old?.inputs, context);
-    await assertDeployable({ name, model, root, limitSeconds }, access, context);
+    const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
+    await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, access, context);
     try {
       const deployed = await deploy(
         {

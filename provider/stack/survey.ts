@@ -1,5 +1,6 @@
 /** Checks the whole swarm before a deployment, and refuses a stack that can't work. */
 import { StepError } from '../../core/errors';
+import { type ServicePort } from '../../core/hosts/published-ports';
 import { type StackModel } from '../../core/swarm/compose/model';
 import { type Cursor } from '../../core/swarm/compose/yaml/cursor';
 import { formatProblem } from '../../core/swarm/compose/yaml/source';
@@ -9,6 +10,7 @@ import { type Access, type SwarmTarget } from '../shared/access';
 import { warnAboutDownNodes } from '../shared/down-nodes';
 import { readContents } from '../shared/services';
 import { waitUntil, type Observation } from '../shared/wait';
+import { assertFiltered } from './ports';
 
 export interface Surveyed {
   name: string;
@@ -17,11 +19,13 @@ export interface Surveyed {
   root: Cursor;
   /** Timeout in seconds for another stack to release a port or volume, if this run changes or removes that stack. */
   limitSeconds: number;
+  /** The ports on loopback that it is to publish for the first time. Default: none. */
+  loopbackPorts?: readonly ServicePort[];
 }
 
 /** @throws StepError with all causes */
 export async function assertDeployable(
-  { name, model, root, limitSeconds }: Surveyed,
+  { name, model, root, limitSeconds, loopbackPorts = [] }: Surveyed,
   { shared, swarm }: { shared: Access; swarm: SwarmTarget },
   context: OperationContext,
 ): Promise<void> {
@@ -35,6 +39,7 @@ export async function assertDeployable(
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
     const contents = await shared.onManager(swarm, context, (manager) => readContents(manager, context));
     warnAboutDownNodes(shared.run, contents.nodes, context);
+    assertFiltered(name, loopbackPorts, contents.nodes, shared.run);
     const found = refusalsOf(model, name, contents);
     const passing = found.find(({ holder }) => holder !== undefined && shared.run.canWaitFor(holder, name));
     if (!passing) return { done: found };

@@ -6,7 +6,7 @@ import { resourceName, type ComponentOptions } from '../../options';
 import { KeyPair } from '../../resources';
 import { AwsLoadBalancer } from './load-balancer';
 import type { AwsChildOptions } from './options';
-import { SecurityGroups, type MemberService, type PublishedPort } from './security-groups';
+import { SecurityGroups, type MemberService, type PublishedPort, type SecurityGroupsArgs } from './security-groups';
 import { AwsSharedFiles } from './shared-files';
 import { makeVpc, type Vpc } from './vpc';
 
@@ -26,6 +26,8 @@ export interface AwsNetworkArgs {
   sshFrom: readonly string[];
   /** Ports that are open to the outside. */
   publish: readonly PublishedPort[];
+  /** Published ports that are open to the other nodes. Default: none. */
+  amongNodes?: SecurityGroupsArgs['amongNodes'];
   /** UDP port of overlay traffic. */
   dataPathPort: number;
   /** Services that nodes may reach on each other, in addition to the swarm's own ports. */
@@ -108,7 +110,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
   }
 
   private firewall(child: AwsChildOptions): SecurityGroups {
-    const { sshFrom, publish, dataPathPort, memberServices } = this.args;
+    const { sshFrom, publish, amongNodes, dataPathPort, memberServices } = this.args;
     const loadBalancer = this.balancedPorts;
     const nodes = publish.filter((port) => !loadBalancer.includes(port));
     return new SecurityGroups(
@@ -117,6 +119,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
         sshFrom,
         dataPathPort,
         memberServices,
+        amongNodes,
         vpcId: this.vpc.id,
         title: this.title,
         publish: { nodes, loadBalancer },

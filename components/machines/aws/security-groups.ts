@@ -29,6 +29,8 @@ export interface SecurityGroupsArgs {
   sshFrom: readonly string[];
   /** Published ports, by what receives the connections. */
   publish: { nodes: readonly PublishedPort[]; loadBalancer: readonly PublishedPort[] };
+  /** Published ports that are open to the other nodes. Default: none. */
+  amongNodes?: readonly Pick<PublishedPort, 'port' | 'protocol'>[];
   /** UDP port of overlay traffic. */
   dataPathPort: number;
   /** Services that nodes may reach on each other, in addition to the swarm's own ports. */
@@ -87,6 +89,13 @@ export class SecurityGroups {
       { name: 'overlay', description: 'Overlay networks', protocol: 'udp', port: args.dataPathPort, from },
       { name: 'encrypted-overlay', description: 'Encrypted overlay networks', protocol: ESP, from },
       ...args.memberServices.map((name) => ({ name: `members-${name}`, protocol: 'tcp', ...SERVICES[name], from })),
+      ...(args.amongNodes ?? []).map(({ port, protocol }) => ({
+        name: `members-${port}-${protocol}`,
+        description: `Published port ${port} among nodes`,
+        protocol,
+        port,
+        from,
+      })),
     ];
   }
 

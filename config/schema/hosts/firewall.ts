@@ -22,8 +22,16 @@ export const firewall = z
       .default('accept')
       .meta({
         description:
-          'What happens to other traffic to a host. With `drop`, only SSH, ICMP, replies, the ports of the swarm and the ' +
-          'traffic under `allow` get through.',
+          'What happens to traffic to the own programs of a host. With `drop`, only SSH, ICMP, replies, the ports of the swarm ' +
+          'and the traffic under `allow` get through. For the ports of services, see `publishedPorts`.',
+      }),
+    publishedPorts: z
+      .enum(['open', 'closed'])
+      .optional()
+      .meta({
+        description:
+          'What happens to ports that services of the swarm publish, if no rule under `allow` names them. With `closed`, no ' +
+          'other machine reaches them, except for the ports of the sites under `https`. Default: open.',
       }),
     sshFrom: z
       .array(network)
@@ -34,14 +42,18 @@ export const firewall = z
           'With policy `drop`: networks from which SSH connections are allowed. The address from which the hosts are set up is ' +
           'always allowed, and with `hosts.sshKeys` so are all nodes. Default: anywhere.',
       }),
-    allow: z.array(allowed).default([]).meta({
-      description: 'Traffic to let in. These rules come before all others, even for the ports of the swarm.',
-    }),
+    allow: z
+      .array(allowed)
+      .default([])
+      .meta({
+        description:
+          'Traffic to let in. These rules come before all others, even for the ports of the swarm. A published port that ' +
+          'rules name is only open to the sources in their `from`.',
+      }),
   })
   .meta({
     description:
       'Closes the ports of the swarm to all but its nodes: 2377/tcp, 7946 tcp and udp, `cluster.dataPathPort`/udp, and with ' +
       'policy `drop` ESP for encrypted networks. The rules have their own nftables table or iptables chains; other rules stay in ' +
-      'force. Ports that services publish are forwarded to containers and bypass these rules: filter them in the chain ' +
-      'DOCKER-USER. A removed node is let in for one more hour, so that it can leave the swarm.',
+      'force. A removed node is let in for one more hour, so that it can leave the swarm.',
   });

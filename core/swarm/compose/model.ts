@@ -99,6 +99,8 @@ export interface PortModel {
   published?: number;
   protocol: 'tcp' | 'udp' | 'sctp';
   mode: 'ingress' | 'host';
+  /** True for a port on a loopback address. Swarm publishes it on all addresses, so port filters have to close it. */
+  loopback?: true;
 }
 
 export interface MountModel {

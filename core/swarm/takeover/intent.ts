@@ -1,4 +1,5 @@
 /** What a run is going to do, as the program tells the provider before any machine is changed. It isn't stored. */
+import type { PortRules } from '../../hosts/published-ports';
 import type { EngineInputs } from '../../settings/values';
 import type { StackModel } from '../compose/model';
 import type { DeclaredNode } from './nodes';
@@ -9,6 +10,8 @@ export interface Intent {
   nodes: readonly DeclaredNode[];
   engine: DeclaredEngine;
   hasFirewall: boolean;
+  /** Default: all published ports are open. */
+  portRules?: PortRules;
   /** By name, the stacks that depend on no output of another resource. */
   stacks: Readonly<Record<string, StackModel>>;
   /** Repositories of the images that the run builds. */

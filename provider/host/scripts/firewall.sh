@@ -29,16 +29,7 @@ use_iptables() {
   done
 }
 
-# The unit follows other firewalls, so that it loads the rules again when they restart or reload, and delete them.
-firewall_unit_text() {
-  local others='nftables.service iptables.service ip6tables.service netfilter-persistent.service firewalld.service'
-  printf '%s\n' '[Unit]' 'Description=Swarm ports for members of the swarm only' 'DefaultDependencies=no' \
-    "After=local-fs.target systemd-modules-load.service ufw.service $others" \
-    'Before=network-pre.target docker.service shutdown.target' 'Wants=network-pre.target' \
-    'Conflicts=shutdown.target' "PartOf=$others" "ReloadPropagatedFrom=$others" \
-    '' '[Service]' 'Type=oneshot' 'RemainAfterExit=yes' "${load[@]/#/ExecStart=}" "${load[@]/#/ExecReload=}" \
-    '' '[Install]' "WantedBy=multi-user.target $others"
-}
+firewall_unit_text() { rules_unit_text 'Swarm ports for members of the swarm only' "${load[@]}"; }
 
 # Keeps the ports open to former members for an hour: a removed node leaves the swarm at the end of the run, and needs
 # its managers for that.
@@ -53,9 +44,7 @@ let_in_former_members() {
   systemd-run --quiet --unit=pulumi-swarm-firewall-grace --on-active=1h systemctl restart "$firewall_unit"
 }
 
-read -r ssh_client _ _ ssh_port < <(ssh_connection)
-[ -n "$ssh_port" ] || stop 'the port of the SSH connection, which has to stay open, is unknown' \
-  'configure sudo and sshd to keep SSH_CONNECTION'
+read_ssh_connection
 mkdir -p "$firewall_folder"
 modprobe --quiet nf_tables || true
 if command -v nft >/dev/null && nft --check --file <(with_ssh <<<"$NFTABLES_RULES") 2>/dev/null; then

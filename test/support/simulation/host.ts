@@ -23,6 +23,7 @@ const PARTS: Record<string, { part: string; places: (text: string) => Places }> 
   HOST_ENTRIES: { part: 'entries', places: (text) => ({ entries: digest(text) }) },
   SSH_KNOWN_HOSTS: { part: 'sshKeys', places: (text) => ({ sshKeys: digest(text) }) },
   NFTABLES_RULES: { part: 'firewall', places: (text) => ({ firewall: digest(text) }) },
+  NFTABLES_FILTER: { part: 'publishedPorts', places: (text) => ({ publishedPorts: digest(text) }) },
   FIREWALL: { part: 'firewall', places: () => ({}) },
   NFS_EXPORTS: { part: 'nfs', places: (text) => ({ 'nfs.exports': digest(text) }) },
   NFS_MOUNTS: { part: 'nfs', places: (text) => ({ 'nfs.mounts': lines(text).join(', ') }) },

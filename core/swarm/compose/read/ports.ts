@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { canonicalAddress } from '../../../ip-addresses';
 import type { PortModel } from '../model';
 import { PORT_KEYS } from '../support/parts';
 import { byText, compact, type Cursor } from '../yaml/cursor';
@@ -29,14 +30,13 @@ function readLong(port: Cursor): PortModel[] {
   const number = target.number({ least: 1, most: HIGHEST_PORT });
   if (number === undefined) return [];
   const published = port.at('published').number({ least: 0, most: HIGHEST_PORT });
-  return [
-    compact({
-      target: number,
-      published: published === 0 ? undefined : published,
-      protocol: port.at('protocol').oneOf(PROTOCOLS) ?? 'tcp',
-      mode: port.at('mode').oneOf(['ingress', 'host']) ?? 'ingress',
-    }),
-  ];
+  const model = compact({
+    target: number,
+    published: published === 0 ? undefined : published,
+    protocol: port.at('protocol').oneOf(PROTOCOLS) ?? 'tcp',
+    mode: port.at('mode').oneOf(['ingress', 'host']) ?? 'ingress',
+  });
+  return onAddress([model], port.at('host_ip').plain(), port.at('host_ip'));
 }
 
 /** `[address:][published:]target[/protocol]`. Both numbers can be ranges of equal length, or a range for one target. */
@@ -52,25 +52,37 @@ function readShort(port: Cursor): PortModel[] {
     port.report(`${port.quoted} is not a port such as 80, 8080:80 or 53:53/udp`);
     return [];
   }
-  if (address) reportAddress(port, address);
   const [only] = targets;
   if (publisheds && targets.length === 1 && only !== undefined)
-    return publisheds.map((one) => ({ target: only, published: one, protocol: known, mode: 'ingress' }));
+    return onAddress(
+      publisheds.map((one) => ({ target: only, published: one, protocol: known, mode: 'ingress' })),
+      address,
+      port,
+    );
   if (publisheds && publisheds.length !== targets.length) {
     port.report(`${port.quoted}: the two ranges have different lengths`);
     return [];
   }
-  return targets.map((number, index) =>
+  const ports = targets.map((number, index) =>
     compact({ target: number, published: publisheds?.[index], protocol: known, mode: 'ingress' as const }),
   );
+  return onAddress(ports, address, port);
 }
 
-function reportAddress(port: Cursor, address: string): void {
-  const bare = address.replace(/^\[(.*)\]$/, '$1');
-  const wildcard = bare === '0.0.0.0' || bare === '::';
-  if (isIP(bare) === 0) port.report(`${JSON.stringify(address)} is not an address`);
-  else if (!wildcard)
-    port.report(`swarm publishes ports on all addresses of a node; remove ${address} and filter with a firewall`);
+/** Marks ports on a loopback address, and reports any other single address. */
+function onAddress(ports: PortModel[], address: string | undefined, at: Cursor): PortModel[] {
+  const bare = canonicalAddress(address?.replace(/^\[(.*)\]$/, '$1') ?? '');
+  if (['', '0.0.0.0', '::'].includes(bare)) return ports;
+  if (isIP(bare) === 0) at.report(`${JSON.stringify(address)} is not an address`);
+  else if (!bare.startsWith('127.') && bare !== '::1') {
+    at.report(
+      'swarm publishes a port on all addresses of a node; remove the address, and say who may reach the port with a rule ' +
+        'under hosts.firewall.allow; or use 127.0.0.1 to keep all other machines out',
+    );
+  } else if (ports.some(({ published, protocol }) => published === undefined || protocol === 'sctp')) {
+    at.report('a port on a loopback address needs a number and tcp or udp, as in 127.0.0.1:3306:3306');
+  }
+  return ports.map((port) => ({ ...port, loopback: true }));
 }
 
 /** Returns the port numbers in `80` or `80-82`; undefined if the text isn't a valid port or range. */

@@ -21,7 +21,7 @@ export const PORT_KEYS: SupportTable = {
   mode: 'honoured',
   name: warned('only describes the port; swarm does not store it'),
   app_protocol: warned('only for platforms other than Docker'),
-  host_ip: refused('swarm publishes ports on all addresses of a node; remove the key and filter with a firewall'),
+  host_ip: honoured('all addresses, or a loopback address: the port then only answers on the nodes themselves'),
 };
 
 export const MOUNT_KEYS: SupportTable = {

@@ -1,0 +1,123 @@
+/** Makes the security groups of AWS and the rules on the hosts agree about published ports. */
+import type { PublishedPort } from '../../components/machines/aws/security-groups';
+import {
+  describePorts,
+  hasOwnRule,
+  namesPort,
+  portName,
+  type PortRules,
+  type ServicePort,
+  sourcesOf,
+} from '../../core/hosts/published-ports';
+import type { AllowedTraffic } from '../../core/hosts/settings';
+import { isInNetwork, parseCidr } from '../../core/ip-addresses';
+import type { Problem } from '../../core/problem';
+import type { HttpsSettings } from '../https';
+import type { AwsMachines } from '../schema';
+
+type Entry = Pick<PublishedPort, 'port' | 'protocol'>;
+
+export interface AwsPorts {
+  /** The ports that the security groups open to networks. */
+  publish: PublishedPort[];
+  /** The ports that they open to the other nodes. */
+  amongNodes: Entry[];
+  /** The rules for the hosts. */
+  onHosts: PortRules;
+  /** Who gets through both. */
+  together: PortRules;
+  warnings: Problem[];
+}
+
+const EVERYBODY = ['0.0.0.0/0'];
+
+/**
+ * `machines.publish` and sites open a port in both places, and a rule for just that port narrows it in both. A rule by itself
+ * only opens a security group with `publishedPorts: closed`: other files rely on the groups to keep such a port closed.
+ */
+export function awsPorts(
+  { publish: listed, loadBalancer }: AwsMachines,
+  written: PortRules,
+  ports: readonly ServicePort[],
+  https: Pick<HttpsSettings, 'ports' | 'nodes'> | undefined,
+): AwsPorts {
+  const opened = withProxyPorts(listed, https);
+  const openedNames = new Set(opened.map(nameOf));
+  const named = ports.filter((port) => !port.loopback && written.allow.some((rule) => namesPort(rule, port)));
+  const onlyNamed = named.filter((port) => !openedNames.has(portName(port)));
+  const byRules = entriesOf(written.policy === 'closed' ? onlyNamed : []);
+  const publish = [
+    ...opened.map((entry) => (hasOwnRule(entry.port, entry.protocol, written) ? narrowed(entry, written) : entry)),
+    ...byRules.map((entry) => narrowed({ ...entry, from: EVERYBODY }, written)),
+  ].filter(({ from }) => from.length > 0);
+  const amongNodes = entriesOf(named).filter((entry) => sourcesAt(entry, written).includes('members'));
+  const onHosts = publish.flatMap(({ port, protocol, from }): AllowedTraffic[] => {
+    if (sourcesOf({ published: port, protocol }, written) === 'anybody') return [];
+    // The load balancer checks nodes from addresses of its own, and is all that their security group lets in.
+    return [{ port, protocol, ...(!(loadBalancer && protocol === 'tcp') && { from: [...from] }) }];
+  });
+  const keptClosed = onlyNamed.filter(
+    (port) =>
+      written.policy === 'open' &&
+      entriesOf([port]).some((entry) => sourcesAt(entry, written).some((source) => source !== 'members')),
+  );
+  return {
+    publish,
+    amongNodes,
+    onHosts: { ...written, allow: [...written.allow, ...onHosts] },
+    together: {
+      policy: 'closed',
+      allow: [
+        ...publish.map(({ port, protocol, from }) => ({ port, protocol, from: [...from] })),
+        ...amongNodes.map((entry) => ({ ...entry, from: ['members'] })),
+      ],
+    },
+    warnings: describePorts(keptClosed).map((port) => ({
+      path: 'hosts.firewall.allow',
+      message: `the security groups keep ${port} closed in spite of its rule; add it to machines.publish, or set \`publishedPorts: closed\`, with which rules open them too`,
+    })),
+  };
+}
+
+/** Opens the ports of the proxies to everyone, unless `publish` has networks for them. */
+function withProxyPorts(
+  publish: AwsMachines['publish'],
+  https: Pick<HttpsSettings, 'ports' | 'nodes'> | undefined,
+): PublishedPort[] {
+  const ofProxies = (https?.ports ?? []).map((port) => {
+    const listed = publish.find((entry) => entry.port === port && entry.protocol === 'tcp');
+    return { port, protocol: 'tcp' as const, from: listed?.from ?? EVERYBODY, machines: https?.nodes };
+  });
+  return [...publish.filter(({ port, protocol }) => protocol !== 'tcp' || !https?.ports.includes(port)), ...ofProxies];
+}
+
+function nameOf({ port, protocol }: Entry): string {
+  return portName({ published: port, protocol });
+}
+
+function entriesOf(ports: readonly ServicePort[]): Entry[] {
+  const entries = ports.flatMap(({ published: port, protocol }) =>
+    port === undefined || protocol === 'sctp' ? [] : [{ port, protocol }],
+  );
+  return [...new Map(entries.map((entry) => [nameOf(entry), entry])).values()];
+}
+
+function sourcesAt({ port, protocol }: Entry, rules: PortRules): readonly string[] {
+  const sources = sourcesOf({ published: port, protocol }, rules);
+  return sources === 'anybody' ? [...EVERYBODY, '::/0'] : sources;
+}
+
+/** Leaves the networks that the rules also let in. Two networks either nest or have nothing in common. */
+function narrowed(entry: PublishedPort, rules: PortRules): PublishedPort {
+  const others = sourcesAt(entry, rules).flatMap((source) => {
+    if (source === 'members') return [];
+    return source.includes('/') ? source : `${source}/${source.includes(':') ? 128 : 32}`;
+  });
+  const isInside = (inner: string, outer: string): boolean => {
+    const [one, other] = [parseCidr(inner), parseCidr(outer)];
+    return one !== undefined && other !== undefined && one.prefix >= other.prefix && isInNetwork(one.address, other);
+  };
+  const inside = (some: readonly string[], all: readonly string[]): string[] =>
+    some.filter((inner) => all.some((outer) => isInside(inner, outer)));
+  return { ...entry, from: [...new Set([...inside(entry.from, others), ...inside(others, entry.from)])] };
+}

@@ -1,0 +1,146 @@
+/** Turns the firewall's settings and the ports in compose files into rules for published ports, and checks them. */
+import type { OwnSettings } from '../components/hosts';
+import {
+  describePort,
+  describePorts,
+  hasOwnRule,
+  isOpenToAll,
+  namesPort,
+  NO_RULES,
+  portName,
+  type PortRules,
+  restrictsPorts,
+  ruleFor,
+  type ServicePort,
+  sourcesOf,
+} from '../core/hosts/published-ports';
+import type { Problem } from '../core/problem';
+import type { FilteredPort } from '../core/settings/values';
+import type { HttpsSettings } from './https';
+import { type AwsPorts, awsPorts } from './machines/aws-ports';
+import type { EnvironmentFile } from './schema';
+
+/** A port in a compose file of the environment. */
+export interface DeclaredPort extends ServicePort {
+  stack: string;
+  /** Names of the nodes that may answer on it. Default: all. */
+  nodes?: readonly string[];
+  /** True if it leads to an image registry that asks for no login. */
+  isOpenRegistry: boolean;
+}
+
+export interface DeclaredPorts {
+  /** Who gets through, by the hosts' rules and security groups together; undefined if all ports are open. */
+  rules?: PortRules;
+  /** Returns undefined for all nodes if no port has to be closed. */
+  filterOf: (node: string) => OwnSettings['portFilter'];
+  aws?: AwsPorts;
+  problems: Problem[];
+  warnings: Problem[];
+}
+
+const FIREWALL = 'hosts.firewall';
+
+export function declarePorts(
+  file: EnvironmentFile,
+  ports: readonly DeclaredPort[],
+  https: HttpsSettings | undefined,
+): DeclaredPorts {
+  const { firewall } = file.hosts;
+  const written: PortRules = { policy: firewall?.publishedPorts ?? NO_RULES.policy, allow: firewall?.allow ?? [] };
+  const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https) : undefined;
+  const onHosts = aws?.onHosts ?? withSites(written, https?.ports ?? []);
+  const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
+  const hasFilter = restrictsPorts(onHosts) || filtered.length > 0;
+  const rules = aws?.together ?? (restrictsPorts(onHosts) ? onHosts : undefined);
+  return {
+    rules,
+    filterOf: (node) => (hasFilter ? { rules: onHosts, ports: filteredOn(node, filtered) } : undefined),
+    aws,
+    problems: [...sharedLoopbackProblems(ports), ...unfilterableProblems(filtered)],
+    warnings: [
+      ...(aws?.warnings ?? []),
+      ...(firewall?.policy === 'drop' && firewall.publishedPorts === undefined
+        ? unnamedWarnings(ports, written, rules, https?.ports ?? [])
+        : []),
+      ...loopbackRuleWarnings(ports, written),
+      ...registryWarnings(ports, rules),
+    ],
+  };
+}
+
+/** Opens the ports of the proxies, unless a rule has just that port: a site may be for one network only. */
+function withSites(rules: PortRules, ports: readonly number[]): PortRules {
+  const closed = ports.filter(
+    (published) =>
+      !hasOwnRule(published, 'tcp', rules) && sourcesOf({ published, protocol: 'tcp' }, rules) !== 'anybody',
+  );
+  return { ...rules, allow: [...rules.allow, ...closed.map((port) => ({ port }))] };
+}
+
+/** Leaves out ports in host mode on nodes that can't run the service, where a program of the machine may have them. */
+function filteredOn(node: string, ports: readonly DeclaredPort[]): FilteredPort[] {
+  return ports.flatMap(({ published, protocol, mode, loopback, nodes }) =>
+    published === undefined || protocol === 'sctp' || nodes?.includes(node) === false
+      ? []
+      : [{ published, protocol, mode, ...(loopback && { loopback }) }],
+  );
+}
+
+/** Rules know a port by its number alone. */
+function sharedLoopbackProblems(ports: readonly DeclaredPort[]): Problem[] {
+  const onLoopback = new Map(ports.filter(({ loopback }) => loopback).map((port) => [portName(port), port]));
+  return ports.flatMap((port) => {
+    const other = port.loopback ? undefined : onLoopback.get(portName(port));
+    // Two in the routing mesh are reported as published twice.
+    if (!other || (other.mode === 'ingress' && port.mode === 'ingress')) return [];
+    const message = `${describePort(port)} is also a port of ${other.service} on 127.0.0.1; choose another port`;
+    return [{ path: `stacks.${port.stack}`, message }];
+  });
+}
+
+function unfilterableProblems(filtered: readonly DeclaredPort[]): Problem[] {
+  return filtered
+    .filter(({ mode, published }) => mode === 'host' && published === undefined)
+    .map(({ stack, service, target }) => ({
+      path: `stacks.${stack}`,
+      message: `${service} publishes ${target} in host mode at a port that Docker chooses, which can't be closed for IPv6; set \`published\``,
+    }));
+}
+
+/** `policy: drop` sounds as if it closed everything. */
+function unnamedWarnings(
+  ports: readonly DeclaredPort[],
+  { allow }: PortRules,
+  rules: PortRules | undefined,
+  ofSites: readonly number[],
+): Problem[] {
+  const isMeant = (port: DeclaredPort): boolean =>
+    allow.some((rule) => namesPort(rule, port)) || (port.protocol === 'tcp' && ofSites.includes(port.published ?? 0));
+  const open = ports.filter((port) => sourcesOf(port, rules) === 'anybody' && !isMeant(port));
+  if (open.length === 0) return [];
+  const message =
+    `\`policy: drop\` doesn't close published ports, so anybody reaches ${describePorts(open).join(', ')}; set ` +
+    '`publishedPorts: closed` to close what no rule opens, or `publishedPorts: open` to keep it so';
+  return [{ path: FIREWALL, message }];
+}
+
+function loopbackRuleWarnings(ports: readonly DeclaredPort[], { allow }: PortRules): Problem[] {
+  return allow.flatMap((rule, index) => {
+    const port = ports.find((one) => one.loopback && one.published === rule.port && namesPort(rule, one));
+    if (!port) return [];
+    const message = `doesn't open ${describePort(port)}, which is on 127.0.0.1; remove that address from the compose file, or this rule`;
+    return [{ path: `${FIREWALL}.allow[${index}]`, message }];
+  });
+}
+
+function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | undefined): Problem[] {
+  return ports
+    .filter((port) => port.isOpenRegistry && port.published !== undefined && isOpenToAll(port, rules))
+    .map((port) => {
+      const others = rules?.allow.some((rule) => namesPort(rule, port)) ? ', in place of what opens the port now' : '';
+      const line = `hosts: { firewall: { allow: [${ruleFor(port, 'members')}] } }`;
+      const message = `anybody can pull and push images at ${describePort(port)}; to leave it to the nodes, add \`${line}\`${others}`;
+      return { path: `stacks.${port.stack}`, message };
+    });
+}

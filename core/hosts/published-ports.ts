@@ -1,0 +1,153 @@
+/** Decides who may reach a port that a service publishes. */
+import type { AllowedTraffic } from '../settings/values';
+import type { PortModel, StackModel } from '../swarm/compose/model';
+
+/** Who may reach published ports; core/settings/port-filter.ts describes the settings. */
+export interface PortRules {
+  policy: 'open' | 'closed';
+  allow: readonly (Omit<AllowedTraffic, 'from'> & { from?: readonly string[] })[];
+}
+
+export type PortRule = PortRules['allow'][number];
+
+/** What the rules have to know of a port. Without `published`, swarm chooses its number. */
+export interface RuledPort {
+  published?: number;
+  protocol: string;
+  loopback?: boolean;
+}
+
+/** A port and the service that publishes it. */
+export interface ServicePort extends PortModel {
+  /** As swarm names it: `shop_db`. */
+  service: string;
+  /** True if its number may come from a secret, and must not be shown. */
+  isSecret?: boolean;
+}
+
+/** Addresses, networks and `members`; none if only the nodes themselves get through. */
+export type Sources = 'anybody' | readonly string[];
+
+/** As Docker has it. */
+export const NO_RULES: PortRules = { policy: 'open', allow: [] };
+
+/** Returns who may reach a port from another machine. All rules that match it add up. */
+export function sourcesOf(port: RuledPort, { policy, allow }: PortRules = NO_RULES): Sources {
+  if (port.loopback) return [];
+  const naming = allow.filter((rule) => namesPort(rule, port));
+  if (policy === 'open' && naming.length === 0) return 'anybody';
+  const general = allow.filter((rule) => rule.port === undefined && (rule.protocol ?? port.protocol) === port.protocol);
+  const sources = [...naming, ...general].flatMap(({ from = ['0.0.0.0/0', '::/0'] }) => from);
+  return sources.includes('0.0.0.0/0') && sources.includes('::/0') ? 'anybody' : [...new Set(sources)];
+}
+
+/** Returns true if every address of IPv4 or of IPv6 may reach the port. */
+export function isOpenToAll(port: RuledPort, rules?: PortRules): boolean {
+  const sources = sourcesOf(port, rules);
+  return sources === 'anybody' || sources.some((source) => source.endsWith('/0'));
+}
+
+/** Returns true if a rule has the number of a port, by itself or in a range. */
+export function namesPort({ port, protocol = 'tcp' }: PortRule, { published, ...other }: RuledPort): boolean {
+  if (port === undefined || published === undefined || protocol !== other.protocol) return false;
+  const [first = 0, last = first] = String(port).split('-').map(Number);
+  return first <= published && published <= last;
+}
+
+/** Returns true if a rule has just this port, and not a range. */
+export function hasOwnRule(port: number, protocol: string, { allow }: PortRules): boolean {
+  return allow.some((rule) => rule.port === port && (rule.protocol ?? 'tcp') === protocol);
+}
+
+/** Returns true if the rules keep anybody from any port. */
+export function restrictsPorts({ policy, allow }: PortRules): boolean {
+  return policy === 'closed' || allow.some(({ port, from }) => port !== undefined && from !== undefined);
+}
+
+/** Lists the ports of a stack's services. */
+export function servicePorts(stack: string, model: Pick<StackModel, 'services'> | undefined): ServicePort[] {
+  return Object.entries(model?.services ?? {}).flatMap(([name, { ports }]) =>
+    ports.map((port) => ({ ...port, service: `${stack}_${name}` })),
+  );
+}
+
+/** Returns `8080/tcp`. */
+export function portName({ published, protocol }: RuledPort): string {
+  return `${published ?? 'any'}/${protocol}`;
+}
+
+/** Returns `port 8080/tcp of shop_web`. */
+export function describePort(port: ServicePort): string {
+  const { published, service, target, protocol } = port;
+  if (port.isSecret) return `a port of ${service}`;
+  return published === undefined
+    ? `the port that swarm chooses for ${service}:${target}/${protocol}`
+    : `port ${portName(port)} of ${service}`;
+}
+
+/** Says who may reach a port: `anybody`, `members, 203.0.113.0/24`, or `no other machine`. */
+export function describeSources(port: RuledPort, rules?: PortRules): string {
+  const sources = sourcesOf(port, rules);
+  if (sources === 'anybody' || sources.includes('0.0.0.0/0')) return 'anybody';
+  if (port.loopback) return 'no other machine (127.0.0.1 only)';
+  return sources.length === 0 ? 'no other machine' : sources.join(', ');
+}
+
+/** Returns the rule that opens a port, as a line for `hosts.firewall.allow`. */
+export function ruleFor({ published, protocol }: RuledPort, from?: string): string {
+  const keys = [`port: ${published}`, ...(protocol === 'tcp' ? [] : [`protocol: ${protocol}`])];
+  return `{ ${[...keys, ...(from === undefined ? [] : [`from: [${from}]`])].join(', ')} }`;
+}
+
+/** The ports of one or more stacks, and the rules for them. */
+export interface Exposure {
+  ports: readonly ServicePort[];
+  rules?: PortRules;
+}
+
+/** Lists the ports that are open to all in `after`, and were closed or not published in `before`. */
+export function newlyOpen(before: readonly Exposure[], after: readonly Exposure[]): ServicePort[] {
+  const openIn = (all: readonly Exposure[]): ServicePort[] =>
+    all.flatMap(({ ports, rules }) => ports.filter((port) => isOpenToAll(port, rules)));
+  const wereOpen = new Set(openIn(before).map(identityOf));
+  return openIn(after).filter((port) => !wereOpen.has(identityOf(port)));
+}
+
+/** Returns a text that stays the same while a port is published. */
+export function identityOf(port: ServicePort): string {
+  return port.published === undefined ? describePort(port) : portName(port);
+}
+
+/** Joins ports whose numbers follow each other and that have the same key, so that a range takes one line. */
+export function inRanges<Port extends RuledPort>(
+  ports: readonly Port[],
+  keyOf: (port: Port) => string = () => '',
+): { first: Port; numbers: string }[] {
+  const sorted = [...ports].sort((one, other) => (one.published ?? 0) - (other.published ?? 0));
+  const ranges: { first: Port; last?: number }[] = [];
+  const latest = new Map<string, (typeof ranges)[number]>();
+  for (const port of sorted) {
+    const key = `${port.protocol} ${keyOf(port)}`;
+    const range = latest.get(key);
+    if (range?.last !== undefined && (port.published ?? Infinity) <= range.last + 1) {
+      range.last = port.published;
+    } else {
+      const next = { first: port, last: port.published };
+      ranges.push(next);
+      latest.set(key, next);
+    }
+  }
+  return ranges.map(({ first, last }) => ({
+    first,
+    numbers: last === first.published ? String(last ?? 'any') : `${first.published}-${last}`,
+  }));
+}
+
+/** Like {@link describePort}, with one text for each range of a service. */
+export function describePorts(ports: readonly ServicePort[]): string[] {
+  return inRanges(ports, ({ service }) => service).map(({ first, numbers }) =>
+    numbers.includes('-') && !first.isSecret
+      ? `ports ${numbers}/${first.protocol} of ${first.service}`
+      : describePort(first),
+  );
+}

@@ -1,0 +1,23 @@
+/** Compares the ports that a running swarm publishes with the rules that it is to get. */
+import type { ApiService } from '../../docker/types';
+import {
+  describePort,
+  describeSources,
+  isOpenToAll,
+  namesPort,
+  type PortRules,
+  ruleFor,
+} from '../../hosts/published-ports';
+import { runningPorts } from '../ports';
+import type { Harm } from './harm';
+
+/** Lists the ports that would be closed although the file doesn't mention them. */
+export function portHarms(services: readonly ApiService[], rules: PortRules | undefined): Harm[] {
+  return runningPorts(services)
+    .filter((port) => !isOpenToAll(port, rules) && !rules?.allow.some((rule) => namesPort(rule, port)))
+    .map((port) => ({
+      entry: 'hosts.firewall',
+      effect: `close ${describePort(port)}: it would be open to ${describeSources(port, rules)}`,
+      keep: [port.published === undefined ? 'publishedPorts: open' : `under allow: - ${ruleFor(port)}`],
+    }));
+}
