@@ -17,6 +17,7 @@ import {
   HostKey,
   KeyPair,
   Node,
+  PortFilter,
   Preflight,
   Scheduler,
   Stack,
@@ -62,6 +63,7 @@ describe('the schema of the provider swarm', () => {
       'KeyPair',
       'Node',
       'NodeImage',
+      'PortFilter',
       'Preflight',
       'Scheduler',
       'Script',
@@ -92,6 +94,7 @@ describe('the schema of the provider swarm', () => {
         ...{ dockerDisk: { device: '/dev/sdb', filesystem: 'xfs', dataRoot: '/srv' }, entries: true, sshKeys: [] },
         ...{ nfs: { exports: [], mounts: [] }, firewall: { policy: 'none' }, members: [], limits: {} },
       }),
+      new PortFilter('r', { name, connection, rules: { policy: 'closed', allow: [] }, ports: [], members: [] }),
       new Engine('e', { name, connection, managers, version: '26', packages: ['docker.io'], daemon: {}, limits: {} }),
       new Cluster('c', { name, managers }),
       new Node('n', { clusterId: 'id', name, address, role: 'manager', labels: {}, connection, managers }),
@@ -108,6 +111,7 @@ describe('the schema of the provider swarm', () => {
     ]);
     const first = { KeyPair: 'k', HostKey: 'h', StaticAddress: 'f', Preflight: 'p', Host: 'o' };
     const last = {
+      PortFilter: 'r',
       Engine: 'e',
       Cluster: 'c',
       Node: 'n',

@@ -25,7 +25,7 @@ export class LabMachines {
    * @param dataDisk size of an additional, empty disk in MiB; default: none
    */
   constructor(
-    private readonly name: string,
+    readonly name: string,
     private readonly subnet: string,
     private readonly ports = '22 8080',
     private readonly memory = 512,

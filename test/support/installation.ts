@@ -1,11 +1,11 @@
 /** Packs this working tree as an npm package, and installs it in an empty folder, as a user without a clone does. */
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from './plugin';
-import { answering } from './terminal';
+import { answering, Running } from './terminal';
 
 const run = promisify(execFile);
 
@@ -93,6 +93,11 @@ export class Installation {
   /** Runs the package's command directly, as npx takes another second of processor time. */
   async command(args: readonly string[], environment: Record<string, string> = {}): Promise<Result> {
     return this.run(path.join(this.folder, 'node_modules/.bin/pulumi-swarm'), args, environment);
+  }
+
+  /** Starts the package's command, for one that runs until it is interrupted. */
+  start(args: readonly string[]): Running {
+    return new Running(spawn('node_modules/.bin/pulumi-swarm', args, { cwd: this.folder, env: this.variables }));
   }
 
   /** Runs the package's command on a terminal, and types `keys` at its question. */

@@ -5,6 +5,7 @@ import { type Durations } from './plan';
  * later runs use their own measurements.
  */
 export const DURATIONS: Durations = {
+  add: 250,
   alarms: 200,
   'aws-cloud-init': 480,
   'aws-life': 900,
@@ -53,6 +54,7 @@ export const DURATIONS: Durations = {
   'package-from-git': 50,
   'package-newest': 500,
   quorum: 220,
+  ports: 700,
   power: 600,
   preflight: 70,
   registry: 360,

@@ -72,6 +72,7 @@ describe('an environment on AWS', () => {
         sharedFiles: false,
         dataPathPort: 4789,
         memberServices: [],
+        amongNodes: [],
       },
     });
   });
