@@ -31,8 +31,9 @@ export function hostSettings({ hosts, cluster, registries }: EnvironmentFile): H
 type Firewall = NonNullable<EnvironmentFile['hosts']['firewall']>;
 
 /** Leaves out what only concerns the port filters (ports.ts). */
-function forOwnPrograms({ publishedPorts: _, ...firewall }: Firewall): Omit<Firewall, 'publishedPorts'> {
-  return firewall;
+function forOwnPrograms(firewall: Firewall): Omit<Firewall, 'publishedPorts'> {
+  const { publishedPorts: _, ...others } = firewall;
+  return others;
 }
 
 /** Returns the separate disk for Docker's data; undefined if the node has none. */

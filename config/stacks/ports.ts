@@ -26,7 +26,7 @@ export function declaredPorts(stacks: readonly ParsedStack[], nodes: readonly De
 
 /** A login is set in variables, or in a configuration file that the service is given. */
 function mayAskForLogin({ environment, configs, secrets, volumes }: ServiceModel): boolean {
-  const files = [...configs, ...secrets, ...volumes].map(({ target = '' }) => target);
+  const files = [...configs, ...secrets, ...volumes].map(({ target }) => target);
   return (
     Object.keys(environment).some((name) => name.startsWith('REGISTRY_AUTH')) ||
     files.some((file) => /^\/etc\/(docker\/registry|distribution)\b/.test(file))

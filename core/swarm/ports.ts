@@ -27,7 +27,7 @@ export function runningPorts(services: readonly ApiService[]): ServicePort[] {
       service: Spec.Name,
       target: port.TargetPort,
       published: port.PublishedPort === 0 ? undefined : port.PublishedPort,
-      protocol: (port.Protocol ?? 'tcp') as ServicePort['protocol'],
+      protocol: port.Protocol,
       mode: port.PublishMode ?? 'ingress',
     })),
   );

@@ -58,7 +58,7 @@ export interface Diff {
 export interface DiffContext {
   urn: string;
   /** Shows a warning, in the preview and again in the update. */
-  warn(message: string): void;
+  warn: (message: string) => void;
   /** Paths of the secrets in the old and new inputs. Default none. */
   secretPaths?: ReadonlySet<PropertyPath>;
 }

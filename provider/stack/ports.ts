@@ -14,7 +14,6 @@ import {
   sourcesOf,
 } from '../../core/hosts/published-ports';
 import { grouped, isRecord } from '../../core/records';
-import { type PortModel } from '../../core/swarm/compose/model';
 import { overlap } from '../../core/swarm/compose/yaml/paths';
 import { hostnameOf } from '../../core/swarm/membership/nodes';
 import { type PreviewInputs } from '../protocol/resource';
@@ -32,7 +31,7 @@ export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secr
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
   const secrets = secretPlaces(secretPaths);
   const ports = Object.entries(services).flatMap(([key, service]) => {
-    const known = (isRecord(service) ? getResolved(service.ports) : undefined) as PortModel[] | undefined;
+    const known = isRecord(service) ? getResolved(service.ports) : undefined;
     const isSecret = secrets.some((place) => overlap(['services', key, 'ports'], place));
     return (known ?? []).map((port) => ({ ...port, service: `${getResolved(name) ?? ''}_${key}`, isSecret }));
   });

@@ -42,6 +42,20 @@ describe('the comment says', () => {
     expect(review(withVolume('shop'), withVolume('store', { name: 'shop_data' }))).not.toContain('Empty volume');
   });
 
+  it('which ports become open to all, but not one that moves to another stack', () => {
+    const publishing = (name: string, numbers: number[], allow: object[]) => {
+      const ports = numbers.map((published) => ({ published, target: 80, protocol: 'tcp', mode: 'ingress' }));
+      const model = { services: { web: { image: 'web:1', deploy: {}, ports } } };
+      return plan(resource('Stack', name, { model, portRules: { policy: 'closed', allow } }));
+    };
+    const before = publishing('shop', [80, 8080], [{ port: 80 }]);
+    const allow = [{ port: 80 }, { port: 8080 }, { port: 9000, from: ['members'] }];
+    expect(review(before, publishing('shop', [80, 8080, 9000], allow))).toContain(
+      '- ⚠️ **Open to all**: `port 8080/tcp of shop_web`\n',
+    );
+    expect(review(before, publishing('store', [80, 8080], [{ port: 80 }]))).not.toContain('Open to all');
+  });
+
   it('what becomes of managers and nodes', () => {
     const text = review(plan(manager('a'), node('b'), node('c')), plan(manager('a'), manager('b'), manager('d')));
     expect(text).toContain('- **Managers**: 1 → 3. The swarm survives the loss of 1 (before: 0).');

@@ -1,0 +1,60 @@
+/** The order in which rules and stacks change, with the real Pulumi engine on simulated machines. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { type Environment, succeed } from '../support/environment';
+import { simulatedEnvironment } from '../support/simulation/environment';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
+
+describe('a port on loopback', () => {
+  const { simulation, lan, key, createEnvironment } = machinesForPulumi();
+  const folder = mkdtempSync(path.join(tmpdir(), 'ports-'));
+  const compose = path.join(folder, 'compose.yaml');
+  let environment: Environment;
+
+  const publish = (port: string): void => {
+    // By default, each new task is monitored for five seconds.
+    const db = { image: 'db:1', ports: [port], deploy: { update_config: { monitor: '100ms' } } };
+    writeFileSync(compose, JSON.stringify({ services: { db } }));
+  };
+  const published = (): unknown[] =>
+    [...simulation.swarm.workload.services.values()].map(({ Spec }) => Spec.EndpointSpec?.Ports?.[0]?.PublishedPort);
+
+  beforeAll(async () => {
+    simulation.addMachines(2);
+    await lan.connect();
+    publish('127.0.0.1:3306:3306');
+    const roles = new Map([['n1', { role: 'manager' }] as const, ['n2', { role: 'worker' }] as const]);
+    const settings = { ...simulatedEnvironment(lan.machines, key.path, roles), stacks: { shop: { compose } } };
+    environment = await createEnvironment('e2e-port-order', settings);
+    succeed(await environment.up());
+  });
+
+  afterAll(() => {
+    rmSync(folder, { recursive: true });
+  });
+
+  it('is not published while a node can’t get its rule', async () => {
+    publish('127.0.0.1:3307:3306');
+    simulation.machine('n2').setPower('off');
+    const { succeeded, text } = await environment.up();
+    simulation.machine('n2').setPower('on');
+    expect([succeeded, text]).toEqual([
+      false,
+      expect.stringMatching(/port 3307\/tcp of shop_db .* n2 would not close it/),
+    ]);
+    expect(published()).toEqual([3306]);
+  });
+
+  it('gets its rules before its service has it, and the old port keeps them until then', async () => {
+    const { done } = succeed(await environment.up());
+    const steps = done.filter((step) => /PortFilter n2|Stack/.test(step));
+    expect(steps).toEqual(['update PortFilter n2', 'update Stack shop', 'delete-replaced PortFilter n2']);
+    expect(published()).toEqual([3307]);
+  });
+
+  it('is called out by a preview when it loses its address', async () => {
+    publish('3307:3306');
+    expect(succeed(await environment.preview()).text).toContain('becomes open to all: port 3307/tcp of shop_db');
+  });
+});

@@ -1,0 +1,145 @@
+/** The rules for published ports that an environment file leads to, and what a preview says of them. */
+import { boards, complaints, type Keys } from '../../support/complaints';
+import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
+import { record } from '../../support/record';
+
+const publishing = (ports: string, more = ''): string =>
+  `services: { web: { image: 'web:1', ports: [${ports}], ${more} } }`;
+
+let home: string;
+beforeAll(async () => {
+  home = makeHome({
+    key: PRIVATE_KEY,
+    known_hosts: '',
+    'web.yaml': publishing("'8080:80', '6379:6379'"),
+    'loopback.yaml': publishing("'127.0.0.1:3306:3306', { target: 53, published: 53, protocol: udp, host_ip: '::1' }"),
+    'host.yaml': publishing(
+      '{ target: 80, published: 3306, mode: host }',
+      'deploy: { placement: { constraints: [node.role == worker] } }',
+    ),
+    'unnumbered.yaml': publishing('{ target: 80, mode: host }'),
+    'registry.yaml': "services: { r: { image: 'registry:3', ports: ['5000:5000'] } }",
+    'login.yaml':
+      "services: { r: { image: 'registry:3', ports: ['5000:5000'], environment: [REGISTRY_AUTH=htpasswd] } }",
+  });
+  await record(() => undefined);
+});
+afterAll(() => {
+  removeHome(home);
+});
+
+const NODES = '[{ name: node1, role: manager, address: 192.168.1.1 }, { name: node2, role: worker, address: 192.168.1.2 }]';
+const SITE = { https: "{ issuer: internal, sites: { shop.home.arpa: 'web_web:80' } }" };
+
+const keysOf = (files: string[], firewall?: string): Keys => ({
+  stacks: `{ ${files.map((file) => `${file}: { compose: HOME/${file}.yaml }`).join(', ')} }`,
+  ...(firewall !== undefined && { hosts: `{ firewall: { ${firewall} } }` }),
+});
+const fileWith = (files: string[], firewall?: string, more: Keys = {}): string =>
+  boards({ nodes: NODES, ...keysOf(files, firewall), ...more });
+const filters = (yaml: string) => readYaml(yaml, home).nodes.map(({ portFilter }) => portFilter);
+const warnings = (yaml: string): string[] =>
+  readYaml(yaml, home).warnings.map((line) => line.replace(/.*environment\./, ''));
+
+describe('the nodes get', () => {
+  it.each([undefined, '', 'policy: drop', 'allow: [{ port: 8080 }]'])(
+    'no filter with the firewall { %s }',
+    (firewall) => {
+      expect(filters(fileWith(['web'], firewall))).toEqual([undefined, undefined]);
+    },
+  );
+
+  it('a filter for ports on loopback without any setting', () => {
+    const ports = [
+      { published: 53, protocol: 'udp', mode: 'ingress', loopback: true },
+      { published: 3306, protocol: 'tcp', mode: 'ingress', loopback: true },
+    ];
+    expect(filters(fileWith(['loopback']))).toEqual(Array(2).fill({ rules: { policy: 'open', allow: [] }, ports }));
+  });
+
+  it('a port in host mode only where its service may run, as a program of another machine may have it', () => {
+    expect(filters(fileWith(['host'], 'publishedPorts: closed')).map((filter) => filter?.ports)).toEqual([
+      [],
+      [{ published: 3306, protocol: 'tcp', mode: 'host' }],
+    ]);
+  });
+
+  it('rules that open the ports of sites, unless a rule has just that port', () => {
+    const [filter] = filters(
+      fileWith(['web'], 'publishedPorts: closed, allow: [{ port: 443, from: [members] }]', SITE),
+    );
+    expect(filter?.rules.allow).toEqual([{ port: 443, from: ['members'] }, { port: 80 }]);
+  });
+});
+
+describe('a preview', () => {
+  it('lists the ports that `policy: drop` leaves open, until the file decides', () => {
+    const drop = 'policy: drop, allow: [{ port: 6379, from: [192.0.2.1] }]';
+    expect(warnings(fileWith(['web'], drop, SITE))).toEqual([
+      expect.stringMatching(
+        /^hosts.firewall: .* anybody reaches port 8080\/tcp of web_web; set `publishedPorts: closed`/,
+      ),
+    ]);
+    expect(warnings(fileWith(['web'], `${drop}, publishedPorts: open`))).toEqual([]);
+  });
+
+  it('warns of an open registry, with a line that closes it', () => {
+    const [warning = ''] = warnings(fileWith(['registry']));
+    const [, hosts = ''] = /^stacks.registry: anybody can pull and push .* add `hosts: (.*)`$/.exec(warning) ?? [];
+    expect(warnings(fileWith(['registry'], undefined, { hosts }))).toEqual([]);
+    expect(filters(fileWith(['registry'], undefined, { hosts }))[0]?.ports).toMatchObject([{ published: 5000 }]);
+    expect(warnings(fileWith(['login']))).toEqual([]);
+  });
+
+  it('warns of a rule for a port on loopback', () => {
+    expect(warnings(fileWith(['loopback'], 'allow: [{ port: 3306 }]'))).toEqual([
+      expect.stringMatching(/^hosts.firewall.allow\[0\]: doesn't open port 3306\/tcp of loopback_web/),
+    ]);
+  });
+
+  it('refuses ports that rules can’t tell apart', () => {
+    expect(complaints(fileWith(['loopback', 'host']), home).join()).toMatch(/3306\/tcp of host_web is also a port of/);
+    expect(complaints(fileWith(['unnumbered'], 'publishedPorts: closed'), home).join()).toMatch(/set `published`/);
+    expect(complaints(fileWith(['unnumbered']), home)).toEqual([]);
+  });
+});
+
+describe('on AWS, the security groups', () => {
+  const read = (publish: string, firewall: string) => {
+    const keys = {
+      machines: `{ kind: aws, region: eu-central-1, sshFrom: [203.0.113.0/24], publish: [${publish}] }`,
+      nodes: '[{ name: manager1, role: manager }]',
+      ...keysOf(['web'], firewall),
+    };
+    const yaml = Object.entries(keys).map(([key, value]) => `${key}: ${value}\n`);
+    const { nodes, warnings: lines } = readYaml(yaml.join(''), home);
+    const [{ machine, portFilter }] = nodes as [(typeof nodes)[number]];
+    return { ...(machine.kind === 'aws' && machine.network), allow: portFilter?.rules.allow, warnings: lines };
+  };
+
+  it('and the hosts both open what `publish` or a rule opens, where ports are closed', () => {
+    const rule = '{ port: 6379, from: [192.0.2.1, members] }';
+    expect(read('{ port: 8080 }', `publishedPorts: closed, allow: [${rule}]`)).toMatchObject({
+      publish: [
+        { port: 8080, from: ['0.0.0.0/0'] },
+        { port: 6379, from: ['192.0.2.1/32'] },
+      ],
+      amongNodes: [{ port: 6379, protocol: 'tcp' }],
+      allow: expect.arrayContaining([{ port: 8080, protocol: 'tcp', from: ['0.0.0.0/0'] }]) as unknown,
+      warnings: [],
+    });
+  });
+
+  it('are narrowed by a rule for a port of `publish`', () => {
+    expect(read('{ port: 8080 }', 'allow: [{ port: 8080, from: [192.0.2.0/24] }]').publish).toMatchObject([
+      { port: 8080, from: ['192.0.2.0/24'] },
+    ]);
+  });
+
+  it('stay closed in files that only have a rule, with a warning', () => {
+    expect(read('', 'allow: [{ port: 8080 }]')).toMatchObject({
+      publish: [],
+      warnings: [expect.stringContaining('the security groups keep port 8080/tcp of web_web closed')],
+    });
+  });
+});
