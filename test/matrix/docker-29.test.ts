@@ -14,6 +14,7 @@ import { fetchText } from '../support/lab';
 import { LabServices } from '../support/lab-services';
 import { lasting, missing } from '../support/reliability';
 import { labImage } from '../support/stack-trial';
+import { PORT_STACKS, Stranger } from '../support/stranger';
 
 const [LAB, SUBNET] = ['d29', '10.129.0'];
 const REGISTRY = 'registry.lab:5443';
@@ -164,6 +165,17 @@ describe('a new swarm with Docker 29', () => {
     expect(await lasting(built)).toEqual([]);
     expect(await onBoth('find /var/lib/pulumi-swarm -name "built-images*"')).toEqual([]);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
+  });
+
+  it('closes published ports, also during a restart of Docker', async () => {
+    const hosts = { firewall: { publishedPorts: 'closed', allow: [{ port: 80 }] } };
+    succeed(await up({ stacks: { home: stacks.home }, backup: undefined }));
+    succeed(await up({ hosts, stacks: { home: stacks.home, ...PORT_STACKS } }));
+    const stranger = new Stranger(machines);
+    await stranger.expectOnly(1, [22, 80]);
+    const restart = (): Promise<void> =>
+      machines.run(2, 'systemctl restart docker').then(() => stranger.expectOnly(2, [22, 80]));
+    expect(await stranger.scanDuring(2, restart)).toEqual(['22/tcp', '80/tcp']);
   });
 
   it('is removed by a destroy', async () => {

@@ -12,9 +12,11 @@ import { fetchText, lab, labKeyFile } from '../support/lab';
 import { offerUpdate } from '../support/package-updates';
 import { lasting } from '../support/reliability';
 import { labImage } from '../support/stack-trial';
+import { PORT_STACKS, Stranger } from '../support/stranger';
 
 const ALL = [1, 2, 3];
 const EVERY_MINUTE = { schedule: '* * * * *', timeZone: 'Europe/Berlin' };
+const firewall = { publishedPorts: 'closed', allow: [{ port: 8080 }] };
 const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
 const UFW_RULES = "ufw show added | sed -n 's/^ufw \\(allow from \\)/\\1/p'";
 const FIREWALLD_RULES = 'firewall-cmd --zone=public --list-rich-rules';
@@ -44,7 +46,7 @@ describe('a swarm of different systems', () => {
       numbers.map((number) => machines.node(number, number === 1 ? 'manager' : 'worker')),
       {
         ssh: { user: 'deploy', privateKeyFile: labKeyFile, sudo: true },
-        hosts: { openSwarmPorts, sysctl: { 'vm.max_map_count': 262_144 } },
+        hosts: { openSwarmPorts, sysctl: { 'vm.max_map_count': 262_144 }, ...(openSwarmPorts && { firewall }) },
         backup: {
           repository: `sftp:root@${machines.get(3).address}:/srv/backups`,
           password: 'of a test',
@@ -52,7 +54,10 @@ describe('a swarm of different systems', () => {
           hostKey: machines.get(3).hostKey,
           volumes: { web_notes: {} },
         },
-        stacks: { web: { compose: 'test/matrix/mixed.compose.yaml', services: { tick: EVERY_MINUTE } } },
+        stacks: {
+          web: { compose: 'test/matrix/mixed.compose.yaml', services: { tick: EVERY_MINUTE } },
+          ...PORT_STACKS,
+        },
         https: { issuer: 'internal', image: labImage('caddy:1'), sites: { 'web.home.arpa': 'web_web:80' } },
       },
     );
@@ -93,6 +98,9 @@ describe('a swarm of different systems', () => {
     } finally {
       browser.close();
     }
+  };
+  const expectClosed = async (): Promise<void> => {
+    for (const number of ALL) await new Stranger(machines).expectOnly(number, [22, 80, 443, 8080]);
   };
 
   beforeAll(async () => {
@@ -157,6 +165,8 @@ describe('a swarm of different systems', () => {
 
   it('serves a site by HTTPS through both firewalls, also from the proxy on Docker 20.10', expectHttps);
 
+  it('shows a stranger no other published port, although Docker forwards them past ufw and firewalld', expectClosed);
+
   it('has no drift but a rule that was deleted by hand, which a refresh puts back', async () => {
     await machines.run(1, `ufw delete allow from ${machines.get(3).address} proto esp`);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual(['update Host node1-members']);
@@ -186,6 +196,7 @@ describe('a swarm of different systems', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
     await expectAnswers();
     await expectHttps();
+    await expectClosed();
   });
 
   it('has started the job once for each minute, also for those of the update, unless a drain stopped it', async () => {

@@ -7,21 +7,23 @@ import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText, lab } from '../support/lab';
 import { lasting } from '../support/reliability';
+import { Stranger } from '../support/stranger';
 
 const [LAB, SUBNET] = ['nft', '10.131.0'];
 const firewall = {
   policy: 'drop',
-  allow: [
-    { port: 9100, from: [`${SUBNET}.0/24`] },
-    { port: 9200, from: ['members'] },
-  ],
+  publishedPorts: 'closed',
+  allow: [{ port: 8080 }, { port: 9100, from: [`${SUBNET}.0/24`] }, { port: 9200, from: ['members'] }],
 };
-/** What a computer in the board's network finds that is no member. 8080 is published, and no rule names 9300. */
+/** What a computer in the board's network finds that is no member. 6379 to 8082 are published, and no rule names 9300. */
 const PORTS = {
   22: 'open',
   2377: 'dropped',
+  6379: 'dropped',
   7946: 'dropped',
   8080: 'open',
+  8081: 'dropped',
+  8082: 'dropped',
   9100: 'refused',
   9200: 'dropped',
   9300: 'dropped',
@@ -65,8 +67,9 @@ describe('the firewall on a kernel with nf_tables', () => {
     await machines.bootBoard(1);
     await onBoard(ADD_NFTABLES);
     const web = { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '1' }, convergeTimeoutSeconds: 900 };
+    const closed = { compose: 'test/matrix/nftables.compose.yaml', convergeTimeoutSeconds: 900 };
     // The board's daemon.json stays, so that Docker isn't restarted.
-    const settings = { engine: {}, hosts: { firewall }, stacks: { web } };
+    const settings = { engine: {}, hosts: { firewall }, stacks: { web, closed } };
     environment = await Environment.create(
       'e2e-nftables',
       existingEnvironment([machines.node(1, 'manager')], settings),
@@ -78,11 +81,16 @@ describe('the firewall on a kernel with nf_tables', () => {
     environment.forget();
   });
 
-  it('lets a stranger reach only SSH, what is allowed and what a service publishes, by a table of its own', async () => {
+  it('lets a stranger reach only SSH and what is allowed, by tables of its own', async () => {
     succeed(await environment.up());
-    expect(await onBoard('nft list tables')).toContain('table inet pulumi_swarm');
+    expect(await onBoard('nft list tables')).toMatch(/^table inet pulumi_swarm$/m);
+    expect(await onBoard('nft list tables')).toContain('table inet pulumi_swarm_ports_');
     expect(await lasting(serviceFailures)).toEqual([]);
     expect(await ports()).toEqual(PORTS);
+    const ask =
+      'for port in 6379 8081 8082; do curl -fsS -o /dev/null -w "%{http_code} " http://127.0.0.1:$port/; done';
+    expect(await onBoard(ask)).toBe('200 200 200 ');
+    expect(await new Stranger(machines, 8).scan(1, 6)).toEqual(['22/tcp', '8080/tcp']);
   });
 
   it('is in force after a power cut, and a refresh finds no drift', async () => {

@@ -2,8 +2,12 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { type LabMachines } from './existing';
+import { lasting, missing } from './reliability';
 
 const run = promisify(execFile);
+
+/** A stack with ports of each kind: 6379 on loopback, 8081 and 7001/udp in the routing mesh, 8082 and 7002/udp in host mode. */
+export const PORT_STACKS = { ports: { compose: 'test/support/compose/ports.yaml' } };
 
 /** SSH, the web, the swarm's own ports, and what the stacks of the tests publish. */
 const TCP = [22, 80, 443, 2377, 3306, 5000, 6379, 7946, 8080, 8081, 8082, 30_000];
@@ -38,6 +42,16 @@ export class Stranger {
       '\n',
     );
     return questions.filter((one) => answers.includes(one)).map((one) => one.replace(/^(\w+) \S+ (\d+)$/, '$2/$1'));
+  }
+
+  /** Expects that a node serves the TCP ports of {@link PORT_STACKS} to itself, and only these to the stranger. */
+  async expectOnly(number: number, open: readonly number[]): Promise<void> {
+    const ask = 'for port in 6379 8081 8082; do timeout 3 bash -c "</dev/tcp/127.0.0.1/$port" || echo $port; done 2>&-';
+    expect(await lasting(() => this.machines.run(number, ask))).toEqual([]);
+    const wanted = open.map((port) => `${port}/tcp`);
+    expect(await lasting(async () => missing(wanted, await this.scan(number)), 60)).toEqual([]);
+    // Not all versions of Docker, and neither ufw nor firewalld, let the open ports answer over IPv6.
+    expect(wanted).toEqual(expect.arrayContaining(await this.scan(number, 6)));
   }
 
   /** Returns the ports that answer over IPv4 at any time during `work`. */
