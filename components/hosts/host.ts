@@ -42,6 +42,8 @@ export class Host extends pulumi.ComponentResource {
   readonly told?: pulumi.Resource;
   /** The resource that opens the swarm's ports in the machine's firewall, if any does. */
   readonly portsOpened?: pulumi.Resource;
+  /** The resource that closes the swarm's ports to strangers, if any does. */
+  readonly firewall?: pulumi.Resource;
   /** The rules for published ports, if there are any. A stack that depends on it is removed before them. */
   readonly portFilter?: pulumi.Resource;
 
@@ -61,6 +63,7 @@ export class Host extends pulumi.ComponentResource {
     if (memberParts) {
       this.told = new HostResource(name + MEMBERS_SUFFIX, { ...host, ...memberParts }, { ...child, dependsOn: setup });
       if (memberParts.openSwarmPorts) this.portsOpened = this.told;
+      if (memberParts.firewall) this.firewall = this.told;
     }
     if (memberConcerns.length > 0)
       this.told = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.told ?? setup);

@@ -59,11 +59,11 @@ export class Swarm extends pulumi.ComponentResource {
 
   constructor(name: string, { members, managers, cluster, after = [], limits }: SwarmArgs, options?: ComponentOptions) {
     super('swarm:swarm:Swarm', name, {}, options);
-    const engines = members.filter(({ role }) => role === 'manager').map(({ host }) => host.engine);
+    const prepared = members.filter(({ role }) => role === 'manager').flatMap(({ host }) => preparationOf(host));
     const { clusterId, unlockKey } = new Cluster(
       name,
       { name, managers, ...cluster, limits },
-      { parent: this, dependsOn: [...engines, ...after] },
+      { parent: this, dependsOn: [...prepared, ...after] },
     );
     this.clusterId = clusterId;
     // Without autolock there is no key, but a preview would show an unknown value.
@@ -116,11 +116,16 @@ export class Swarm extends pulumi.ComponentResource {
         managers,
         limits,
       },
-      { parent: this, dependsOn: [host.engine, ...(member.after ?? [])], ...replacedWith(host.machine) },
+      { parent: this, dependsOn: [...preparationOf(host), ...(member.after ?? [])], ...replacedWith(host.machine) },
     );
     host.machine.afterJoin?.(node);
     return { name, role, address, nodeId: node.nodeId, labels };
   }
+}
+
+/** An engine listens on the swarm's ports from the moment in which it joins, so its firewall comes first. */
+function preparationOf({ engine, firewall }: Host): pulumi.Resource[] {
+  return firewall ? [engine, firewall] : [engine];
 }
 
 /** Returns the connections to all managers. Resources use any of them that is reachable. */
