@@ -83,6 +83,14 @@ export function isPrivate(network: Network): boolean {
   return ranges[0] === ranges[1] && PRIVATE_RANGES.includes(ranges[0] ?? '');
 }
 
+/** Ranges of both families without a route from the internet. */
+const LOCAL_RANGES = [...PRIVATE_RANGES, 'uniqueLocal', 'linkLocal', 'loopback'];
+
+/** Returns true for an IPv4 or IPv6 address outside of the private and local ranges. */
+export function isPublicAddress(address: string): boolean {
+  return isIP(address) !== 0 && !LOCAL_RANGES.includes(ipaddr.process(address.replace(/%.*/, '')).range());
+}
+
 /** Networks for examples, which no computer on the internet has (RFC 5737). */
 const EXAMPLE_NETWORKS = ['192.0.2.0', '198.51.100.0', '203.0.113.0'].map((address) => ({ address, prefix: 24 }));
 

@@ -8,7 +8,7 @@ import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
  * @returns no resources, once the provider knows: for Preflight to depend on
  */
 export async function declareIntent(
-  { nodes, engine, hosts, portRules, models, images }: Environment,
+  { nodes, engine, cluster, hosts, portRules, models, images }: Environment,
   provider: pulumi.ProviderResource,
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];
@@ -18,6 +18,7 @@ export async function declareIntent(
     }),
     engine,
     hasFirewall: hosts.firewall !== undefined,
+    encryptNetworks: typeof cluster.encryptNetworks === 'boolean' ? cluster.encryptNetworks : undefined,
     portRules,
     stacks: models,
     built: images.map(({ repository }) => repository),

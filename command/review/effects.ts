@@ -1,5 +1,6 @@
 /** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
 import { describePorts, type Exposure, newlyOpen } from '../../core/hosts/published-ports';
+import { PAUSE } from '../../core/swarm/encryption';
 import { tolerates } from '../../core/swarm/membership/quorum';
 import { serviceNameOf } from '../../core/swarm/volumes/switches';
 import { CONSEQUENCE } from '../../provider/cluster/fixed-settings';
@@ -38,6 +39,11 @@ function nodeGets(property: string, value: string): Omit<Group, 'line'> {
 
 const GROUPS: readonly Group[] = [
   { has: is('Cluster', 'replace'), line: (names) => md`⚠️ **The swarm is formed again** for ${names}: ` + CONSEQUENCE },
+  {
+    property: 'encryptNetworks',
+    has: (change) => is('Cluster', 'update')(change) && 'encryptNetworks' in change.diff,
+    line: (names) => md`⚠️ **Services pause**, as \`encryptNetworks\` changes for ${names}: ` + PAUSE,
+  },
   { has: is('Node', 'add'), line: (names) => md`**Nodes that join**: ${names}` },
   { has: is('Node', 'delete'), line: (names) => md`**Nodes that leave**: ${names}; their tasks move to other nodes` },
   { has: is('Node', 'replace'), line: (names) => md`**Nodes that leave and join again**: ${names}` },

@@ -66,7 +66,8 @@ export const cluster = {
     encryptNetworks: setting(
       boolean,
       'Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A ' +
-        'change on a running swarm stops the services on these networks, replaces the networks, and starts the services again.',
+        'change on a running swarm stops the services on these networks, replaces the networks, and starts the services ' +
+        'again; jobs without a schedule run again. Without the key, nodes with public addresses cause a warning.',
       { default: false, example: true },
     ),
     rotateJoinTokens: setting(
@@ -105,6 +106,10 @@ export const cluster = {
   optional: {
     owner: setting(text, 'The environment that the swarm belongs to, as `project/environment`.'),
     locked: setting(list(text), 'Names of the managers that need the unlock key, now or when their engines start.'),
+    networksToReplace: setting(
+      list(text),
+      'Names of the networks that differ from `encryptNetworks`, or whose replacement isn’t finished.',
+    ),
     formerManagers: {
       ...managers,
       description: 'Managers that are being replaced all at once, until one of the new managers has joined.',

@@ -574,7 +574,7 @@ export interface ClusterInputs {
   dataPathPort?: number;
   /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. A change rebuilds the swarm, see `protect`. Default: what preflight measures when the swarm is formed, at most 1500. */
   mtu?: number;
-  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again. Default: false. */
+  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Without the key, nodes with public addresses cause a warning. Default: false. */
   encryptNetworks?: boolean;
   /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
   rotateJoinTokens?: string;

@@ -3,7 +3,7 @@
  * holds for every run and for swarms that were set up by hand. Docker subtracts the headers of VXLAN and IPsec from the
  * option of an overlay network itself (moby, libnetwork/drivers/overlay, maxMTU).
  */
-import { chosenOptions } from '../docker/network-options';
+import { copyOf } from '../docker/network-options';
 import { type NetworkRequest } from '../docker/requests';
 import { type ApiNetwork } from '../docker/types';
 
@@ -51,20 +51,7 @@ export function gatewayWith(mtu: number, old?: ApiNetwork): NetworkRequest {
   return copyWith(mtu, old ?? { Name: GATEWAY_BRIDGE, Driver: 'bridge', Options: GATEWAY_OPTIONS });
 }
 
-function copyWith(
-  mtu: number,
-  old: Pick<ApiNetwork, 'Name' | 'Driver' | 'Options'> & Partial<ApiNetwork>,
-): NetworkRequest {
-  const { Name, Driver, Options, Labels, EnableIPv6, IPAM } = old;
-  const Config = (IPAM?.Config ?? []).flatMap(({ Subnet, Gateway }) => (Subnet ? [{ Subnet, Gateway }] : []));
-  return {
-    Name,
-    Driver,
-    Options: { ...chosenOptions(Options), [OPTION]: String(mtu) },
-    Labels: Labels ?? {},
-    Internal: false,
-    Attachable: false,
-    EnableIPv6,
-    IPAM: Config.length > 0 ? { Config } : undefined,
-  };
+function copyWith(mtu: number, old: Parameters<typeof copyOf>[0]): NetworkRequest {
+  const copy = copyOf(old);
+  return { ...copy, Options: { ...copy.Options, [OPTION]: String(mtu) } };
 }

@@ -21,6 +21,10 @@ export interface ClusterOutputs extends FixedSettings {
   /** Time when the swarm was created, RFC 3339. */
   createdAt: string;
   spec: Required<ClusterSpec>;
+  /** Absent if it is off. */
+  encryptNetworks?: true;
+  /** Names of the networks that differ from `encryptNetworks`, or whose replacement isn't finished. Absent if there are none. */
+  networksToReplace?: string[];
   rotateJoinTokens?: string;
   rotateUnlockKey?: string;
   /** Names of the managers that need the unlock key, now or when their engines start. Absent if there are none. */

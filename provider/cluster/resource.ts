@@ -1,5 +1,6 @@
 /** `swarm:index:Cluster`: a single Docker swarm and its settings. */
 import { checkClusterSettings } from '../../core/swarm/cluster-settings';
+import { swarmMtu } from '../../core/swarm/mtu';
 import { markOf, ownerName, withMark } from '../../core/swarm/owner';
 import { checkManagerCount, checkNodes } from '../../core/swarm/rules';
 import { type Importer } from '../import/importer';
@@ -44,6 +45,7 @@ import {
   rotationOf,
   settingPath,
 } from './decide';
+import { Encryption, encryptionDiff, encryptionLines, expectedEncryption } from './encryption';
 import { removeSwarm } from './remove';
 import {
   fixedChanges,
@@ -59,7 +61,7 @@ import {
 import { formSwarm } from './form';
 import { assertTransition } from './guard';
 import { importCluster } from './import';
-import { readMtu, warnOfMtu } from './mtu';
+import { warnOfMtu } from './mtu';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { ensureQuorum } from './recovery';
 import { expectedSpec, fromApi, settingsToApply, swarmSpec } from './spec';
@@ -73,6 +75,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   constructor(
     private readonly access: Access,
     private readonly importer: Importer,
+    private readonly encryption = new Encryption(access),
   ) {}
 
   check(inputs: PreviewInputs<ClusterInputs>, { urn }: CheckContext): CheckResult {
@@ -105,6 +108,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
       ...ownerDiff(outputs, news),
       ...valueDiff('rotateJoinTokens', outputs.rotateJoinTokens, news.rotateJoinTokens),
       ...valueDiff('rotateUnlockKey', outputs.rotateUnlockKey, news.rotateUnlockKey),
+      ...encryptionDiff(old, news.encryptNetworks),
       ...locksDiff(outputs),
       ...quorumDiff(context.urn),
       ...fixed,
@@ -112,8 +116,21 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     return { changes, deleteBeforeReplace: isRebuilt };
   }
 
-  describe({ owner }: PreviewInputs<ClusterInputs>, old?: Existing<ClusterInputs, ClusterOutputs>): string[] {
-    return old && isPresent(owner) && old.outputs.owner !== owner ? [`marks the swarm as that of ${owner}`] : [];
+  describe(
+    { owner, encryptNetworks }: PreviewInputs<ClusterInputs>,
+    old?: Existing<ClusterInputs, ClusterOutputs>,
+  ): string[] {
+    if (!old) return [];
+    const marks = isPresent(owner) && old.outputs.owner !== owner ? [`marks the swarm as that of ${owner}`] : [];
+    return [...marks, ...encryptionLines(old, encryptNetworks)];
+  }
+
+  async warnInPreview(
+    news: PreviewInputs<ClusterInputs>,
+    old: Existing<ClusterInputs, ClusterOutputs> | undefined,
+    context: OperationContext,
+  ): Promise<void> {
+    if (old) await this.encryption.announce(old, news.encryptNetworks, context);
   }
 
   preview(
@@ -132,12 +149,14 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
       clusterId: found?.clusterId ?? UNKNOWN,
       createdAt: found?.createdAt ?? UNKNOWN,
       owner: news.owner,
+      encryptNetworks: expectedEncryption(news.encryptNetworks, old),
       ...(isResolved(spec) && !spec.autolock ? {} : { unlockKey: sameKey ? found.unlockKey : UNKNOWN }),
     };
   }
 
   async create(inputs: ClusterInputs, context: OperationContext): Promise<{ id: string; outputs: ClusterOutputs }> {
     await formSwarm(this.access, inputs, context);
+    await this.encryption.create(inputs, context);
     const outputs = await this.converge(inputs, undefined, context);
     warnOfMtu(outputs, inputs, context);
     this.access.run.registerResource(outputs.clusterId, context.urn);
@@ -158,6 +177,8 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     const areUnlocked = mayBeLocked && (await unlockManagers(this.access, swarm, keys, context));
     await ensureQuorum(this.access, swarm, context);
     await assertTransition(this.access, old, inputs, context);
+    // Before keys are rotated: a failure here would keep the new ones out of the state.
+    await this.encryption.update(old, inputs, context);
     const outputs = await this.converge(inputs, old, context);
     // A manager that went down before the key changed still needs the old one.
     const formerUnlockKeys = replacedKeys(areUnlocked ? everyKey({ unlockKey }) : keys, outputs.unlockKey);
@@ -254,6 +275,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   ): Promise<ClusterOutputs> {
     return this.access.onManager(target, context, async ({ api }) => {
       const swarm = await api.swarmInspect({ signal: context.signal });
+      const networks = await api.networks({ scope: ['swarm'] }, { signal: context.signal });
       return {
         name,
         rotateJoinTokens,
@@ -263,7 +285,8 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
         createdAt: swarm.CreatedAt,
         spec: fromApi(swarm.Spec),
         ...fixedOf(swarm),
-        mtu: await readMtu({ api }, context.signal),
+        mtu: swarmMtu(networks),
+        ...(await this.encryption.observe(swarm, networks, context)),
         unlockKey: await readUnlockKey({ api, swarm }, context),
       };
     });

@@ -5,6 +5,7 @@ import { StepError } from '../../core/errors';
 import { Slots } from '../../core/ssh/slots';
 import { type Candidate as FormationCandidate, decideFormation } from '../../core/swarm/membership/formation';
 import { isAt } from '../../core/swarm/membership/nodes';
+import { assertNoPause } from '../../core/swarm/takeover/encryption';
 import { type Harm } from '../../core/swarm/takeover/harm';
 import { firewallHarms, memberHarms, renameHarms } from '../../core/swarm/takeover/nodes';
 import { portHarms } from '../../core/swarm/takeover/ports';
@@ -96,6 +97,9 @@ export async function assertCarefulTakeover(
   const harms = (await eachOf(inUse, context, (one) => machineHarms(access, one, swarm, context))).flat();
   const { intent, isOwnSwarm: isOwn } = firstContact;
   if (swarm && isFirst && intent) {
+    if (intent.encryptNetworks !== undefined) {
+      assertNoPause(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
+    }
     const others = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
     harms.push(
       ...(intent.hasFirewall ? firewallHarms(others) : []),

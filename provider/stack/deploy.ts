@@ -60,7 +60,7 @@ export async function deploy(
   const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
   for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);
   await removeChangedNetworks(deployment, onManager, context);
-  await onManager((manager) => createNetworks(manager, networksOf(model, name).own, context));
+  await onManager((manager) => createNetworks(manager, networksOf(model, name), context));
   const wanted = { specs, logins, waiting: new Set(waiting.keys()) };
   const all = await deployOnce(deployment, wanted, before, onManager, context).catch(async (error: unknown) => {
     if (!(error instanceof EarlyTasksError)) throw error;

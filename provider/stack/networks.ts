@@ -1,12 +1,14 @@
 /** Creates and removes the networks of a stack. */
+import { commandLine } from '../../core/command-line';
 import { ApiError, isNotFound, type EngineApi } from '../../core/docker/engine-api';
-import { type NetworkRequest } from '../../core/docker/requests';
 import { type ApiNetwork, type ApiService } from '../../core/docker/types';
 import { type StackModel } from '../../core/swarm/compose/model';
-import { networksOf } from '../../core/swarm/compose/swarm-spec';
+import { networksOf, type StackNetworks } from '../../core/swarm/compose/swarm-spec';
+import { encryptsNetworks, externalNetworkWarning, isUnencrypted, withEncryption } from '../../core/swarm/encryption';
 import { swarmMtu, withMtu } from '../../core/swarm/mtu';
 import { fingerprintNetwork, isSame, type Fingerprint } from '../../core/swarm/services/fingerprint';
 import { type OperationContext } from '../protocol/resource';
+import { environmentOf } from '../protocol/urn';
 import { type RunOnManager, type ConnectedMachine } from '../shared/access';
 import { waitUntil, type Observation } from '../shared/wait';
 import { networkKey, stackFilter } from './observe';
@@ -76,19 +78,27 @@ export async function removeIfFree(api: EngineApi, id: string, signal: AbortSign
   }
 }
 
-/** Creates the networks that don't exist yet, with the MTU of the swarm. */
+/** Creates the networks that don't exist yet, with the MTU and the encryption of the swarm. */
 export async function createNetworks(
   { api }: ConnectedMachine,
-  wanted: readonly NetworkRequest[],
+  { own, external }: StackNetworks,
   context: OperationContext,
 ): Promise<void> {
   const { signal } = context;
-  if (wanted.length === 0) return;
-  const networks = await api.networks({}, { signal });
+  if (own.length + external.length === 0) return;
+  const [networks, { Spec }] = await Promise.all([api.networks({}, { signal }), api.swarmInspect({ signal })]);
+  const isEncrypted = encryptsNetworks(Spec);
+  for (const network of isEncrypted ? networks.filter(isUnencrypted) : []) {
+    if (external.includes(network.Name)) context.warn(externalNetworkWarning(network));
+    if (!own.some(({ Name }) => Name === network.Name)) continue;
+    const command = commandLine('up', environmentOf(context.urn), '--refresh');
+    context.warn(`the network ${network.Name} is not encrypted\n  fix: ${command}, which pauses the services on it`);
+  }
   const there = new Set(networks.map(({ Name }) => Name));
-  for (const network of wanted.filter(({ Name }) => !there.has(Name))) {
+  for (const network of own.filter(({ Name }) => !there.has(Name))) {
     context.status(`creating the network ${network.Name}`);
-    await api.networkCreate(withMtu(network, swarmMtu(networks)), { signal }).catch(ignoreConflict);
+    const request = withMtu(isEncrypted ? withEncryption(network) : network, swarmMtu(networks));
+    await api.networkCreate(request, { signal }).catch(ignoreConflict);
   }
 }
 

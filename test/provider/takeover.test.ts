@@ -118,6 +118,11 @@ it('a first up that would harm the swarm is refused with all that it would do, a
   }
 });
 
+it('encryption, which would pause its services, is refused until the swarm has been taken over', async () => {
+  production.configure(fileOf(CAREFUL, { stacks: { web: WEB }, cluster: { encryptNetworks: true } }));
+  expect(await refusal(() => production.up())).toMatch(/would stop web_web\s+fix: take the swarm over without that/);
+});
+
 it('a careful up takes it over, says so, and keeps its tasks and settings', async () => {
   production.configure(fileOf(CAREFUL, { stacks: { web: WEB }, cluster: { snapshotInterval: 500 } }));
   const { text } = succeed(await production.up());

@@ -26,6 +26,7 @@ export const DURATIONS: Durations = {
   docker: 150,
   'docker-29': 700,
   'docker-29-upgrade': 300,
+  encryption: 480,
   'engine-roll': 560,
   events: 480,
   existing: 80,

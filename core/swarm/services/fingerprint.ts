@@ -2,6 +2,7 @@ import { chosenOptions } from '../../docker/network-options';
 import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
 import { diffTrees } from '../compose/diff';
+import { withoutEncryption } from '../encryption';
 import { withoutRuns } from '../schedules/marks';
 import { describeRest, PARTS, record, set, type Description } from './describe';
 import { modeName } from './mode';
@@ -39,11 +40,11 @@ export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Rec
 }
 
 /**
- * Returns the fingerprint of a network.
+ * Returns the fingerprint of a network, without the encryption that the swarm's setting adds: the Cluster compares that.
  * @param subnets true if the user chose them; subnets that swarm assigned are left out
  */
 export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Fingerprint {
-  const { Driver, Attachable, Internal, Labels, Options, IPAM } = network;
+  const { Driver, Attachable, Internal, Labels, Options, IPAM } = withoutEncryption(network);
   const parts: Record<string, Description | undefined> = {
     driver: Driver,
     driver_opts: record(chosenOptions(Options)),

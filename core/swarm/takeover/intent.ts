@@ -10,6 +10,8 @@ export interface Intent {
   nodes: readonly DeclaredNode[];
   engine: DeclaredEngine;
   hasFirewall: boolean;
+  /** Default: the swarm stays as it is. */
+  encryptNetworks?: boolean;
   /** Default: all published ports are open. */
   portRules?: PortRules;
   /** By name, the stacks that depend on no output of another resource. */

@@ -56,6 +56,16 @@ describe('the comment says', () => {
     expect(review(before, publishing('store', [80, 8080], [{ port: 80 }]))).not.toContain('Open to all');
   });
 
+  it('that services pause when the encryption is turned on or off', () => {
+    const swarm = (inputs: object) => plan(resource('Cluster', 'home', { managers: [], ...inputs }));
+    const [plain, encrypted] = [swarm({}), swarm({ encryptNetworks: true })];
+    const line =
+      '- ⚠️ **Services pause**, as `encryptNetworks` changes for `home`: the services on the ingress network';
+    expect(review(plain, encrypted)).toContain(line);
+    expect(review(encrypted, plain)).toContain(line);
+    expect(review(plain, swarm({ encryptNetworks: false }))).not.toContain('Services pause');
+  });
+
   it('what becomes of managers and nodes', () => {
     const text = review(plan(manager('a'), node('b'), node('c')), plan(manager('a'), manager('b'), manager('d')));
     expect(text).toContain('- **Managers**: 1 → 3. The swarm survives the loss of 1 (before: 0).');

@@ -1,0 +1,86 @@
+/**
+ * Encryption of a swarm's overlay networks by Docker's IPsec. A label of the swarm records the setting, so that it holds
+ * for every stack, whichever program deploys it. Docker can't change a network, so one that differs is replaced.
+ */
+import { page } from '../command-line';
+import { copyOf } from '../docker/network-options';
+import type { NetworkRequest } from '../docker/requests';
+import type { ApiNetwork, ApiService, SwarmSpec } from '../docker/types';
+import { isPublicAddress } from '../ip-addresses';
+
+/** Docker looks only at whether a network has this option, not at its value (moby, libnetwork/drivers/overlay). */
+const OPTION = 'encrypted';
+
+/** On the swarm, and on each network that is encrypted for that reason alone. */
+const LABEL = 'pulumi-swarm.encrypt-networks';
+
+type Network = Pick<ApiNetwork | NetworkRequest, 'Driver' | 'Options' | 'Labels'>;
+
+/** What a change of the setting does to a running swarm. */
+export const PAUSE =
+  'the services on the ingress network and on the networks of stacks stop until these are replaced, and their jobs run again';
+
+export function encryptsNetworks({ Labels }: SwarmSpec): boolean {
+  return Labels?.[LABEL] !== undefined;
+}
+
+/** Returns the spec of a swarm with the setting. Other labels stay. */
+export function withEncryptionSetting(spec: SwarmSpec, isOn: boolean): SwarmSpec {
+  const { [LABEL]: _former, ...others } = spec.Labels ?? {};
+  return { ...spec, Labels: isOn ? { ...others, [LABEL]: 'true' } : others };
+}
+
+/** True for an overlay network whose traffic crosses the network between the nodes as plain text. */
+export function isUnencrypted({ Driver, Options }: Network): boolean {
+  return Driver === 'overlay' && Options?.[OPTION] === undefined;
+}
+
+/** Encrypts an overlay network, unless it is encrypted by an option of its own. */
+export function withEncryption(network: NetworkRequest): NetworkRequest {
+  if (!isUnencrypted(network)) return network;
+  return { ...network, Options: { ...network.Options, [OPTION]: '' }, Labels: { ...network.Labels, [LABEL]: 'true' } };
+}
+
+/** Returns a network as it would be without the setting. */
+export function withoutEncryption<Given extends Network>(network: Given): Given {
+  const { [LABEL]: label, ...Labels } = network.Labels ?? {};
+  const { [OPTION]: _option, ...Options } = network.Options ?? {};
+  return label === undefined ? network : { ...network, Labels, Options };
+}
+
+/** True if a network has to be replaced to agree with the setting. */
+export function differsFromSetting(network: ApiNetwork, isOn: boolean): boolean {
+  return isOn ? isUnencrypted(network) : network.Labels?.[LABEL] !== undefined;
+}
+
+/** Returns the request for a network that agrees with the setting, and is otherwise the same. */
+export function replacementOf(network: ApiNetwork, isOn: boolean): NetworkRequest {
+  return isOn ? withEncryption(copyOf(network)) : withoutEncryption(copyOf(network));
+}
+
+/** True if Docker refuses to remove a network because of this service. */
+export function usesNetwork({ Spec }: ApiService, { Id, Name, Ingress }: ApiNetwork): boolean {
+  if (Ingress) return (Spec.EndpointSpec?.Ports ?? []).some(({ PublishMode }) => PublishMode !== 'host');
+  return (Spec.TaskTemplate.Networks ?? []).some(({ Target }) => Target === Id || Target === Name);
+}
+
+/** Returns the warning for a network that the environment uses, but didn't create. */
+export function externalNetworkWarning({ Name }: ApiNetwork): string {
+  return (
+    `the external network ${Name} is not encrypted, and \`cluster.encryptNetworks\` doesn’t change it\n` +
+    '  fix: declare it in a stack, or replace it by one from `docker network create --driver overlay --opt encrypted`'
+  );
+}
+
+/** Returns a warning if the nodes of a swarm without the setting reach each other by public addresses. */
+export function plainTextWarning(nodes: readonly { name: string; address: string }[]): string | undefined {
+  const names = nodes.filter(({ address }) => isPublicAddress(address)).map(({ name }) => name);
+  if (nodes.length < 2 || names.length === 0) return undefined;
+  const [first = ''] = names;
+  const subject = names.length === 1 ? `${first} has a public address` : `${names.length} nodes have public addresses`;
+  return (
+    `${subject}, and traffic between containers on different nodes is plain text\n` +
+    '  fix: write `encryptNetworks: true` under `cluster`, which pauses running services once ' +
+    `(${page('operations.md')}#encryption); \`encryptNetworks: false\` ends this warning`
+  );
+}

@@ -1,0 +1,56 @@
+/**
+ * The form of a service while its networks are replaced: without tasks, networks and ports. A label has what it had
+ * before, so that any later run can resume it. Unlike a removal, this keeps its image digest, registry login and pins.
+ */
+import type { ServiceSpec } from '../../docker/types';
+import { isScheduled } from '../schedules/marks';
+import { withPlacement } from '../volumes/marks';
+
+const LABEL = 'pulumi-swarm.before-pause';
+
+/** No node meets it. */
+const PAUSED = 'node.id==paused';
+
+interface BeforePause {
+  /** Absent for a service that the constraint stops. */
+  replicas?: number;
+  /** By name, as their ids change. */
+  networks: ServiceSpec['TaskTemplate']['Networks'];
+  endpoint: ServiceSpec['EndpointSpec'];
+}
+
+export function isPaused({ Labels }: ServiceSpec): boolean {
+  return Labels?.[LABEL] !== undefined;
+}
+
+/** @param networkNames the name of each network by its id */
+export function paused(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): ServiceSpec {
+  if (isPaused(spec)) return spec;
+  const { Networks, ...task } = spec.TaskTemplate;
+  // A constraint would stop replicas one by one, as an update. Scaling a scheduled job would lose the logs of its runs.
+  const replicas = isScheduled(spec) ? undefined : spec.Mode.Replicated?.Replicas;
+  const before: BeforePause = {
+    replicas,
+    networks: Networks?.map((one) => ({ ...one, Target: networkNames[one.Target] ?? one.Target })),
+    endpoint: spec.EndpointSpec,
+  };
+  const detached: ServiceSpec = {
+    ...spec,
+    Labels: { ...spec.Labels, [LABEL]: JSON.stringify(before) },
+    TaskTemplate: task,
+    EndpointSpec: { ...spec.EndpointSpec, Ports: [] },
+  };
+  if (replicas !== undefined) return { ...detached, Mode: { Replicated: { Replicas: 0 } } };
+  return withPlacement(detached, { Constraints: [...(task.Placement?.Constraints ?? []), PAUSED] });
+}
+
+/** Returns the spec that a service had before its pause; that of any other service unchanged. */
+export function unpaused(spec: ServiceSpec): ServiceSpec {
+  const { [LABEL]: text, ...Labels } = spec.Labels ?? {};
+  if (text === undefined) return spec;
+  const { replicas, networks, endpoint } = JSON.parse(text) as BeforePause;
+  const TaskTemplate = { ...spec.TaskTemplate, Networks: networks };
+  const attached: ServiceSpec = { ...spec, Labels, TaskTemplate, EndpointSpec: endpoint };
+  if (replicas !== undefined) return { ...attached, Mode: { Replicated: { Replicas: replicas } } };
+  return withPlacement(attached, { Constraints: TaskTemplate.Placement?.Constraints?.filter((one) => one !== PAUSED) });
+}

@@ -1,0 +1,26 @@
+/** Keeps `encryptNetworks` from pausing the services of a swarm that is being taken over. */
+import type { ApiNetwork, ApiService } from '../../docker/types';
+import { StepError } from '../../errors';
+import { networksToReplace, servicesOn } from '../network-change';
+
+/**
+ * @param stacks names of the stacks that the environment declares
+ * @param subject what the error is about
+ * @throws StepError if a service uses a network that the setting would replace
+ */
+export function assertNoPause(
+  swarm: { networks: readonly ApiNetwork[]; services: readonly ApiService[] },
+  isEncrypted: boolean,
+  stacks: readonly string[],
+  subject: string,
+): void {
+  const services = servicesOn(networksToReplace(swarm.networks, isEncrypted, stacks), swarm.services);
+  if (services.length === 0) return;
+  const names = services.map(({ Spec }) => Spec.Name).sort();
+  throw new StepError({
+    machine: subject,
+    step: 'taking the swarm over (nothing in it was changed)',
+    cause: `\`encryptNetworks: ${isEncrypted}\` replaces networks, which would stop ${names.join(', ')}`,
+    fix: 'take the swarm over without that line under `cluster`; then put it back, and the preview shows the pause',
+  });
+}
