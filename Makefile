@@ -146,7 +146,7 @@ reference: ## generate docs/environments.md, its JSON schema and docs/compose.md
 	@exec tools/run node --import tsx tools/reference/main.ts
 
 bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks clients scale setup'
-	@exec tools/run bench/run $(PARTS)
+	@exec tools/run tools/bench/run $(PARTS)
 
 clean: ## remove build results and npm packages of this clone; state and environments stay
 	rm -rf dist coverage node_modules

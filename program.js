@@ -1,6 +1,6 @@
 /** The program that Pulumi starts: index.ts in a clone, and the environment of the stack's file in the npm package. */
 'use strict';
-const { isPackaged, run } = require('./start/run');
+const { isPackaged, run } = require('./setup/bundles/run');
 
 /**
  * The Pulumi SDK takes a stack trace for every promise, which halves the speed of large swarms. One frame is enough to

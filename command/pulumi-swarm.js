@@ -1,3 +1,3 @@
 #!/usr/bin/env node
 // The executable of the npm package.
-require('../start/run').run('command');
+require('../setup/bundles/run').run('command');

@@ -1,5 +1,5 @@
-/** Entry point of the command for start/run.js. */
+/** Entry point of the command for setup/bundles/run.js. */
 import { main } from './main';
-import { separateRemoteCommand } from './remote-command';
+import { separateRemoteCommand } from './terminal/remote-command';
 
 void main(separateRemoteCommand(process.argv.slice(2)));

@@ -1,8 +1,8 @@
 /** Checks whether the addresses of machines collide with the overlay networks of the swarm. */
-import { knownText } from '../components/later';
+import { knownText } from '../components/deferred';
+import { formatNetwork, type Network, overlap, parseNetwork } from '../core/ip-addresses';
 import type { Problem } from '../core/problem';
 import { firstOverlayNetworks } from '../core/swarm/cluster-settings';
-import { formatNetwork, type Network, overlap, parseNetwork } from '../core/ip-addresses';
 import type { EnvironmentFile, NodeEntry } from './schema';
 
 interface DeclaredAddress {

@@ -1,9 +1,9 @@
 /** The backups that an environment file declares. */
 import type { BackupSettings } from '../components/backups';
-import { isLater } from '../components/later';
+import { isDeferred } from '../components/deferred';
 import { checkBackup } from '../core/hosts/backup-rules';
-import { restoreRequest } from '../core/restore-request';
 import type { Problem } from '../core/problem';
+import { restoreRequest } from '../core/restore-request';
 import type { EnvironmentFile } from './schema';
 
 /** @param environment name of the environment */
@@ -17,7 +17,7 @@ export function backupProblems({ backup, nodes }: EnvironmentFile, environment: 
     return wanted.filter((name) => !names.has(name)).map((name) => ({ path, name }));
   });
   // The provider checks the others once they are known.
-  const known = Object.fromEntries(Object.entries(backup).filter(([, value]) => !isLater(value)));
+  const known = Object.fromEntries(Object.entries(backup).filter(([, value]) => !isDeferred(value)));
   return [
     ...checkBackup(known, 'backup.'),
     ...unknown.map(({ path, name }) => ({

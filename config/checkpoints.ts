@@ -1,4 +1,4 @@
-/** Decides where Pulumi may write the state only at the end of a run (command/state/journal.ts). */
+/** Decides where Pulumi may write the state only at the end of a run (command/project/state/journal.ts). */
 import { page } from '../core/command-line';
 import type { Problem } from '../core/problem';
 import type { EnvironmentFile } from './schema';

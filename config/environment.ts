@@ -12,7 +12,7 @@ import type {
   RegistryLoginArgs,
 } from '../components/resources';
 import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
-import type { StackModel } from '../core/swarm/compose/model';
+import type { StackModel } from '../core/compose/model';
 import { type VolumePolicies } from '../core/swarm/volumes/local';
 import type { HttpsSettings } from './https';
 import type { EnvironmentFile } from './schema';

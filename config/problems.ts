@@ -1,11 +1,11 @@
 import { RunError } from '@pulumi/pulumi';
 import * as z from 'zod';
-import { isLater } from '../components/later';
+import { isDeferred } from '../components/deferred';
 import type { Problem } from '../core/problem';
 import { isRecord } from '../core/records';
-import { suggest } from '../core/swarm/compose/yaml/suggest';
+import { suggest } from '../core/suggest';
 import { CONFIG_KEY } from './file/environment-file';
-import { NOT_LATER } from './schema/values';
+import { NOT_DEFERRED } from './schema/values';
 
 /** The environment is invalid. Pulumi prints the message without a stack trace. */
 export class EnvironmentError extends RunError {
@@ -68,8 +68,8 @@ function issuesWithin(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown
 
 /** For a setting that also takes outputs, returns what is wrong with the value as a text. */
 function messageOf(issue: z.core.$ZodIssue): string {
-  const [asText, asLater] = issue.code === 'invalid_union' ? issue.errors : [];
-  return (asLater?.[0]?.message === NOT_LATER ? asText?.[0]?.message : undefined) ?? issue.message;
+  const [asText, asDeferred] = issue.code === 'invalid_union' ? issue.errors : [];
+  return (asDeferred?.[0]?.message === NOT_DEFERRED ? asText?.[0]?.message : undefined) ?? issue.message;
 }
 
 /** Describes an issue for which the schema has no message of its own. */
@@ -107,7 +107,7 @@ const TYPES: Record<string, string> = {
 
 function typeName(value: unknown): string {
   if (value === null) return 'empty';
-  if (isLater(value)) return 'an output or a promise, as it has to be known before anything is created';
+  if (isDeferred(value)) return 'an output or a promise, as it has to be known before anything is created';
   if (typeof value === 'boolean') return String(value);
   return TYPES[Array.isArray(value) ? 'array' : typeof value] ?? typeof value;
 }

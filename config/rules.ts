@@ -1,4 +1,4 @@
-import { knownText } from '../components/later';
+import { knownText } from '../components/deferred';
 import { checkDaemonFile } from '../core/engine/daemon-file';
 import { checkSource } from '../core/engine/source';
 import { type Problem } from '../core/problem';

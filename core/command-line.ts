@@ -9,7 +9,7 @@ export const PACKAGE = 'pulumi-swarm';
 
 /** True if this code runs from the npm package, which has no bundler. In a bundle, this file is in dist/. */
 export function isPackaged(): boolean {
-  return !existsSync(path.join(__dirname, '../start/bundle.js'));
+  return !existsSync(path.join(home, 'setup/bundles/bundle.js'));
 }
 
 /**
@@ -59,3 +59,6 @@ export function page(name: string): string {
 export function optionName(name: string): string {
   return isPackaged() ? `--${name}` : `${name.toUpperCase()}=`;
 }
+
+/** Folder of the npm package, or of the clone. In a bundle, this file is in dist/. */
+export const home = path.dirname(__dirname);

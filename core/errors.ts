@@ -39,7 +39,16 @@ export class StepError extends Error {
 
 function render({ machine, step, cause, fix }: FailureParts): string {
   const failure = `${machine}: ${step} failed: ${oneLine(cause)}`;
-  return fix ? `${failure}\n  fix: ${oneLine(fix)}` : failure;
+  return fix ? withFix(failure, oneLine(fix)) : failure;
+}
+
+/**
+ * Returns the text of an error or warning.
+ * @param problem its first line, and lines with details
+ * @param fixes what the user can do: a line for each way
+ */
+export function withFix(problem: string | readonly string[], ...fixes: [string, ...string[]]): string {
+  return [problem, `fix: ${fixes.join('\n       ')}`].flat().join('\n  ');
 }
 
 function oneLine(text: string): string {

@@ -1,5 +1,5 @@
 /**
- * After a failure, `up` runs Pulumi again for the other resources (command/pulumi/passes.ts). Each pass has new provider
+ * After a failure, `up` runs Pulumi again for the other resources (command/deploy/passes.ts). Each pass has new provider
  * processes, which learn from a file what has failed in the earlier ones. The notes hold names, and no messages.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
@@ -27,3 +27,6 @@ export function readNotes(file: string): FailureNote[] {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as FailureNote);
 }
+
+/** Set by the command to the name of the environment if the state may lack the work of a killed run. */
+export const CONTINUED = 'SWARM_CONTINUED';

@@ -109,3 +109,6 @@ export function subnetAt(network: Network, bits: number, index: number): Network
   const bytes = [24, 16, 8, 0].map((shift) => Math.floor(number / 2 ** shift) % 256);
   return { address: new ipaddr.IPv4(bytes).toString(), prefix };
 }
+
+/** The address of an Ethernet card, as `ip link` prints it. */
+export const MAC_ADDRESS = /^[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){5}$/;

@@ -10,10 +10,10 @@ import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../compon
 import { environmentOf, loadEnvironment } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
+import type { EnvironmentArgs } from './args';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
-import type { EnvironmentArgs } from './args';
 
 /** Outputs of an environment. */
 export interface EnvironmentOutputs {

@@ -2,14 +2,13 @@
  * Provides connections for `pulumi import`. An import only has the id of a resource; how to reach its machine is
  * described in the environment file, which Pulumi passes to the provider as configuration. Loaded only for imports.
  */
-import { knownTexts } from '../components/later';
+import { knownTexts } from '../components/deferred';
 import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
 import { composeLoader, composeOf } from '../config/stacks/files';
-import { textsOf } from '../core/swarm/compose/load/reading';
-import { refused } from '../provider/import/importer';
-import { type ImportSource } from '../provider/import/source';
+import { textsOf } from '../core/compose/load/reading';
+import { type ImportSource, refused } from '../core/state/import-source';
 
 /**
  * Reads the value of `swarm:environment`.

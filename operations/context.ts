@@ -1,14 +1,26 @@
-import { type OperationContext } from '../provider/protocol/resource';
+/** What work on machines gets from its caller, be that a command or a resource of the provider. */
+
+export interface StepContext {
+  /** Aborted when the user cancels, or the time is up. */
+  signal: AbortSignal;
+  /** Shows what is going on, until the next such line. */
+  status(message: string): void;
+  /** Shows a line that stays in the output. */
+  info(message: string): void;
+  warn(message: string): void;
+  /** True to wait for an election, but not for managers that are off, as they may stay off for long. Default: false. */
+  waitsForElectionsOnly?: boolean;
+}
 
 /** Prints a line about a machine. */
-export type Tell = (machine: string, message: string) => void;
+export type MachineLog = (machine: string, message: string) => void;
 
-/** Returns the context with which a command calls functions of the provider. Repeated messages are printed once. */
-export function operationContext(machine: string, signal: AbortSignal, tell: Tell): OperationContext {
+/** Returns a context that prints all its messages as lines about a machine, and repeated ones once. */
+export function loggingContext(machine: string, signal: AbortSignal, log: MachineLog): StepContext {
   let shown = '';
   const show = (message: string): void => {
-    if (message !== shown) tell(machine, message);
+    if (message !== shown) log(machine, message);
     shown = message;
   };
-  return { urn: machine, signal, status: show, info: show, warn: show };
+  return { signal, status: show, info: show, warn: show };
 }

@@ -1,47 +1,47 @@
 /** The provider `swarm`: its resources, which share the connections to the machines. */
 import { messageOf } from '../core/errors';
 import { NOTES_VARIABLE } from '../core/failure-notes';
+import { withConnectionLines } from '../core/state/connection-encoding';
+import { type ReadSource } from '../core/state/import-source';
+import { type PropertyMap } from '../core/state/values';
+import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoints';
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
-import { BackupResource } from './backup/resource';
-import { ClaimResource } from './claim/resource';
-import { ClusterResource } from './cluster/resource';
-import { EngineResource } from './engine/resource';
-import { HostKeyResource } from './host-key/resource';
-import { membersAmong } from './host/member';
-import { HostResource } from './host/resource';
-import { Importer } from './import/importer';
-import { type ReadSource } from './import/source';
-import { KeyPairResource } from './key-pair/resource';
-import { NodeImageResource } from './node-image/resource';
-import { Duplicates } from './node/duplicates';
-import { NodeResource } from './node/resource';
+import { isSwarmLocked, isSwarmUnreachable } from '../operations/access/no-manager';
+import { WaitAbandoned } from '../operations/failures';
 import { withStoredManagers } from './old-formats/missing-managers';
 import { StoredSwarms } from './old-formats/stored-swarms';
-import { PortFilterResource } from './port-filter/resource';
-import { type LookedAt, type PreflightMachine } from './preflight/properties';
-import { PreflightResource } from './preflight/resource';
-import { type AnyResource, type Existing, type Found } from './protocol/resource';
 import { type ProviderDefinition } from './protocol/definition';
 import { Progress } from './protocol/progress';
-import { type PropertyMap } from './protocol/values';
+import { type AnyResource, type Existing, type Found } from './protocol/resource';
+import { BackupResource } from './resources/backup/resource';
+import { ClaimResource } from './resources/claim/resource';
+import { ClusterResource } from './resources/cluster/resource';
+import { EngineResource } from './resources/engine/resource';
+import { membersAmong } from './resources/host/member';
+import { HostResource } from './resources/host/resource';
+import { HostKeyResource } from './resources/host-key/resource';
+import { KeyPairResource } from './resources/key-pair/resource';
+import { Duplicates } from './resources/node/duplicates';
+import { NodeResource } from './resources/node/resource';
+import { NodeImageResource } from './resources/node-image/resource';
+import { PortFilterResource } from './resources/port-filter/resource';
+import { type LookedAt, type PreflightMachine } from './resources/preflight/properties';
+import { PreflightResource } from './resources/preflight/resource';
+import { SchedulerResource } from './resources/scheduler/resource';
+import { ScriptResource } from './resources/script/resource';
+import { StackResource } from './resources/stack/resource';
+import { StaticAddressResource } from './resources/static-address/resource';
+import { Importer } from './run/importer';
+import { withLogins } from './run/inputs';
+import { allowsLostManagers, areMachinesDeleted } from './run/override';
+import { withOwnerCheck } from './run/owner-check';
+import { PowerCheck } from './run/power-check';
+import { ProviderLogin } from './run/provider-login';
+import { Run } from './run/run';
 import { schema } from './schema';
-import { SchedulerResource } from './scheduler/resource';
-import { ScriptResource } from './script/resource';
-import { Access } from './shared/access';
-import { withConnectionLines } from './shared/connection-encoding';
-import { WaitAbandoned } from './shared/failures';
-import { withOwnerCheck } from './shared/owner-check';
-import { PowerCheck } from './shared/power-check';
-import { type MachineEndpoint, type ManagerEndpoint } from './shared/endpoints';
-import { withLogins } from './shared/inputs';
-import { isSwarmLocked, isSwarmUnreachable } from './shared/no-manager';
-import { allowsLostManagers, areMachinesDeleted } from './shared/override';
-import { ProviderLogin } from './shared/provider-login';
-import { StackResource } from './stack/resource';
-import { StaticAddressResource } from './static-address/resource';
 
 /** The machines of the environment, as the program passes them. `found` is missing until they have passed preflight. */
-interface ToldMachines {
+interface DeclaredMachines {
   machines: PreflightMachine[];
   found?: Record<string, LookedAt>;
 }
@@ -50,33 +50,29 @@ interface ToldMachines {
  * @param loadReader loads the reader of environment files, for `pulumi import`
  * @param access connections to the machines. Default: new ones
  */
-export function provider(
-  version: string,
-  loadReader: () => Promise<ReadSource>,
-  access = new Access(),
-): ProviderDefinition {
+export function provider(version: string, loadReader: () => Promise<ReadSource>, run = new Run()): ProviderDefinition {
   const importer = new Importer(loadReader);
   const login = new ProviderLogin();
-  const power = new PowerCheck(access);
+  const power = new PowerCheck(run.access);
   const resources = [
     new KeyPairResource(),
-    new StaticAddressResource(access),
-    new HostKeyResource(access),
-    new PreflightResource(access, power),
-    new HostResource(access),
-    new PortFilterResource(access),
-    new ScriptResource(access),
-    new EngineResource(access),
-    new BackupResource(access),
-    new NodeImageResource(access),
-    new ClusterResource(access, importer),
-    new NodeResource(access, new Duplicates(), importer),
-    new ClaimResource(access.run),
-    new StackResource(access, importer),
-    new SchedulerResource(access),
+    new StaticAddressResource(run.access),
+    new HostKeyResource(run.access),
+    new PreflightResource(run, power),
+    new HostResource(run),
+    new PortFilterResource(run),
+    new ScriptResource(run.access),
+    new EngineResource(run),
+    new BackupResource(run),
+    new NodeImageResource(run),
+    new ClusterResource(run, importer),
+    new NodeResource(run, new Duplicates(), importer),
+    new ClaimResource(run),
+    new StackResource(run, importer),
+    new SchedulerResource(run),
   ];
   const wrap = (resource: AnyResource): AnyResource => {
-    const wrapped = Object.assign(withOwnerCheck(withSharedFailures(resource, access, power), access), {
+    const wrapped = Object.assign(withOwnerCheck(withSharedFailures(resource, run, power), run), {
       stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
     } satisfies Pick<AnyResource, 'stateEncoding'>);
     return resource.token === 'swarm:index:Node' ? withStoredManagers(wrapped, new StoredSwarms()) : wrapped;
@@ -90,21 +86,21 @@ export function provider(
     resources: (resources as unknown as AnyResource[]).map(wrap),
     functions: {
       [DECLARE_INTENT]: ({ intent }) => {
-        access.firstContact.intent = JSON.parse(intent as string) as Intent;
+        run.firstContact.intent = JSON.parse(intent as string) as Intent;
       },
       'swarm:index:tellMachines': (args) => {
-        const { machines, found } = args as unknown as ToldMachines;
-        if (found) access.run.members ??= membersAmong(machines, found);
+        const { machines, found } = args as unknown as DeclaredMachines;
+        if (found) run.members ??= membersAmong(machines, found);
       },
     },
     configurationKeys: ['login'],
     configure: (variables, name) => {
       const notes = process.env[NOTES_VARIABLE];
-      if (notes) access.run.failures.shareThrough(notes, name);
+      if (notes) run.failures.shareThrough(notes, name);
       importer.configure(variables);
       login.configure(variables);
     },
-    close: () => access.close(),
+    close: () => run.access.close(),
   };
 }
 
@@ -113,7 +109,7 @@ export function provider(
  * there; returns the last known state in a refresh if no manager works; and ignores failed removals if the machines are
  * deleted too.
  */
-function withSharedFailures(resource: AnyResource, { run }: Access, power: PowerCheck): AnyResource {
+function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck): AnyResource {
   const note = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
     work.catch((error: unknown) => {
       run.failures.isRunEnding = true;
@@ -135,13 +131,15 @@ function withSharedFailures(resource: AnyResource, { run }: Access, power: Power
         // this.
         return { ...old, outputs: resource.outputsWhenUnreachable?.(old) ?? old.outputs };
       }
-      return resource.read(old, { ...context, isRefresh: true }).catch((error: unknown) => {
-        const seen = lastKnownState(resource, error, old);
-        context.warn(
-          run.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${LAST_KNOWN_STATE}` : LAST_KNOWN_STATE,
-        );
-        return seen;
-      });
+      return resource
+        .read(old, { ...context, isRefresh: true, waitsForElectionsOnly: true })
+        .catch((error: unknown) => {
+          const seen = lastKnownState(resource, error, old);
+          context.warn(
+            run.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${LAST_KNOWN_STATE}` : LAST_KNOWN_STATE,
+          );
+          return seen;
+        });
     },
     delete: async (old, context) => {
       // Each layer of resources would wait for a quorum until its time is up.

@@ -2,7 +2,7 @@
 # Selects the Pulumi plugin `command`: the official one, or the project's replacement if that isn't available. To be
 # sourced after lib.sh.
 
-# The command sets it; see command/pulumi/settings.ts.
+# The command sets it; see command/project/pulumi/settings.ts.
 export PULUMI_HOME=${PULUMI_HOME:-$CACHE/pulumi}
 NO_RELEASE=$TOOLCHAINS/no-release
 OWN_PLUGIN=$ROOT/setup/command-plugin/pulumi-resource-command

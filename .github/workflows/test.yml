@@ -1,4 +1,4 @@
-# Style, types and the unit tests. The other tests need Pulumi and the lab: `make test`.
+# Style, types, and the tests that need no machines. The others need the lab: `make test`.
 name: test
 on:
   push:
@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     # The tests install Debian's packages, and run the scripts for machines as root in namespaces of their own.
     container:
       image: golang:1.26-bookworm
@@ -31,5 +31,5 @@ jobs:
           cache: npm
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Lint and unit tests
-        run: make test PARTS='lint unit'
+      - name: Lint, unit and provider tests
+        run: make test PARTS='lint unit provider'

@@ -1,8 +1,8 @@
 /** Lists the changes of a plan, resource by resource. */
+import { shown } from '../../core/compose/diff/describe';
+import { overlap } from '../../core/compose/yaml/paths';
 import { isRecordOrList } from '../../core/records';
-import { shown } from '../../core/swarm/compose/diff/describe';
-import { overlap } from '../../core/swarm/compose/yaml/paths';
-import { pathSegments, type PropertyPath } from '../../provider/protocol/values';
+import { pathSegments, type PropertyPath } from '../../core/state/values';
 import { type PlannedResource, type ResourceChange } from './plan';
 
 /** Types that change nothing on a machine. */

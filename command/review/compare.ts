@@ -3,23 +3,17 @@
  * with the later one, by the same `diff` and `describe` as in a real preview.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { diffTrees } from '../../core/compose/diff';
 import { withLogRotation } from '../../core/engine/daemon-file';
 import { StepError } from '../../core/errors';
 import { maskOf } from '../../core/mask';
 import { isRecord, mapValues } from '../../core/records';
 import { cluster } from '../../core/settings/cluster';
-import { diffTrees } from '../../core/swarm/compose/diff';
+import { DECLARING } from '../../core/state/import-source';
+import { childPath, containsUnknown, UNKNOWN, type PropertyMap, type Value } from '../../core/state/values';
 import { type AnyResource, type Diff } from '../../provider/protocol/resource';
-import {
-  childPath,
-  containsUnknown,
-  secretTexts,
-  UNKNOWN,
-  type PropertyMap,
-  type Value,
-} from '../../provider/protocol/values';
+import { secretTexts } from '../../provider/protocol/values';
 import { provider } from '../../provider/provider';
-import { DECLARING } from '../../provider/stack/properties';
 import { ofType, type Plan, type PlannedResource, type ResourceChange, type Resources } from './plan';
 
 /** Stands for what only a deployment finds out, such as ids and host keys. It is the same in both revisions. */
@@ -40,7 +34,7 @@ const ASSUMED: Readonly<Record<string, (inputs: PropertyMap) => PropertyMap>> = 
 /** These compare with what they have seen on the machines, which can't be assumed. */
 const OBSERVERS = ['swarm:index:Preflight', 'swarm:index:HostKey'];
 
-const TOLD_OF_MEMBERS = ['swarm:index:Host', 'swarm:index:PortFilter'];
+const NEED_MEMBERS = ['swarm:index:Host', 'swarm:index:PortFilter'];
 
 /** Returns the plan of an update from one revision to the other. Changes that the provider refuses are its errors. */
 export function planBetween(earlier: Resources, later: Resources): Plan {
@@ -76,8 +70,8 @@ export function planBetween(earlier: Resources, later: Resources): Plan {
 function withMembers(resources: Resources): Resources {
   const nodes = ofType(resources, 'Node').sort((one, other) => (one.name < other.name ? -1 : 1));
   const members = nodes.map(({ name, inputs: { address } }): PropertyMap => ({ name, address }));
-  const told = (one: PlannedResource): PlannedResource => ({ ...one, inputs: { members, ...one.inputs } });
-  return new Map([...resources].map(([urn, one]) => [urn, TOLD_OF_MEMBERS.includes(one.type) ? told(one) : one]));
+  const addMembers = (one: PlannedResource): PlannedResource => ({ ...one, inputs: { members, ...one.inputs } });
+  return new Map([...resources].map(([urn, one]) => [urn, NEED_MEMBERS.includes(one.type) ? addMembers(one) : one]));
 }
 
 /** @throws StepError if the provider refuses the change */

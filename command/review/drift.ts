@@ -4,10 +4,12 @@
  * drift, 2 if not everything could be checked.
  */
 import { commandLine } from '../../core/command-line';
-import type { Target } from '../environment';
-import { findDrift } from './find-drift';
+import { withFix } from '../../core/errors';
+import type { Target } from '../target';
+import { diffLines, worthShowing } from './changes';
 import { forgeOf } from './forge';
 import { codeBlock } from './markdown';
+import { type Plan } from './plan';
 import { preview } from './preview';
 import { publishDrift } from './publish';
 
@@ -30,4 +32,32 @@ export async function reportDrift({ project, environment }: Target): Promise<voi
   const advice = `\`${commandLine('up', environment, '--refresh')}\` puts this back. To keep a change, write it into the environment file.`;
   const text = drift && `${advice}\n\n${codeBlock(drift.slice(0, LONGEST), 'diff')}\n`;
   await publishDrift(forgeOf(process.env), environment, text);
+}
+
+interface Drift {
+  /** What the next `up` with a refresh would change, as lines of a diff. */
+  lines: string[];
+  /** Why all or part of the environment couldn't be checked. Only without any do no lines mean no drift. */
+  unknown: readonly string[];
+}
+
+/** @param stored a preview on the state as it is; @param refreshed one with a refresh */
+export function findDrift(stored: Plan, refreshed: Plan): Drift {
+  const errors = [...new Set([...stored.errors, ...refreshed.errors])];
+  if (errors.length > 0) return { lines: [], unknown: errors };
+  if (stored.before.size === 0) {
+    return {
+      lines: [],
+      unknown: [withFix('its state is empty', 'run this where it was deployed, or set PULUMI_BACKEND_URL')],
+    };
+  }
+  if (refreshed.changes.some(({ diff }) => 'areOff' in diff)) {
+    return {
+      lines: [],
+      unknown: [withFix('none of the managers answers', 'switch the machines on, or run this in their network')],
+    };
+  }
+  // A refresh doesn't fail on what it can't read, so that `up` can repair it: it warns, and keeps the last known state.
+  const unknown = refreshed.warnings.filter((warning) => !stored.warnings.includes(warning));
+  return { lines: worthShowing(refreshed.changes).flatMap(diffLines), unknown };
 }

@@ -1,15 +1,15 @@
 /** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
 import { describePorts, type Exposure, newlyOpen } from '../../core/hosts/published-ports';
+import { stackEncoding } from '../../core/state/stack-encoding';
 import { PAUSE } from '../../core/swarm/encryption';
 import { tolerates } from '../../core/swarm/membership/quorum';
 import { serviceNameOf } from '../../core/swarm/volumes/switches';
-import { CONSEQUENCE } from '../../provider/cluster/fixed-settings';
-import { expectedRank } from '../../provider/engine/diff';
-import { type EngineInputs, type EngineOutputs } from '../../provider/engine/properties';
-import { exposureOf } from '../../provider/stack/ports';
-import { type StackInputs } from '../../provider/stack/properties';
-import { stackEncoding } from '../../provider/stack/state-encoding';
-import { switchesBetween } from '../volume-switches';
+import { CONSEQUENCE } from '../../provider/resources/cluster/fixed-settings';
+import { expectedRank } from '../../provider/resources/engine/diff';
+import { type EngineInputs, type EngineOutputs } from '../../provider/resources/engine/properties';
+import { exposureOf } from '../../provider/resources/stack/ports';
+import { type StackInputs } from '../../provider/resources/stack/properties';
+import { switchesBetween } from '../deploy/volume-switches';
 import { titleOf } from './changes';
 import { md } from './markdown';
 import { ofType, type Plan, type ResourceChange, type Resources } from './plan';
@@ -74,7 +74,7 @@ export function effectsOf({ before, after, changes: all }: Pick<Plan, 'before' |
     ...emptyVolumeLines(before, after),
     ...openPortLines(before, after),
     ...managerLines(before, after),
-    ...GROUPS.flatMap(({ has, line }) => (changes.some(has) ? line(namesOf(changes.filter(has))) : [])),
+    ...GROUPS.flatMap(({ has, line }) => (changes.some(has) ? line(resourceNames(changes.filter(has))) : [])),
     ...stacks.flatMap(serviceLines),
     ...handoverLines(before, after),
     ...Object.entries(OTHERS).flatMap(([kind, word]) => {
@@ -102,7 +102,7 @@ function goesWithItsNode({ kind, resource }: ResourceChange, changes: readonly R
   return changes.some((node) => is('Node', kind)(node) && node.resource.name === resource.inputs.name);
 }
 
-function namesOf(changes: readonly ResourceChange[]): string[] {
+function resourceNames(changes: readonly ResourceChange[]): string[] {
   // A host has a second resource, `n1-members`, and an image one for each node, `n1/web`.
   const names = changes.map(({ resource: { type, name } }) =>
     name.replace(type.endsWith(':Host') ? /-members$/ : /^.*\//, ''),

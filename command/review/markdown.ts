@@ -6,14 +6,14 @@
 /** Number of list entries to show before the rest is only counted. */
 const LONGEST_LIST = 10;
 
-type Value = string | number | readonly string[];
+type Interpolated = string | number | readonly string[];
 
 /** Template tag that inserts texts as code, numbers as they are, and lists separated by commas. */
-export function md(words: TemplateStringsArray, ...values: readonly Value[]): string {
+export function md(words: TemplateStringsArray, ...values: readonly Interpolated[]): string {
   return words.map((word, index) => word + (index < values.length ? inserted(values[index] ?? '') : '')).join('');
 }
 
-function inserted(value: Value): string {
+function inserted(value: Interpolated): string {
   if (typeof value === 'number') return String(value);
   if (typeof value === 'string') return codeSpan(value);
   const rest = value.length - LONGEST_LIST;

@@ -1,14 +1,9 @@
 /** What a preview plans to do, as read from Pulumi's output. */
 import { isRecord } from '../../core/records';
+import { nameOf, typeOf } from '../../core/state/urn';
+import { SIGNATURE_KEY, type PropertyMap, type PropertyPath } from '../../core/state/values';
 import { type Diff, type PropertyChange } from '../../provider/protocol/resource';
-import { nameOf, typeOf } from '../../provider/protocol/urn';
-import {
-  decode,
-  SIGNATURE_KEY,
-  type PlainStruct,
-  type PropertyMap,
-  type PropertyPath,
-} from '../../provider/protocol/values';
+import { decode, type PlainStruct } from '../../provider/protocol/values';
 
 export interface PlannedResource {
   /** For example `swarm:index:Node`. */
@@ -55,7 +50,7 @@ interface State {
   outputs?: PlainStruct;
 }
 
-interface Step {
+interface PlannedStep {
   op: string;
   urn: string;
   oldState?: State;
@@ -66,7 +61,7 @@ interface Step {
 }
 
 interface Preview {
-  steps?: Step[];
+  steps?: PlannedStep[];
   diagnostics?: { urn?: string; severity: string; message: string }[];
 }
 
@@ -101,7 +96,7 @@ export function readPlan(output: string): Plan {
   return { before, after, changes: [...changes.values()], warnings: messages('warning'), errors: messages('error') };
 }
 
-function diffOf({ detailedDiff, diffReasons = [] }: Step): Diff['changes'] {
+function diffOf({ detailedDiff, diffReasons = [] }: PlannedStep): Diff['changes'] {
   if (!detailedDiff) return Object.fromEntries(diffReasons.map((name) => [name, { kind: 'update' }]));
   const kindOf = (kind: string): PropertyChange['kind'] => kind.replace('-replace', '') as PropertyChange['kind'];
   return Object.fromEntries(Object.entries(detailedDiff).map(([path, { kind }]) => [path, { kind: kindOf(kind) }]));

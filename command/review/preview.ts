@@ -3,9 +3,8 @@ import { execFile } from 'node:child_process';
 import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
-import { isPackaged } from '../../core/command-line';
-import { ownBackend } from '../pulumi/settings';
-import { home } from '../scripts';
+import { isPackaged, home } from '../../core/command-line';
+import { ownBackend } from '../project/pulumi/settings';
 import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
 
 /** Variables to remove, so that the folder has its own empty state and its own passphrase. */

@@ -7,15 +7,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { environmentsAmong } from '../../config/file/environment-file';
-import { messageOf } from '../../core/errors';
+import { messageOf, withFix } from '../../core/errors';
 import { readText } from '../../core/read-text';
-import type { Project } from '../project';
-import { hasOwnBackend } from '../pulumi/settings';
+import type { Project } from '../project/project';
+import { hasOwnBackend } from '../project/pulumi/settings';
 import { failedBefore, renderComment, renderFailure, type Reviewed } from './comment';
 import { planBetween } from './compare';
 import { NO_PLAN } from './plan';
 import { declaredIn, preview } from './preview';
-import { affectedBy, environmentsIn, prepareCopy, Repository } from './revisions';
+import { affectedBy, environmentsIn, prepareCopy, GitRepository } from './revisions';
 import { changedSecrets, changedSettings } from './settings';
 
 async function withState(folder: string, environments: readonly string[]): Promise<Reviewed[]> {
@@ -26,7 +26,7 @@ async function withState(folder: string, environments: readonly string[]): Promi
 
 /** Previews both revisions in parallel, one environment after another. */
 async function withoutState(
-  repository: Repository,
+  repository: GitRepository,
   fork: string,
   environments: readonly string[],
 ): Promise<Reviewed[]> {
@@ -53,7 +53,7 @@ async function withoutState(
 }
 
 async function review(folder: string, revision: string, hasState: boolean): Promise<Reviewed[]> {
-  const repository = new Repository(folder);
+  const repository = new GitRepository(folder);
   const fork = repository.forkPoint(revision);
   const changed = repository.changedSince(fork);
   const affected = affectedBy(changed, environmentsIn(folder));
@@ -89,7 +89,7 @@ export async function writeReview(project: Project, revision: string, ignoresSta
   for (const one of reviewed.filter(({ errors }) => errors.length > 0)) {
     if (failedBefore(one) && MAY_FAIL.split(/[\s,]+/).includes(one.environment)) continue;
     const accept = failedBefore(one) ? `, or accept that with MAY_FAIL=${one.environment}` : '';
-    console.error(`error: the preview of ${one.environment} fails\n  fix: correct what the review shows${accept}`);
+    console.error(withFix(`error: the preview of ${one.environment} fails`, `correct what the review shows${accept}`));
     process.exitCode = 1;
   }
 }

@@ -5,10 +5,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFil
 import * as path from 'node:path';
 import { type Document, visit, isMap, isPair, isScalar } from 'yaml';
 import { EnvironmentFileError, environmentsAmong, parseEnvironmentDocument } from '../../config/file/environment-file';
-import { ownValue } from '../../core/records';
 import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
-import { ENCRYPTION_KEYS } from '../state/salt';
+import { ownValue } from '../../core/records';
+import { ENCRYPTION_KEYS } from '../project/state/salt';
 
 /** Lists the environments in a folder. */
 export function environmentsIn(folder: string): string[] {
@@ -16,7 +16,7 @@ export function environmentsIn(folder: string): string[] {
 }
 
 /** A repository, as seen from one of its folders. */
-export class Repository {
+export class GitRepository {
   constructor(readonly folder: string) {}
 
   /**

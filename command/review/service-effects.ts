@@ -1,9 +1,9 @@
 /** Finds out what a changed property of a stack does to its services. */
+import { effectOf } from '../../core/compose/diff';
+import { hasSchedule, uses } from '../../core/compose/diff/describe';
 import { isRecord } from '../../core/records';
-import { effectOf } from '../../core/swarm/compose/diff';
-import { hasSchedule, uses } from '../../core/swarm/compose/diff/describe';
+import { stackEncoding } from '../../core/state/stack-encoding';
 import { type PropertyChange } from '../../provider/protocol/resource';
-import { stackEncoding } from '../../provider/stack/state-encoding';
 import { keysOf } from './changes';
 import { md } from './markdown';
 import { type ResourceChange } from './plan';
@@ -22,13 +22,13 @@ const LINES = {
   other: (paths, stack) => md`**Other changes** in stack ${stack}: ${paths}`,
 } satisfies Record<string, (names: string[], stack: string) => string>;
 
-type Effect = readonly [keyof typeof LINES, names: readonly string[]];
+type ServiceEffect = readonly [keyof typeof LINES, names: readonly string[]];
 
 /** Returns lines of Markdown that account for every changed property of a stack. */
 export function serviceLines({ resource, diff }: ResourceChange): string[] {
   const { model } = stackEncoding.decode({ model: resource.inputs.model });
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
-  const effects = Object.entries(diff).map(([path, { kind }]): Effect => {
+  const effects = Object.entries(diff).map(([path, { kind }]): ServiceEffect => {
     const [input] = keysOf(path);
     if (input === 'pull' || input === 'rebalance' || input === 'volumes') return [input, [path]];
     const place = path.replace(/^model\./, '');
@@ -42,7 +42,11 @@ export function serviceLines({ resource, diff }: ResourceChange): string[] {
 }
 
 /** @param keys a place in the compose file */
-function effectAt(keys: string[], kind: PropertyChange['kind'], services: Record<string, unknown>): Effect | undefined {
+function effectAt(
+  keys: string[],
+  kind: PropertyChange['kind'],
+  services: Record<string, unknown>,
+): ServiceEffect | undefined {
   const [section = '', name, ...inside] = keys;
   if (name === undefined) return undefined;
   const effect = effectOf({ keys, kind });

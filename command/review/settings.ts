@@ -3,8 +3,8 @@ import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import { pathText } from '../../config/problems';
+import { diffTrees } from '../../core/compose/diff';
 import { isRecord } from '../../core/records';
-import { diffTrees } from '../../core/swarm/compose/diff';
 
 /** Lists the places of settings that are added, changed or removed, without their values. Nodes go by their names. */
 export function changedSettings(before: string, after: string): string[] {

@@ -2,8 +2,8 @@
 import type { Command } from 'commander';
 import { messageOf } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
-import { environmentCommand, targetOf } from '../environment';
-import { Project } from '../project';
+import { Project } from '../project/project';
+import { environmentCommand, targetOf } from '../target';
 
 export function addReview(program: Command): void {
   program

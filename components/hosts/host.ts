@@ -1,7 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import { MEMBERS_SUFFIX } from '../../core/failure-notes';
 import { joinScripts, type HostScript } from '../../core/hosts/script';
-import { isLater } from '../later';
+import { isDeferred } from '../deferred';
 import { replacedWith, type Machine } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
 import {
@@ -16,9 +16,9 @@ import {
   type Preflight,
 } from '../resources';
 import { scriptResource } from './command';
-import type { HostConcerns } from './plan';
+import type { HostSetup } from './plan';
 
-export interface HostArgs extends Partial<HostConcerns> {
+export interface HostArgs extends Partial<HostSetup> {
   machine: Machine;
   /** The preflight of the environment. The host isn't changed before it has passed. */
   preflight: Preflight;
@@ -39,7 +39,7 @@ export class Host extends pulumi.ComponentResource {
   readonly machine: Machine;
   readonly engine: Engine;
   /** The resource with settings that depend on other hosts, if there are any. */
-  readonly told?: pulumi.Resource;
+  readonly memberSetup?: pulumi.Resource;
   /** The resource that opens the swarm's ports in the machine's firewall, if any does. */
   readonly portsOpened?: pulumi.Resource;
   /** The resource that closes the swarm's ports to strangers, if any does. */
@@ -61,12 +61,16 @@ export class Host extends pulumi.ComponentResource {
     const setup = concerns.length > 0 ? this.run(name, concerns, limits, system) : system;
     // A separate resource, which succeeds while this machine is down: other nodes can still be added and removed.
     if (memberParts) {
-      this.told = new HostResource(name + MEMBERS_SUFFIX, { ...host, ...memberParts }, { ...child, dependsOn: setup });
-      if (memberParts.openSwarmPorts) this.portsOpened = this.told;
-      if (memberParts.firewall) this.firewall = this.told;
+      this.memberSetup = new HostResource(
+        name + MEMBERS_SUFFIX,
+        { ...host, ...memberParts },
+        { ...child, dependsOn: setup },
+      );
+      if (memberParts.openSwarmPorts) this.portsOpened = this.memberSetup;
+      if (memberParts.firewall) this.firewall = this.memberSetup;
     }
     if (memberConcerns.length > 0)
-      this.told = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.told ?? setup);
+      this.memberSetup = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.memberSetup ?? setup);
     // Before the engine, and so before the node joins and any stack publishes a port.
     this.portFilter =
       args.portFilter && new PortFilter(name, { ...host, ...args.portFilter }, { ...child, dependsOn: setup });
@@ -76,6 +80,11 @@ export class Host extends pulumi.ComponentResource {
       { ...child, dependsOn: [setup, ...(this.portFilter ? [this.portFilter] : [])] },
     );
     this.registerOutputs({});
+  }
+
+  /** @deprecated Use {@link memberSetup}. */
+  get told(): Host['memberSetup'] {
+    return this.memberSetup;
   }
 
   /** Runs the program's own scripts in one command. */
@@ -113,5 +122,5 @@ function whatSwarmNeeds({ name }: Machine): HostParts {
 
 /** Returns true if all values are plain. Wrapping them in outputs would be slow for thousands of hosts. */
 function isPlain<T>(values: readonly pulumi.Input<T>[]): values is readonly T[] {
-  return !values.some(isLater);
+  return !values.some(isDeferred);
 }

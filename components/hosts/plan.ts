@@ -14,7 +14,6 @@ import {
   type Preflight,
   type UserKeyArgs,
 } from '../resources';
-import { dockerDiskPackages, FIREWALL_PACKAGES, nfsPackages } from './packages';
 
 /** Settings for all hosts of an environment. */
 export interface HostSettings {
@@ -53,7 +52,7 @@ export interface OwnSettings {
 }
 
 /** All settings that apply to one host. */
-export interface HostConcerns extends Pick<OwnSettings, 'portFilter'> {
+export interface HostSetup extends Pick<OwnSettings, 'portFilter'> {
   /** Settings that only concern the host itself, applied before Docker is installed. */
   parts?: HostParts;
   /** Settings that depend on other hosts. Default: none. */
@@ -89,7 +88,7 @@ export class HostPlan {
    * Returns the settings of a host. Settings that are independent of other hosts are in `parts`, also where a feature
    * is turned off: this removes what earlier runs have set up.
    */
-  of({ name }: Machine, own: OwnSettings = {}): HostConcerns {
+  of({ name }: Machine, own: OwnSettings = {}): HostSetup {
     const { entries = false, kernelModules = [], sysctl = {}, registryAuthorities = {}, firewall } = this.settings;
     const { openSwarmPorts } = this.settings;
     const isServer = this.isServer(name);
@@ -165,4 +164,21 @@ function userKey(user: string, environment: string, options?: ComponentOptions):
   const comment = `${user} on the hosts of ${environment}`;
   const { publicKey, privateKey } = new KeyPair(resourceName(`ssh-${user}`, options), { comment }, options);
   return { user, publicKey, privateKey };
+}
+
+/** Loads the firewall rules on kernels without nftables. Docker needs it as well. */
+const FIREWALL_PACKAGES = ['iptables'];
+
+const NFS_PACKAGES = { client: 'nfs-common nfs-utils', server: 'nfs-kernel-server nfs-utils' };
+
+/** Returns the packages that a host needs to export or mount folders, if it does. */
+export function nfsPackages(settings: NfsSettings, name: string): string[] {
+  const isServer = settings.server === name && settings.exports.length > 0;
+  const isClient = settings.mounts.some(({ server = settings.server }) => server !== name);
+  return [...(isServer ? [NFS_PACKAGES.server] : []), ...(isClient ? [NFS_PACKAGES.client] : [])];
+}
+
+/** Returns the packages that create the volume and its file system. */
+function dockerDiskPackages({ filesystem }: DockerDisk): string[] {
+  return ['lvm2', filesystem === 'xfs' ? 'xfsprogs' : 'e2fsprogs'];
 }

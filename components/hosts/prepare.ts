@@ -1,8 +1,8 @@
+import * as pulumi from '@pulumi/pulumi';
 import type { Machine } from '../machines';
 import type { ComponentOptions } from '../options';
-import type { NfsService } from '../resources';
+import type { NfsService, Preflight } from '../resources';
 import { Host, type HostArgs } from './host';
-import { tellMachines } from './known-machines';
 import { HostPlan, type HostSettings, type OwnSettings } from './plan';
 
 /** A machine and its individual settings. */
@@ -31,11 +31,26 @@ export function prepareHosts<M extends Unprepared>(
 ): (M & { host: Host })[] {
   const all = machines.map(({ machine }) => machine);
   const plan = new HostPlan(environment, settings, all, shared.preflight, files, options);
-  const told = tellMachines(shared.preflight, all);
+  const declared = declareMachines(shared.preflight, all);
   const make = ({ name, machine, ...own }: Unprepared, after: HostArgs['after'] = []): Host =>
-    new Host(name, { machine, ...shared, after: [told, ...after], ...plan.of(machine, own) }, options);
+    new Host(name, { machine, ...shared, after: [declared, ...after], ...plan.of(machine, own) }, options);
   const server = machines.find(({ name }) => plan.isServer(name));
   const serverHost = server && make(server);
-  const after = serverHost?.told && [serverHost.told];
+  const after = serverHost?.memberSetup && [serverHost.memberSetup];
   return machines.map((one) => ({ ...one, host: serverHost && one === server ? serverHost : make(one, after) }));
+}
+
+/**
+ * Tells the provider which machines there are, as hosts are told of one another: with `--target`, Pulumi asks it nothing
+ * about the preflight, from which it knows them otherwise.
+ * @returns the preflight, once that is done: for hosts to depend on
+ */
+async function declareMachines(preflight: Preflight, machines: readonly Machine[]): Promise<Preflight> {
+  if (pulumi.runtime.isDryRun()) return preflight;
+  const reached = machines.map(({ name, connection: { host, port, hostKey } }) => {
+    return { name, connection: { host, port, hostKey } };
+  });
+  const args = { machines: reached, found: preflight.found };
+  await pulumi.runtime.invoke('swarm:index:tellMachines', args, { parent: preflight });
+  return preflight;
 }

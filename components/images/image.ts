@@ -1,13 +1,16 @@
+import { createHash } from 'node:crypto';
+import * as fs from 'node:fs';
+import * as path from 'node:path';
 import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
-import { contentTag, readContext } from '../../core/docker/build-context';
+import { contentTag, readContext, stricterRules } from '../../core/docker/build-context';
+import { STATE_FOLDER } from '../../core/docker/withheld';
 import { messageOf } from '../../core/errors';
 import { registryOf } from '../../core/registries';
 import { joinScripts, scriptResource } from '../hosts';
 import { resourceName, type ComponentOptions } from '../options';
 import type { RegistryLoginArgs } from '../resources';
 import type { ImageBuilder } from './builder';
-import { dockerfileForPlugin } from './dockerfile';
 import pushIndex from './scripts/push-index.sh';
 
 export interface ImageArgs {
@@ -118,10 +121,10 @@ const DOCKERFILE = 'Dockerfile';
 /** Returns the tag for the content of an image. @throws RunError if the context can't be read */
 export function tagOf(name: string, image: ImageArgs): string {
   const { context, dockerfile = DOCKERFILE, args = {}, platforms, target, network, extraHosts } = image;
-  const told = Object.entries({ target, network, extraHosts }).filter(([, value]) => value !== undefined);
+  const given = Object.entries({ target, network, extraHosts }).filter(([, value]) => value !== undefined);
   try {
     const content = { ...readContext(context, dockerfile), args, platforms: Object.keys(platforms) };
-    return contentTag({ ...content, settings: Object.fromEntries(told) });
+    return contentTag({ ...content, settings: Object.fromEntries(given) });
   } catch (error) {
     throw new pulumi.RunError(`image ${name}: context ${context}: ${messageOf(error)}`);
   }
@@ -133,4 +136,27 @@ function withDigest(imageName: string, pushed: string): string {
   if (digest === undefined)
     throw new pulumi.RunError(`${imageName} was pushed, but the registry returned no digest: ${pushed}`);
   return imageName + digest;
+}
+
+/**
+ * Returns the path of the Dockerfile for the plugin `docker`, which hashes and packs a context by itself. If it would take
+ * withheld files along, this is a link with an ignore file of its own: the plugin prefers `<path>.dockerignore`, and then
+ * follows the link. Sources: pulumi/pulumi-docker, provider/image.go; docker/cli, getDockerfileRelPath.
+ */
+export function dockerfileForPlugin(context: string, dockerfile: string): string {
+  const original = path.posix.join(context, dockerfile);
+  const rules = stricterRules(context, dockerfile);
+  if (rules === undefined) return original;
+  // The path is an input of the image, so it has to be the same in every checkout.
+  const name = createHash('sha256').update(`${context}\0${dockerfile}`).digest('hex').slice(0, 12);
+  const link = path.posix.join(STATE_FOLDER, 'dockerfiles', name);
+  const place = path.resolve(process.cwd(), link);
+  fs.mkdirSync(path.dirname(place), { recursive: true, mode: 0o700 });
+  // Another run may be reading both, and must never find the link without its rules.
+  const partial = `${place}.${process.pid}`;
+  fs.writeFileSync(partial, rules);
+  fs.renameSync(partial, `${place}.dockerignore`);
+  fs.symlinkSync(path.resolve(process.cwd(), original), partial);
+  fs.renameSync(partial, place);
+  return link;
 }

@@ -1,6 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { AddressSettings } from '../../core/static-address';
-import { isLater } from '../later';
+import { isDeferred } from '../deferred';
 import { resourceName, type ComponentOptions } from '../options';
 import { HostKey, StaticAddress, type ConnectionArgs, type Preflight } from '../resources';
 import { BOOTING_TRIES, type Machine, type UnsettledMachine } from './machine';
@@ -43,7 +43,7 @@ export class ExistingMachine extends pulumi.ComponentResource implements Unsettl
     super('swarm:machines:Existing', resourceName(name, options), {}, options);
     this.resourceName = resourceName(name, options);
     // Such an address comes from a machine that another resource may just have created.
-    if (isLater(connection.host)) this.firstContactTries = BOOTING_TRIES;
+    if (isDeferred(connection.host)) this.firstContactTries = BOOTING_TRIES;
     const pinned = this.pinned(connection, knownHostKeys);
     const isGivenAddress = network !== undefined && address !== undefined;
     this.address = address;

@@ -1,4 +1,4 @@
-import { knownText } from '../later';
+import { knownText } from '../deferred';
 import { resourceName, type ComponentOptions } from '../options';
 import { HostKey, type ConnectionArgs } from '../resources';
 

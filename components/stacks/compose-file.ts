@@ -1,16 +1,16 @@
 import * as pulumi from '@pulumi/pulumi';
-import { readBytes, readSource } from '../../core/read-text';
 import {
   areEnvFilesOpen,
   besideCompose,
   type ComposeFiles,
   loadComposeFiles,
   parseWithFiles,
-} from '../../core/swarm/compose/files';
-import { type Referenced, textsOf } from '../../core/swarm/compose/load/reading';
-import type { FileObjectModel } from '../../core/swarm/compose/model';
-import { contentText } from '../../core/swarm/compose/objects/content';
-import type { ComposeFile, ParsedCompose } from '../../core/swarm/compose/parse';
+} from '../../core/compose/files';
+import { type Referenced, textsOf } from '../../core/compose/load/reading';
+import type { FileObjectModel } from '../../core/compose/model';
+import { contentText } from '../../core/compose/objects/content';
+import type { ComposeFile, ParsedCompose } from '../../core/compose/parse';
+import { readBytes, readSource } from '../../core/read-text';
 
 /** Contents by name; see {@link contentText}. */
 export type Contents = Record<string, string>;

@@ -1,9 +1,9 @@
 import * as pulumi from '@pulumi/pulumi';
+import type { ComposeFile } from '../../core/compose/parse';
+import type { ComposeSpecification } from '../../core/compose/specification';
+import type { Path } from '../../core/compose/yaml/source';
 import { isRecord, mapValues } from '../../core/records';
-import type { ComposeFile } from '../../core/swarm/compose/parse';
-import type { ComposeSpecification } from '../../core/swarm/compose/specification';
-import type { Path } from '../../core/swarm/compose/yaml/source';
-import { isLater } from '../later';
+import { isDeferred } from '../deferred';
 
 /** A type whose parts may be outputs or promises. */
 export type Given<Type> = pulumi.Input<Type extends object ? { [Key in keyof Type]: Given<Type[Key]> } : Type>;
@@ -32,7 +32,7 @@ export function ownText(
 ): Required<Pick<ComposeFile, 'text' | 'given' | 'unknown'>> {
   const given: { name: string; path: Path }[] = [];
   const own = (value: unknown, path: Path): unknown => {
-    if (isLater(value)) {
+    if (isDeferred(value)) {
       given.push({ name: JSON.stringify(path), path });
       return '';
     }
@@ -45,7 +45,7 @@ export function ownText(
 
 /** Doubles the dollar signs in outputs. */
 function literalOf(value: unknown): unknown {
-  if (isLater(value)) return (pulumi.output(value) as pulumi.Output<unknown>).apply(doubled);
+  if (isDeferred(value)) return (pulumi.output(value) as pulumi.Output<unknown>).apply(doubled);
   if (Array.isArray(value)) return value.map(literalOf);
   return isRecord(value) ? mapValues(value, literalOf) : value;
 }

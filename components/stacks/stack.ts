@@ -1,15 +1,15 @@
 import * as pulumi from '@pulumi/pulumi';
+import { type ComposeFiles, fromCompose } from '../../core/compose/files';
+import { overrideName, type ServiceOverride } from '../../core/compose/merge/overrides';
+import type { ComposeFile } from '../../core/compose/parse';
+import { unreadVariables } from '../../core/compose/unread-variables';
 import { sourcesOf as sourcesOfPort } from '../../core/hosts/published-ports';
 import { readSource } from '../../core/read-text';
 import { mapValues } from '../../core/records';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
-import { type ComposeFiles, fromCompose } from '../../core/swarm/compose/files';
-import { overrideName, type ServiceOverride } from '../../core/swarm/compose/merge/overrides';
-import type { ComposeFile } from '../../core/swarm/compose/parse';
-import { unreadVariables } from '../../core/swarm/compose/unread-variables';
 import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/volumes/outline';
-import { knownTexts } from '../later';
+import { knownTexts } from '../deferred';
 import { resourceName, type ComponentOptions } from '../options';
 import {
   Claim,
@@ -23,6 +23,7 @@ import {
   type RegistryLoginArgs,
   type ServiceOverrideArgs,
   type StackService,
+  Scheduler,
 } from '../resources';
 import { bracketed } from '../swarm';
 import {
@@ -34,7 +35,6 @@ import {
   readContents,
   referencedTexts,
 } from './compose-file';
-import { addSchedulers } from './schedulers';
 import { type ComposeSpecificationArgs, literal, ownText, specificationText } from './specification';
 
 type Texts = Record<string, pulumi.Input<string>>;
@@ -245,4 +245,25 @@ function addressesOpenTo(port: number, endpoints: readonly pulumi.Unwrap<Endpoin
 
 function urlOf(endpoint: string, port: number): string {
   return `http://${bracketed(endpoint)}${port === 80 ? '' : `:${port}`}/`;
+}
+
+interface ScheduledStack {
+  overrides?: Record<string, ServiceOverrideArgs>;
+  managers: readonly ManagerEndpoint[];
+  limits?: Limits;
+}
+
+/** Gives each manager a timer for the stack, if one of its jobs has a schedule. */
+function addSchedulers(
+  stack: string,
+  { overrides = {}, managers, limits }: ScheduledStack,
+  { parent, dependsOn, namePrefix }: ComponentOptions,
+): Scheduler[] {
+  const jobs = Object.values(overrides).filter(({ schedule }) => schedule !== undefined);
+  if (jobs.length === 0) return [];
+  const timeZones = pulumi.all(jobs.flatMap(({ timeZone }) => timeZone ?? [])).apply((all) => [...new Set(all)].sort());
+  return managers.map(({ name, connection }, index) => {
+    const resource = resourceName(`${typeof name === 'string' ? name : index}/${stack}`, { namePrefix });
+    return new Scheduler(resource, { name, connection, stack, timeZones, limits }, { parent, dependsOn });
+  });
 }

@@ -1,7 +1,8 @@
-import { backup } from '../../core/settings/backup';
-import type { Properties } from '../../core/settings/definition';
+import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { isRecord } from '../../core/records';
+import { backup } from '../../core/settings/backup';
+import type { Properties } from '../../core/settings/definition';
 import { pathText } from '../problems';
 import { placesOf, type Keys } from './edit';
 import { keysOfSecret, secretSetLine } from './secret-names';
@@ -30,7 +31,7 @@ export function encryptedProblems(paths: readonly Keys[]): Problem[] {
 }
 
 export function missingSecret(environment: string, keys: Keys): Problem {
-  return { path: pathText(keys), message: `missing\n  fix: ${secretSetLine(environment, keys)}` };
+  return { path: pathText(keys), message: withFix('missing', secretSetLine(environment, keys)) };
 }
 
 /** Adds the command that sets it to the problem of a missing password or key. */

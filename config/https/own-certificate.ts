@@ -1,7 +1,7 @@
 /** Reads and checks the certificate that a user gives for a site. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { isIPv4 } from 'node:net';
-import { knownText } from '../../components/later';
+import { knownText } from '../../components/deferred';
 import { hostFor } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import { readSource } from '../../core/read-text';

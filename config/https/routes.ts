@@ -1,8 +1,8 @@
 /** Finds the services that sites name, and the networks on which the proxies reach them. */
+import type { StackModel } from '../../core/compose/model';
+import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
 import { PROXY_SERVICE, type Route } from '../../core/https/sites';
-import type { StackModel } from '../../core/swarm/compose/model';
-import { isUserDefined, networkName } from '../../core/swarm/compose/swarm-spec';
-import { hintAt } from '../../core/swarm/compose/yaml/suggest';
+import { hintAt } from '../../core/suggest';
 
 /** `invalid`: the stack's problems are reported elsewhere. `open`: its services are only known later. */
 export type Model = StackModel | 'invalid' | 'open';

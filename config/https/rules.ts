@@ -1,6 +1,6 @@
 /** Rules for the key `https` that involve several of its parts, or the rest of the environment. */
 import { isIPv4 } from 'node:net';
-import { knownTexts } from '../../components/later';
+import { knownTexts } from '../../components/deferred';
 import { HTTP_PORT, isWildcard, namesIssuedBy, type Proxies, publishedPorts, type Site } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import { grouped } from '../../core/records';

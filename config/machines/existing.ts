@@ -1,8 +1,8 @@
 /** Declares existing machines, and checks their settings. */
+import { isDeferred } from '../../components/deferred';
 import type { JumpHostArgs, MachineDeclaration, NetworkSettings } from '../../components/machines';
-import { isLater } from '../../components/later';
-import { checkAddressSettings } from '../../core/static-address';
 import type { Problem } from '../../core/problem';
+import { checkAddressSettings } from '../../core/static-address';
 import type { EnvironmentFile, NodeEntry } from '../schema';
 import type { SshTarget } from '../ssh';
 import type { DeclarationContext } from './context';
@@ -50,7 +50,7 @@ function addressProblems(hosts: Hosts, node: NodeEntry, at: string): Problem[] {
   if (network === undefined) return [];
   if (address === undefined) return [{ path: `${at}.address`, message: 'missing; `network` needs the address to set' }];
   // The provider checks it once it is known.
-  if (isLater(address)) return [];
+  if (isDeferred(address)) return [];
   const place = (field: 'prefixLength' | 'gateway' | 'nameservers'): string =>
     `${node.network?.[field] === undefined ? 'hosts' : at}.network.${field}`;
   return checkAddressSettings(

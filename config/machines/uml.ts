@@ -1,6 +1,6 @@
 /** Declares lab machines, and checks their settings. */
+import { knownText } from '../../components/deferred';
 import type { MachineDeclaration } from '../../components/machines';
-import { knownText } from '../../components/later';
 import type { Problem } from '../../core/problem';
 import type { EnvironmentFile, NodeEntry } from '../schema';
 import { REACH_KEYS } from '../schema/login';

@@ -1,6 +1,6 @@
 /** Declares VirtualBox machines, and checks their settings. */
 import * as pulumi from '@pulumi/pulumi';
-import { knownText } from '../../components/later';
+import { knownText } from '../../components/deferred';
 import type { MachineDeclaration, VirtualBoxLogin } from '../../components/machines';
 import type { Problem } from '../../core/problem';
 import type { EnvironmentFile, NodeEntry } from '../schema';

@@ -3,8 +3,7 @@ import * as z from 'zod';
 import { schedule, volumeName } from '../../core/hosts/backup-rules';
 import { folder as folderRule } from '../../core/hosts/rules';
 import { backup as definition, folderBackup, keep as retention, volumeBackup } from '../../core/settings/backup';
-import { textLike } from './hosts/rule';
-import { about, input, inputs as texts, text } from './values';
+import { textLike, about, input, inputs as texts, text } from './values';
 
 const { inputs } = definition;
 const count = z.int().min(0).optional();

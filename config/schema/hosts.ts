@@ -1,14 +1,86 @@
 /** How the operating system of every host is set up, besides what a swarm needs. */
 import * as z from 'zod';
-import { dockerDisk } from './hosts/docker-disk';
-import { entries } from './hosts/entries';
+import {
+  userName,
+  packageName,
+  kernelModule,
+  kernelParameter,
+  parameterValue,
+  device as deviceRule,
+} from '../../core/hosts/rules';
+import { host, dockerDisk as definition } from '../../core/settings/host';
+import { addressSettings } from '../../core/settings/machines';
 import { firewall } from './hosts/firewall';
-import { kernelModules, sysctl } from './hosts/kernel';
-import { network } from './hosts/network';
 import { nfs } from './hosts/nfs';
-import { openSwarmPorts } from './hosts/open-swarm-ports';
-import { packages } from './hosts/packages';
-import { sshKeys } from './hosts/ssh-keys';
+import { textLike, about, text } from './values';
+
+export const device = textLike(deviceRule);
+
+export const dockerDisk = z
+  .strictObject({
+    device: device.optional().meta({
+      description: 'Disk of every node that sets no `dockerDisk` of its own, such as /dev/sdb. Default: none.',
+    }),
+    filesystem: z.enum(['ext4', 'xfs']).default('ext4').meta(about(definition.properties.filesystem)),
+  })
+  .meta({
+    description:
+      'A separate disk for Docker’s storage. It is mounted before Docker is installed: at /var/lib/docker or ' +
+      '`engine.daemon.data-root`, and at /var/lib/containerd, where Docker 29 and later stores images. Only an empty disk is ' +
+      'accepted: without partitions and signatures, and with nothing but zeros in 64 MiB sampled across the disk. It becomes an ' +
+      'LVM volume; when the disk grows, the volume grows too. Removing this setting leaves the disk in use.',
+  });
+
+export const entries = z.boolean().meta({
+  description: `${host.inputs.entries.description} A node that joins or leaves then changes this file on all hosts. Default: false.`,
+});
+
+const { error } = parameterValue;
+const value = z.union([z.int(), textLike(parameterValue)], { error });
+
+export const sysctl = z.record(textLike(kernelParameter), value).meta(about(host.inputs.sysctl));
+
+export const kernelModules = z.array(textLike(kernelModule)).meta(about(host.inputs.kernelModules));
+
+const { prefixLength, gateway, nameservers, interface: networkInterface } = addressSettings;
+
+/** The settings of a fixed address besides the address itself, which is the node's. */
+export const network = z.strictObject({
+  prefixLength: z
+    .int()
+    .min(1)
+    .max(30)
+    .optional()
+    .meta(about({ ...prefixLength, default: 24 })),
+  gateway: text.optional().meta(about(gateway)),
+  nameservers: z.array(text).optional().meta(about(nameservers)),
+  interface: text
+    .regex(/^[^\s/]{1,15}$/, { error: 'must be the name of a network interface, such as eth0' })
+    .optional()
+    .meta(about(networkInterface)),
+});
+
+export const openSwarmPorts = z.boolean().meta({
+  description:
+    'Opens the ports of the swarm to the other nodes in ufw or firewalld, on machines where one of them is active. Other ' +
+    'rules stay as they are, and so do these when the setting is removed. Default: false; preflight then prints the ' +
+    'commands for a firewall that keeps the ports closed.',
+});
+
+export const packages = z.array(textLike(packageName)).meta({
+  description:
+    'Packages to install with apt or dnf, under the names of the distribution. Packages that are removed from the list stay ' +
+    'installed. Default: none.',
+});
+
+export const sshKeys = z
+  .array(textLike(userName))
+  .refine((users) => new Set(users).size === users.length, { error: 'must not have a user twice' })
+  .meta({
+    description:
+      'Users who can log in from every host to every other over SSH, under the same name and without a password. They have to ' +
+      'exist on all hosts. Their keys are accepted only from the addresses of nodes. Default: none.',
+  });
 
 export const hosts = z.strictObject({
   entries: entries.optional(),

@@ -1,9 +1,7 @@
 import * as z from 'zod';
-import { MAC_ADDRESS } from '../../core/mac-address';
+import { MAC_ADDRESS } from '../../core/ip-addresses';
 import { node as definition } from '../../core/settings/node';
-import { device } from './hosts/docker-disk';
-import { network } from './hosts/network';
-import { packages } from './hosts/packages';
+import { packages, network, device } from './hosts';
 import { reach } from './login';
 import { awsNode } from './machines-aws';
 import { about, input, text, texts } from './values';

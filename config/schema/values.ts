@@ -1,6 +1,7 @@
 /** Values that several parts of an environment file are made of. */
 import * as z from 'zod';
-import { isLater, type Later } from '../../components/later';
+import { isDeferred, type Deferred } from '../../components/deferred';
+import type { Rule } from '../../core/hosts/rules';
 import { describe, type Property } from '../../core/settings/definition';
 
 export const port = z.int().min(1).max(65535);
@@ -27,12 +28,12 @@ export const host = text
 export const texts = z.record(z.string(), z.string());
 
 /** Accepts outputs and promises. Its message marks it among the choices of a setting. */
-export const NOT_LATER = 'is no output or promise';
-const later = z.custom<Later<string>>(isLater, NOT_LATER).meta({ isLater: true });
+export const NOT_DEFERRED = 'is no output or promise';
+const deferred = z.custom<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ isDeferred: true });
 
 /** Lets a program give an output or a promise in place of a text. The provider checks such a value once it is known. */
-export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<[Text, typeof later]> {
-  return z.union([schema, later]);
+export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<[Text, typeof deferred]> {
+  return z.union([schema, deferred]);
 }
 
 /** Texts by name that a program may give as outputs or promises. */
@@ -41,4 +42,9 @@ export const inputs = z.record(z.string(), input(z.string()));
 /** Returns description, default and example of a setting that a resource gets as it stands in the file. */
 export function about(setting: Property): { description: string; examples?: unknown[] } {
   return { description: describe(setting), ...(setting.example !== undefined && { examples: [setting.example] }) };
+}
+
+/** A text that keeps a rule of core/hosts. */
+export function textLike({ isGood, pattern, error }: Rule): z.ZodString {
+  return pattern ? z.string().regex(pattern, { error }) : z.string().refine(isGood, { error });
 }

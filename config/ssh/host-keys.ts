@@ -1,4 +1,4 @@
-import { isLater, knownText } from '../../components/later';
+import { isDeferred, knownText } from '../../components/deferred';
 import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { readText } from '../../core/read-text';
@@ -48,7 +48,7 @@ export class HostKeys {
     const knownHostKeys = this.lookUp(place, name, at);
     if (recordHostKeys) return { connection: target, knownHostKeys };
     const [hostKey] = knownHostKeys;
-    const message = isLater(target.host)
+    const message = isDeferred(target.host)
       ? `${name} needs a hostKey, as its address is only known later`
       : unknownHostKey(name, place, this.file);
     if (hostKey === undefined) this.problems.push({ path: at, message });

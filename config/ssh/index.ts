@@ -1,5 +1,5 @@
 import * as path from 'node:path';
-import { knownText } from '../../components/later';
+import { knownText } from '../../components/deferred';
 import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { type Connection, DEFAULT_PORT, DEFAULT_USER, usesOpenSsh } from '../../core/ssh/connection';

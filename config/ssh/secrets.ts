@@ -1,5 +1,5 @@
 import type * as pulumi from '@pulumi/pulumi';
-import { isLater } from '../../components/later';
+import { isDeferred } from '../../components/deferred';
 import { secretText, withSecrets, type ConnectionArgs, type ProviderArgs } from '../../components/resources';
 import { isAbsentKey } from '../../core/ssh/private-key';
 
@@ -17,7 +17,7 @@ export class LoginSecrets {
     if (isAbsentKey(value)) return value;
     const output = this.outputs.get(value) ?? secretText(value);
     this.outputs.set(value, output);
-    if (isLater(value)) this.later.add(output);
+    if (isDeferred(value)) this.later.add(output);
     return output;
   };
 

@@ -1,11 +1,11 @@
 /** Plans the images of services with `build` in their compose file. */
 import * as path from 'node:path';
+import { isEnvFileName } from '../../core/compose/load/reading';
+import { parseCompose } from '../../core/compose/parse';
+import { planBuilds, type PlannedImage, type StackBuild } from '../../core/compose/plan-builds';
+import { buildsOf, type ServiceBuild } from '../../core/compose/read/build';
+import { type ComposeProblem, formatProblem, type Use } from '../../core/compose/yaml/source';
 import { readBytes } from '../../core/read-text';
-import { isEnvFileName } from '../../core/swarm/compose/load/reading';
-import { parseCompose } from '../../core/swarm/compose/parse';
-import { planBuilds, type PlannedImage, type StackBuild } from '../../core/swarm/compose/plan-builds';
-import { buildsOf, type ServiceBuild } from '../../core/swarm/compose/read/build';
-import { type ComposeProblem, formatProblem, type Use } from '../../core/swarm/compose/yaml/source';
 import type { EnvironmentFile } from '../schema';
 import { composeOf, composeLoader, type LoadCompose } from './files';
 import { repositoryOf } from './stack-images';

@@ -1,10 +1,10 @@
 /** Checks that involve several stacks, or a stack and the nodes. */
-import type { Problem } from '../../core/problem';
-import type { PortModel, StackModel } from '../../core/swarm/compose/model';
-import { keysIgnoredBy } from '../../core/swarm/compose/newer-keys';
-import type { Cursor } from '../../core/swarm/compose/yaml/cursor';
-import type { ComposeProblem } from '../../core/swarm/compose/yaml/source';
+import type { PortModel, StackModel } from '../../core/compose/model';
+import { keysIgnoredBy } from '../../core/compose/newer-keys';
+import type { Cursor } from '../../core/compose/yaml/cursor';
+import type { ComposeProblem } from '../../core/compose/yaml/source';
 import { type Network, overlap, parseNetwork } from '../../core/ip-addresses';
+import type { Problem } from '../../core/problem';
 import {
   type Constraint,
   idleNodesMessage,

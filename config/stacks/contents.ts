@@ -1,11 +1,11 @@
 /** Checks the contents of configs and secrets. */
+import { besideCompose } from '../../core/compose/files';
+import { neededContents } from '../../core/compose/objects';
+import { contentsWithProblems, sizeProblem } from '../../core/compose/objects/sizes';
+import type { ComposeFile } from '../../core/compose/parse';
+import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
-import { besideCompose } from '../../core/swarm/compose/files';
-import { neededContents } from '../../core/swarm/compose/objects';
-import { contentsWithProblems, sizeProblem } from '../../core/swarm/compose/objects/sizes';
-import type { ComposeFile } from '../../core/swarm/compose/parse';
-import type { ComposeProblem } from '../../core/swarm/compose/yaml/source';
 import type { ParsedStack } from './checks';
 
 /**

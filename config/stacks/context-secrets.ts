@@ -1,8 +1,9 @@
 /** Warns of files with secrets of the environment that a build context includes. */
 import * as path from 'node:path';
+import { besideCompose } from '../../core/compose/files';
 import { contextPaths, ignoreFileOf, patternFor } from '../../core/docker/build-context';
 import { realPath, STATE_FOLDER } from '../../core/docker/withheld';
-import { besideCompose } from '../../core/swarm/compose/files';
+import { withFix } from '../../core/errors';
 import { expandHome } from '../file/paths';
 import { DEFAULT_KEY_FILE } from '../ssh';
 import type { BuiltEnvironment } from './builds';
@@ -23,10 +24,11 @@ export function contextWarnings(environment: BuiltEnvironment, load: LoadCompose
   }
   return [...byIgnoreFile]
     .filter(([, { places }]) => places.length > 0)
-    .map(
-      ([file, { names, places }]) =>
-        `image ${names.join(', ')}: the build context includes files with secrets, which may end up in the image\n` +
-        `  fix: images that are built meanwhile keep them, so change those secrets; and add to the end of ${file}:${places.map((place) => `\n    ${patternFor(place)}`).join('')}`,
+    .map(([file, { names, places }]) =>
+      withFix(
+        `image ${names.join(', ')}: the build context includes files with secrets, which may end up in the image`,
+        `images that are built meanwhile keep them, so change those secrets; and add to the end of ${file}:${places.map((place) => `\n    ${patternFor(place)}`).join('')}`,
+      ),
     );
 }
 

@@ -1,5 +1,5 @@
 /** Finds resources that only one stack can use at a time. */
-import type { StackModel } from '../../core/swarm/compose/model';
+import type { StackModel } from '../../core/compose/model';
 
 /**
  * Returns the exclusive resources by stack: published ports, names and subnets of networks that the compose file fixes,

@@ -1,7 +1,7 @@
 /** Reads the compose files of a stack, with the settings that the environment file has for it. */
+import { fromCompose, loadComposeFiles, parseWithFiles } from '../../core/compose/files';
+import type { ComposeFile, ParsedCompose } from '../../core/compose/parse';
 import { type Read, readSource } from '../../core/read-text';
-import { fromCompose, loadComposeFiles, parseWithFiles } from '../../core/swarm/compose/files';
-import type { ComposeFile, ParsedCompose } from '../../core/swarm/compose/parse';
 import type { EnvironmentFile } from '../schema';
 import { knownBeforeBuild } from './stack-images';
 

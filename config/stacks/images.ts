@@ -1,11 +1,11 @@
 import * as path from 'node:path';
 import type { ConnectionArgs } from '../../components/resources';
+import { isImageReference } from '../../core/compose/image';
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
 import { hasRegistry } from '../../core/registries';
 import { usesOpenSsh } from '../../core/ssh/connection';
-import { isImageReference } from '../../core/swarm/compose/image';
-import { suggest } from '../../core/swarm/compose/yaml/suggest';
+import { suggest } from '../../core/suggest';
 import type { NodeSettings } from '../environment';
 import type { EnvironmentFile } from '../schema';
 

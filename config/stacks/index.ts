@@ -1,11 +1,11 @@
-import { isLater, knownText, knownTexts } from '../../components/later';
+import { isDeferred, knownText, knownTexts } from '../../components/deferred';
+import { withHidden } from '../../core/compose/hidden-values';
+import { VARIABLES_FROM } from '../../core/compose/load';
+import type { NetworkModel } from '../../core/compose/model';
+import { unreadVariables } from '../../core/compose/unread-variables';
+import { type ComposeProblem, formatProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { readSource } from '../../core/read-text';
-import { withHidden } from '../../core/swarm/compose/hidden-values';
-import { VARIABLES_FROM } from '../../core/swarm/compose/load';
-import type { NetworkModel } from '../../core/swarm/compose/model';
-import { unreadVariables } from '../../core/swarm/compose/unread-variables';
-import { type ComposeProblem, formatProblem } from '../../core/swarm/compose/yaml/source';
 import type { DeclaredPort } from '../ports';
 import type { EnvironmentFile } from '../schema';
 import { availabilityOf } from './availability';
@@ -18,8 +18,8 @@ import {
   type ParsedStack,
   subnetProblems,
 } from './checks';
-import { exclusiveResources } from './exclusive-resources';
 import { contentProblems, missingSecrets } from './contents';
+import { exclusiveResources } from './exclusive-resources';
 import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { declaredPorts } from './ports';
@@ -132,7 +132,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     ...placementWarnings(stack, declared),
     ...unpinnedWarnings(stack, declared, policies),
   ]);
-  const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isLater));
+  const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isDeferred));
   return {
     models: Object.fromEntries(known.map(({ name, model }) => [name, model])),
     ports: [...new Set(published)].sort((one, other) => one - other),

@@ -1,6 +1,6 @@
 /** Finds networks that one stack creates and others use, and makes the users wait for the creator. */
-import { networkName, networksOf } from '../../core/swarm/compose/swarm-spec';
-import type { ComposeProblem } from '../../core/swarm/compose/yaml/source';
+import { networkName, networksOf } from '../../core/compose/swarm-spec';
+import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { EnvironmentFile } from '../schema';
 import type { ParsedStack } from './checks';
 import { findCycle, dependencyGraph } from './dependencies';

@@ -1,5 +1,5 @@
 /** Lists the ports that the stacks of an environment publish, with what their rules depend on. */
-import type { ServiceModel } from '../../core/swarm/compose/model';
+import type { ServiceModel } from '../../core/compose/model';
 import type { DeclaredPort } from '../ports';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
 

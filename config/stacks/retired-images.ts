@@ -1,6 +1,7 @@
 /** Warns of tags that earlier versions wrote into projects, and that get no more fixes. */
 import * as path from 'node:path';
 import { page } from '../../core/command-line';
+import { withFix } from '../../core/errors';
 import { readText } from '../../core/read-text';
 import type { BuiltEnvironment } from './builds';
 
@@ -36,7 +37,7 @@ function warningOf(image: string, subject: string, place: string): string[] {
   const note = retired.note === undefined ? '' : `, and ${retired.note}`;
   const more = retired.page === undefined ? '' : `; see ${page(retired.page)}`;
   return [
-    `${subject} ${tagged} gets no more security fixes${note}\n  fix: use ${retired.successor} in ${place}${more}`,
+    withFix(`${subject} ${tagged} gets no more security fixes${note}`, `use ${retired.successor} in ${place}${more}`),
   ];
 }
 

@@ -1,7 +1,7 @@
 /** Images that are built for the stacks of an environment. */
-import { isLater, knownTexts } from '../../components/later';
+import { isDeferred, knownTexts } from '../../components/deferred';
+import type { ServiceOverride } from '../../core/compose/merge/overrides';
 import { NO_REGISTRY } from '../../core/registries';
-import type { ServiceOverride } from '../../core/swarm/compose/merge/overrides';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 
@@ -39,6 +39,6 @@ export function knownBeforeBuild(
   return {
     variables: { ...knownTexts(entry.variables), ...Object.fromEntries(built) },
     overrides: Object.fromEntries(overrides),
-    unknown: Object.keys(entry.variables).filter((name) => isLater(entry.variables[name])),
+    unknown: Object.keys(entry.variables).filter((name) => isDeferred(entry.variables[name])),
   };
 }

@@ -1,10 +1,10 @@
 /** Finds settings of an environment file that nothing uses, most likely because of a typo. */
+import { ALL_PROFILES } from '../../core/compose/load/profiles';
+import { textsOf } from '../../core/compose/load/reading';
+import type { ComposeFile } from '../../core/compose/parse';
 import type { Problem } from '../../core/problem';
 import { registryOf } from '../../core/registries';
-import { ALL_PROFILES } from '../../core/swarm/compose/load/profiles';
-import { textsOf } from '../../core/swarm/compose/load/reading';
-import type { ComposeFile } from '../../core/swarm/compose/parse';
-import { hintAt, suggest } from '../../core/swarm/compose/yaml/suggest';
+import { hintAt, suggest } from '../../core/suggest';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 import type { ParsedStack } from './checks';

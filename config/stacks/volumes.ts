@@ -1,8 +1,8 @@
 /** The policies of volumes, and warnings about data that nothing keeps with its service. */
+import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { mapValues } from '../../core/records';
-import type { ComposeProblem } from '../../core/swarm/compose/yaml/source';
-import { nearest } from '../../core/swarm/compose/yaml/suggest';
+import { nearest } from '../../core/suggest';
 import { policyLine } from '../../core/swarm/volumes/advice';
 import { declaredMounts, DEFAULT_KEY, localNames, policyOf, type VolumePolicies } from '../../core/swarm/volumes/local';
 import type { EnvironmentFile } from '../schema';

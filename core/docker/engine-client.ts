@@ -7,7 +7,7 @@
 import { type Agent, type IncomingMessage, request } from 'node:http';
 import { messageOf, StepError } from '../errors';
 import { type SshConnection } from '../ssh/session';
-import { TimeLimitError, untilAborted, whenAborted, within } from '../ssh/time-limit';
+import { TimeLimitError, untilAborted, whenAborted, within } from '../time-limit';
 import { socketAgents, type SocketAgents, type SocketOpener } from './socket-agent';
 import { type ApiFilter } from './types';
 

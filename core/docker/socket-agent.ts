@@ -2,8 +2,8 @@
 import { Agent } from 'node:http';
 import { type Duplex } from 'node:stream';
 import { type SshConnection } from '../ssh/session';
+import { CallLimiter } from './call-limiter';
 import { SharedReads } from './shared-reads';
-import { Turns } from './turns';
 
 /** Opens connections to Unix sockets of a machine. */
 export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> & Partial<Pick<SshConnection, 'relaysSockets'>>;
@@ -61,7 +61,7 @@ export interface SocketAgents {
    */
   single: SocketAgent;
   /** Makes calls wait for one of the relayed connections that are kept. */
-  turns: Turns;
+  turns: CallLimiter;
   /** Merges concurrent reads. */
   reads: SharedReads;
 }
@@ -75,7 +75,7 @@ export function socketAgents(opener: SocketOpener, path: string): SocketAgents {
   const agents = ofMachine.get(path) ?? {
     kept: new SocketAgent(opener, path, true),
     single: new SocketAgent(opener, path, false),
-    turns: new Turns(KEPT.relayed, PATIENCE_SECONDS),
+    turns: new CallLimiter(KEPT.relayed, PATIENCE_SECONDS),
     reads: new SharedReads(),
   };
   ofMachine.set(path, agents);

@@ -1,6 +1,7 @@
 /** Decides who may reach a port that a service publishes. */
+import type { PortModel, StackModel } from '../compose/model';
+import type { ApiService } from '../docker/types';
 import type { AllowedTraffic } from '../settings/values';
-import type { PortModel, StackModel } from '../swarm/compose/model';
 
 /** Who may reach published ports; core/settings/port-filter.ts describes the settings. */
 export interface PortRules {
@@ -149,5 +150,18 @@ export function describePorts(ports: readonly ServicePort[]): string[] {
     numbers.includes('-') && !first.isSecret
       ? `ports ${numbers}/${first.protocol} of ${first.service}`
       : describePort(first),
+  );
+}
+
+/** Lists the ports of all services, with the numbers that swarm has chosen. */
+export function runningPorts(services: readonly ApiService[]): ServicePort[] {
+  return services.flatMap(({ Spec, Endpoint }) =>
+    (Endpoint?.Ports ?? Spec.EndpointSpec?.Ports ?? []).map((port) => ({
+      service: Spec.Name,
+      target: port.TargetPort,
+      published: port.PublishedPort === 0 ? undefined : port.PublishedPort,
+      protocol: port.Protocol,
+      mode: port.PublishMode ?? 'ingress',
+    })),
   );
 }

@@ -1,12 +1,12 @@
 /** Connects a remote command to streams of this computer, with pipes or with a terminal. */
 import { type Readable, type Writable } from 'node:stream';
+import { whenAborted, within } from '../time-limit';
 import { exitOf, inputOf, NotRunError, UnfinishedError } from './channel';
 import { Greeting, TERMINAL_MARKER } from './greeting';
 import { type Channel, hangUp, type SessionTarget } from './link';
 import { Output } from './output';
 import { type Sessions, START_SECONDS } from './sessions';
 import { type CommandOptions, PASSWORD_PROMPT, remoteCommand, terminalCommand } from './shell';
-import { whenAborted, within } from './time-limit';
 
 /** Bytes to keep of the error output from before the command's start. */
 const EARLY_BYTES = 64 * 1024;

@@ -1,10 +1,10 @@
 /** Explains why an SSH connection failed, with a fix for each cause. */
 import { type FailureKind, type FailureParts, messageOf, StepError } from '../errors';
+import { TimeLimitError } from '../time-limit';
 import { addressOf, type Connection, DEFAULT_PER_DIAL_TIMEOUT, DEFAULT_PORT, usesOpenSsh } from './connection';
 import { fingerprint, type HostKey, parseHostKey } from './host-key';
 import { isConnectFailure, isNotStarted, isProhibited } from './link';
 import { type RevokedKey } from './local-files';
-import { TimeLimitError } from './time-limit';
 
 /** The line that switches to this computer's `ssh`. */
 export const USE_OPENSSH = 'set `client: openssh` under `ssh`';

@@ -1,5 +1,6 @@
 /** Explains to the user why a command failed. */
 import { type FailureParts, messageOf } from '../errors';
+import { TimeLimitError } from '../time-limit';
 import { type ExecResult, NotRunError, UnfinishedError } from './channel';
 import { addressOf, type Connection, DEFAULT_USER } from './connection';
 import { isNotStarted, NO_TERMINAL } from './link';
@@ -7,7 +8,6 @@ import { lastLines } from './output';
 import { SessionRefusedError } from './sessions';
 import { needsSudo } from './shell';
 import { sudoFix } from './sudo-refusals';
-import { TimeLimitError } from './time-limit';
 
 type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'kind'>;
 

@@ -1,8 +1,8 @@
 /** What an SSH client provides: the built-in one (built-in/) or this computer's `ssh` (openssh/). All else is shared. */
 import { type Duplex, type Readable } from 'node:stream';
+import { untilAborted } from '../time-limit';
 import { type Connection } from './connection';
 import { type HostKey } from './host-key';
-import { untilAborted } from './time-limit';
 
 /** Each call is one attempt. Its errors are explained in dial-errors.ts. */
 export interface SshClient {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { messageOf, StepError } from '../errors';
 import { isRecord } from '../records';
+import { untilAborted } from '../time-limit';
 import { builtIn } from './built-in';
 import { type Connection, usesOpenSsh } from './connection';
 import { type HostKey } from './host-key';
@@ -9,7 +10,6 @@ import { type Attempt, type Link, type SshClient } from './link';
 import { openSsh } from './openssh';
 import { type GetOptions, withRetries } from './retries';
 import { SshConnection } from './session';
-import { untilAborted } from './time-limit';
 
 export type { GetOptions } from './retries';
 

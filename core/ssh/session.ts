@@ -1,6 +1,7 @@
 /** Runs commands and opens sockets on a machine over SSH. */
 import { type Duplex } from 'node:stream';
 import { StepError } from '../errors';
+import { whenAborted, within } from '../time-limit';
 import { attach, type Attachment } from './attach';
 import { collect, type ExecResult, NotRunError, type OutputOptions, toStream } from './channel';
 import { type Connection } from './connection';
@@ -18,7 +19,6 @@ import {
   remoteCommand,
 } from './shell';
 import { sudoFix } from './sudo-refusals';
-import { whenAborted, within } from './time-limit';
 
 const DEFAULT_TIMEOUT_SECONDS = 600;
 

@@ -1,6 +1,6 @@
 /** Shares the sessions that sshd allows among commands and streams. */
+import { pause, untilAborted } from '../time-limit';
 import { isRefused, type Link, openChannel, type SessionTarget, type Use } from './link';
-import { pause, untilAborted } from './time-limit';
 
 /**
  * sshd allows 10 sessions per login by default (MaxSessions, sshd_config(5)); two are left for those that it hasn't

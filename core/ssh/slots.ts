@@ -1,4 +1,4 @@
-import { whenAborted } from './time-limit';
+import { whenAborted } from '../time-limit';
 
 /** A semaphore: limits how many operations run at once, first come, first served. */
 export class Slots {

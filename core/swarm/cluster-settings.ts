@@ -1,6 +1,8 @@
+import { type SwarmSpec } from '../docker/types';
 import { overlap, parseNetwork, subnetAt, type Network } from '../ip-addresses';
 import { type Problem } from '../problem';
-import { cluster } from '../settings/cluster';
+import { cluster, clusterSpec } from '../settings/cluster';
+import { defaultsOf } from '../settings/definition';
 import { type ClusterInputs, type ClusterSpec } from '../settings/values';
 import { LEAST_MTU } from './mtu';
 
@@ -14,7 +16,7 @@ type NumberSetting = {
 
 /** The longest duration that the engine can store: 2^63 - 1 nanoseconds (Go, time.Duration). */
 const LONGEST_SECONDS = Math.floor(2 ** 63 / 1e9);
-const HOUR_SECONDS = 3600;
+export const HOUR_SECONDS = 3600;
 
 /**
  * The values that the engine accepts, both ends included. It also accepts zero for heartbeats and snapshots, but
@@ -101,4 +103,21 @@ function checkAddressPools(settings: ClusterSettings, path: string): Problem[] {
     seen.push({ text, pool });
     return [];
   });
+}
+
+export const CLUSTER_DEFAULTS: Required<ClusterSpec> = defaultsOf(clusterSpec);
+
+export const NANOSECONDS = 1e9;
+
+/** Returns the settings of a running swarm. */
+export function clusterSpecFromApi(spec: SwarmSpec): Required<ClusterSpec> {
+  return {
+    autolock: spec.EncryptionConfig?.AutoLockManagers ?? CLUSTER_DEFAULTS.autolock,
+    taskHistoryLimit: spec.Orchestration?.TaskHistoryRetentionLimit ?? CLUSTER_DEFAULTS.taskHistoryLimit,
+    heartbeatPeriodSeconds: (spec.Dispatcher?.HeartbeatPeriod ?? 5 * NANOSECONDS) / NANOSECONDS,
+    certificateExpiryHours:
+      (spec.CAConfig?.NodeCertExpiry ?? CLUSTER_DEFAULTS.certificateExpiryHours * HOUR_SECONDS * NANOSECONDS) /
+      (HOUR_SECONDS * NANOSECONDS),
+    snapshotInterval: spec.Raft?.SnapshotInterval ?? CLUSTER_DEFAULTS.snapshotInterval,
+  };
 }

@@ -6,6 +6,7 @@ import { page } from '../command-line';
 import { copyOf } from '../docker/network-options';
 import type { NetworkRequest } from '../docker/requests';
 import type { ApiNetwork, ApiService, SwarmSpec } from '../docker/types';
+import { withFix } from '../errors';
 import { isPublicAddress } from '../ip-addresses';
 
 /** Docker looks only at whether a network has this option, not at its value (moby, libnetwork/drivers/overlay). */
@@ -66,9 +67,9 @@ export function usesNetwork({ Spec }: ApiService, { Id, Name, Ingress }: ApiNetw
 
 /** Returns the warning for a network that the environment uses, but didn't create. */
 export function externalNetworkWarning({ Name }: ApiNetwork): string {
-  return (
-    `the external network ${Name} is not encrypted, and \`cluster.encryptNetworks\` doesn’t change it\n` +
-    '  fix: declare it in a stack, or replace it by one from `docker network create --driver overlay --opt encrypted`'
+  return withFix(
+    `the external network ${Name} is not encrypted, and \`cluster.encryptNetworks\` doesn’t change it`,
+    'declare it in a stack, or replace it by one from `docker network create --driver overlay --opt encrypted`',
   );
 }
 
@@ -78,9 +79,9 @@ export function plainTextWarning(nodes: readonly { name: string; address: string
   if (nodes.length < 2 || names.length === 0) return undefined;
   const [first = ''] = names;
   const subject = names.length === 1 ? `${first} has a public address` : `${names.length} nodes have public addresses`;
-  return (
-    `${subject}, and traffic between containers on different nodes is plain text\n` +
-    '  fix: write `encryptNetworks: true` under `cluster`, which pauses running services once ' +
-    `(${page('operations.md')}#encryption); \`encryptNetworks: false\` ends this warning`
+  return withFix(
+    `${subject}, and traffic between containers on different nodes is plain text`,
+    'write `encryptNetworks: true` under `cluster`, which pauses running services once ' +
+      `(${page('operations.md')}#encryption); \`encryptNetworks: false\` ends this warning`,
   );
 }

@@ -7,7 +7,7 @@ import { jobStateOf } from './schedules/marks';
 import { isInFirstAttempt } from './services/jobs';
 import { isJob } from './services/mode';
 import { stackOf } from './services/refusals';
-import type { SwarmLook } from './services/replicas';
+import type { SwarmSnapshot } from './services/replicas';
 import { isEnded } from './services/tasks';
 
 const RECORD_LABEL = 'pulumi-swarm.network-change';
@@ -61,7 +61,7 @@ export interface Obstacle {
  */
 export function obstaclesTo(
   networks: readonly ApiNetwork[],
-  { services, tasks, nodes }: SwarmLook,
+  { services, tasks, nodes }: SwarmSnapshot,
   stacks: readonly string[],
   attachments: readonly ApiTask[],
 ): Obstacle[] {

@@ -51,7 +51,7 @@ seed_make() {
   printf '%s\n' "$MACHINE" >"$tree/etc/hostname"
   printf '%s\t%s\n' 127.0.0.1 localhost "$MACHINE_ADDRESS" "$MACHINE" "$GATEWAY" registry.lab >"$tree/etc/hosts"
   # The seed is unpacked at every boot, so it includes the line that the host set-up adds
-  # (provider/host/scripts/hostname.sh).
+  # (provider/resources/host/scripts/hostname.sh).
   printf '127.0.1.1 %s # this machine, see /etc/hostname\n' "$MACHINE" >>"$tree/etc/hosts"
   printf '%s/24\n' "$MACHINE_ADDRESS" >"$tree/etc/lab/address"
   # The lab has no name server. This names the resolver's own default, as preflight warns of a file without any.

@@ -1,8 +1,8 @@
 /** Formats the list of backups. */
 import { align } from '../../core/columns';
-import { liveBackupsOf } from '../../provider/backup/live-copies';
-import { formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from '../../provider/backup/snapshots';
-import { formatAge } from './health';
+import { formatAge } from '../health/backups';
+import { liveBackupsOf } from './live-copies';
+import { formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
 
 /**
  * Returns a table by name and time. It marks the backups of volumes that a restore would use.

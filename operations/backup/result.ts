@@ -1,4 +1,4 @@
-/** Result of a machine's last backup, as provider/backup/scripts/program/run.sh stores it. */
+/** Result of a machine's last backup, as operations/backup/program/run.sh stores it. */
 
 export interface BackupResult {
   finished: Date;

@@ -1,10 +1,10 @@
 /** Restores one volume on a node of a running swarm: list the snapshots, choose one, fetch it, place it. */
-import { type BackupMachine, restoreStep } from '../../provider/backup/program';
-import { type Restoration } from '../../provider/backup/snapshots';
+import { type BackupMachine, restoreStep } from './program';
+import { type Restoration } from './snapshots';
 
-export { liveBackupsOf } from '../../provider/backup/live-copies';
-export { listSnapshots } from '../../provider/backup/program';
-export { formatTime, type Restoration, type Snapshot } from '../../provider/backup/snapshots';
+export { liveBackupsOf } from './live-copies';
+export { listSnapshots } from './program';
+export { formatTime, type Restoration, type Snapshot } from './snapshots';
 
 /**
  * Downloads a backup into a staging folder on Docker's disk, and compares it with the repository. Neither creates nor

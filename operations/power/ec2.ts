@@ -1,8 +1,8 @@
 /** Starts EC2 instances with AWS's own command line, which has the user's login. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { messageOf } from '../../core/errors';
-import { type ManagerEndpoint } from '../../provider/shared/endpoints';
+import { messageOf, withFix } from '../../core/errors';
+import { type ManagerEndpoint } from '../../core/swarm/endpoints';
 
 export interface Ec2Instance {
   id: string;
@@ -74,8 +74,10 @@ async function ec2(region: string, ...words: string[]): Promise<string> {
         ? ['the command aws is not installed', 'install the AWS CLI']
         : [stderr.trim() || messageOf(error), 'correct that'];
     throw new Error(
-      `the instances can't be started: ${cause}\n` +
-        `  fix: ${fix}, then run this again; or start them in the console of AWS, then run: pulumi-swarm up --refresh`,
+      withFix(
+        `the instances can't be started: ${cause}`,
+        `${fix}, then run this again; or start them in the console of AWS, then run: pulumi-swarm up --refresh`,
+      ),
       { cause: error },
     );
   }

@@ -1,12 +1,11 @@
 /** Switches the machines of a swarm off: workers first, then managers, the leader last. */
 import { type ApiNode } from '../../core/docker/types';
-import { messageOf, StepError } from '../../core/errors';
+import { messageOf, StepError, withFix } from '../../core/errors';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { hostnameOf, isManager, isReady } from '../../core/swarm/membership/nodes';
-import { type OperationContext } from '../../provider/protocol/resource';
-import { type Access } from '../../provider/shared/access';
-import { type MachineEndpoint } from '../../provider/shared/endpoints';
-import { waitUntil, type Observation } from '../../provider/shared/wait';
-import { operationContext, type Tell } from '../context';
+import { type Access } from '../access/access';
+import { waitUntil, type Observation } from '../access/wait';
+import { type StepContext, loggingContext, type MachineLog } from '../context';
 import { powerCommand } from './power-command';
 
 /** Time for an operating system to shut down, in seconds. systemd waits 90 s for a service that hangs. */
@@ -48,17 +47,17 @@ export interface ShutDownResult {
 export async function shutDown(
   access: Access,
   machines: readonly MachineEndpoint[],
-  log: PowerLog,
+  record: PowerLog,
   signal: AbortSignal,
-  tell: Tell,
+  log: MachineLog,
 ): Promise<ShutDownResult> {
   const result: ShutDownResult = { failures: [], unreachable: [] };
   await Promise.all(
     machines.map(async (machine) => {
       const { name } = machine;
       try {
-        const isOff = await powerOff(access, machine, log, operationContext(name, signal, tell));
-        tell(name, isOff ? 'is off' : "can't be reached");
+        const isOff = await powerOff(access, machine, record, loggingContext(name, signal, log));
+        log(name, isOff ? 'is off' : "can't be reached");
         if (!isOff) result.unreachable.push(name);
       } catch (error) {
         signal.throwIfAborted();
@@ -73,9 +72,9 @@ export async function shutDown(
 export function unreachableError(names: readonly string[], nodes: readonly ApiNode[]): string {
   const ready = new Set(nodes.filter(isReady).map(hostnameOf));
   const listed = names.map((name) => (ready.has(name) ? `${name} (the swarm saw it running)` : name));
-  return (
-    `it is unknown whether these machines are off, as they can't be reached: ${listed.join(', ')}\n` +
-    '  fix: check them before you cut the power; or make them reachable over SSH, then run this again'
+  return withFix(
+    `it is unknown whether these machines are off, as they can't be reached: ${listed.join(', ')}`,
+    'check them before you cut the power; or make them reachable over SSH, then run this again',
   );
 }
 
@@ -83,8 +82,8 @@ export function unreachableError(names: readonly string[], nodes: readonly ApiNo
 async function powerOff(
   access: Access,
   machine: MachineEndpoint,
-  log: PowerLog,
-  context: OperationContext,
+  record: PowerLog,
+  context: StepContext,
 ): Promise<boolean> {
   const run = async (endpoint: MachineEndpoint, step: string, command: string): Promise<void> => {
     const ssh = await access.ssh(endpoint, { ...context, status: () => undefined });
@@ -94,11 +93,11 @@ async function powerOff(
     await run(machine, 'switching it off', powerCommand('poweroff'));
   } catch (error) {
     const kind = error instanceof StepError ? error.kind : 'failed';
-    if (kind === 'unreachable') return log.switchedOff.includes(machine.name);
+    if (kind === 'unreachable') return record.switchedOff.includes(machine.name);
     // Without an answer, the machine may be shutting down already. A refused login or another host key is an error.
     if (kind !== 'dropped' && kind !== 'time-limit') throw error;
   }
-  log.noteSwitchedOff(machine.name);
+  record.noteSwitchedOff(machine.name);
   const wait = {
     machine: machine.name,
     step: 'it to be off',

@@ -1,6 +1,6 @@
 /** The order in which services stop before a shutdown: a database stops after all services that use it. */
-import { type ServiceModel } from '../../core/swarm/compose/model';
-import { wavesOf } from '../../core/swarm/compose/order';
+import { type ServiceModel } from '../../core/compose/model';
+import { wavesOf } from '../../core/compose/order';
 
 type Dependent = Pick<ServiceModel, 'depends_on'>;
 

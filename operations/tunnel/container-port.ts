@@ -6,7 +6,7 @@ import { type Socket } from 'node:net';
 import { isNotFound } from '../../core/docker/engine-api';
 import { lastLines, Output } from '../../core/ssh/output';
 import { quote } from '../../core/ssh/shell';
-import { type ConnectedMachine } from '../../provider/shared/access';
+import { type ConnectedMachine } from '../access/access';
 import relayScript from './relay.sh';
 
 /** The network of a running container. */

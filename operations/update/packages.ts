@@ -2,8 +2,8 @@
 import { StepError } from '../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { type SshConnection } from '../../core/ssh/session';
-import { RUN_STDIN } from '../../provider/engine/facts';
-import { type OperationContext } from '../../provider/protocol/resource';
+import { RUN_STDIN } from '../../core/ssh/shell';
+import { type StepContext } from '../context';
 import script from './packages.sh';
 
 /** It needs the variable ACTION before it. */
@@ -40,7 +40,7 @@ const LAST_LINES = 5;
 export async function managePackages(
   ssh: SshConnection,
   action: Action,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<PackageUpdates> {
   context.status(STEPS[action]);
   const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, {
@@ -65,8 +65,8 @@ export async function managePackages(
 export function parseUpdates(output: string): PackageUpdates {
   const lines = output.split('\n').map((line) => line.split(' '));
   const packages = lines.flatMap(([kind, name = '', version = '']) => (kind === 'package' ? [{ name, version }] : []));
-  const namesOf = (wanted: string): string[] => [
+  const packagesMarked = (wanted: string): string[] => [
     ...new Set(lines.flatMap(([kind, name = '']) => (kind === wanted ? [name] : []))),
   ];
-  return { packages, rebootFor: namesOf('reboot'), heldBack: namesOf('held') };
+  return { packages, rebootFor: packagesMarked('reboot'), heldBack: packagesMarked('held') };
 }

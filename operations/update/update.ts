@@ -1,15 +1,15 @@
 /** Updates the operating systems of a swarm's nodes while its services go on: one drained node at a time, the leader last. */
-import { EngineUpdater } from '../../provider/engine/engine-updater';
-import { RollingUpdate } from '../../provider/engine/rolling-update';
-import { type Access } from '../../provider/shared/access';
-import { type MachineEndpoint, type ManagerEndpoint } from '../../provider/shared/endpoints';
-import { withDefaultLimits, type Limits } from '../../provider/shared/limits';
-import { operationContext, type Tell } from '../context';
-import { reboot } from '../reboot';
+import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { type Access } from '../access/access';
+import { withDefaultLimits, type Limits } from '../access/limits';
+import { loggingContext, type MachineLog } from '../context';
+import { EngineUpdater } from './engine-updater';
 import { managePackages, type PackageUpdates } from './packages';
+import { reboot } from './reboot';
+import { RollingUpdate } from './rolling-update';
 
 /** The result for a node. `failure`: the error that prevented or interrupted its update. */
-export type NodeUpdate = { name: string } & ({ updates: PackageUpdates } | { failure: unknown });
+export type UpdateResult = { name: string } & ({ updates: PackageUpdates } | { failure: unknown });
 
 export interface UpdatedSwarm {
   access: Access;
@@ -23,9 +23,9 @@ export async function findUpdates(
   access: Access,
   machines: readonly MachineEndpoint[],
   signal: AbortSignal,
-): Promise<NodeUpdate[]> {
+): Promise<UpdateResult[]> {
   return eachOf(machines, async (machine) => {
-    const context = operationContext(machine.name, signal, () => undefined);
+    const context = loggingContext(machine.name, signal, () => undefined);
     return managePackages(await access.ssh(machine, context), 'look', context);
   });
 }
@@ -39,12 +39,12 @@ export async function updateNodes(
   { access, managers, limits: given }: UpdatedSwarm,
   machines: readonly MachineEndpoint[],
   signal: AbortSignal,
-  tell: Tell,
-): Promise<NodeUpdate[]> {
+  log: MachineLog,
+): Promise<UpdateResult[]> {
   const updater = new EngineUpdater(access, new RollingUpdate());
   const limits = withDefaultLimits(given);
   return eachOf(machines, async (machine) => {
-    const context = operationContext(machine.name, signal, tell);
+    const context = loggingContext(machine.name, signal, log);
     let updates: PackageUpdates = { packages: [], rebootFor: [] };
     const prepare = async (): Promise<void> => {
       await managePackages(await access.ssh(machine, context), 'download', context);
@@ -64,9 +64,9 @@ export async function updateNodes(
 async function eachOf(
   machines: readonly MachineEndpoint[],
   work: (machine: MachineEndpoint) => Promise<PackageUpdates>,
-): Promise<NodeUpdate[]> {
+): Promise<UpdateResult[]> {
   return Promise.all(
-    machines.map(async (machine): Promise<NodeUpdate> => {
+    machines.map(async (machine): Promise<UpdateResult> => {
       const { name } = machine;
       return work(machine).then(
         (updates) => ({ name, updates }),

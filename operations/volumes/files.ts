@@ -5,7 +5,7 @@ import { messageOf, StepError } from '../../core/errors';
 import { wholeNumber } from '../../core/hosts/numbers';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
-import { type OperationContext } from '../../provider/protocol/resource';
+import { type StepContext } from '../context';
 import script from './files.sh';
 
 type Machine = Pick<SshConnection, 'machine' | 'run' | 'converse'>;
@@ -62,7 +62,7 @@ export function sizeText(bytes: number): string {
 export async function copyFolder(
   from: Folder,
   to: Folder,
-  context: Pick<OperationContext, 'signal' | 'status'>,
+  context: Pick<StepContext, 'signal' | 'status'>,
 ): Promise<void> {
   const { signal } = context;
   const failure = { machine: to.ssh.machine, step: `copying the files from ${from.ssh.machine}` };
@@ -81,7 +81,7 @@ export async function copyFolder(
 async function transfer(
   from: Folder,
   to: Folder,
-  { signal, status }: Pick<OperationContext, 'signal' | 'status'>,
+  { signal, status }: Pick<StepContext, 'signal' | 'status'>,
 ): Promise<void> {
   const start = async (action: 'pack' | 'unpack', { ssh, path }: Folder): Promise<Duplex> => {
     const stream = await ssh.converse(STEPS[action], commandFor(action, [path]), signal);

@@ -6,7 +6,7 @@ import { type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
 import { isGlobal } from '../../core/swarm/services/mode';
-import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type Handover } from '../../core/swarm/volumes/handover';
 import {
   liveLabel,
@@ -15,20 +15,20 @@ import {
   withPlacement,
   withReplicasBeforeStop,
 } from '../../core/swarm/volumes/marks';
-import { DEFAULT_CONVERGE_SECONDS } from '../../provider/shared/limits';
-import { changeService } from '../../provider/shared/services';
-import { waitForServices } from '../../provider/stack/wait';
-import { hold, pinLabelsOf, release, type Selection, servicesToHold } from '../../provider/volumes/holds';
-import { labelNodes } from '../../provider/volumes/labels';
-import { NOWHERE, stopped, stopServices } from '../power/stop-services';
-import { type RunningSwarm } from './swarm';
+import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
+import { changeService } from '../access/services';
+import { NOWHERE, stopped, stopServices } from '../services/stop';
+import { waitForServices } from '../services/wait';
+import { hold, pinLabelsOf, release, type Selection, servicesToHold } from './holds';
+import { labelNodes } from './labels';
+import { type VolumeSwarm } from './swarm';
 
 export async function stopUsers(
-  { onManager, context }: RunningSwarm,
+  { onManager, context }: VolumeSwarm,
   handover: Handover,
-  look: SwarmLook,
+  look: SwarmSnapshot,
 ): Promise<void> {
-  const names = namesOf(handover);
+  const names = stoppingServices(handover);
   if (names.length === 0) return;
   context.info(`stopping ${names.join(', ')}`);
   await hold(onManager, servicesToHold(look).filter(among(handover)), context);
@@ -39,7 +39,7 @@ export async function stopUsers(
 
 /** Makes the new copy the live one. */
 export async function switchCopies(
-  { onManager, context }: RunningSwarm,
+  { onManager, context }: VolumeSwarm,
   { moving, stopping, live }: Handover,
 ): Promise<void> {
   // Swarm may move a service that isn't pinned, and then the label would be wrong.
@@ -50,9 +50,9 @@ export async function switchCopies(
 }
 
 /** Starts the stopped services, and waits until they keep running. @throws StepError if they don't */
-export async function startUsers(swarm: RunningSwarm, handover: Handover): Promise<void> {
+export async function startUsers(swarm: VolumeSwarm, handover: Handover): Promise<void> {
   const { onManager, context } = swarm;
-  const services = new Set(namesOf(handover));
+  const services = new Set(stoppingServices(handover));
   const before = new Set((await swarm.look()).tasks.map(({ ID }) => ID));
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
   const wait = { services, before, touched: new Map(), limitSeconds: DEFAULT_CONVERGE_SECONDS, lasting: true };
@@ -84,7 +84,7 @@ function started(spec: ServiceSpec): ServiceSpec {
   return withPlacement(unmarked, { Constraints });
 }
 
-function namesOf({ stopping }: Handover): string[] {
+function stoppingServices({ stopping }: Handover): string[] {
   return stopping.map(({ Spec }) => Spec.Name).sort();
 }
 

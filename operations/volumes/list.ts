@@ -2,14 +2,14 @@
 import { type ApiNode } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { compareNames } from '../../core/swarm/membership/nodes';
-import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { isLocal, mounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/volumes/location';
 import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
-import { restorationsOf } from '../../provider/backup/snapshots';
+import { restorationsOf } from '../backup/snapshots';
 import { formatTime, type Snapshot } from '../backup/volume';
 import { sizesOf } from './files';
-import { type NodeVolumes, type RunningSwarm } from './swarm';
+import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 /** A volume on one node. */
 export interface VolumeCopy {
@@ -36,7 +36,7 @@ type Unsaved = Omit<VolumeCopy, 'lastBackup'>;
 /** Docker's name for a volume that belongs to one container, and is removed with it. */
 const ANONYMOUS = /^[0-9a-f]{64}$/;
 
-export async function listVolumes(swarm: RunningSwarm, readBackups: () => Promise<Snapshot[]>): Promise<VolumeList> {
+export async function listVolumes(swarm: VolumeSwarm, readBackups: () => Promise<Snapshot[]>): Promise<VolumeList> {
   const look = await swarm.look();
   const found = await swarm.volumesOn(look.nodes);
   const problems = found.flatMap(({ node, failure }) =>
@@ -55,9 +55,9 @@ export async function listVolumes(swarm: RunningSwarm, readBackups: () => Promis
 }
 
 async function copiesOn(
-  swarm: RunningSwarm,
+  swarm: VolumeSwarm,
   { node, volumes, failure }: NodeVolumes,
-  look: SwarmLook,
+  look: SwarmSnapshot,
 ): Promise<Unsaved[]> {
   const describe = (volume: string, bytes: number | null = null): Unsaved => ({
     volume,
@@ -83,7 +83,7 @@ async function copiesOn(
   ];
 }
 
-function usageOf(volume: string, node: ApiNode, look: SwarmLook): Pick<VolumeCopy, 'services' | 'state'> {
+function usageOf(volume: string, node: ApiNode, look: SwarmSnapshot): Pick<VolumeCopy, 'services' | 'state'> {
   const users = look.services
     .filter((service) => mounts(service.Spec, volume) && nodesWithDataOf(service, look).includes(node))
     .map(({ Spec }) => Spec);
@@ -96,7 +96,7 @@ function usageOf(volume: string, node: ApiNode, look: SwarmLook): Pick<VolumeCop
   return { services, state: users.every((spec) => pinOf(spec)?.kind === 'pinned') ? 'pinned' : 'not pinned' };
 }
 
-function lostCopies(look: SwarmLook): Unsaved[] {
+function lostCopies(look: SwarmSnapshot): Unsaved[] {
   return statefulServices(look).flatMap(({ service: { Spec }, volumes, nodes }) => {
     const hostnames = nodes.length === 0 ? (pinOf(Spec)?.hostnames ?? []) : [];
     return hostnames.flatMap((node) =>

@@ -1,15 +1,15 @@
 /** Moves a local volume to another node, with its services. */
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
-import { nearest } from '../../core/swarm/compose/yaml/suggest';
-import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { nearest } from '../../core/suggest';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';
-import { type ConnectedMachine } from '../../provider/shared/access';
+import { type ConnectedMachine } from '../access/access';
 import { copyFolder, runOnFiles, sizesOf, sizeText } from './files';
 import { startUsers, stopUsers, switchCopies } from './handover';
-import { type NodeVolumes, type RunningSwarm } from './swarm';
+import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 export interface Move {
   volume: string;
@@ -20,7 +20,7 @@ export interface Move {
 }
 
 /** @throws StepError; if the copying fails, the services run on the old copy again */
-export async function moveVolume(swarm: RunningSwarm, { volume, to, from }: Move): Promise<void> {
+export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move): Promise<void> {
   const look = await swarm.look();
   const target = swarm.nodeNamed(to, look);
   const found = await swarm.volumesOn(look.nodes);
@@ -44,7 +44,7 @@ export async function moveVolume(swarm: RunningSwarm, { volume, to, from }: Move
 }
 
 /** @throws StepError if there is no such volume, or it isn't local */
-function nodesWithCopy(volume: string, found: readonly NodeVolumes[], look: SwarmLook): ApiNode[] {
+function nodesWithCopy(volume: string, found: readonly NodeVolumes[], look: SwarmSnapshot): ApiNode[] {
   const all = found.flatMap(({ node, volumes }) => volumes.map((copy) => ({ ...copy, node })));
   const copies = all.filter(({ Name }) => Name === volume);
   if (copies.length + usersOf([volume], look).length + liveNodes(volume, look).length === 0) {
@@ -60,7 +60,7 @@ function nodesWithCopy(volume: string, found: readonly NodeVolumes[], look: Swar
   return copies.map(({ node }) => node);
 }
 
-function copyOn(swarm: RunningSwarm, source: ApiNode, volume: string, found: readonly NodeVolumes[]): ApiVolume {
+function copyOn(swarm: VolumeSwarm, source: ApiNode, volume: string, found: readonly NodeVolumes[]): ApiVolume {
   const { volumes = [], failure } = found.find(({ node }) => node === source) ?? {};
   const name = swarm.nameOf(source);
   if (failure) throw refusal(volume, `${name} can't be read: ${failure}`, 'bring it back, or restore the volume');
@@ -76,10 +76,10 @@ interface Transfer {
 }
 
 async function stopAndCopy(
-  swarm: RunningSwarm,
+  swarm: VolumeSwarm,
   transfer: Transfer,
   handover: Handover,
-  look: SwarmLook,
+  look: SwarmSnapshot,
 ): Promise<void> {
   const { sender, receiver, originals } = transfer;
   const { context } = swarm;
@@ -136,7 +136,7 @@ async function assertUnused({ name, api }: ConnectedMachine, volume: string, sig
 }
 
 /** Reports its own failures as warnings, so that the user sees the first error last. */
-async function undo(swarm: RunningSwarm, handover: Handover, { ssh }: ConnectedMachine, stage: string): Promise<void> {
+async function undo(swarm: VolumeSwarm, handover: Handover, { ssh }: ConnectedMachine, stage: string): Promise<void> {
   const { context } = swarm;
   const { signal } = context;
   context.info('is not moved: starting its services where they were');

@@ -1,17 +1,17 @@
 /** Restores one volume on a running swarm. */
 import { isPackaged, optionName } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
-import { nearest } from '../../core/swarm/compose/yaml/suggest';
+import { nearest } from '../../core/suggest';
 import { isReady } from '../../core/swarm/membership/nodes';
-import { type SwarmLook } from '../../core/swarm/services/replicas';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { policyLine } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
 import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
-import { tagValues } from '../../provider/backup/snapshots';
+import { tagValues } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
 import { startUsers, stopUsers, switchCopies } from './handover';
-import { type RunningSwarm } from './swarm';
+import { type VolumeSwarm } from './swarm';
 
 export interface VolumeRestore {
   volume: string;
@@ -25,7 +25,7 @@ export interface VolumeRestore {
 
 /** Downloads the backup while the services still run, and stops them only to put it in place. */
 export async function restoreVolume(
-  swarm: RunningSwarm,
+  swarm: VolumeSwarm,
   snapshots: readonly Snapshot[],
   request: VolumeRestore,
 ): Promise<void> {
@@ -62,8 +62,8 @@ export async function restoreVolume(
 }
 
 async function plan(
-  swarm: RunningSwarm,
-  look: SwarmLook,
+  swarm: VolumeSwarm,
+  look: SwarmSnapshot,
   { volume, node }: VolumeRestore,
 ): Promise<{ target: ApiNode; handover: Handover }> {
   const named = node === undefined ? undefined : swarm.nodeNamed(node, look);

@@ -1,14 +1,12 @@
 /** The swarm that a command on volumes works with. */
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
-import { messageOf } from '../../core/errors';
+import { messageOf, withFix } from '../../core/errors';
+import { type ManagerEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
 import { isAt, isReady, nameOf } from '../../core/swarm/membership/nodes';
-import { type SwarmLook } from '../../core/swarm/services/replicas';
-import { type OperationContext } from '../../provider/protocol/resource';
-import { type Access, type ConnectedMachine, type RunOnManager } from '../../provider/shared/access';
-import { type MachineEndpoint, type ManagerEndpoint } from '../../provider/shared/endpoints';
-import { readSwarm } from '../../provider/shared/services';
-
-type Machine = MachineEndpoint & { address: string };
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type Access, type ConnectedMachine, type RunOnManager } from '../access/access';
+import { readSwarm } from '../access/services';
+import { type StepContext } from '../context';
 
 /** The volumes of a node, or why they are unknown. */
 export interface NodeVolumes {
@@ -17,23 +15,23 @@ export interface NodeVolumes {
   failure?: string;
 }
 
-export class RunningSwarm {
+export class VolumeSwarm {
   constructor(
     private readonly access: Access,
-    private readonly machines: readonly Machine[],
+    private readonly machines: readonly NodeEndpoint[],
     private readonly managers: ManagerEndpoint[],
-    readonly context: OperationContext,
+    readonly context: StepContext,
   ) {}
 
   readonly onManager: RunOnManager = (work) => this.access.onManager({ managers: this.managers }, this.context, work);
 
   /** Returns the same swarm for cleaning up, which has to go on after Ctrl-C. */
-  uninterrupted(): RunningSwarm {
+  uninterrupted(): VolumeSwarm {
     const context = { ...this.context, signal: new AbortController().signal };
-    return new RunningSwarm(this.access, this.machines, this.managers, context);
+    return new VolumeSwarm(this.access, this.machines, this.managers, context);
   }
 
-  look(): Promise<SwarmLook> {
+  look(): Promise<SwarmSnapshot> {
     return readSwarm(this.onManager, this.context);
   }
 
@@ -43,12 +41,12 @@ export class RunningSwarm {
   }
 
   /** @throws Error with the names that exist */
-  nodeNamed(name: string, { nodes }: SwarmLook): ApiNode {
+  nodeNamed(name: string, { nodes }: SwarmSnapshot): ApiNode {
     const named = nodes.filter((node) => this.nameOf(node) === name);
     const found = named.find(isReady) ?? named[0];
     if (found) return found;
     const names = nodes.map((node) => this.nameOf(node)).sort();
-    throw new Error(`the swarm has no node '${name}'\n  fix: use one of: ${names.join(', ')}`);
+    throw new Error(withFix(`the swarm has no node '${name}'`, `use one of: ${names.join(', ')}`));
   }
 
   /** @throws Error if the node is no machine of the environment, or can't be reached */
@@ -74,7 +72,7 @@ export class RunningSwarm {
     );
   }
 
-  private machineOf(node: ApiNode): Machine | undefined {
+  private machineOf(node: ApiNode): NodeEndpoint | undefined {
     return this.machines.find((machine) => isAt(node, machine));
   }
 }

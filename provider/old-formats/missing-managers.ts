@@ -1,7 +1,7 @@
 /** Nodes of state format 2 store no managers. An `up` stores them, but a refresh or a deletion may come before that. */
 import { isRecord } from '../../core/records';
+import { type PropertyMap } from '../../core/state/values';
 import { type AnyResource } from '../protocol/resource';
-import { type PropertyMap } from '../protocol/values';
 import { type StoredSwarm, type StoredSwarms } from './stored-swarms';
 
 /** Wraps the resource Node, so that it gets the missing managers from the rest of the state. */

@@ -9,10 +9,10 @@ import { promisify } from 'node:util';
 import { messageOf, StepError } from '../../core/errors';
 import { grouped } from '../../core/records';
 import { withoutRoute } from '../../core/ssh/login';
-import { environmentOf, nameOf, projectOf } from '../protocol/urn';
-import { SIGNATURE_KEY, type PropertyMap } from '../protocol/values';
-import { withoutConnectionLines } from '../shared/connection-encoding';
-import { type ManagerEndpoint } from '../shared/endpoints';
+import { withoutConnectionLines } from '../../core/state/connection-encoding';
+import { environmentOf, nameOf, projectOf } from '../../core/state/urn';
+import { SIGNATURE_KEY, type PropertyMap } from '../../core/state/values';
+import { type ManagerEndpoint } from '../../core/swarm/endpoints';
 
 /** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
 const EXPORT_MS = 120_000;
@@ -20,7 +20,7 @@ const EXPORT_MS = 120_000;
 const ATTEMPTS = 5;
 
 /** A resource in an exported state, whose secrets are encrypted. */
-export interface StoredResource {
+export interface ExportedResource {
   type: string;
   urn?: string;
   inputs?: PropertyMap;
@@ -38,7 +38,9 @@ export interface StoredSwarm {
 export class StoredSwarms {
   private swarms?: Promise<Map<string, StoredSwarm>>;
 
-  constructor(private readonly read: (stack: string, signal: AbortSignal) => Promise<StoredResource[]> = exportState) {}
+  constructor(
+    private readonly read: (stack: string, signal: AbortSignal) => Promise<ExportedResource[]> = exportState,
+  ) {}
 
   /**
    * Returns the swarm of a node.
@@ -78,7 +80,7 @@ export class StoredSwarms {
  * Returns the swarms by id. Their managers are those that the Cluster declares, and the nodes that still are managers. After a failed
  * change of the managers, only the latter may answer.
  */
-function swarmsById(resources: readonly StoredResource[]): Map<string, StoredSwarm> {
+function swarmsById(resources: readonly ExportedResource[]): Map<string, StoredSwarm> {
   const parts = ['swarm:index:Cluster', 'swarm:index:Node'].flatMap((type) =>
     resources.filter((one) => one.type === type),
   );
@@ -92,7 +94,7 @@ function swarmsById(resources: readonly StoredResource[]): Map<string, StoredSwa
   );
 }
 
-function managersIn({ type, inputs = {}, outputs }: StoredResource): ManagerEndpoint[] {
+function managersIn({ type, inputs = {}, outputs }: ExportedResource): ManagerEndpoint[] {
   const isNode = type === 'swarm:index:Node';
   if (isNode && outputs?.role !== 'manager') return [];
   const complete = withoutConnectionLines(inputs);
@@ -104,11 +106,11 @@ function managersIn({ type, inputs = {}, outputs }: StoredResource): ManagerEndp
 }
 
 /** Needs neither the passphrase nor the lock, which the running command has. */
-export async function exportState(stack: string, signal: AbortSignal): Promise<StoredResource[]> {
+export async function exportState(stack: string, signal: AbortSignal): Promise<ExportedResource[]> {
   // The Pulumi that has started this process may not be in PATH.
   const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
   const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';
   const args = ['stack', 'export', '--non-interactive', '--stack', stack];
   const { stdout } = await promisify(execFile)(pulumi, args, { maxBuffer: Infinity, signal });
-  return (JSON.parse(stdout) as { deployment?: { resources?: StoredResource[] } }).deployment?.resources ?? [];
+  return (JSON.parse(stdout) as { deployment?: { resources?: ExportedResource[] } }).deployment?.resources ?? [];
 }

@@ -1,6 +1,6 @@
+import { type PropertyMap } from '../../core/state/values';
 import { type Progress } from './progress';
 import { type AnyResource } from './resource';
-import { type PropertyMap } from './values';
 
 /** A provider: its name, version, schema and resources. */
 export interface ProviderDefinition {

@@ -2,8 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { isRecordOrList } from '../../core/records';
+import { childPath, pathSegments, type PropertyMap, type PropertyPath } from '../../core/state/values';
 import { type Diff } from './resource';
-import { childPath, decode, pathSegments, type Encoded, type PropertyMap, type PropertyPath } from './values';
+import { decode, type Encoded } from './values';
 
 const { Kind } = rpc.PropertyDiff;
 const KINDS = {

@@ -3,9 +3,10 @@ import * as grpc from '@grpc/grpc-js';
 import { Any } from 'google-protobuf/google/protobuf/any_pb';
 import { ErrorResourceInitFailed } from '@pulumi/pulumi/proto/provider_pb';
 import { Status } from '@pulumi/pulumi/proto/status_pb';
+import { type PropertyMap } from '../../core/state/values';
 import { writeInputs, writeOutputs } from './properties';
 import { type AnyResource, IncompleteError } from './resource';
-import { type Decoded, type PropertyMap } from './values';
+import { type Decoded } from './values';
 
 /** The resource of a failed operation. */
 interface Failed {

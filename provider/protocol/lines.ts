@@ -1,8 +1,9 @@
 /** Status lines, messages and warnings of a resource, without the secrets of its inputs. */
 import { maskOf } from '../../core/mask';
+import { type PropertyMap } from '../../core/state/values';
 import { type EngineLog } from './engine';
 import { type AnyResource, type Existing, type OperationContext } from './resource';
-import { secretTexts, type Decoded, type PropertyMap } from './values';
+import { secretTexts, type Decoded } from './values';
 
 export interface OperationLines extends Pick<OperationContext, 'status' | 'info' | 'warn'> {
   /**

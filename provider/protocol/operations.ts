@@ -2,7 +2,8 @@
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { maskOf } from '../../core/mask';
-import { cancellable } from './cancellable';
+import { typeOf } from '../../core/state/urn';
+import { containsUnknown, UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { type ProviderDefinition } from './definition';
 import { diffResponse } from './diff-response';
 import { type EngineLog } from './engine';
@@ -11,8 +12,7 @@ import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
 import { readProperties, writeInputs, writeOutputs } from './properties';
 import { type AnyResource, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
-import { typeOf } from './urn';
-import { containsUnknown, decode, secretTexts, UNKNOWN, type Decoded, type Encoded, type PropertyMap } from './values';
+import { decode, secretTexts, type Decoded, type Encoded } from './values';
 
 interface OperationRequest {
   getUrn(): string;
@@ -233,4 +233,32 @@ function existing(resource: AnyResource, id: string, inputs: Encoded, outputs: E
 function known(inputs: PropertyMap): PropertyMap {
   if (containsUnknown(inputs)) throw new Error('an input is still unknown outside of a preview');
   return inputs;
+}
+
+/**
+ * Runs work that is aborted when the run is cancelled or when the resource's `customTimeouts` expire. Still waits for
+ * the work to end, as it may return a partial state.
+ * @param seconds the timeout; 0 for none
+ */
+async function cancellable<Result>(
+  cancelled: AbortSignal,
+  seconds: number,
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const own = new AbortController();
+  const abort = (): void => {
+    own.abort(cancelled.reason);
+  };
+  cancelled.addEventListener('abort', abort);
+  if (cancelled.aborted) abort();
+  const expire = (): void => {
+    own.abort(new Error(`custom timeout of ${seconds} s exceeded`));
+  };
+  const timer = seconds > 0 ? setTimeout(expire, seconds * 1000) : undefined;
+  try {
+    return await work(own.signal);
+  } finally {
+    clearTimeout(timer);
+    cancelled.removeEventListener('abort', abort);
+  }
 }

@@ -4,7 +4,7 @@
  * replace. The failure may be that of another provider, so this looks at which resources are done, not at errors.
  */
 import { StepError } from '../../core/errors';
-import { nameOf, typeOf } from './urn';
+import { nameOf, typeOf } from '../../core/state/urn';
 
 const FIX = 'correct what failed, then run it again';
 

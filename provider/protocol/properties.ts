@@ -1,7 +1,8 @@
 /** Decodes and encodes the properties of a resource, with its own state encoding. */
 import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
+import { type PropertyMap, type PropertyPath } from '../../core/state/values';
 import { type AnyResource } from './resource';
-import { decode, encode, type Decoded, type Encoded, type PropertyMap, type PropertyPath } from './values';
+import { decode, encode, type Decoded, type Encoded } from './values';
 
 export function readProperties({ stateEncoding }: AnyResource, properties: Encoded): Decoded {
   const { value, secretPaths: paths } = decode(properties);

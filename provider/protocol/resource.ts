@@ -1,5 +1,6 @@
 /** The interface of a resource type in a native Pulumi provider. */
-import { type PropertyMap, type PropertyPath, type Unknown } from './values';
+import { type PropertyMap, type PropertyPath, type Unknown, type StateEncoding } from '../../core/state/values';
+import { type StepContext } from '../../operations/context';
 
 /** A type in which every part may be unknown, as in a preview. */
 export type WithUnknowns<T> =
@@ -64,17 +65,10 @@ export interface DiffContext {
 }
 
 /** What an operation receives besides the properties. */
-export interface OperationContext {
+export interface OperationContext extends StepContext {
   urn: string;
-  /** True during a refresh, which must not wait for long for machines that can't be reached. Default false. */
+  /** True during a refresh. Default false. */
   isRefresh?: boolean;
-  /** Aborted when the user cancels or the resource's custom timeout expires. */
-  signal: AbortSignal;
-  /** Shows a line on the resource's row during the operation. */
-  status(message: string): void;
-  /** Shows a line that stays in the output. */
-  info(message: string): void;
-  warn(message: string): void;
   /** Stops masking secrets that are part of these public names, such as the value `shop` in the stack `shop`. */
   reveal?(names: readonly string[]): void;
   /** Only in `create` of a resource with `mayTakeOver`: shows the lines of `describe`. */
@@ -148,17 +142,6 @@ export interface Resource<Inputs, Outputs> {
   readonly derived?: readonly string[];
   /** Default: all properties are stored as they are. */
   readonly stateEncoding?: StateEncoding;
-}
-
-/**
- * Stores large properties in the state as fewer values, and restores them. The Pulumi engine processes, logs and
- * compares every value several times in a run, which would take most of the time.
- */
-export interface StateEncoding {
-  /** @param secretPaths paths whose values have to stay where they are */
-  encode(properties: PropertyMap, secretPaths: ReadonlySet<PropertyPath>): PropertyMap;
-  /** @param secretPaths receives the paths of secrets that are missing in `encoded` */
-  decode(encoded: PropertyMap, secretPaths?: Set<PropertyPath>): PropertyMap;
 }
 
 /** The inputs of an imported resource. */

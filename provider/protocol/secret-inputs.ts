@@ -2,7 +2,8 @@
  * Inputs that are always secret. The classes of this project mark them as such, but programs in other languages may
  * pass them as plain text.
  */
-import { type Decoded, type PropertyPath, type Value, childPath } from './values';
+import { type PropertyPath, type Value, childPath } from '../../core/state/values';
+import { type Decoded } from './values';
 
 const TEXTS: readonly RegExp[] = [
   /(^|\.)(connection|proxy|login)\.(privateKey|privateKeyPassword|password|sudoPassword)$/,

@@ -6,10 +6,9 @@ import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { type ProviderDefinition } from './definition';
 import { configurationDiff } from './diff-response';
 import { type EngineLog } from './engine';
-import { unimplemented } from './failures';
+import { unimplemented, operationError } from './failures';
 import { Operations } from './operations';
 import { withSecretsMarked } from './secret-inputs';
-import { unary } from './unary';
 import { decode, encode } from './values';
 
 /** Returns the handlers for `grpc.Server.addService(ResourceProviderService, …)`. */
@@ -55,5 +54,21 @@ export function providerService(
     construct: unary(() => unimplemented('Construct')),
     getMapping: unary(() => new rpc.GetMappingResponse()),
     getMappings: unary(() => new rpc.GetMappingsResponse()),
+  };
+}
+
+type Handler<Request, Response> = (request: Request) => Promise<Response> | Response;
+
+/** Converts a handler that returns or throws to the callback style of grpc-js. */
+function unary<Request, Response>(handler: Handler<Request, Response>): grpc.handleUnaryCall<Request, Response> {
+  return (call, callback) => {
+    void (async () => handler(call.request))().then(
+      (response) => {
+        callback(null, response);
+      },
+      (error: unknown) => {
+        callback(operationError(error));
+      },
+    );
   };
 }

@@ -4,24 +4,19 @@
  */
 import { type JavaScriptValue, Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { mapValues } from '../../core/records';
+import {
+  SIGNATURE_KEY,
+  UNKNOWN,
+  type Value,
+  type PropertyMap,
+  type PropertyPath,
+  childPath,
+  pathSegments,
+} from '../../core/state/values';
 
 /** Replaces {@link UNKNOWN} in encoded properties. */
 export const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
-/** Key that marks an object as an encoded value of a special type, such as a secret. */
-export const SIGNATURE_KEY = '4dabf18193072939515e22adb298388d';
 const SECRET_SIGNATURE = '1b47061264138c4ac30d75fd1eb44270';
-
-/** A value that is unknown until the deployment (only in `check`, `diff` and `preview`). */
-export const UNKNOWN: unique symbol = Symbol('unknown until the deployment');
-export type Unknown = typeof UNKNOWN;
-
-export type Value = null | boolean | number | string | Unknown | Value[] | PropertyMap;
-export interface PropertyMap {
-  [key: string]: Value | undefined;
-}
-
-/** Property path in Pulumi's syntax: `spec.autolock`, `managers[0].address`, `labels["a.b"]`. */
-export type PropertyPath = string;
 
 /** Encoded properties as JSON, as in a state. */
 export type PlainStruct = Record<string, JavaScriptValue>;
@@ -33,22 +28,6 @@ export type Encoded = Struct | PlainStruct | undefined;
 export interface Decoded {
   value: PropertyMap;
   secretPaths: ReadonlySet<PropertyPath>;
-}
-
-/** Appends an object key or an array index to a property path. */
-export function childPath(parent: PropertyPath, key: string | number): PropertyPath {
-  if (typeof key === 'number') return `${parent}[${String(key)}]`;
-  if (!/^[A-Za-z_][\w-]*$/.test(key)) return `${parent}[${JSON.stringify(key)}]`;
-  return parent === '' ? key : `${parent}.${key}`;
-}
-
-/** Splits a property path into its keys and indices. */
-export function pathSegments(path: PropertyPath): (string | number)[] {
-  const parts = path.matchAll(/\[(\d+)\]|\[("(?:[^"\\]|\\.)*")\]|([^.[]+)/g);
-  return [...parts].map(([, index, quoted, plain = '']) => {
-    if (index !== undefined) return Number(index);
-    return quoted === undefined ? plain : (JSON.parse(quoted) as string);
-  });
 }
 
 /** SDKs mark a connection as secret as a whole, but messages have to name the host and user. */
@@ -116,11 +95,4 @@ export function encode(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath
   const walk = (item: Value, path: PropertyPath): unknown =>
     secretPaths.has(path) ? { [SIGNATURE_KEY]: SECRET_SIGNATURE, value: plain(item, path) } : plain(item, path);
   return Struct.fromJavaScript(plain(value, '') as PlainStruct);
-}
-
-/** Returns true if the value, or any value in it, is unknown. */
-export function containsUnknown(value: unknown): boolean {
-  if (value === UNKNOWN) return true;
-  if (typeof value !== 'object' || value === null) return false;
-  return Object.values(value).some(containsUnknown);
 }

@@ -29,7 +29,7 @@ export class FakeEngine {
   private readonly watchers = new Set<ServerResponse>();
 
   constructor(private readonly socket: string) {
-    const recording = join(__dirname, '../../stacks/home/visualizer/testdata/swarm.json');
+    const recording = join(__dirname, '../../stacks/visualizer/visualizer/testdata/swarm.json');
     this.swarm = JSON.parse(readFileSync(recording, 'utf8')) as Swarm;
   }
 

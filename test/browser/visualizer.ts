@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 export function buildVisualizer(folder: string): string {
   const program = join(folder, 'visualizer');
   execFileSync('go', ['build', '-o', program, '.'], {
-    cwd: join(__dirname, '../../stacks/home/visualizer'),
+    cwd: join(__dirname, '../../stacks/visualizer/visualizer'),
     env: { ...process.env, CGO_ENABLED: '0' },
   });
   return program;

@@ -39,7 +39,7 @@ describe('a swarm whose nodes report on themselves', () => {
     await machines.start();
     await machines.boot(1, 2);
     await machines.run(1, `systemd-run --quiet perl -e '${RECEIVER}'`);
-    const alarmFiles = ['nodes', 'webhook'].map((name) => `stacks/home/alarms/${name}.yaml`);
+    const alarmFiles = ['nodes', 'webhook'].map((name) => `stacks/visualizer/alarms/${name}.yaml`);
     const home = {
       compose: ['stacks/home', ...alarmFiles],
       variables: {

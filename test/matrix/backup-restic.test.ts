@@ -1,8 +1,8 @@
 /** The oldest supported restic and a current one, alone and together on S3. Needs no machines of the lab. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import * as path from 'node:path';
-import { trySettings } from '../../provider/backup/settings';
-import { parseSnapshots, restorationsOf } from '../../provider/backup/snapshots';
+import { parseSnapshots, restorationsOf } from '../../operations/backup/snapshots';
+import { trySettings } from '../../provider/resources/backup/settings';
 import { BackupRoot, VOLUME } from '../support/backup-root';
 import { projectRoot } from '../support/plugin';
 

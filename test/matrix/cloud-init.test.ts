@@ -1,8 +1,8 @@
 /** What machines are told at their first boot, given to cloud-init's own code: that of the root in which VirtualBox runs. */
 import * as fs from 'node:fs';
-import * as aws from '../../components/machines/aws/user-data';
+import * as aws from '../../components/machines/aws/machine';
 import * as virtualbox from '../../components/machines/virtualbox/seed';
-import { KeyPairResource } from '../../provider/key-pair/resource';
+import { KeyPairResource } from '../../provider/resources/key-pair/resource';
 import { describeWithVirtualBox } from '../support/virtualbox';
 
 describeWithVirtualBox('cloud-init', (computer) => {

@@ -3,9 +3,9 @@ import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_proce
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { parseFacts } from '../../provider/engine/facts';
-import factsScript from '../../provider/engine/facts.sh';
-import { INSTALL_SCRIPTS, withVariables } from '../../provider/engine/install';
+import { parseFacts } from '../../provider/resources/engine/facts';
+import factsScript from '../../provider/resources/engine/facts.sh';
+import { INSTALL_SCRIPTS, withVariables } from '../../provider/resources/engine/install';
 import { projectRoot } from '../support/plugin';
 
 const PACKAGES = 'docker-ce docker-ce-cli';

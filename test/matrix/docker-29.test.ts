@@ -8,10 +8,11 @@ import * as path from 'node:path';
 import { DATABASE_NODE, DATABASE_STACKS, Database, databaseBackup } from '../support/database';
 import { DOCKER_29, makeDocker29Repository, sourceOf } from '../support/docker-repository';
 import { changesOf, Environment, succeed } from '../support/environment';
-import { type Outcome } from '../support/outcome';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';
 import { LabServices } from '../support/lab-services';
+import { isMarkerSeen } from '../support/marker';
+import { type Outcome } from '../support/outcome';
 import { lasting, missing } from '../support/reliability';
 import { labImage } from '../support/stack-trial';
 import { PORT_STACKS, Stranger } from '../support/stranger';
@@ -61,7 +62,14 @@ describe('a new swarm with Docker 29', () => {
     writePage('first');
     engine = { source, version: '29', daemon: DAEMON };
     const nodes = [machines.node(1, 'manager'), machines.node(2, 'worker', { dockerDisk: '/dev/ubdc' })];
-    config = { ...existingEnvironment(nodes, { engine, stacks, images: { page: { context: page } } }) };
+    config = {
+      ...existingEnvironment(nodes, {
+        engine,
+        cluster: { encryptNetworks: true },
+        stacks,
+        images: { page: { context: page } },
+      }),
+    };
     environment = await Environment.create('e2e-docker-29', config);
   });
 
@@ -176,6 +184,12 @@ describe('a new swarm with Docker 29', () => {
     const restart = (): Promise<void> =>
       machines.run(2, 'systemctl restart docker').then(() => stranger.expectOnly(2, [22, 80]));
     expect(await stranger.scanDuring(2, restart)).toEqual(['22/tcp', '80/tcp']);
+  });
+
+  it('encrypts what tasks send', async () => {
+    expect(await isMarkerSeen(machines, { node: 1, service: 'ports_web' }, { node: 2, service: 'ports_web' })).toBe(
+      false,
+    );
   });
 
   it('is removed by a destroy', async () => {

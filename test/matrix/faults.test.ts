@@ -5,10 +5,10 @@
 import { execFileSync } from 'node:child_process';
 import { type EngineEvent } from '@pulumi/pulumi/automation';
 import { machineFindings } from '../../core/swarm/preflight/findings';
-import { readState } from '../../provider/preflight/machine-state';
+import { readState } from '../../provider/resources/preflight/machine-state';
 import { Environment, messageIn } from '../support/environment';
-import { type Outcome } from '../support/outcome';
 import { lab, labKeyFile, machineSettings, machineUp, Shell, type LabMachine } from '../support/lab';
+import { type Outcome } from '../support/outcome';
 
 const LAB = { LAB: 'faults', LAB_SUBNET: '10.75.0' };
 /** The lab's disks are 4 GiB; what is left of it after this can't hold Docker. */

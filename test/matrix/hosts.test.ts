@@ -1,8 +1,8 @@
 /** Hosts are made ready as an environment file says, on two lab machines, by the real Pulumi engine. */
 import { readFileSync } from 'node:fs';
 import { type SshConnection } from '../../core/ssh/session';
-import { Access } from '../../provider/shared/access';
-import { StaticAddressResource, type StaticAddressInputs } from '../../provider/static-address/resource';
+import { Access } from '../../operations/access/access';
+import { StaticAddressResource, type StaticAddressInputs } from '../../provider/resources/static-address/resource';
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { labKeyFile } from '../support/lab';

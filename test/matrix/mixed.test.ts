@@ -9,6 +9,7 @@ import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { Browser } from '../support/https/browser';
 import { fetchText, lab, labKeyFile } from '../support/lab';
+import { isMarkerSeen } from '../support/marker';
 import { offerUpdate } from '../support/package-updates';
 import { lasting } from '../support/reliability';
 import { labImage } from '../support/stack-trial';
@@ -47,6 +48,7 @@ describe('a swarm of different systems', () => {
       {
         ssh: { user: 'deploy', privateKeyFile: labKeyFile, sudo: true },
         hosts: { openSwarmPorts, sysctl: { 'vm.max_map_count': 262_144 }, ...(openSwarmPorts && { firewall }) },
+        cluster: { encryptNetworks: true },
         backup: {
           repository: `sftp:root@${machines.get(3).address}:/srv/backups`,
           password: 'of a test',
@@ -166,6 +168,14 @@ describe('a swarm of different systems', () => {
   it('serves a site by HTTPS through both firewalls, also from the proxy on Docker 20.10', expectHttps);
 
   it('shows a stranger no other published port, although Docker forwards them past ufw and firewalld', expectClosed);
+
+  it('encrypts what tasks send, between all three versions of Docker', async () => {
+    for (const node of [2, 3]) {
+      expect(await isMarkerSeen(machines, { node: 1, service: 'ports_web' }, { node, service: 'ports_web' })).toBe(
+        false,
+      );
+    }
+  });
 
   it('has no drift but a rule that was deleted by hand, which a refresh puts back', async () => {
     await machines.run(1, `ufw delete allow from ${machines.get(3).address} proto esp`);

@@ -9,6 +9,7 @@ import { type Keys, withoutKey, withValue } from '../../config/file/edit';
 import { LabMachines } from '../support/existing';
 import { Installation } from '../support/installation';
 import { labKeyFile } from '../support/lab';
+import { isMarkerSeen } from '../support/marker';
 import { lasting, missing } from '../support/reliability';
 import { labImage } from '../support/stack-trial';
 import { Stranger } from '../support/stranger';
@@ -94,6 +95,10 @@ it('nodes push to the registry and pull from it, and no node reaches the databas
   expect(await machines.run(2, `docker pull --quiet ${PUSHED}`)).toEqual([PUSHED]);
   const ask = (port: number): string => `timeout 3 bash -c '</dev/tcp/${machines.get(1).address}/${port}'; echo $?`;
   expect(await machines.run(2, `${ask(5000)}; ${ask(6379)}; ${ask(8081)}`)).toEqual(['0', '124', '124']);
+});
+
+it('what one task sends to another can’t be read on the network', async () => {
+  expect(await isMarkerSeen(machines, { node: 1, service: 'shop_web' }, { node: 2, service: 'shop_web' })).toBe(false);
 });
 
 it('`tunnel` reaches the database', async () => {

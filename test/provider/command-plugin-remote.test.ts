@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Connection } from '../../core/ssh/connection';
-import { type PropertyMap, UNKNOWN } from '../../provider/protocol/values';
+import { type PropertyMap, UNKNOWN } from '../../core/state/values';
 import { Plugin } from '../support/plugin';
 import { generateKey, SshServer, until } from '../unit/ssh/server';
 

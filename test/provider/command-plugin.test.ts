@@ -9,7 +9,7 @@ import {
   type GetSchemaResponse,
 } from '@pulumi/pulumi/proto/provider_pb';
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
-import { UNKNOWN, type PropertyMap } from '../../provider/protocol/values';
+import { UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { Plugin } from '../support/plugin';
 import { SshServer, until } from '../unit/ssh/server';
 

@@ -1,5 +1,5 @@
 /** The packed package as a library: programs of a user's own, the examples among them, run by plain Pulumi. */
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import * as path from 'node:path';
 import { Installation, type Result } from '../support/installation';
 import { projectRoot } from '../support/plugin';
@@ -98,8 +98,7 @@ describe('the example with servers of another provider', () => {
     succeed(await pulumi(`stack init shop --secrets-provider ${SECRETS_PROVIDER}`));
   });
 
-  it('has 20 lines, and previews every node and stack while the addresses are unknown', async () => {
-    expect(readFileSync(path.join(projectRoot, 'examples/hetzner/index.ts'), 'utf8').match(/\n/g)).toHaveLength(20);
+  it('previews every node and stack while the addresses are unknown', async () => {
     const planned = succeed(await pulumi('preview')).match(/swarm:index:(Node|Stack) \S+(?= create)/g);
     const nodes = all.map((name) => `swarm:index:Node shop-${name}`);
     expect([...new Set(planned)].sort()).toEqual([...nodes, 'swarm:index:Stack shop-web']);

@@ -44,7 +44,9 @@ const read = (file: string): string => fs.readFileSync(path.join(folder, file), 
 
 /** Runs `pulumi …` or a subcommand. @returns its standard output @throws Error with all output if it fails */
 function run(line: string, variables: Record<string, string> = ADA, input = ''): string {
-  const command = line.startsWith('pulumi ') ? [] : [process.execPath, `${projectRoot}/start/run.js`, 'command'];
+  const command = line.startsWith('pulumi ')
+    ? []
+    : [process.execPath, `${projectRoot}/setup/bundles/run.js`, 'command'];
   const others = Object.entries(process.env).filter(([name]) => !/^PULUMI_(CONFIG|BACKEND)|^SWARM_PROJECT/.test(name));
   const env = { ...Object.fromEntries(others), ...servers, PULUMI_HOME: path.join(folder, 'home'), ...variables };
   const words = [`--net=/proc/${String(cloud.pid)}/ns/net`, ...command, ...line.split(' ')];

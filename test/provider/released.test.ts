@@ -17,7 +17,14 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   const conversion = hostConversion(released.state);
   // Since 1764206, a service is pinned to the node with its volume if that is backed up.
   const pinned = name === 'combined' ? ['data_database'] : [];
-  const firstChanges = [...upgradeChanges(released.state), ...pinned.map(() => 'update swarm:index:Stack data')];
+  // Their firewall has rules with `from`, which now hold for published ports too.
+  const filtered = ['host-settings', 'combined'].includes(name) ? nodes.map((node) => node.name) : [];
+  const filters = filtered.map((node) => `create swarm:index:PortFilter ${node}`);
+  const firstChanges = [
+    ...upgradeChanges(released.state),
+    ...filters,
+    ...pinned.map(() => 'update swarm:index:Stack data'),
+  ].sort();
   const worker = nodes.find(({ role }) => role === 'worker')?.name;
   let machines: ReleasedMachines;
 
@@ -31,15 +38,15 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     expect(updated.map(({ Spec }) => Spec.Name)).toEqual(pinned);
     // A pin takes labels of the node and a constraint of the service.
     expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
-    // The only change is the mark.
-    if (pinned.length === 0) expect(changed).toHaveLength(1);
+    // The mark is the only change, but for the two scripts that set up a port filter.
+    if (pinned.length === 0) expect(changed).toHaveLength(1 + 2 * filtered.length);
     const Labels = { 'pulumi-swarm.owner': expect.stringMatching(`/e2e-${name}$`) as string };
     expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
     const tasks = simulation.swarm.workload
       .list()
       .filter(({ ServiceID }) => updated.some(({ ID }) => ID === ServiceID));
     expect(tasks.map(({ DesiredState }) => DesiredState)).toEqual(pinned.map(() => 'running'));
-    expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp)).toEqual([]);
+    expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp)).toEqual(filtered.map(() => 'publishedPorts'));
   };
 
   beforeEach(async () => {
@@ -62,7 +69,11 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     simulation.machine('n3').setPower('on');
     if (conversion.length > 0) {
       expect(first.text).toMatch(/warning: n3: connecting over SSH failed: .*\n.*\n? *the next run checks its host/);
-      const unchecked = conversion.filter((change) => change.startsWith('create swarm:index:Host n3'));
+    }
+    const unchecked = [...conversion, ...filters].filter((change) =>
+      /^create swarm:index:(Host|PortFilter) n3/.test(change),
+    );
+    if (unchecked.length > 0) {
       expect((await project.run('up')).changes).toEqual(unchecked.map((change) => change.replace('create', 'update')));
     }
     expect((await project.run('up', '--refresh')).changes).toEqual([]);
@@ -109,7 +120,9 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     const renamed = rest.at(-1)?.name ?? '';
     const newNodes = rest.map((node) => (node.name === renamed ? { ...node, name: 'renamed' } : node));
     await machines.configure({ ...config, nodes: newNodes });
-    const changes = realChanges(await project.run('up')).filter((change) => !conversion.includes(change));
+    const changes = realChanges(await project.run('up')).filter(
+      (change) => ![...conversion, ...filters].includes(change),
+    );
 
     expect(members()).toEqual(staying);
     expect(simulation.machine(worker).membership).toBeUndefined();

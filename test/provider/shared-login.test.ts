@@ -1,8 +1,8 @@
 /** The login that machines share stands in the configuration of the provider, with the real Pulumi engine. */
 import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { type PropertyMap } from '../../provider/protocol/values';
-import { withoutConnectionLines } from '../../provider/shared/connection-encoding';
+import { withoutConnectionLines } from '../../core/state/connection-encoding';
+import { type PropertyMap } from '../../core/state/values';
 import { changesOf, succeed, type Environment } from '../support/environment';
 import { pulumi } from '../support/pulumi';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';

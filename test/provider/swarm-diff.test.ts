@@ -1,8 +1,8 @@
 /** What the provider `swarm` says of changes: real process, real protocol, no machine within reach. */
-import { UNKNOWN, type PropertyMap } from '../../provider/protocol/values';
+import { UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { Plugin } from '../support/plugin';
-import { until } from '../unit/ssh/server';
 import { connection, manager, node } from '../support/swarm-inputs';
+import { until } from '../unit/ssh/server';
 
 describe('the diff of the provider swarm', () => {
   let plugin: Plugin;

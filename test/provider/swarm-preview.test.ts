@@ -1,5 +1,5 @@
 /** The provider `swarm` as a preview sees it: real process, real protocol, no machine within reach. */
-import { UNKNOWN, type PropertyMap } from '../../provider/protocol/values';
+import { UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { Plugin } from '../support/plugin';
 import { connection, manager, node } from '../support/swarm-inputs';
 

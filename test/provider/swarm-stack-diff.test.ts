@@ -1,5 +1,5 @@
 /** What the provider `swarm` says of a change of a stack: real process, real protocol, no machine within reach. */
-import { UNKNOWN, type PropertyMap } from '../../provider/protocol/values';
+import { UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { Plugin } from '../support/plugin';
 import { COMPOSE, stack } from '../support/swarm-inputs';
 

@@ -1,8 +1,8 @@
 /** What the provider `swarm` makes of a stack in a preview: real process, real protocol, no machine within reach. */
-import { UNKNOWN, type PropertyMap } from '../../provider/protocol/values';
+import { UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { Plugin } from '../support/plugin';
-import { until } from '../unit/ssh/server';
 import { COMPOSE, stack } from '../support/swarm-inputs';
+import { until } from '../unit/ssh/server';
 
 describe('the check of a stack in a preview', () => {
   let plugin: Plugin;

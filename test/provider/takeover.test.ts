@@ -2,12 +2,12 @@
  * A swarm that was made by hand, with the real Pulumi engine on simulated machines. Each test continues where the one
  * before has ended. test/matrix/takeover.test.ts does the same on the lab.
  */
-import { serviceSpecs } from '../../core/swarm/compose/swarm-spec';
+import { serviceSpecs } from '../../core/compose/swarm-spec';
 import { Environment, succeed } from '../support/environment';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { init, join } from '../support/simulation/membership';
-import { modelOf } from '../unit/core/swarm/compose/read';
+import { modelOf } from '../unit/core/compose/read';
 
 const OWNER = 'pulumi-swarm.owner';
 const WEB = { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '2' } };

@@ -4,9 +4,9 @@ import { StepError } from '../../core/errors';
 import type { BackupInputs } from '../../core/settings/values';
 import { lastLines } from '../../core/ssh/output';
 import { quote } from '../../core/ssh/shell';
-import type { BackupMachine } from '../../provider/backup/program';
-import { backupPart } from '../../provider/backup/settings';
-import { parseSnapshots, type Restoration, restorationsOf, type Snapshot } from '../../provider/backup/snapshots';
+import type { BackupMachine } from '../../operations/backup/program';
+import { parseSnapshots, type Restoration, restorationsOf, type Snapshot } from '../../operations/backup/snapshots';
+import { backupPart } from '../../provider/resources/backup/settings';
 import docker from './backup-docker.sh';
 import { MachineRoot, type RunResult } from './machine-root';
 

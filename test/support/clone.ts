@@ -22,13 +22,12 @@ export class Clone {
     }
     // The command finds the scripts from where its bundle is.
     this.write(
-      'start/bundle.js',
-      `const file = __dirname + '/../dist/command.js';
-      exports.bundle = (name) => (require('fs').cpSync(require('${project}/start/bundle').bundle(name), file), file);`,
+      'setup/bundles/bundle.js',
+      `const file = __dirname + '/../../dist/command.js';
+      exports.bundle = (name) => (require('fs').cpSync(require('${project}/setup/bundles/bundle').bundle(name), file), file);`,
     );
     // Set-up has tests of its own.
     this.script('setup/install', '');
-    cpSync(join(project, 'start/run.js'), join(this.root, 'start/run.js'));
     cpSync(join(project, 'package.json'), join(this.root, 'package.json'));
     for (const name of ['@pulumi/pulumi', 'esbuild'])
       mkdirSync(join(this.root, 'node_modules', name), { recursive: true });

@@ -1,9 +1,9 @@
 /** Compose files similar to those of public projects. */
 import { readdirSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { parseWithFiles } from '../../core/compose/files';
+import type { Referenced } from '../../core/compose/load/reading';
 import { readSource } from '../../core/read-text';
-import { parseWithFiles } from '../../core/swarm/compose/files';
-import type { Referenced } from '../../core/swarm/compose/load/reading';
 
 export const CORPUS = path.resolve(__dirname, '../corpus');
 

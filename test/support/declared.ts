@@ -1,13 +1,14 @@
 /** What a preview on an empty state declares, without Pulumi's engine: the program on mocks, and the provider's checks. */
 import { CheckRequest } from '@pulumi/pulumi/proto/provider_pb';
 import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
-import { Environment, type EnvironmentArgs } from '../../environment';
+import { type PlannedResource, type Resources } from '../../command/review/plan';
 import { mapValues, isRecord } from '../../core/records';
+import { type Value } from '../../core/state/values';
+import { Environment, type EnvironmentArgs } from '../../environment';
 import { type EngineLog } from '../../provider/protocol/engine';
 import { Operations } from '../../provider/protocol/operations';
-import { decode, encode, UNKNOWN_SENTINEL, type PlainStruct, type Value } from '../../provider/protocol/values';
+import { decode, encode, UNKNOWN_SENTINEL, type PlainStruct } from '../../provider/protocol/values';
 import { provider } from '../../provider/provider';
-import { type PlannedResource, type Resources } from '../../command/review/plan';
 import { record, Secret, UNKNOWN } from './record';
 
 /** @throws Error if the program or the provider refuses the settings */

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { type EngineEvent, type ImportResource } from '@pulumi/pulumi/automation';
 import { parse, stringify } from 'yaml';
-import { upInPasses } from '../../command/pulumi/passes';
-import { type Step } from '../../command/removals';
+import { upInPasses } from '../../command/deploy/passes';
+import { type PreviewStep } from '../../command/deploy/removals';
 import { messageOf } from '../../core/errors';
 import { cutOff, make, type Interruption } from './make';
 import { emptyOutcome, record, type Outcome } from './outcome';
@@ -119,7 +119,7 @@ export class Environment {
       pulumi(['preview', '--json', '--show-replacement-steps', ...more, ...this.stack], {
         environment: this.variables,
       }).then(
-        (text) => (JSON.parse(text) as { steps?: Step[] }).steps ?? [],
+        (text) => (JSON.parse(text) as { steps?: PreviewStep[] }).steps ?? [],
         (error: unknown) => void (outcome.text += messageOf(error)),
       );
     await upInPasses({ up, preview, say: (line) => (outcome.text += `\n${line}\n`) }, args);

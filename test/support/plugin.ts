@@ -7,7 +7,8 @@ import { EngineService } from '@pulumi/pulumi/proto/engine_grpc_pb';
 import { type LogRequest } from '@pulumi/pulumi/proto/engine_pb';
 import { ResourceProviderClient } from '@pulumi/pulumi/proto/provider_grpc_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
-import { decode, encode, type Decoded, type PropertyMap, type PropertyPath } from '../../provider/protocol/values';
+import { type PropertyMap, type PropertyPath } from '../../core/state/values';
+import { decode, encode, type Decoded } from '../../provider/protocol/values';
 
 export const projectRoot = path.resolve(__dirname, '../..');
 

@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { type EngineEvent } from '@pulumi/pulumi/automation';
-import { EventLog } from '../../command/pulumi/event-log';
+import { EventLog } from '../../command/project/pulumi/event-log';
 import { projectRoot } from './plugin';
 
 export interface PulumiOptions {

@@ -1,6 +1,6 @@
 /** Three managers of the lab with the jobs of test/matrix/schedules.compose.yaml. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { type JobHealth } from '../../core/swarm/schedules/health';
+import { type JobHealth } from '../../operations/health/jobs';
 import { Environment, succeed } from './environment';
 import { existingEnvironment, LabMachines } from './existing';
 import { type Outcome } from './outcome';

@@ -1,5 +1,5 @@
 /** Inputs of the provider's resources, as from a program. */
-import { type PropertyMap } from '../../provider/protocol/values';
+import { type PropertyMap } from '../../core/state/values';
 
 export const connection = (host: string): PropertyMap => ({
   host,

@@ -2,9 +2,9 @@
 import { ApiError, type EngineApi, type SwarmRotation } from '../../core/docker/engine-api';
 import { type ApiInfo, type ApiNode, type ApiSwarm, type SwarmSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { Access, type ConnectedMachine } from '../../operations/access/access';
 import { type OperationContext } from '../../provider/protocol/resource';
-import { Access, type ConnectedMachine } from '../../provider/shared/access';
-import { type MachineEndpoint, type ManagerEndpoint } from '../../provider/shared/endpoints';
 import { aNode } from '../unit/core/swarm/builders';
 
 type State = 'active' | 'locked' | 'inactive' | 'unreachable';

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import { hardwareAddresses, metaData, networkConfig, userData } from '../../components/machines/virtualbox/seed';
-import { KeyPairResource } from '../../provider/key-pair/resource';
+import { KeyPairResource } from '../../provider/resources/key-pair/resource';
 
 const PROJECT = path.join(__dirname, '../..');
 

@@ -104,7 +104,7 @@ describe('the type checker', () => {
         },
         typeRoots: [path.join(ROOT, 'node_modules/@types')],
       },
-      include: ['*.ts', path.join(RELEASED, '*/programs/*.ts'), path.join(ROOT, '*/*.d.ts')],
+      include: ['*.ts', path.join(RELEASED, '*/programs/*.ts'), path.join(ROOT, 'setup/bundles/*.d.ts')],
       exclude: [path.join(ROOT, 'dist')],
     };
     writeFileSync(path.join(folder, 'tsconfig.json'), JSON.stringify(settings));

@@ -10,7 +10,7 @@ import { writeDeclarations } from './declarations';
 const root = path.resolve(__dirname, '../..');
 const dist = path.join(root, 'dist');
 
-/** See start/bundle.js. */
+/** See setup/bundles/bundle.js. */
 const ENTRIES = ['library', 'command', 'provider-swarm', 'provider-command'];
 
 /** All sources of the build. */
@@ -23,7 +23,6 @@ const SOURCES = [
   'operations',
   'provider',
   'setup',
-  'start',
   'tools',
   'package.json',
   'package-lock.json',
@@ -47,7 +46,7 @@ function main(): void {
   // SWARM_DEBUG would build the variants for debuggers.
   delete process.env.SWARM_DEBUG;
   const load = createRequire(__filename);
-  const { bundle } = load('../../start/bundle') as { bundle: (name: string) => string };
+  const { bundle } = load('../../setup/bundles/bundle') as { bundle: (name: string) => string };
   for (const entry of ENTRIES) bundle(entry);
   const { '.': main, ...folders } = load(bundle('library')) as Record<string, object>;
   rmSync(path.join(dist, 'types'), { recursive: true, force: true });
@@ -60,7 +59,7 @@ function main(): void {
 
 /** Writes each export separately: Node.js finds the names of CommonJS exports by parsing the text. */
 function writeStub(file: string, part: string, exported: object = {}): void {
-  const start = path.relative(path.dirname(file), path.join(root, 'start/run'));
+  const start = path.relative(path.dirname(file), path.join(root, 'setup/bundles/run'));
   const names = Object.keys(exported).map((name) => `exports.${name} = part.${name};\n`);
   writeFileSync(file, `'use strict';\nconst part = require('${start}').load('library')['${part}'];\n${names.join('')}`);
 }

@@ -1,11 +1,11 @@
 /** Renders the reference of compose files: how swarm treats every key. */
-import type { SupportTable } from '../../core/swarm/compose/support';
-import { SUPPORT } from '../../core/swarm/compose/support/levels';
+import type { SupportTable } from '../../core/compose/support';
+import { SUPPORT } from '../../core/compose/support/levels';
 import { table } from './markdown';
 
 const HEAD = `# Compose files
 
-Generated from \`core/swarm/compose\`. Manual changes will be overwritten.
+Generated from \`core/compose\`. Manual changes will be overwritten.
 
 A stack consists of a compose file and its settings under \`stacks.<name>\` in the environment file, see
 [environments.md](environments.md). Previews read the file by the rules of \`docker stack deploy\`, with short and long

@@ -1,6 +1,6 @@
 /**
  * The generated files: types from the settings in core/settings, the reference of environment files and their schema for
- * editors from config/schema, and the reference of compose files from core/swarm/compose.
+ * editors from config/schema, and the reference of compose files from core/compose.
  */
 import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';

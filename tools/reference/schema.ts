@@ -23,13 +23,13 @@ export interface JsonSchema {
   anyOf?: JsonSchema[];
   $ref?: string;
   /** Marks the choice of an output or a promise, which only programs have. */
-  isLater?: true;
+  isDeferred?: true;
 }
 
 /** Returns the schema of the value of `swarm:environment`. */
 export function environmentJsonSchema(): JsonSchema {
   return JSON.parse(JSON.stringify(argumentsJsonSchema()), (_, value: JsonSchema | null) => {
-    if (!value?.anyOf?.[1]?.isLater) return value;
+    if (!value?.anyOf?.[1]?.isDeferred) return value;
     const { anyOf, ...rest } = value;
     return { ...rest, ...anyOf[0] };
   }) as JsonSchema;

@@ -1,9 +1,8 @@
 import * as z from 'zod';
 import { portOrRange } from '../../../core/hosts/rules';
 import { allowedTraffic } from '../../../core/settings/host';
-import { about, port } from '../values';
+import { about, port, textLike } from '../values';
 import { membersOrNetwork, network } from './places';
-import { textLike } from './rule';
 
 const { error } = portOrRange;
 const portRange = textLike({ isGood: (text) => text.includes('-') && portOrRange.isGood(text), error });

@@ -1,9 +1,8 @@
 import * as z from 'zod';
 import { serverName } from '../../../core/hosts/rules';
 import { nfsExport as exported, nfsMount as mounted } from '../../../core/settings/host';
-import { about, text } from '../values';
+import { about, text, textLike } from '../values';
 import { exportedFolder, folder, folderInside, membersOrNetwork, option } from './places';
-import { textLike } from './rule';
 
 const nfsExport = z.strictObject({
   path: folder.meta(about(exported.properties.path)),

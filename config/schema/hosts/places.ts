@@ -1,6 +1,6 @@
 /** Values of the storage and firewall of hosts. */
 import * as rules from '../../../core/hosts/rules';
-import { textLike } from './rule';
+import { textLike } from '../values';
 
 export const folder = textLike(rules.folder);
 export const exportedFolder = textLike(rules.exportedFolder);

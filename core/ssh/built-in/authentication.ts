@@ -1,8 +1,18 @@
 /** Login methods for an SSH connection. */
-import { type AnyAuthMethod, type AuthHandlerMiddleware, type ParsedKey, utils } from 'ssh2';
+import {
+  type AnyAuthMethod,
+  type AuthHandlerMiddleware,
+  type ParsedKey,
+  utils,
+  type IdentityCallback,
+  OpenSSHAgent,
+} from 'ssh2';
+import { readText } from '../../read-text';
 import { type Connection, DEFAULT_USER } from '../connection';
 import { CredentialsError } from '../dial-errors';
-import { MissingKeyError, OneKeyAgent } from './one-key-agent';
+import { blobOf } from '../host-key';
+import { localPath } from '../local-files';
+import { publicKeyIn } from '../private-key';
 
 /** Tries the login methods in order, and records what was tried and what the machine accepts, for the error message. */
 export class Authentication {
@@ -85,4 +95,31 @@ function usableKey(privateKey: string, passphrase: string | undefined): ParsedKe
   const key = (Array.isArray(parsed) ? parsed[0] : parsed) as ParsedKey;
   if (!key.isPrivateKey()) throw new CredentialsError('it is a public key');
   return key;
+}
+
+class MissingKeyError extends Error {}
+
+/** Offers one key of an agent: sshd ends a login after six wrong ones (MaxAuthTries). */
+class OneKeyAgent extends OpenSSHAgent {
+  private readonly blob: Buffer;
+
+  /** @param file has the public or the private key @throws CredentialsError if it has neither */
+  constructor(
+    socketPath: string,
+    private readonly file: string,
+  ) {
+    super(socketPath);
+    const read = readText(localPath(file));
+    const key = 'text' in read ? publicKeyIn(read.text) : undefined;
+    if (key === undefined) throw new CredentialsError(`${file}: ${'text' in read ? 'has no key' : read.failure}`);
+    this.blob = blobOf(key);
+  }
+
+  override getIdentities(callback: IdentityCallback<ParsedKey>): void {
+    super.getIdentities((error, keys = []) => {
+      const own = (keys as ParsedKey[]).filter((key) => key.getPublicSSH().equals(this.blob));
+      const missing = new MissingKeyError(`the key of ${this.file} has not been added (ssh-add) to the agent`);
+      callback(error ?? (own.length === 0 ? missing : undefined), own);
+    });
+  }
 }

@@ -1,11 +1,11 @@
 /** Reads the host key of a machine that has none pinned. */
 import { type Duplex } from 'node:stream';
 import { Client, type ServerHostKeyAlgorithm } from 'ssh2';
+import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
 import { revocationOf } from '../dial-errors';
 import { firstContactAlgorithms, type HostKey, hostKeyAlgorithms } from '../host-key';
 import { type Attempt } from '../link';
-import { untilAborted } from '../time-limit';
 import { openTransport, revokedFor } from './transport';
 
 export async function readHostKey(connection: Connection, attempt: Attempt, known?: HostKey): Promise<Buffer> {

@@ -1,11 +1,10 @@
 /** The connection to a machine's SSH port. */
 import { connect } from 'node:net';
 import { type Duplex } from 'node:stream';
+import { untilAborted, whenAborted } from '../../time-limit';
 import { type Connection, DEFAULT_PORT, KNOWN_HOSTS_FILE } from '../connection';
 import { type Attempt, forward } from '../link';
 import { type RevokedKey, revokedKeys } from '../local-files';
-import { untilAborted, whenAborted } from '../time-limit';
-import { withBatchedWrites } from './gather';
 
 /**
  * Milliseconds before the next address of a host name is tried as well. Node's default, 250, is too short for remote
@@ -31,4 +30,25 @@ export async function openTransport(
 
 export function revokedFor({ host, port = DEFAULT_PORT, knownHostsFile = KNOWN_HOSTS_FILE }: Connection): RevokedKey[] {
   return revokedKeys([knownHostsFile], host, port);
+}
+
+/**
+ * Sends everything that is written in one tick together. ssh2 writes each packet in three pieces: three system calls
+ * and three TCP segments, a third of the work of a run over many machines.
+ */
+export function withBatchedWrites<Stream extends Duplex>(stream: Stream): Stream {
+  const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
+  let isGathering = false;
+  stream.write = (...args: unknown[]): boolean => {
+    if (!isGathering) {
+      isGathering = true;
+      stream.cork();
+      process.nextTick(() => {
+        isGathering = false;
+        stream.uncork();
+      });
+    }
+    return write(...args);
+  };
+  return stream;
 }

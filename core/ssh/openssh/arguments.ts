@@ -8,7 +8,7 @@ import { asArguments, destination, NO_EXTRAS, NO_OTHER_TRUST, pathValue, trustOn
 import { ANSWER } from './scripts';
 import { type Settings } from './settings';
 
-export interface Plan {
+export interface SshInvocation {
   arguments: string[];
   /** Contents of files in the folder of the process, by name. They are removed after the login. */
   files: Record<string, string>;
@@ -30,7 +30,7 @@ export function loginPlan(
   route: Route,
   folder: string,
   pinned: HostKey,
-): Plan {
+): SshInvocation {
   const proof = proofOf(connection, folder);
   const options = [...proof.options, ...pinning(settings, folder, pinned), 'LogLevel=INFO'];
   return {
@@ -50,7 +50,7 @@ export function firstContactPlan(
   route: Route,
   folder: string,
   preferred?: Pick<HostKey, 'type'>,
-): Plan {
+): SshInvocation {
   const files = [`${folder}/${KNOWN_HOSTS}`, ...settings.userKnownHostsFiles].map(pathValue).join(' ');
   const ofUser = [`UserKnownHostsFile=${files}`, 'NoHostAuthenticationForLocalhost=no', 'CheckHostIP=no'];
   const options = [
@@ -110,7 +110,7 @@ function ifKnown({ names }: Settings, options: readonly string[]): string[] {
 }
 
 /** Returns how the user's identity is proven, in addition to what ssh's configuration says. */
-function proofOf(connection: Connection, folder: string): Omit<Plan, 'arguments'> & { options: string[] } {
+function proofOf(connection: Connection, folder: string): Omit<SshInvocation, 'arguments'> & { options: string[] } {
   const { privateKey: key, privateKeyFile, agentSocketPath, password, privateKeyPassword } = connection;
   const keyFile = key === undefined ? privateKeyFile && localPath(privateKeyFile) : `${folder}/key`;
   const answers = {

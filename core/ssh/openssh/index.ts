@@ -2,13 +2,13 @@
  * This computer's `ssh` as the client, with everything that its configuration offers. It only logs in: one process per
  * machine, which then carries all channels for us (multiplexer.ts).
  */
+import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
 import { HostKeyError, OpenSshError, pinnedKey, revocationOf } from '../dial-errors';
 import { type HostKey, parseHostKey } from '../host-key';
 import { type Attempt, type Link, type SshClient } from '../link';
 import { type RevokedKey, revokedKeys } from '../local-files';
-import { untilAborted } from '../time-limit';
-import { firstContactPlan, loginPlan, type Plan } from './arguments';
+import { firstContactPlan, loginPlan, type SshInvocation } from './arguments';
 import { acceptedKey, isAcceptedKey } from './messages';
 import { Multiplexer } from './multiplexer';
 import { SshProcess } from './process';
@@ -77,7 +77,7 @@ async function shownKey(
 async function contact(
   connection: Connection,
   attempt: Attempt,
-  plan: (folder: string) => Plan,
+  plan: (folder: string) => SshInvocation,
 ): Promise<{ added?: Buffer; log: string }> {
   const ssh = new SshProcess(connection, { signal: attempt.signal }, plan);
   try {

@@ -4,11 +4,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { pause, whenAborted } from '../../time-limit';
 import { type Connection } from '../connection';
 import { type Attempt } from '../link';
 import { Output } from '../output';
-import { pause, whenAborted } from '../time-limit';
-import { ASKPASS, CONTROL, KNOWN_HOSTS, type Plan } from './arguments';
+import { ASKPASS, CONTROL, KNOWN_HOSTS, type SshInvocation } from './arguments';
 import { failureIn, hasProvenHostKey } from './messages';
 import { SUPERVISE } from './scripts';
 
@@ -30,7 +30,7 @@ export class SshProcess {
   constructor(
     private readonly connection: Connection,
     private readonly attempt: Pick<Attempt, 'signal' | 'onMessage'>,
-    planFor: (folder: string) => Plan,
+    planFor: (folder: string) => SshInvocation,
   ) {
     const plan = planFor(this.folder);
     this.controlPath = path.join(this.folder, CONTROL);

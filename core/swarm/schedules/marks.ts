@@ -1,6 +1,6 @@
 /**
  * The form of a scheduled job in the swarm. Its labels hold the schedule and the report of its runs, so all managers
- * share them. They are also used by provider/scheduler/scripts/program and stacks/home/visualizer/schedules.go.
+ * share them. They are also used by operations/schedules/program and stacks/visualizer/visualizer/schedules.go.
  *
  * It is a service that isn't restarted, and none of swarm's jobs: those run at every update, run again after a failure
  * when the leader changes, and never lose their old tasks (swarmkit, jobs/replicated/reconciler.go and task_reaper.go).

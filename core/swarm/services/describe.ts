@@ -2,8 +2,8 @@
  * Describes each part of a service's API spec under its key in a compose file. The descriptions are stored in Pulumi
  * states and compared with later ones: changing their text would show a difference for every service.
  */
+import { formatDuration } from '../../compose/units';
 import { NANOSECONDS_PER_SECOND, type ApiMount, type ApiPort } from '../../docker/types';
-import { formatDuration } from '../compose/units';
 import { canonical } from './tasks';
 
 /** The description of a value: text, a list of texts, or several of them by key. */

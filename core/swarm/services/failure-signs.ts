@@ -8,16 +8,16 @@ import { groupTasks, isFailed, isWanted, lastOf, nodeNameOf, type NodesById } fr
 const CRASH_LOOP = 3;
 
 /** Tasks by the place that they fill, in the user's words: `replica 2`. */
-type Places = ReadonlyMap<string, readonly ApiTask[]>;
+type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
 
 /** Groups tasks by replica number, which starts at 0 for a job, or by node for a global service. */
-export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): Places {
+export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): TasksBySlot {
   return groupTasks(tasks, (task) =>
     isGlobal(Spec.Mode) ? `the task on ${nodeNameOf(task, nodes) ?? 'no node'}` : `replica ${task.Slot ?? 0}`,
   );
 }
 
-export function crashLoops(places: Places): string[] {
+export function crashLoops(places: TasksBySlot): string[] {
   return [...places].flatMap(([place, tasks]) => {
     const { length } = tasks.filter(isFailed);
     return length < CRASH_LOOP ? [] : [`${place} failed ${length} times`];
@@ -30,7 +30,7 @@ export function crashLoops(places: Places): string[] {
  * @param missing number of tasks that the service lacks. If it lacks none, a place without a task isn't needed any
  * more, because the service was scaled down or its constraints exclude the node, and swarm only keeps its history
  */
-export function endedForGood({ Spec }: ApiService, places: Places, missing: number): string[] {
+export function endedForGood({ Spec }: ApiService, places: TasksBySlot, missing: number): string[] {
   if (missing <= 0) return [];
   return [...places].flatMap(([place, tasks]) => {
     const last = lastOf(tasks);

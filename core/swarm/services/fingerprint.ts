@@ -1,7 +1,7 @@
+import { diffTrees } from '../../compose/diff';
 import { chosenOptions } from '../../docker/network-options';
 import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
-import { diffTrees } from '../compose/diff';
 import { withoutEncryption } from '../encryption';
 import { withoutRuns } from '../schedules/marks';
 import { describeRest, PARTS, record, set, type Description } from './describe';

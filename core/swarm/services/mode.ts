@@ -1,6 +1,6 @@
 /** Modes of services in the Engine API. */
+import type { ServiceMode as ModeName } from '../../compose/model';
 import type { ServiceMode, ServiceSpec } from '../../docker/types';
-import type { ServiceMode as ModeName } from '../compose/model';
 import { isScheduled } from '../schedules/marks';
 
 /** Returns the mode's name in a compose file. */

@@ -1,6 +1,6 @@
 /** Rebalances tasks over the nodes. Swarm never moves running tasks by itself. */
+import type { ServiceModel, StackModel } from '../../compose/model';
 import type { ApiService } from '../../docker/types';
-import type { ServiceModel, StackModel } from '../compose/model';
 import { declaredMounts, localNames, policyOf, type VolumePolicies } from '../volumes/local';
 
 /** Triggers for rebalancing, by any names, such as the ids of the nodes that accept tasks. */

@@ -1,12 +1,12 @@
 /** Finds conflicts between a stack and the rest of its swarm, before anything is changed. */
+import type { StackModel } from '../../compose/model';
+import { keysIgnoredBy } from '../../compose/newer-keys';
+import { STACK_LABEL } from '../../compose/objects';
+import { networkName, networksOf } from '../../compose/swarm-spec';
+import type { Path } from '../../compose/yaml/source';
 import type { ApiNetwork, ApiNode, ApiPort, ApiService, ApiSwarmFile } from '../../docker/types';
-import type { StackModel } from '../compose/model';
-import { keysIgnoredBy } from '../compose/newer-keys';
-import { STACK_LABEL } from '../compose/objects';
-import { networkName, networksOf } from '../compose/swarm-spec';
-import type { Path } from '../compose/yaml/source';
-import { isReady, nameOf, isStaleJoin, takesTasks } from '../membership/nodes';
 import { overlap, parseNetwork } from '../../ip-addresses';
+import { isReady, nameOf, isStaleJoin, takesTasks } from '../membership/nodes';
 import { ownConstraints } from '../volumes/marks';
 import { idleNodesMessage, matchesConstraints } from './constraints';
 

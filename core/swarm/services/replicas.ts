@@ -6,7 +6,7 @@ import { isAnyJob } from './mode';
 import { isEnded } from './tasks';
 
 /** The state of a swarm at one time. */
-export interface SwarmLook {
+export interface SwarmSnapshot {
   services: readonly ApiService[];
   tasks: readonly ApiTask[];
   nodes: readonly ApiNode[];
@@ -16,7 +16,7 @@ export interface SwarmLook {
 export type ReplicaVerdict = { done: true } | { done: false; missing: string };
 
 /** Returns the ids of fully replicated services. Leaves out jobs, because nothing depends on their number of tasks. */
-export function fullyReplicatedServices(look: SwarmLook): Set<string> {
+export function fullyReplicatedServices(look: SwarmSnapshot): Set<string> {
   const judged = judge(look, new Set(look.services.map(({ ID }) => ID)));
   return new Set(judged.filter((service) => service.desired > 0 && isFull(service)).map(({ id }) => id));
 }
@@ -25,7 +25,7 @@ export function fullyReplicatedServices(look: SwarmLook): Set<string> {
  * Returns the names of services whose replicas, at least two, all run on this node: they are interrupted when it is
  * drained.
  */
-export function servicesOnlyOn(look: SwarmLook, nodeId: string): string[] {
+export function servicesOnlyOn(look: SwarmSnapshot, nodeId: string): string[] {
   return look.services
     .filter(({ ID, Spec }) => {
       const running = look.tasks.filter((task) => task.ServiceID === ID && task.Status.State === 'running');
@@ -42,7 +42,7 @@ export function servicesOnlyOn(look: SwarmLook, nodeId: string): string[] {
  * isn't Ready: it doesn't report them any more, and swarm has replaced them.
  * @param replicated see {@link fullyReplicatedServices}, from before the drain
  */
-export function judgeDrained(look: SwarmLook, nodeId: string, replicated: ReadonlySet<string>): ReplicaVerdict {
+export function judgeDrained(look: SwarmSnapshot, nodeId: string, replicated: ReadonlySet<string>): ReplicaVerdict {
   const isReporting = look.nodes.some((node) => node.ID === nodeId && isReady(node));
   const left = look.tasks.filter((task) => isReporting && task.NodeID === nodeId && !isEnded(task));
   if (left.length > 0) return { done: false, missing: `${left.length} of its tasks still running` };
@@ -53,11 +53,11 @@ export function judgeDrained(look: SwarmLook, nodeId: string, replicated: Readon
  * Checks whether services that were fully replicated are so again.
  * @param replicated see {@link fullyReplicatedServices}, from before the change
  */
-export function judgeRestored(look: SwarmLook, replicated: ReadonlySet<string>): ReplicaVerdict {
+export function judgeRestored(look: SwarmSnapshot, replicated: ReadonlySet<string>): ReplicaVerdict {
   return verdict(judge(look, replicated).filter((service) => !isFull(service)));
 }
 
-function judge({ services, tasks, nodes }: SwarmLook, ids: ReadonlySet<string>): ServiceConvergence[] {
+function judge({ services, tasks, nodes }: SwarmSnapshot, ids: ReadonlySet<string>): ServiceConvergence[] {
   const lasting = services.filter(({ ID, Spec }) => ids.has(ID) && !isAnyJob(Spec));
   return judgeConvergence(lasting, tasks, nodes).services;
 }
@@ -67,7 +67,7 @@ function isFull({ running, desired }: ServiceConvergence): boolean {
 }
 
 /** Returns true if the scheduler has found no node for any of the missing tasks. */
-function isUnplaceable({ tasks }: SwarmLook, { id, running, desired }: ServiceConvergence): boolean {
+function isUnplaceable({ tasks }: SwarmSnapshot, { id, running, desired }: ServiceConvergence): boolean {
   const unassigned = tasks.filter(
     ({ ServiceID, NodeID, Status }) =>
       ServiceID === id && !NodeID && Status.State === 'pending' && Status.Err?.startsWith('no suitable node') === true,

@@ -1,7 +1,7 @@
 /** What a run is going to do, as the program tells the provider before any machine is changed. It isn't stored. */
+import type { StackModel } from '../../compose/model';
 import type { PortRules } from '../../hosts/published-ports';
 import type { EngineInputs } from '../../settings/values';
-import type { StackModel } from '../compose/model';
 import type { DeclaredNode } from './nodes';
 
 export type DeclaredEngine = Pick<EngineInputs, 'source' | 'version' | 'packages' | 'daemon'>;

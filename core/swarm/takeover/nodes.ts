@@ -3,7 +3,7 @@ import type { ApiNode, NodeSpec } from '../../docker/types';
 import { targetLabels, userLabels, volumeLabels, type OtherLabels } from '../membership/labels';
 import { addressOf, hostnameOf, nameOf } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
-import type { SwarmLook } from '../services/replicas';
+import type { SwarmSnapshot } from '../services/replicas';
 import { isWanted } from '../services/tasks';
 import { yamlText, type Harm } from './harm';
 
@@ -30,7 +30,7 @@ export function renameHarms(name: string, hostname: string): Harm[] {
 export function memberHarms(
   node: ApiNode,
   declared: DeclaredNode,
-  swarm: Pick<SwarmLook, 'services' | 'tasks'>,
+  swarm: Pick<SwarmSnapshot, 'services' | 'tasks'>,
   engineLabels?: Record<string, string>,
 ): Harm[] {
   const after = afterRun(node, declared, engineLabels);

@@ -7,8 +7,8 @@ import {
   namesPort,
   type PortRules,
   ruleFor,
+  runningPorts,
 } from '../../hosts/published-ports';
-import { runningPorts } from '../ports';
 import type { Harm } from './harm';
 
 /** Lists the ports that would be closed although the file doesn't mention them. */

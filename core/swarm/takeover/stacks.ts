@@ -1,23 +1,23 @@
 /** Compares a stack that runs already with the compose file that is to take it over. */
+import { type Change, diffTrees, effectOf } from '../../compose/diff';
+import { hasName, normalImage } from '../../compose/image';
+import type { StackModel } from '../../compose/model';
+import { isVersionOf } from '../../compose/objects';
+import { serviceSpecs } from '../../compose/swarm-spec';
+import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
-import { type Change, diffTrees, effectOf } from '../compose/diff';
-import { hasName, normalImage } from '../compose/image';
-import type { StackModel } from '../compose/model';
-import { isVersionOf } from '../compose/objects';
-import { serviceSpecs } from '../compose/swarm-spec';
-import { IMAGE_LABEL, type FileIds } from '../compose/swarm-spec/service';
 import { changeOf } from '../services/change';
 import { matchesConstraints } from '../services/constraints';
 import { fingerprintService } from '../services/fingerprint';
 import { isJob } from '../services/mode';
 import { stackOf, type SwarmContents } from '../services/refusals';
-import type { SwarmLook } from '../services/replicas';
+import type { SwarmSnapshot } from '../services/replicas';
 import { isWanted } from '../services/tasks';
 import { withoutMarks } from '../volumes/marks';
 import type { Harm } from './harm';
 
-export type RunningSwarm = SwarmContents & Pick<SwarmLook, 'tasks'>;
+export type RunningSwarm = SwarmContents & Pick<SwarmSnapshot, 'tasks'>;
 
 export interface DeclaredStack {
   name: string;

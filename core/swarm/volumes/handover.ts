@@ -4,7 +4,7 @@ import { StepError } from '../../errors';
 import { isNamed, nameOf, takesTasks } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
 import { isGlobal, isJob } from '../services/mode';
-import type { SwarmLook } from '../services/replicas';
+import type { SwarmSnapshot } from '../services/replicas';
 import { policyLine } from './advice';
 import { hasPlatform } from './choose-nodes';
 import { connected, mounts } from './local';
@@ -33,7 +33,7 @@ export function refusal(volume: string, cause: string, fix: string): StepError {
  * @throws StepError if a service can't follow
  */
 export function planHandover(
-  look: SwarmLook,
+  look: SwarmSnapshot,
   volume: string,
   target: ApiNode,
   isReplaced: (node: ApiNode) => boolean,
@@ -72,7 +72,7 @@ function lacksNode({ Spec }: ApiService, nodes: readonly ApiNode[], target: ApiN
 }
 
 /** Returns the services that have to stop before the files of these volumes are copied or replaced. */
-export function usersOf(volumes: readonly string[], { services }: SwarmLook): ApiService[] {
+export function usersOf(volumes: readonly string[], { services }: SwarmSnapshot): ApiService[] {
   return services.filter(({ Spec }) => !isJob(Spec.Mode) && volumes.some((volume) => mounts(Spec, volume)));
 }
 
@@ -100,7 +100,7 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
  * @param copies the nodes that have a volume of this name
  * @throws StepError unless that is clear
  */
-export function sourceOf(look: SwarmLook, volume: string, copies: readonly ApiNode[]): ApiNode {
+export function sourceOf(look: SwarmSnapshot, volume: string, copies: readonly ApiNode[]): ApiNode {
   const live = liveNodes(volume, look);
   const candidates = live.length > 0 ? live : candidatesWithoutLabel(usersOf([volume], look), copies);
   const [only, ...others] = candidates;

@@ -1,9 +1,9 @@
 /** Finds the volumes whose data is on one node's disk. On any other node, Docker creates them again, empty. */
+import type { ServiceModel, StackModel } from '../../compose/model';
+import { mountsOf } from '../../compose/swarm-spec/mounts';
 import type { ApiMount, ApiVolume, ServiceSpec } from '../../docker/types';
 import { ownValue } from '../../records';
 import { type VolumePolicy } from '../../settings/values';
-import type { ServiceModel, StackModel } from '../compose/model';
-import { mountsOf } from '../compose/swarm-spec/mounts';
 
 /** Policies by the name of the volume on the swarm. */
 export type VolumePolicies = Readonly<Record<string, VolumePolicy>>;

@@ -3,7 +3,7 @@ import type { ApiNode, ApiService, ApiTask, ServiceSpec } from '../../docker/typ
 import { compareNames, isReady, nameOf, takesTasks } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob, isGlobal } from '../services/mode';
-import type { SwarmLook } from '../services/replicas';
+import type { SwarmSnapshot } from '../services/replicas';
 import { groupTasks, isWanted, lastOf } from '../services/tasks';
 import { localNames, volumeMounts, volumesText, writesTo } from './local';
 import { disposableOf, liveLabel, ownConstraints, pinConstraints, pinOf } from './marks';
@@ -16,7 +16,7 @@ export interface StatefulService {
   nodes: ApiNode[];
 }
 
-export function statefulServices(look: SwarmLook): StatefulService[] {
+export function statefulServices(look: SwarmSnapshot): StatefulService[] {
   const specs = look.services.map(({ Spec }) => Spec);
   return look.services.flatMap((service) => {
     const volumes = dataVolumes(service.Spec, specs);
@@ -33,7 +33,7 @@ export function dataVolumes(spec: ServiceSpec, all: readonly ServiceSpec[]): str
 }
 
 /** Returns the nodes that a service is pinned to, or else those on which its replicas last had a container. */
-export function nodesWithDataOf({ ID, Spec }: ApiService, { tasks, nodes }: SwarmLook): ApiNode[] {
+export function nodesWithDataOf({ ID, Spec }: ApiService, { tasks, nodes }: SwarmSnapshot): ApiNode[] {
   const pins = pinConstraints(Spec);
   if (pins.length > 0) return nodes.filter((node) => matchesConstraints(node, pins));
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
@@ -49,7 +49,7 @@ function lastStarted(tasks: readonly ApiTask[]): ApiTask | undefined {
 }
 
 /** Returns the nodes with a live copy: where services write to it, else where it was pinned, else where a job wrote. */
-export function liveNodes(volume: string, look: SwarmLook): ApiNode[] {
+export function liveNodes(volume: string, look: SwarmSnapshot): ApiNode[] {
   const writers = look.services.filter(({ Spec }) => writesTo(Spec, volume));
   const lasting = writers.filter(({ Spec }) => !isAnyJob(Spec));
   const answers = [
@@ -69,7 +69,7 @@ export function mayBeRescheduled(spec: ServiceSpec): boolean {
  * Returns the services that can't do without these nodes. Each copy of a pinned service counts, as its replicas may have
  * different data; a job only counts if it is pinned.
  */
-export function servicesWithDataOnlyOn(nodeIds: readonly string[], look: SwarmLook): StatefulService[] {
+export function servicesWithDataOnlyOn(nodeIds: readonly string[], look: SwarmSnapshot): StatefulService[] {
   return statefulServices(look).filter(({ service: { Spec }, nodes }) => {
     const { length } = nodes.filter(({ ID }) => nodeIds.includes(ID));
     return length > 0 && (pinOf(Spec) !== undefined || (length === nodes.length && !isAnyJob(Spec)));

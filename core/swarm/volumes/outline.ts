@@ -1,11 +1,11 @@
 /** The little that is needed to recognise a service with data under another name: its image and its volumes. */
+import { normalImage } from '../../compose/image';
+import type { MountModel, VolumeModel } from '../../compose/model';
+import { mountsOf } from '../../compose/swarm-spec/mounts';
+import { overlap } from '../../compose/yaml/paths';
 import type { ApiMount, ServiceSpec } from '../../docker/types';
 import { grouped, isRecord, mapValues } from '../../records';
 import { isBuiltOnNodes } from '../../registries';
-import { normalImage } from '../compose/image';
-import type { MountModel, VolumeModel } from '../compose/model';
-import { mountsOf } from '../compose/swarm-spec/mounts';
-import { overlap } from '../compose/yaml/paths';
 import { stackOf } from '../services/refusals';
 
 /** A named volume in a container. */

@@ -5,7 +5,7 @@ import { isStaleJoin, nameOf } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob, isGlobal } from '../services/mode';
 import { stackOf } from '../services/refusals';
-import type { SwarmLook } from '../services/replicas';
+import type { SwarmSnapshot } from '../services/replicas';
 import { isWanted } from '../services/tasks';
 import { type Load, nodesNeeded, rankNodes, replicasOf } from './choose-nodes';
 import { connected, isLocal, localNames, mounts, policyOf, type VolumePolicies, volumeMounts, writesTo } from './local';
@@ -55,7 +55,7 @@ export interface StackToPin {
 }
 
 /** True if the plan depends on the volumes on the machines. It doesn't for services that stay pinned as they are. */
-export function needsCopies(stack: StackToPin, look: SwarmLook): boolean {
+export function needsCopies(stack: StackToPin, look: SwarmSnapshot): boolean {
   const all = look.services.map(({ Spec }) => Spec);
   return new Planner(stack, look, new Map()).demands.some(
     ({ spec, volumes, running }) =>
@@ -70,7 +70,7 @@ export function needsCopies(stack: StackToPin, look: SwarmLook): boolean {
  * Pins each service to the nodes where it runs; a new one to those with its volumes; else to the best ones.
  * @param look the whole swarm, as stacks can share volumes
  */
-export function planPins(stack: StackToPin, look: SwarmLook, copies: Copies): PinPlan {
+export function planPins(stack: StackToPin, look: SwarmSnapshot, copies: Copies): PinPlan {
   return new Planner(stack, look, copies).plan();
 }
 
@@ -83,7 +83,7 @@ class Planner {
 
   constructor(
     { name, specs, policies, predecessors = [] }: StackToPin,
-    private readonly look: SwarmLook,
+    private readonly look: SwarmSnapshot,
     private readonly copies: Copies,
   ) {
     const isFree = (volume: string): boolean => policyOf(volume, policies) === 'disposable' || this.isShared(volume);

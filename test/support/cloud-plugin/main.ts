@@ -1,8 +1,8 @@
 /** Stands in for a cloud's provider. A server gets its address from $SERVERS, JSON by name, and fails without one. */
+import { nameOf } from '../../../core/state/urn';
+import { UNKNOWN } from '../../../core/state/values';
 import type { AnyResource } from '../../../provider/protocol/resource';
 import { serve } from '../../../provider/protocol/serve';
-import { nameOf } from '../../../provider/protocol/urn';
-import { UNKNOWN } from '../../../provider/protocol/values';
 
 const addresses = JSON.parse(process.env.SERVERS ?? '{}') as Record<string, string>;
 

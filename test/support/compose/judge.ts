@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { type ComposeFile, parseCompose, type ParsedCompose } from '../../../core/compose/parse';
+import { buildsOf } from '../../../core/compose/read/build';
+import { formatProblem } from '../../../core/compose/yaml/source';
 import type { Read } from '../../../core/read-text';
 import { mapValues, ownValue } from '../../../core/records';
-import { type ComposeFile, parseCompose, type ParsedCompose } from '../../../core/swarm/compose/parse';
-import { buildsOf } from '../../../core/swarm/compose/read/build';
-import { formatProblem } from '../../../core/swarm/compose/yaml/source';
 
 /** The files of an application by their paths, of which `compose.yaml` is the first, and its settings. */
 export interface Application extends Pick<ComposeFile, 'profiles' | 'variables' | 'variablesFrom' | 'unknown'> {

@@ -1,13 +1,7 @@
 /** Converts a parsed stack back to a compose file, to compare how docker's own command and this project deploy it. */
+import type { FileObjectModel, NetworkModel, ServiceModel, StackModel, VolumeModel } from '../../../core/compose/model';
+import { type Contents, type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { mapValues } from '../../../core/records';
-import type {
-  FileObjectModel,
-  NetworkModel,
-  ServiceModel,
-  StackModel,
-  VolumeModel,
-} from '../../../core/swarm/compose/model';
-import { type Contents, type SwarmObject, swarmObjects } from '../../../core/swarm/compose/objects';
 
 /** The input for docker's command: a compose file, and the objects that must exist before. */
 export interface Deployable {

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
 import { quote } from '../../../core/ssh/shell';
+import { UNKNOWN } from '../../../core/state/values';
 import type {
   CheckResult,
   Diff,
@@ -11,7 +12,6 @@ import type {
   Resource,
   WithUnknowns,
 } from '../../../provider/protocol/resource';
-import { UNKNOWN } from '../../../provider/protocol/values';
 import { filesOf, type SentFiles } from './context';
 
 interface ImageInputs {

@@ -3,9 +3,9 @@ import * as path from 'node:path';
 import { stringify } from 'yaml';
 import type { Environment } from '../../../config';
 import { readEnvironment } from '../../../config/read';
+import type { StackModel } from '../../../core/compose/model';
+import { parseCompose } from '../../../core/compose/parse';
 import { mapValues } from '../../../core/records';
-import type { StackModel } from '../../../core/swarm/compose/model';
-import { parseCompose } from '../../../core/swarm/compose/parse';
 import { makeHome, removeHome } from '../environment-file';
 import { selfSigned } from './certificates';
 

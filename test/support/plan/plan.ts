@@ -6,7 +6,8 @@ import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import type { RegisterResourceRequest, ResourceInvokeRequest } from '@pulumi/pulumi/proto/resource_pb';
 import type { Struct } from 'google-protobuf/google/protobuf/struct_pb';
-import { childPath, decode, UNKNOWN, type Value } from '../../../provider/protocol/values';
+import { childPath, UNKNOWN, type Value } from '../../../core/state/values';
+import { decode } from '../../../provider/protocol/values';
 import { shortType, typeAndName } from './names';
 import { Recorder, type Circumstances } from './recorder';
 

@@ -22,7 +22,8 @@ import {
 } from '@pulumi/pulumi/proto/resource_pb';
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
-import { decode, encode, type PropertyMap } from '../../../provider/protocol/values';
+import { type PropertyMap } from '../../../core/state/values';
+import { decode, encode } from '../../../provider/protocol/values';
 import { typeAndName } from './names';
 
 /** Features that the current version of the engine reports to programs. */

@@ -1,9 +1,9 @@
 /**
- * Simulates the scripts of provider/host. Their variables identify them and contain the wanted settings. A machine
+ * Simulates the scripts of provider/resources/host. Their variables identify them and contain the wanted settings. A machine
  * stores these settings, long ones as a hash.
  */
 import { createHash } from 'node:crypto';
-import { partOf, type Places } from '../../../provider/host/properties';
+import { partOf, type SettingsByPath } from '../../../provider/resources/host/properties';
 import { type SimulatedMachine } from './machine';
 
 const digest = (text: string): string =>
@@ -11,7 +11,7 @@ const digest = (text: string): string =>
 const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
 /** For each variable, the part of the host that it belongs to, and the wanted settings by their place. */
-const PARTS: Record<string, { part: string; places: (text: string) => Places }> = {
+const PARTS: Record<string, { part: string; places: (text: string) => SettingsByPath }> = {
   HOST_PACKAGES: { part: 'packages', places: (text) => each('packages', lines(text), 'installed') },
   EXTRA_MODULES: { part: 'kernelModules', places: (text) => each('kernelModules', lines(text), 'loaded') },
   EXTRA_PARAMETERS: {
@@ -34,14 +34,16 @@ export function isHostLook(stdin: string): boolean {
   return stdin.includes("\nbegin 'check the host'\n");
 }
 
-/** Returns the output of the check, in the format of provider/host/inspect/begin.sh. */
+/** Returns the output of the check, in the format of provider/resources/host/inspect/begin.sh. */
 export function lookAtHost({ hostname, settings }: SimulatedMachine, stdin: string): string {
   const { parts, wanted } = wantedBy(stdin);
   const found = { hostname, ...settings };
   const places = [...new Set([...Object.keys(found), ...Object.keys(wanted)])].filter((place) =>
     parts.has(partOf(place)),
   );
-  return places.map((place) => `${place}\t${(found as Places)[place] ?? ''}\t${wanted[place] ?? ''}\n`).join('');
+  return places
+    .map((place) => `${place}\t${(found as SettingsByPath)[place] ?? ''}\t${wanted[place] ?? ''}\n`)
+    .join('');
 }
 
 export function setUpHost(machine: SimulatedMachine, stdin: string): string {
@@ -54,10 +56,10 @@ export function setUpHost(machine: SimulatedMachine, stdin: string): string {
   return '';
 }
 
-function wantedBy(stdin: string): { parts: Set<string>; wanted: Places } {
+function wantedBy(stdin: string): { parts: Set<string>; wanted: SettingsByPath } {
   const assignments = [...stdin.matchAll(/^([A-Z][A-Z_0-9]*)='((?:[^']|'\\'')*)'$/gm)];
   const parts = new Set<string>();
-  const wanted: Places = {};
+  const wanted: SettingsByPath = {};
   // The first variable is the name of the machine for messages.
   for (const [, variable = '', quoted = ''] of assignments.slice(1)) {
     const text = quoted.replaceAll("'\\''", "'");
@@ -69,6 +71,6 @@ function wantedBy(stdin: string): { parts: Set<string>; wanted: Places } {
   return { parts, wanted };
 }
 
-function each(part: string, names: readonly string[], text: string): Places {
+function each(part: string, names: readonly string[], text: string): SettingsByPath {
   return Object.fromEntries(names.map((name) => [`${part}.${name.replace(/ .*/, '')}`, text]));
 }

@@ -3,17 +3,18 @@ import { duplexPair, type Duplex } from 'node:stream';
 import { EngineApi } from '../../../core/docker/engine-api';
 import { StepError } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
+import { type PropertyMap } from '../../../core/state/values';
+import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { importSource } from '../../../environment/import-source';
+import { Access, type ConnectedMachine } from '../../../operations/access/access';
 import {
   type AnyResource,
   type Existing,
   IncompleteError,
   type OperationContext,
 } from '../../../provider/protocol/resource';
-import { type PropertyMap } from '../../../provider/protocol/values';
 import { provider } from '../../../provider/provider';
-import { Access, type ConnectedMachine } from '../../../provider/shared/access';
-import { type MachineEndpoint } from '../../../provider/shared/endpoints';
+import { Run } from '../../../provider/run/run';
 import { type SimulatedNode } from './environment';
 import { type SimulatedMachine } from './machine';
 import { scriptOf } from './shell';
@@ -95,7 +96,11 @@ export class Deployment {
 
   /** Simulates `pulumi up --refresh`. @returns the errors */
   async up(wanted: Wanted): Promise<unknown[]> {
-    const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new MemoryAccess(this.simulation));
+    const { resources } = provider(
+      '0.0.0',
+      () => Promise.resolve(importSource),
+      new Run(new MemoryAccess(this.simulation)),
+    );
     const of = (token: string): AnyResource => {
       const found = resources.find((resource) => resource.token === token);
       if (!found) throw new RangeError(`there is no resource ${token}`);

@@ -2,17 +2,18 @@
  * Deploys stacks on a simulated swarm of three managers and two workers. Its time is simulated too, see
  * simulated-time.ts.
  */
+import { type Overrides } from '../../../core/compose/merge/overrides';
+import { parseCompose } from '../../../core/compose/parse';
 import { type ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { type RegistryLogin } from '../../../core/registries';
-import { type Overrides } from '../../../core/swarm/compose/merge/overrides';
-import { parseCompose } from '../../../core/swarm/compose/parse';
 import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type OperationContext } from '../../../provider/protocol/resource';
-import { deploy } from '../../../provider/stack/deploy';
-import { removeStack } from '../../../provider/stack/remove';
-import { assertDeployable } from '../../../provider/stack/survey';
-import { modelOf } from '../../unit/core/swarm/compose/read';
+import { deploy } from '../../../provider/resources/stack/deploy';
+import { removeStack } from '../../../provider/resources/stack/remove';
+import { assertDeployable } from '../../../provider/resources/stack/survey';
+import { Run } from '../../../provider/run/run';
+import { modelOf } from '../../unit/core/compose/read';
 import { Deployment, MemoryAccess } from './in-process';
 import { QUICK } from './pace';
 import { Simulation } from './simulation';
@@ -25,8 +26,8 @@ export class Scene {
   readonly nodes = new Deployment(this.simulation);
   readonly statuses: string[] = [];
   readonly warnings: string[] = [];
-  /** Access to the machines, shared by all resources of a run. */
-  access = new MemoryAccess(this.simulation);
+  /** What the resources of a run share. */
+  run = new Run(new MemoryAccess(this.simulation));
   readonly swarm = {
     managers: MANAGERS.map((name) => ({
       name,
@@ -53,7 +54,7 @@ export class Scene {
   }
 
   beginRun(): void {
-    this.access = new MemoryAccess(this.simulation);
+    this.run = new Run(new MemoryAccess(this.simulation));
   }
 
   async deploy(
@@ -76,13 +77,13 @@ export class Scene {
       contents: { configs, secrets },
       ...{ deployed: {}, rebalance: false },
     };
-    const access = { shared: this.access, swarm: this.swarm };
-    await assertDeployable(deployment, access, this.context);
-    return deploy(deployment, access, this.context);
+    const target = { run: this.run, swarm: this.swarm };
+    await assertDeployable(deployment, target, this.context);
+    return deploy(deployment, target, this.context);
   }
 
   remove(name = 'app'): Promise<void> {
-    return removeStack(this.access, name, this.swarm, this.context);
+    return removeStack(this.run, name, this.swarm, this.context);
   }
 
   get services(): ApiService[] {

@@ -169,7 +169,7 @@ function firstLine(text: string): string {
   return text.slice(0, text.indexOf('\n'));
 }
 
-/** Returns the output of provider/preflight/machine-state.sh. */
+/** Returns the output of provider/resources/preflight/machine-state.sh. */
 function look({ installed, clockAheadSeconds, addresses, membership }: SimulatedMachine, stdin: string): string {
   const features = (/^FEATURES='([^']*)'/.exec(stdin)?.[1] ?? '')
     .split(' ')
@@ -196,12 +196,12 @@ function look({ installed, clockAheadSeconds, addresses, membership }: Simulated
   return lines + interfaces.join('');
 }
 
-/** Returns true if the command runs provider/preflight/reach.pl. */
+/** Returns true if the command runs provider/resources/preflight/reach.pl. */
 export function isReach(command: string): boolean {
   return command.startsWith('exec env LC_ALL=C perl -e ');
 }
 
-/** Returns the output of reach.pl for a line on its standard input; see provider/preflight/reach.ts. */
+/** Returns the output of reach.pl for a line on its standard input; see provider/resources/preflight/reach.ts. */
 export function reachAnswer({ reachesNot, pathMtu }: SimulatedMachine, asked: string[], line: string): string {
   const [word, address = '', ...ports] = line.split(' ');
   if (word === 'listen') return `bound ${ports.slice(1).join(' ')}\n`;
@@ -213,7 +213,7 @@ export function reachAnswer({ reachesNot, pathMtu }: SimulatedMachine, asked: st
   return `${silent.map((question) => `silent ${question} no answer\n`).join('')}done\n`;
 }
 
-/** Returns the output of provider/engine/facts.sh. */
+/** Returns the output of provider/resources/engine/facts.sh. */
 function facts({ installed, isHeld, daemonFile, isOnline }: SimulatedMachine, stdin: string): string {
   const there = installed === undefined ? [] : ['docker.io', 'docker-cli'];
   return linesOf({

@@ -1,10 +1,10 @@
 /** Runs the operations of a Stack resource on a simulated swarm, in the order of Pulumi runs. */
 import { type ServiceSpec } from '../../../core/docker/types';
+import { type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
-import { Importer } from '../../../provider/import/importer';
 import { IncompleteError, type AnyResource, type Existing } from '../../../provider/protocol/resource';
-import { type PropertyMap } from '../../../provider/protocol/values';
-import { StackResource } from '../../../provider/stack/resource';
+import { StackResource } from '../../../provider/resources/stack/resource';
+import { Importer } from '../../../provider/run/importer';
 import { type Scene } from './scene';
 
 export class StackRun {
@@ -78,7 +78,7 @@ export class StackRun {
 
   private get resource(): AnyResource {
     return new StackResource(
-      this.scene.access,
+      this.scene.run,
       new Importer(() => Promise.resolve(importSource)),
     ) as unknown as AnyResource;
   }

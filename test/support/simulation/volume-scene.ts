@@ -1,12 +1,11 @@
 /** A stack with volumes on a simulated swarm. Each task creates its volumes, so a second copy shows a start without data. */
 import { type ApiTask } from '../../../core/docker/types';
-import { healthOf } from '../../../core/swarm/health';
-import { healthText } from '../../../core/swarm/health/text';
-import { type SwarmLook } from '../../../core/swarm/services/replicas';
+import { type PropertyMap } from '../../../core/state/values';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type VolumePolicies } from '../../../core/swarm/volumes/local';
-import { type PropertyMap } from '../../../provider/protocol/values';
-import { type RunOnManager } from '../../../provider/shared/access';
-import { readSwarm } from '../../../provider/shared/services';
+import { type RunOnManager } from '../../../operations/access/access';
+import { readSwarm } from '../../../operations/access/services';
+import { healthOf, healthText } from '../../../operations/health/swarm';
 import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
 import { StackRun } from './stack-run';
@@ -30,7 +29,7 @@ export class VolumeScene {
   private constructor(readonly scene: Scene) {
     this.run = new StackRun(scene);
     for (const { name, address } of scene.simulation.machines) {
-      scene.access.run.nodesByAddress.set(address, { name, connection: { host: name, privateKey: 'a key' } });
+      scene.run.nodesByAddress.set(address, { name, connection: { host: name, privateKey: 'a key' } });
     }
   }
 
@@ -38,7 +37,8 @@ export class VolumeScene {
     return new VolumeScene(await Scene.start());
   }
 
-  readonly onManager: RunOnManager = (work) => this.scene.access.onManager(this.scene.swarm, this.scene.context, work);
+  readonly onManager: RunOnManager = (work) =>
+    this.scene.run.access.onManager(this.scene.swarm, this.scene.context, work);
 
   up(volumes?: VolumePolicies, more: PropertyMap = {}): Promise<string[]> {
     return this.run.up(JSON.stringify({ services: this.services, volumes: this.volumes }), { volumes, ...more });
@@ -54,7 +54,7 @@ export class VolumeScene {
     return (await this.scene.nodes.up(new Map([...managers, ...others]))).map(String).join('\n');
   }
 
-  look(): Promise<SwarmLook> {
+  look(): Promise<SwarmSnapshot> {
     return readSwarm(this.onManager, this.scene.context);
   }
 

@@ -1,7 +1,7 @@
 /** What the command reads from environment files, and the line that it adds. */
-import { withEncryptionOf, withoutSalt } from '../../../command/state/salt';
+import { settingsIn } from '../../../command/project/environment-file';
+import { withEncryptionOf, withoutSalt } from '../../../command/project/state/salt';
 import { parseEnvironmentFile } from '../../../config/file/environment-file';
-import { settingsIn } from '../../../command/environment-file';
 
 const SALT = 'v1:c2FsdA==:v1:bm9uY2U=:Y2hlY2s=';
 

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { EventLog } from '../../../command/pulumi/event-log';
+import { EventLog } from '../../../command/project/pulumi/event-log';
 
 let log: EventLog;
 let file: string;

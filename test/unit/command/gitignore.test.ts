@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { warnOfTrackedPassphrase } from '../../../command/init/gitignore';
-import { Project } from '../../../command/project';
+import { warnOfTrackedPassphrase } from '../../../command/project/init/gitignore';
+import { Project } from '../../../command/project/project';
 import { commandInFolder } from '../../support/command';
 
 const { run, write, said, folder } = commandInFolder();

@@ -6,16 +6,16 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { createServer } from 'node:tls';
 import * as fc from 'fast-check';
-import { servedOn } from '../../../command/https/certificates';
-import { checkDns } from '../../../command/https/dns';
-import { renderHttps } from '../../../command/https/summary';
+import { checkDns } from '../../../command/deploy/dns';
+import { renderHttps } from '../../../command/deploy/https-summary';
 import {
   type CertificateHealth,
   certificatesText,
   judgeCertificate,
   lastOrderError,
   type Served,
-} from '../../../core/https/certificate-health';
+} from '../../../operations/health/certificates';
+import { servedOn } from '../../../operations/health/read-certificates';
 import { selfSigned } from '../../support/https/certificates';
 
 const DAY = 24 * 3600 * 1000;

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
-import { CI_SYSTEMS, workflowFiles } from '../../../command/init/workflows';
+import { CI_SYSTEMS, workflowFiles } from '../../../command/project/init/workflows';
 import { commandInFolder } from '../../support/command';
 import { projectRoot } from '../../support/plugin';
 

@@ -1,4 +1,4 @@
-import { withoutAliases } from '../../../command/local-ssh';
+import { withoutAliases } from '../../../command/deploy/summary';
 import { withSshConfig } from '../../support/ssh-config';
 
 describe('the URLs of a summary', () => {

@@ -1,8 +1,8 @@
 /** A teammate's checkout: the environment file has the salt of a state that is somewhere else. */
 import { existsSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
-import { Project } from '../../../command/project';
-import { requireState } from '../../../command/state/presence';
+import { Project } from '../../../command/project/project';
+import { requireState } from '../../../command/project/state/presence';
 import { commandInFolder } from '../../support/command';
 
 const { run, write, read, said, folder } = commandInFolder();

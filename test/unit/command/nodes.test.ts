@@ -1,5 +1,7 @@
 /** On which nodes `make run` runs a command, and how it shows what they say. */
-import { selectNodes, nodesAmong, ofOneSwarm, resourcesIn, prefixLines } from '../../../command/nodes';
+import { selectNodes } from '../../../command/nodes/run-on';
+import { nodesAmong, ofOneSwarm, resourcesIn } from '../../../command/stored';
+import { prefixLines } from '../../../command/terminal/node-lines';
 
 const secret = (value: unknown): object => ({
   '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270',

@@ -2,7 +2,9 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { onAws, waitForMachines } from '../../../command/on';
+import { onAws, waitForMachines } from '../../../command/nodes/on';
+import { RunningEnvironment } from '../../../command/open';
+import { Project } from '../../../command/project/project';
 import { instancesAmong, withAddresses, type Described } from '../../../operations/power/ec2';
 import { Lan } from '../../support/simulation/lan';
 import { Simulation } from '../../support/simulation/simulation';
@@ -51,7 +53,13 @@ it('right after off, starts an instance once it has stopped, and waits for SSH a
   const states = [instance('running', old), instance('stopping'), instance('stopped'), instance('pending')];
   const calls = installAws(...states, instance('running', connection.host));
   jest.spyOn(console, 'log').mockImplementation(() => undefined);
-  await waitForMachines([node], onAws(instances), undefined, new AbortController().signal, 0);
+  fs.writeFileSync(path.join(folder, 'Pulumi.yaml'), 'name: shop');
+  const running = new RunningEnvironment(
+    { project: new Project(folder), environment: 'aws' },
+    [],
+    new AbortController().signal,
+  );
+  await waitForMachines(running, [node], onAws(instances), undefined, 0).finally(() => running.access.close());
   const look = 'ec2 describe-instances --filters Name=instance-id,Values=i-1 --region eu-west-1 --output json';
   const start = 'ec2 start-instances --instance-ids i-1 --region eu-west-1 --output json';
   expect(calls()).toEqual([look, look, look, start, look, look]);

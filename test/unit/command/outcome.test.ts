@@ -1,8 +1,8 @@
-import { outputsIn } from '../../../command/nodes';
-import { serviceOutcomes, type ServiceOutcome } from '../../../command/outcome';
-import type { StackModel } from '../../../core/swarm/compose/model';
-import { taskTable } from '../../../core/swarm/health/task-table';
-import { SIGNATURE_KEY } from '../../../provider/protocol/values';
+import { serviceOutcomes, type ServiceOutcome } from '../../../command/deploy/outcome';
+import { taskTable } from '../../../command/services/tasks';
+import { outputsIn } from '../../../command/stored';
+import type { StackModel } from '../../../core/compose/model';
+import { SIGNATURE_KEY } from '../../../core/state/values';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
 const nodes = [aNode({ name: 'n1' }), aNode({ name: 'n2', state: 'down' })];

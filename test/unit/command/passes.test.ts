@@ -1,4 +1,4 @@
-import { type Pass, upInPasses } from '../../../command/pulumi/passes';
+import { type Pass, upInPasses } from '../../../command/deploy/passes';
 
 const urn = (type: string, name: string): string => `urn:pulumi:home::swarm::swarm:index:${type}::${name}`;
 const [BAD, NEW, OLD] = [urn('Engine', 'bad'), urn('Node', 'new'), urn('Node', 'old')];

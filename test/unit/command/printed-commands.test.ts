@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Command } from 'commander';
 import { createProgram } from '../../../command/main';
-import { separateRemoteCommand } from '../../../command/remote-command';
-import { commandLinesIn, textsIn } from '../../support/printed-commands';
+import { separateRemoteCommand } from '../../../command/terminal/remote-command';
 import { projectRoot } from '../../support/plugin';
+import { commandLinesIn, textsIn } from '../../support/printed-commands';
 
 const SOURCES = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
 
@@ -46,7 +46,7 @@ function refused(file: string, text: string): string[] {
 
 it('the parser accepts the command lines in all messages', () => {
   // Workflows are scripts, which test/matrix/workflows.test.ts runs.
-  const sources = filesOf(...SOURCES.map((folder) => `${folder}/*.ts`), ':!command/init/workflows.ts');
+  const sources = filesOf(...SOURCES.map((folder) => `${folder}/*.ts`), ':!command/project/init/workflows.ts');
   // That file builds the lines of all subcommands from its parameters; its callers count.
   const texts = textsIn(sources).filter(({ file }) => file !== 'core/command-line.ts');
   const lines = texts.flatMap(({ text }) => commandLinesIn(text).map(({ words }) => words.join(' ')));

@@ -1,9 +1,9 @@
-import { type Target as Node } from '../../../command/nodes';
-import { reachTask, type TaskChoice } from '../../../command/reach-task';
+import { reachTask, type TaskChoice } from '../../../command/services/reach-task';
+import { type StoredNode } from '../../../command/stored';
 import { type ApiTask } from '../../../core/docker/types';
 import { type FailureKind, StepError } from '../../../core/errors';
 import { addressOf } from '../../../core/swarm/membership/nodes';
-import { type ConnectedMachine } from '../../../provider/shared/access';
+import { type ConnectedMachine } from '../../../operations/access/access';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
 const service = aService({ mode: { Replicated: { Replicas: 3 } } });
@@ -11,7 +11,7 @@ const members = ['n1', 'n2', 'n3', 'n4'].map((name, index) =>
   aNode({ name, address: `10.0.0.${index + 1}`, state: name === 'n3' ? 'down' : 'ready' }),
 );
 /** The environment has other names than the swarm, and lacks n4. */
-const nodes = members.slice(0, 3).map((node, index): Node => ({
+const nodes = members.slice(0, 3).map((node, index): StoredNode => ({
   name: `node${index + 1}`,
   role: 'worker',
   address: addressOf(node),
@@ -30,7 +30,7 @@ async function reach(
   failures: Record<string, FailureKind> = {},
 ): Promise<string> {
   const api = { services: () => [service], tasks: () => tasks, nodes: () => members };
-  const connect = ({ name }: Node): Promise<ConnectedMachine> =>
+  const connect = ({ name }: StoredNode): Promise<ConnectedMachine> =>
     name in failures
       ? Promise.reject(new StepError({ machine: name, step: 'connecting', cause: 'no', kind: failures[name] }))
       : Promise.resolve({ name } as ConnectedMachine);

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
-import { remoteCommand, separateRemoteCommand } from '../../../command/remote-command';
+import { remoteCommand, separateRemoteCommand } from '../../../command/terminal/remote-command';
 
 const inShell = (words: string[], isLiteral = false): string =>
   execFileSync('sh', ['-c', remoteCommand(words, isLiteral).command], { encoding: 'utf8' });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import type { Resource } from '../../../command/nodes';
-import { describeRemovals, removalsIn, type Step } from '../../../command/removals';
-import { wantsConfirmation } from '../../../config/file/confirm';
+import { describeRemovals, removalsIn, type PreviewStep } from '../../../command/deploy/removals';
+import type { StoredResource } from '../../../command/stored';
+import { wantsConfirmation } from '../../../config/file/environment-file';
 
-const removingAll = (resources: Resource[]): string | undefined =>
+const removingAll = (resources: StoredResource[]): string | undefined =>
   describeRemovals(resources, new Map(resources.map(({ urn }) => [urn, 'remove'])));
 
 it.each([
@@ -13,7 +13,7 @@ it.each([
   [{ address: '[secret]' }, true],
 ])('renaming a node with %j removes it: %s', (inputs, isRemoved) => {
   const state = { type: 'swarm:index:Node', inputs };
-  const steps: Step[] = [
+  const steps: PreviewStep[] = [
     { op: 'create', urn: 'new', newState: state },
     { op: 'delete', urn: 'old', oldState: state },
   ];
@@ -22,7 +22,7 @@ it.each([
 
 it('names each created machine of a released state once, and does not promise that volumes stay', () => {
   const state = readFileSync(path.join(__dirname, '../../released/fda450f/state.json'), 'utf8');
-  const text = removingAll((JSON.parse(state) as { deployment: { resources: Resource[] } }).deployment.resources);
+  const text = removingAll((JSON.parse(state) as { deployment: { resources: StoredResource[] } }).deployment.resources);
   expect(text?.match(/machine node\S+ +deleted with its disks/g)).toHaveLength(5);
   expect(text).not.toContain('Volumes stay');
 });

@@ -1,5 +1,5 @@
 /** What `secret` does without Pulumi; test/provider/package.test.ts has it encrypt and decrypt. */
-import { valueIn } from '../../../command/secret/value';
+import { valueIn } from '../../../command/project/secret/value';
 import { commandInFolder } from '../../support/command';
 import { readYaml } from '../../support/environment-file';
 

@@ -1,4 +1,4 @@
-import { parseSince } from '../../../command/since';
+import { parseSince } from '../../../command/services/logs';
 
 const NOW = Date.parse('2026-01-31T12:00:00Z');
 const at = (date: string): number => Date.parse(date) / 1000;

@@ -2,8 +2,13 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createConnectionServer } from 'node:net';
 import { type NetworkInterfaceInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isOnThisComputer } from '../../../command/local-urls';
-import { askEndpoints, askManagers, renderSummary, type Outputs } from '../../../command/summary';
+import {
+  isOnThisComputer,
+  askEndpoints,
+  askManagers,
+  renderSummary,
+  type Outputs,
+} from '../../../command/deploy/summary';
 
 const outputs: Outputs = {
   nodes: [

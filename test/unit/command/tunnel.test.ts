@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import * as path from 'node:path';
 import { text } from 'node:stream/consumers';
 import fc from 'fast-check';
-import { serveTunnel } from '../../../command/tunnel';
+import { serveTunnel } from '../../../command/services/tunnel';
 import { EngineApi } from '../../../core/docker/engine-api';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { parseListening } from '../../../operations/tunnel/container-port';

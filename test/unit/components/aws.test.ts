@@ -1,8 +1,8 @@
 import * as pulumi from '@pulumi/pulumi';
 import { parse } from 'yaml';
-import { AwsMachineFactory, IMAGES, type AwsNetworkArgs } from '../../../components/machines/aws';
-import { userData } from '../../../components/machines/aws/user-data';
 import { runPreflight, prepareHosts } from '../../../components/hosts';
+import { AwsMachineFactory, IMAGES, type AwsNetworkArgs } from '../../../components/machines/aws';
+import { userData } from '../../../components/machines/aws/machine';
 import { KeyPair } from '../../../components/resources';
 import { preflightOf } from '../../support/machines';
 import { record, secret, Secret, UNKNOWN, valueOf, type RecordOptions } from '../../support/record';

@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import * as pulumi from '@pulumi/pulumi';
 import { Lexer } from 'yaml';
 import { ComposeStack, type ComposeSpecificationArgs, type ComposeStackArgs } from '../../../components/stacks';
-import { parseCompose } from '../../../core/swarm/compose/parse';
+import { parseCompose } from '../../../core/compose/parse';
 import { managerAt } from '../../support/machines';
 import { record, secret, UNKNOWN } from '../../support/record';
 

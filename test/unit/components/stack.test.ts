@@ -3,7 +3,7 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import * as pulumi from '@pulumi/pulumi';
 import { ComposeStack, urlsOf, type ComposeStackArgs } from '../../../components/stacks';
-import { contentBytes } from '../../../core/swarm/compose/objects/content';
+import { contentBytes } from '../../../core/compose/objects/content';
 import { managerAt } from '../../support/machines';
 import { record, secret, UNKNOWN, valueOf } from '../../support/record';
 

@@ -2,15 +2,15 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
+import { loadComposeFiles } from '../../../core/compose/files';
+import { parseCompose } from '../../../core/compose/parse';
 import { readText } from '../../../core/read-text';
-import { loadComposeFiles } from '../../../core/swarm/compose/files';
-import { parseCompose } from '../../../core/swarm/compose/parse';
 
 interface Example {
   stacks: { visualizer: { compose: string[]; variables: Record<string, string> } };
 }
 
-const guide = fs.readFileSync(path.resolve('stacks/home/visualizer/README.md'), 'utf8');
+const guide = fs.readFileSync(path.resolve('stacks/visualizer/visualizer/README.md'), 'utf8');
 const { visualizer: example } = (parse(/```yaml\n([^]*?)```/.exec(guide)?.[1] ?? '') as Example).stacks;
 const nodes = 'stacks/home/alarms/nodes.yaml';
 const IMAGES = { HTTPD_IMAGE: 'httpd:1', VISUALIZER_IMAGE: 'visualizer:1' };
@@ -25,9 +25,7 @@ function visualizerOf(compose: string[], variables: Record<string, string> = {})
 }
 
 it('all receivers are configured by the example in the README', () => {
-  // `add` copies the receivers from the stack home.
-  const compose = example.compose.map((file) => file.replace('visualizer/alarms', 'home/alarms'));
-  const { service, secrets } = visualizerOf(compose, example.variables);
+  const { service, secrets } = visualizerOf(example.compose, example.variables);
   expect(secrets).toEqual(['ntfy-url', 'smtp-password', 'webhook-url']);
   expect(service?.secrets.map(({ target }) => target)).toEqual(secrets);
   expect(service?.environment).toMatchObject({
@@ -36,12 +34,12 @@ it('all receivers are configured by the example in the README', () => {
     VISUALIZER_ALARM_GRACE: '5m',
   });
   // The visualizer reads each of the variables.
-  const settings = fs.readFileSync(path.resolve('stacks/home/visualizer/settings.go'), 'utf8');
+  const settings = fs.readFileSync(path.resolve('stacks/visualizer/visualizer/settings.go'), 'utf8');
   for (const name of Object.keys(service?.environment ?? {}))
     expect(settings).toContain(`"${name.replace(/_FILE$/, '')}"`);
 });
 
-it.each(['webhook', 'ntfy'])('%s only needs its secret', (name) => {
+it.each(['webhook', 'ntfy'])('%s only needs its secret, also at its former path', (name) => {
   const { service, secrets } = visualizerOf(['stacks/home', `stacks/home/alarms/${name}.yaml`]);
   expect(secrets).toEqual([`${name}-url`]);
   expect(service?.environment.VISUALIZER_ALARM_GRACE).toBe('');

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import { dockerfileForPlugin } from '../../../components/images/dockerfile';
+import { dockerfileForPlugin } from '../../../components/images/image';
 import { contentTag, readContext } from '../../../core/docker/build-context';
-import { packContext } from '../../../provider/node-image/archive';
+import { packContext } from '../../../provider/resources/node-image/archive';
 import { filesOf } from '../../support/docker-plugin/context';
 import { PRIVATE_KEY, readYaml } from '../../support/environment-file';
 

@@ -1,7 +1,7 @@
 /** What a preview says of the key `https`: routes, errors and warnings. */
 import * as path from 'node:path';
-import { describeStack } from '../../../provider/stack/changes';
-import type { StackInputs, StackOutputs } from '../../../provider/stack/properties';
+import { describeStack } from '../../../provider/resources/stack/changes';
+import type { StackInputs, StackOutputs } from '../../../provider/resources/stack/properties';
 import { home, modelOf, other, own, problemsOf, read, SHOP, shopWith, stacksOf } from '../../support/https/settings';
 
 describe('a preview', () => {

@@ -8,9 +8,10 @@ import {
   type PortRules,
   type ServicePort,
   sourcesOf,
+  runningPorts,
 } from '../../../core/hosts/published-ports';
-import { portStatuses, portsText, runningPorts } from '../../../core/swarm/ports';
 import { portHarms } from '../../../core/swarm/takeover/ports';
+import { portStatuses, portsText } from '../../../operations/health/ports';
 
 const port = (published: number, more: Partial<ServicePort> = {}): ServicePort => ({
   ...{ published, target: 80, protocol: 'tcp', mode: 'ingress', service: 'shop_web' },

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { type BackupHealth, backupHealthOf, backupHealthText, unknownBackup } from '../../../operations/backup/health';
 import { unmentionedVolumes } from '../../../operations/backup/result';
-import stateScript from '../../../operations/backup/state.sh';
+import stateScript from '../../../operations/health/backup-state.sh';
+import { type BackupHealth, backupHealthOf, backupHealthText, unknownBackup } from '../../../operations/health/backups';
 import { BackupRoot } from '../../support/backup-root';
 
 const NOW = Date.parse('2026-12-20T12:00:00Z') / 1000;

@@ -1,7 +1,7 @@
 /** The scripts that refresh package lists, with the real apt and dnf in namespaces that have no network. */
 import { parseUpdates, UPDATE_SCRIPT } from '../../../operations/update/packages';
-import { aptFailure } from '../../../provider/engine/install-output';
-import { packages } from '../../../provider/host/packages';
+import { aptFailure } from '../../../provider/resources/engine/install-output';
+import { packages } from '../../../provider/resources/host/packages';
 import { MachineRoot, type RunResult } from '../../support/machine-root';
 
 const DEAD_MIRROR = 'http://127.0.0.1:1/packages';

@@ -1,7 +1,7 @@
 /** Restarts on a simulated swarm. Real ones: test/matrix/daily.test.ts. */
-import { assertRestartable } from '../../../command/restart';
+import { assertRestartable } from '../../../command/services/restart';
 import { withSchedule } from '../../../core/swarm/schedules/marks';
-import { restartService } from '../../../operations/restart';
+import { restartService } from '../../../operations/services/restart';
 import type * as simulatedTime from '../../support/simulated-time';
 import { database, on, VolumeScene } from '../../support/simulation/volume-scene';
 import { aService } from '../core/swarm/builders';

@@ -1,4 +1,4 @@
-import { updatesTable } from '../../../command/update';
+import { updatesTable } from '../../../command/nodes/update';
 import { parseUpdates } from '../../../operations/update/packages';
 
 const updates = parseUpdates(

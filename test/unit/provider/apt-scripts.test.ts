@@ -1,9 +1,9 @@
 /** What apt is asked for when Docker is installed; that it does it is tested on machines of the lab. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
-import { INSTALL_SCRIPTS, withVariables } from '../../../provider/engine/install';
-import { aptFailure } from '../../../provider/engine/install-output';
-import { REPOSITORY_SCRIPT } from '../../../provider/engine/repository';
+import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
+import { aptFailure } from '../../../provider/resources/engine/install-output';
+import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
 
 let root: MachineRoot;

@@ -1,11 +1,12 @@
 /** What a Cluster does to the swarm as a whole, on a swarm in memory. */
 import { importSource } from '../../../environment/import-source';
-import { poolsOf } from '../../../provider/cluster/fixed-settings';
-import { type ClusterInputs, type ClusterOutputs } from '../../../provider/cluster/properties';
-import { ClusterResource } from '../../../provider/cluster/resource';
-import { unlockIfLocked } from '../../../provider/cluster/unlock';
-import { Importer } from '../../../provider/import/importer';
+import { unlockIfLocked } from '../../../operations/access/unlock';
 import { type Existing } from '../../../provider/protocol/resource';
+import { poolsOf } from '../../../provider/resources/cluster/fixed-settings';
+import { type ClusterInputs, type ClusterOutputs } from '../../../provider/resources/cluster/properties';
+import { ClusterResource } from '../../../provider/resources/cluster/resource';
+import { Importer } from '../../../provider/run/importer';
+import { Run } from '../../../provider/run/run';
 import { contextOf, FakeSwarm } from '../../support/swarm';
 import { aNode } from '../core/swarm/builders';
 
@@ -23,7 +24,8 @@ describe('a cluster', () => {
     swarm = new FakeSwarm(states);
     swarm.swarm.Spec = { EncryptionConfig: { AutoLockManagers: true } };
     const { access } = swarm;
-    return { access, cluster: new ClusterResource(access, new Importer(() => Promise.resolve(importSource))) };
+    const run = new Run(access);
+    return { access, run, cluster: new ClusterResource(run, new Importer(() => Promise.resolve(importSource))) };
   };
   const inputsOf = (more: Partial<ClusterInputs> = {}): ClusterInputs => ({
     ...{ name: 'dev', managers: swarm.managers, spec: AUTOLOCK },
@@ -239,12 +241,12 @@ describe('a cluster', () => {
     });
 
     it('refuses a change that would lose quorum before anything is done, for the rest of the run', async () => {
-      const { access, change } = removeTwo();
+      const { run, change } = removeTwo();
       await expect(change()).rejects.toThrow(
         /^node1: changing the managers of dev failed: removing node1 would lose quorum: 4 managers, 2 reachable after this step, 3 needed\n\s+fix: bring node4, node5 back first, or .*SWARM_ALLOW_QUORUM_LOSS=dev/,
       );
       expect(swarm.rotations).toEqual([]);
-      expect(access.run.refusalOf('ours')).toMatch(/would lose quorum/);
+      expect(run.refusalOf('ours')).toMatch(/would lose quorum/);
     });
 
     it('refuses it in any case when nobody that answers would be left', async () => {
@@ -256,9 +258,9 @@ describe('a cluster', () => {
       process.env.SWARM_ALLOW_QUORUM_LOSS = 'prod';
       await expect(removeTwo().change()).rejects.toThrow(/would lose quorum/);
       process.env.SWARM_ALLOW_QUORUM_LOSS = 'dev';
-      const { access, change } = removeTwo();
+      const { run, change } = removeTwo();
       expect((await change()).clusterId).toBe('ours');
-      expect(access.run.refusalOf('ours')).toBeUndefined();
+      expect(run.refusalOf('ours')).toBeUndefined();
       expect(context.said.join('\n')).toMatch(
         /continuing without the managers that can’t be reached, as requested: removing node1/,
       );

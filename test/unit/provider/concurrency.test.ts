@@ -1,7 +1,7 @@
 /** How the provider runs work one at a time, and how it waits. */
-import { Duplicates } from '../../../provider/node/duplicates';
-import { Mutex } from '../../../provider/shared/mutex';
-import { waitUntil } from '../../../provider/shared/wait';
+import { Mutex } from '../../../operations/access/mutex';
+import { waitUntil } from '../../../operations/access/wait';
+import { Duplicates } from '../../../provider/resources/node/duplicates';
 
 const signal = new AbortController().signal;
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { formatHostKey } from '../../../core/ssh/host-key';
-import { UNKNOWN, type PropertyMap } from '../../../provider/protocol/values';
-import { withConnectionLines } from '../../../provider/shared/connection-encoding';
+import { withConnectionLines } from '../../../core/state/connection-encoding';
+import { UNKNOWN, type PropertyMap } from '../../../core/state/values';
 
 const word = fc.oneof(fc.constantFrom('n1', '10.0.0.1', 'fe80::1', 'a b', '', 'a@b'), fc.string());
 const hostKey = fc.oneof(

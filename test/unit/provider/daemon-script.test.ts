@@ -1,6 +1,6 @@
 /** How a machine's dockerd is asked about a daemon.json before anything is changed. */
 import { quote } from '../../../core/ssh/shell';
-import daemonScript from '../../../provider/engine/daemon.sh';
+import daemonScript from '../../../operations/update/daemon.sh';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
 
 let root: MachineRoot;

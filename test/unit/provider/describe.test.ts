@@ -1,9 +1,9 @@
 /** What a preview says of nodes and engines, as it says it of stacks. */
-import { describeEngine } from '../../../provider/engine/describe';
-import type { EngineInputs, EngineOutputs } from '../../../provider/engine/properties';
-import { describeNode } from '../../../provider/node/describe';
-import type { NodeInputs, NodeOutputs } from '../../../provider/node/properties';
-import { UNKNOWN } from '../../../provider/protocol/values';
+import { UNKNOWN } from '../../../core/state/values';
+import { describeEngine } from '../../../provider/resources/engine/describe';
+import type { EngineInputs, EngineOutputs } from '../../../provider/resources/engine/properties';
+import { describeNode } from '../../../provider/resources/node/describe';
+import type { NodeInputs, NodeOutputs } from '../../../provider/resources/node/properties';
 
 const connection = { host: 'node1', hostKey: 'ssh-ed25519 AAAA' };
 

@@ -7,11 +7,11 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import { parseFacts } from '../../../provider/engine/facts';
-import factsScript from '../../../provider/engine/facts.sh';
-import { INSTALL_SCRIPTS, withVariables } from '../../../provider/engine/install';
-import { dnfFailure, installProgress } from '../../../provider/engine/install-output';
-import { REPOSITORY_SCRIPT } from '../../../provider/engine/repository';
+import { parseFacts } from '../../../provider/resources/engine/facts';
+import factsScript from '../../../provider/resources/engine/facts.sh';
+import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
+import { dnfFailure, installProgress } from '../../../provider/resources/engine/install-output';
+import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 
 const installScript = INSTALL_SCRIPTS.dnf;
 const recorded = (name: string): string =>

@@ -1,6 +1,6 @@
 /** What a run that isn't a refresh says of machines that have died since. */
-import { warnAboutDownNodes } from '../../../provider/shared/down-nodes';
-import { Run } from '../../../provider/shared/run';
+import { warnAboutDownNodes } from '../../../provider/run/down-nodes';
+import { Run } from '../../../provider/run/run';
 import { aNode } from '../core/swarm/builders';
 
 describe('machines that the swarm sees Down', () => {

@@ -4,12 +4,12 @@ import { isUnencrypted, plainTextWarning } from '../../../core/swarm/encryption'
 import { mtuOf } from '../../../core/swarm/mtu';
 import { fingerprintService } from '../../../core/swarm/services/fingerprint';
 import { importSource } from '../../../environment/import-source';
-import { Encryption } from '../../../provider/cluster/encryption';
-import { type ClusterInputs, type ClusterOutputs } from '../../../provider/cluster/properties';
-import { ClusterResource } from '../../../provider/cluster/resource';
-import { Importer } from '../../../provider/import/importer';
 import { type Existing, IncompleteError } from '../../../provider/protocol/resource';
-import { StoredStacks } from '../../../provider/stack/stored-stacks';
+import { Encryption } from '../../../provider/resources/cluster/encryption';
+import { type ClusterInputs, type ClusterOutputs } from '../../../provider/resources/cluster/properties';
+import { ClusterResource } from '../../../provider/resources/cluster/resource';
+import { StoredStacks } from '../../../provider/resources/stack/stored-stacks';
+import { Importer } from '../../../provider/run/importer';
 import type * as simulatedTime from '../../support/simulated-time';
 import { Refusal } from '../../support/simulation/refusal';
 import { refusalOf, Scene, WEB } from '../../support/simulation/scene';
@@ -94,13 +94,13 @@ class Trial {
   }
 
   private get cluster(): ClusterResource {
-    const { access, simulation } = this.scene;
+    const { run, simulation } = this.scene;
     const stack = (name: string) => ({ type: 'swarm:index:Stack', inputs: { name, clusterId: simulation.swarm.id } });
     const stored = new StoredStacks(() => Promise.resolve(['app', 'watch'].map(stack)));
     return new ClusterResource(
-      access,
+      run,
       new Importer(() => Promise.resolve(importSource)),
-      new Encryption(access, stored),
+      new Encryption(run, stored),
     );
   }
 }

@@ -1,10 +1,11 @@
 /** What is said of a daemon.json that a machine can't have, by one that is none. */
 import { type ExecResult } from '../../../core/ssh/channel';
 import { type SshConnection } from '../../../core/ssh/session';
-import { convergeEngine } from '../../../provider/engine/converge';
-import { EngineUpdater } from '../../../provider/engine/engine-updater';
-import { RollingUpdate } from '../../../provider/engine/rolling-update';
-import { type Access } from '../../../provider/shared/access';
+import { type Access } from '../../../operations/access/access';
+import { EngineUpdater } from '../../../operations/update/engine-updater';
+import { RollingUpdate } from '../../../operations/update/rolling-update';
+import { convergeEngine } from '../../../provider/resources/engine/converge';
+import { Run } from '../../../provider/run/run';
 import { contextOf } from '../../support/swarm';
 
 const FACTS = 'distribution=debian 13\ncodename=trixie\nmanager=apt\ndockerd=\ndiskFreeMegabytes=20000\n';
@@ -23,7 +24,7 @@ async function install(validation: ExecResult): Promise<unknown> {
   const ssh = { machine: 'node1', exec, run: () => Promise.resolve(FACTS) } as unknown as SshConnection;
   const access = { ssh: () => Promise.resolve(ssh) } as unknown as Access;
   const inputs = { name: 'node1', connection: { host: 'node1' }, daemon: { 'no-such-key': true } };
-  return convergeEngine(access, new EngineUpdater(access, new RollingUpdate()), inputs, contextOf('dev'));
+  return convergeEngine(new Run(access), new EngineUpdater(access, new RollingUpdate()), inputs, contextOf('dev'));
 }
 
 describe('a newly installed Docker that does not start', () => {
@@ -60,7 +61,12 @@ describe('a daemon.json with another data folder', () => {
     const ssh = { machine: 'node1', exec: () => Promise.reject(new Error(GOES_ON)), run } as unknown as SshConnection;
     const access = { ssh: () => Promise.resolve(ssh) } as unknown as Access;
     const inputs = { name: 'node1', connection: { host: 'node1' }, daemon: { ...wanted } };
-    const change = convergeEngine(access, new EngineUpdater(access, new RollingUpdate()), inputs, contextOf('dev'));
+    const change = convergeEngine(
+      new Run(access),
+      new EngineUpdater(access, new RollingUpdate()),
+      inputs,
+      contextOf('dev'),
+    );
     await expect(change).rejects.toThrow(refusal);
     return calls;
   };

@@ -1,7 +1,7 @@
 /** The script that collects the facts of an engine, run for real while one of its probes fails. */
 import { mkdirSync } from 'node:fs';
-import { parseFacts } from '../../../provider/engine/facts';
-import script from '../../../provider/engine/facts.sh';
+import { parseFacts } from '../../../provider/resources/engine/facts';
+import script from '../../../provider/resources/engine/facts.sh';
 import { MachineRoot, type RunResult } from '../../support/machine-root';
 
 let root: MachineRoot;

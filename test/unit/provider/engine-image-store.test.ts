@@ -1,13 +1,13 @@
 /** Changes of an engine that concern Docker 29: the image store, and the warning for a version that was just installed. */
 import { type ExecResult } from '../../../core/ssh/channel';
-import { convergeEngine } from '../../../provider/engine/converge';
-import { type EngineChange } from '../../../provider/engine/engine-change';
-import { type EngineUpdater } from '../../../provider/engine/engine-updater';
-import { mayChangeStore } from '../../../provider/engine/image-store';
-import { type EngineOutputs } from '../../../provider/engine/properties';
-import { EngineResource } from '../../../provider/engine/resource';
-import { UNKNOWN } from '../../../provider/protocol/values';
-import { type Access } from '../../../provider/shared/access';
+import { UNKNOWN } from '../../../core/state/values';
+import { type Access } from '../../../operations/access/access';
+import { type EngineChange, type EngineUpdater } from '../../../operations/update/engine-updater';
+import { convergeEngine } from '../../../provider/resources/engine/converge';
+import { mayChangeStore } from '../../../provider/resources/engine/image-store';
+import { type EngineOutputs } from '../../../provider/resources/engine/properties';
+import { EngineResource } from '../../../provider/resources/engine/resource';
+import { Run } from '../../../provider/run/run';
 import { contextOf } from '../../support/swarm';
 
 const CONTAINERD = { features: { 'containerd-snapshotter': true } };
@@ -55,7 +55,7 @@ describe('the image store', () => {
   });
 
   it('is unknown in the preview of such a change only', () => {
-    const engine = new EngineResource(withDocker('29.5.2').access);
+    const engine = new EngineResource(new Run(withDocker('29.5.2').access));
     const outputs = { installedVersion: '29.5.2', storageDriver: 'overlay2' } as EngineOutputs;
     const previewWith = (daemon: Record<string, unknown>): unknown =>
       engine.preview({ ...machine, daemon }, { id: 'node1', inputs: machine, outputs });
@@ -76,7 +76,7 @@ describe('the images that a node has built', () => {
       },
     } as unknown as EngineUpdater;
     const before = { installedVersion: '29.5.2' } as EngineOutputs;
-    await convergeEngine(access, updater, { ...machine, ...change }, contextOf('dev'), before);
+    await convergeEngine(new Run(access), updater, { ...machine, ...change }, contextOf('dev'), before);
     return done;
   };
 
@@ -110,6 +110,9 @@ describe('the images that a node has built', () => {
 
 it('a new node whose distribution has a Docker with a known fault is warned of in the same run', async () => {
   const warn = jest.fn();
-  await new EngineResource(withDocker('29.1.3-0ubuntu3').access).create(machine, { ...contextOf('dev'), warn });
+  await new EngineResource(new Run(withDocker('29.1.3-0ubuntu3').access)).create(machine, {
+    ...contextOf('dev'),
+    warn,
+  });
   expect(warn.mock.calls).toEqual([[expect.stringMatching(/^with Docker 29\.1, encrypted networks /)]]);
 });

@@ -1,9 +1,9 @@
 /** What is decided about an engine before it is touched. */
-import { assertInstallable, parseFacts, type MachineFacts } from '../../../provider/engine/facts';
-import { dockerdComplaint } from '../../../provider/engine/daemon';
-import { daemonFileFor, needsRestart, planEngine, type WantedEngine } from '../../../provider/engine/plan';
 import { REPOSITORY_MARK } from '../../../core/engine/repository';
 import type { Software } from '../../../core/engine/software';
+import { dockerdComplaint } from '../../../operations/update/daemon';
+import { assertInstallable, parseFacts, type MachineFacts } from '../../../provider/resources/engine/facts';
+import { daemonFileFor, needsRestart, planEngine, type WantedEngine } from '../../../provider/resources/engine/plan';
 
 const FACTS = `distribution=debian 13
 codename=trixie

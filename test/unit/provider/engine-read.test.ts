@@ -1,10 +1,11 @@
 /** What is kept of an engine, and what becomes of it when its machine is down: in a refresh, and in the run after it. */
-import { type EngineInputs, type EngineOutputs } from '../../../provider/engine/properties';
-import { EngineResource } from '../../../provider/engine/resource';
+import { Access } from '../../../operations/access/access';
 import { writeOutputs } from '../../../provider/protocol/properties';
 import { type AnyResource } from '../../../provider/protocol/resource';
 import { decode } from '../../../provider/protocol/values';
-import { Access } from '../../../provider/shared/access';
+import { type EngineInputs, type EngineOutputs } from '../../../provider/resources/engine/properties';
+import { EngineResource } from '../../../provider/resources/engine/resource';
+import { Run } from '../../../provider/run/run';
 
 const inputs: EngineInputs = {
   name: 'node1',
@@ -20,7 +21,7 @@ const outputs: EngineOutputs = {
 
 describe('the engine of a machine that does not answer', () => {
   const access = new Access();
-  const engine = new EngineResource(access);
+  const engine = new EngineResource(new Run(access));
   afterAll(() => access.close());
   afterEach(() => {
     warnings.length = 0;
@@ -58,7 +59,7 @@ describe('the engine of a machine that does not answer', () => {
 
 it('the daemon.json of a machine is encrypted in the state, as it may have the password of a proxy', () => {
   const daemonFile = { proxies: { 'http-proxy': 'http://me:word@proxy.lan:3128' } };
-  const engine = new EngineResource(new Access()) as unknown as AnyResource;
+  const engine = new EngineResource(new Run()) as unknown as AnyResource;
   const written = writeOutputs(engine, { secretPaths: new Set() }, { name: 'node1', daemonFile });
   expect(decode(written).secretPaths).toEqual(new Set(['daemonFile']));
 });

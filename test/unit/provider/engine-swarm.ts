@@ -2,13 +2,12 @@
 import type { EngineApi } from '../../../core/docker/engine-api';
 import { ApiError } from '../../../core/docker/engine-client';
 import type { ApiInfo, ApiNode, ApiSwarm, ApiTask, NodeSpec } from '../../../core/docker/types';
-import { type EngineChange } from '../../../provider/engine/engine-change';
-import { EngineUpdater } from '../../../provider/engine/engine-updater';
-import { RollingUpdate } from '../../../provider/engine/rolling-update';
-import { changeManagersAlone } from '../../../provider/node/observe';
-import type { Access, LiveManager } from '../../../provider/shared/access';
-import { withDefaultLimits, type Limits } from '../../../provider/shared/limits';
-import { Mutexes } from '../../../provider/shared/mutex';
+import type { Access, LiveManager } from '../../../operations/access/access';
+import { withDefaultLimits, type Limits } from '../../../operations/access/limits';
+import { Mutexes } from '../../../operations/access/mutex';
+import { changeManagersAlone } from '../../../operations/access/nodes';
+import { type EngineChange, EngineUpdater } from '../../../operations/update/engine-updater';
+import { RollingUpdate } from '../../../operations/update/rolling-update';
 import { aNode, aService, aTask, type NodeTraits } from '../core/swarm/builders';
 
 const web = aService({ name: 'web', mode: { Replicated: { Replicas: 2 } } });

@@ -1,9 +1,9 @@
 /** Every script that uses apt, with the real apt and dpkg, while cloud-init runs or another process holds their locks. */
-import { UPDATE_SCRIPT } from '../../../operations/update/packages';
 import { joinScripts } from '../../../core/hosts/script';
-import { INSTALL_SCRIPTS, withVariables } from '../../../provider/engine/install';
-import { REPOSITORY_SCRIPT } from '../../../provider/engine/repository';
-import { packages } from '../../../provider/host/packages';
+import { UPDATE_SCRIPT } from '../../../operations/update/packages';
+import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
+import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
+import { packages } from '../../../provider/resources/host/packages';
 import { MachineRoot, type RunResult } from '../../support/machine-root';
 
 const LISTS = '/var/lib/apt/lists/lock';

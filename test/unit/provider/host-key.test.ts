@@ -1,9 +1,13 @@
 /** `swarm:index:HostKey` against real SSH servers. */
 import { fingerprint, parseHostKey } from '../../../core/ssh/host-key';
-import { HostKeyResource, type HostKeyInputs, type HostKeyOutputs } from '../../../provider/host-key/resource';
+import { UNKNOWN } from '../../../core/state/values';
+import { Access } from '../../../operations/access/access';
 import { type Existing } from '../../../provider/protocol/resource';
-import { UNKNOWN } from '../../../provider/protocol/values';
-import { Access } from '../../../provider/shared/access';
+import {
+  HostKeyResource,
+  type HostKeyInputs,
+  type HostKeyOutputs,
+} from '../../../provider/resources/host-key/resource';
 import { operation } from '../../support/operation';
 import { generateKey, SshServer, type KeyPair } from '../ssh/server';
 

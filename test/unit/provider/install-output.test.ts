@@ -1,5 +1,5 @@
 /** What is made of the words of package managers. */
-import { aptFailure, installProgress } from '../../../provider/engine/install-output';
+import { aptFailure, installProgress } from '../../../provider/resources/engine/install-output';
 
 describe('the output of apt', () => {
   it('is turned into progress lines', () => {

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { utils } from 'ssh2';
 import { createRoot } from '../../../core/https/root-certificate';
-import { KeyPairResource, type KeyPairOutputs } from '../../../provider/key-pair/resource';
+import { KeyPairResource, type KeyPairOutputs } from '../../../provider/resources/key-pair/resource';
 
 const keyPairs = new KeyPairResource();
 const make = async (): Promise<{ id: string; outputs: KeyPairOutputs }> => keyPairs.create({ comment: 'root@node1' });

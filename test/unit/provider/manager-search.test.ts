@@ -1,7 +1,7 @@
 import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiSwarm } from '../../../core/docker/types';
-import { Access, type ConnectedMachine, type SwarmTarget } from '../../../provider/shared/access';
-import { type MachineEndpoint } from '../../../provider/shared/endpoints';
+import { type MachineEndpoint } from '../../../core/swarm/endpoints';
+import { Access, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
 
 const context = { signal: new AbortController().signal, status: () => undefined };
 const swarm = {

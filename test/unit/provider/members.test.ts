@@ -1,7 +1,7 @@
 /** Waiting for what the managers see of a node. */
 import type { EngineApi } from '../../../core/docker/engine-api';
-import { waitDown } from '../../../provider/node/members';
-import type { RunOnManager, ConnectedMachine } from '../../../provider/shared/access';
+import type { RunOnManager, ConnectedMachine } from '../../../operations/access/access';
+import { waitDown } from '../../../operations/access/nodes';
 import type * as simulatedTime from '../../support/simulated-time';
 import { aNode } from '../core/swarm/builders';
 

@@ -4,11 +4,11 @@ import { mtuOf } from '../../../core/swarm/mtu';
 import { pathsAmong } from '../../../core/swarm/preflight/path-mtu';
 import { type Probe } from '../../../core/swarm/preflight/reachability';
 import { importSource } from '../../../environment/import-source';
-import { type ClusterInputs } from '../../../provider/cluster/properties';
-import { ClusterResource } from '../../../provider/cluster/resource';
-import { Importer } from '../../../provider/import/importer';
-import { joinSwarm } from '../../../provider/node/join';
-import { measureMtus, type PathEnd } from '../../../provider/preflight/path-mtu';
+import { type ClusterInputs } from '../../../provider/resources/cluster/properties';
+import { ClusterResource } from '../../../provider/resources/cluster/resource';
+import { joinSwarm } from '../../../provider/resources/node/join';
+import { measureMtus, type PathEnd } from '../../../provider/resources/preflight/path-mtu';
+import { Importer } from '../../../provider/run/importer';
 import type * as simulatedTime from '../../support/simulated-time';
 import { Scene } from '../../support/simulation/scene';
 
@@ -70,7 +70,7 @@ describe('the MTU of a swarm', () => {
     const scene = new Scene();
     for (const machine of scene.simulation.addMachines(3)) machine.prepare();
     const managers = scene.swarm.managers.slice(0, 1);
-    const cluster = new ClusterResource(scene.access, new Importer(() => Promise.resolve(importSource)));
+    const cluster = new ClusterResource(scene.run, new Importer(() => Promise.resolve(importSource)));
     const inputs = (more: Partial<ClusterInputs>): ClusterInputs => ({ name: 'test', managers, ...more });
     const create = (more: Partial<ClusterInputs>) => cluster.create(inputs(more), scene.context);
     const join = async (clusterId: string) => {
@@ -84,7 +84,7 @@ describe('the MTU of a swarm', () => {
         clusterId,
         managers: known,
       };
-      await joinSwarm(scene.access, node, scene.context);
+      await joinSwarm(scene.run, node, scene.context);
     };
     const gateways = (name: string) => [...scene.simulation.machine(name).networks.values()].map(mtuOf);
     return { scene, cluster, inputs, create, join, gateways };

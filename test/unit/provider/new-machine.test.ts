@@ -1,10 +1,11 @@
 /** Machines that are new under an old name, stopped or never answer: the provider's resources on a simulated machine. */
 import { type Connection } from '../../../core/ssh/connection';
+import { UNKNOWN, type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
+import { Access } from '../../../operations/access/access';
 import { type AnyResource, type Existing } from '../../../provider/protocol/resource';
-import { UNKNOWN, type PropertyMap } from '../../../provider/protocol/values';
 import { provider } from '../../../provider/provider';
-import { Access } from '../../../provider/shared/access';
+import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
 import { type SimulatedMachine } from '../../support/simulation/machine';
 import { Simulation } from '../../support/simulation/simulation';
@@ -35,7 +36,7 @@ afterEach(async () => {
 function resourceOf(type: string): AnyResource {
   const access = new Access();
   accesses.push(access);
-  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), access);
+  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(access));
   const found = resources.find(({ token }) => token === `swarm:index:${type}`);
   if (!found) throw new RangeError(`there is no resource ${type}`);
   return found;

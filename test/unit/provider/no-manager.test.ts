@@ -1,6 +1,6 @@
 import { ApiError } from '../../../core/docker/engine-api';
 import { type FailureKind, StepError } from '../../../core/errors';
-import { mayComeBack, NoManager } from '../../../provider/shared/no-manager';
+import { mayComeBack, NoManager } from '../../../operations/access/no-manager';
 
 const managers = ['a', 'b'].map((name) => ({ name, address: name, connection: { host: name } }));
 const failure = (kind: FailureKind): StepError =>

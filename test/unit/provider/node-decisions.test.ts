@@ -1,18 +1,18 @@
 /** What a Node resource decides before it touches anything. */
 import { type ApiNode } from '../../../core/docker/types';
 import { AVAILABILITY_LABEL } from '../../../core/swarm/membership/labels';
-import { swarmIdOf } from '../../../provider/node/certificate';
+import { type ConnectedMachine } from '../../../operations/access/access';
+import { mayRestart } from '../../../operations/update/stuck';
+import { swarmIdOf } from '../../../provider/resources/node/certificate';
 import {
   allowedSteps,
   hasOtherRunningNodes,
   isLastManager,
-  mayRestart,
   outputsOf,
   refuseOtherSwarm,
   wantedNode,
-} from '../../../provider/node/decide';
-import { type NodeInputs } from '../../../provider/node/properties';
-import { type ConnectedMachine } from '../../../provider/shared/access';
+} from '../../../provider/resources/node/decide';
+import { type NodeInputs } from '../../../provider/resources/node/properties';
 import { operation } from '../../support/operation';
 import { certificateOf } from '../../support/simulation/certificate';
 

@@ -6,7 +6,7 @@ import * as path from 'node:path';
 import { image } from '../../../config/schema/image';
 import { imageProblems } from '../../../config/stacks/images';
 import { contentTag, readContext } from '../../../core/docker/build-context';
-import { type Build, packContext } from '../../../provider/node-image/archive';
+import { type Build, packContext } from '../../../provider/resources/node-image/archive';
 
 const ODD_NAMES = ['--checkpoint=1', 'a b\nc', 'back\\slash', 'ü'.repeat(100)];
 let folder: string;

@@ -1,7 +1,7 @@
-import { type AnyResource, type OperationContext } from '../../../provider/protocol/resource';
-import { SIGNATURE_KEY, type PropertyMap } from '../../../provider/protocol/values';
+import { SIGNATURE_KEY, type PropertyMap } from '../../../core/state/values';
 import { withStoredManagers } from '../../../provider/old-formats/missing-managers';
-import { StoredSwarms, type StoredResource } from '../../../provider/old-formats/stored-swarms';
+import { StoredSwarms, type ExportedResource } from '../../../provider/old-formats/stored-swarms';
+import { type AnyResource, type OperationContext } from '../../../provider/protocol/resource';
 
 const urn = 'urn:pulumi:home::swarm::swarm:index:Node::n9';
 const context = { urn } as OperationContext;
@@ -18,7 +18,7 @@ const node = (name: string, role: string, clusterId = 'ours') => ({
   inputs: machine(name),
   outputs: { clusterId, role },
 });
-const stored = (...resources: StoredResource[]) => new StoredSwarms(() => Promise.resolve(resources));
+const stored = (...resources: ExportedResource[]) => new StoredSwarms(() => Promise.resolve(resources));
 
 describe('the managers in a state', () => {
   it('are those of the Cluster, then the nodes of that swarm that still are managers', async () => {
@@ -69,7 +69,7 @@ describe('a node that has stored no managers', () => {
   const echo = {
     read: (old: { inputs: PropertyMap }) => Promise.resolve({ ...old, outputs: old.inputs }),
   } as unknown as AnyResource;
-  const read = (given: PropertyMap, ...state: StoredResource[]) =>
+  const read = (given: PropertyMap, ...state: ExportedResource[]) =>
     withStoredManagers(echo, stored(...state)).read({ id: 'id', inputs: given, outputs: {} }, context);
 
   it('reaches them through its own jump host, and doesn’t store them in a refresh', async () => {

@@ -3,8 +3,8 @@ import * as fs from 'node:fs';
 import type { PortRules } from '../../../core/hosts/published-ports';
 import { type HostScript, joinScripts } from '../../../core/hosts/script';
 import type { FilteredPort } from '../../../core/settings/values';
-import { parseSettings, settingsScript } from '../../../provider/host/read-settings';
-import { filterId, filterPart, filterRemoval, type FilterSettings } from '../../../provider/port-filter/part';
+import { parseSettings, settingsScript } from '../../../provider/resources/host/read-settings';
+import { filterId, filterPart, filterRemoval, type FilterSettings } from '../../../provider/resources/port-filter/part';
 import { END, NETWORK, PROBES } from '../../support/firewall-probes';
 import { MachineRoot, SILENT_SUCCESS } from '../../support/machine-root';
 
@@ -170,6 +170,14 @@ describe.each(['nftables', 'iptables'])('a port filter with %s', (backend) => {
     const areSame = looks.map(({ found, wanted }) => found.publishedPorts === wanted.publishedPorts);
     expect(areSame).toEqual([true, false, false, false, false, false]);
   });
+});
+
+it('with iptables, is loaded again whenever firewalld has reloaded', () => {
+  root.install('nft', 'exit 1');
+  root.install('firewall-cmd', 'exit 0');
+  root.install('busctl', `iptables -t mangle -F; echo '{"member":"Reloaded"}'`);
+  const follow = `$(sed -n 's/^ExecStart=//p' /etc/${UNIT.replace('.', '-firewalld.')}) || true\n`;
+  expectPorts([...setUp(filter({ policy: 'closed' })), { script: follow }], 'stranger tcp 8000 closed');
 });
 
 it('rules that the kernel refuses are an error, and don’t keep Docker from starting', () => {

@@ -1,15 +1,16 @@
 /** Where preflight meets machines, and at which addresses they are to be nodes; the machines are simulated. */
 import * as fc from 'fast-check';
-import { addressForCheck } from '../../../provider/preflight/examine';
+import { UNKNOWN } from '../../../core/state/values';
+import { Access } from '../../../operations/access/access';
+import { type Existing } from '../../../provider/protocol/resource';
+import { addressForCheck } from '../../../provider/resources/preflight/examine';
 import {
   type PreflightInputs,
   type PreflightMachine,
   type PreflightOutputs,
-} from '../../../provider/preflight/properties';
-import { PreflightResource } from '../../../provider/preflight/resource';
-import { type Existing } from '../../../provider/protocol/resource';
-import { UNKNOWN } from '../../../provider/protocol/values';
-import { Access } from '../../../provider/shared/access';
+} from '../../../provider/resources/preflight/properties';
+import { PreflightResource } from '../../../provider/resources/preflight/resource';
+import { Run } from '../../../provider/run/run';
 import { operation } from '../../support/operation';
 import { Lan } from '../../support/simulation/lan';
 import { Simulation } from '../../support/simulation/simulation';
@@ -20,7 +21,7 @@ describe('in preflight, a machine that doesn’t have its fixed address yet', ()
   const simulation = new Simulation();
   const lan = new Lan(simulation);
   const access = new Access();
-  const preflight = new PreflightResource(access);
+  const preflight = new PreflightResource(new Run(access));
   let context: ReturnType<typeof operation>;
 
   const n1 = (comesTo: PreflightMachine['comesTo'], address = TO_COME): PreflightMachine => {
@@ -89,7 +90,7 @@ describe('the advertise address of a machine that is given none', () => {
   const simulation = new Simulation();
   const lan = new Lan(simulation);
   const access = new Access();
-  const preflight = new PreflightResource(access);
+  const preflight = new PreflightResource(new Run(access));
   let context: ReturnType<typeof operation>;
 
   const machines = (...names: string[]): PreflightMachine[] =>
@@ -198,8 +199,9 @@ it('preflight probes a new machine with a sample of many old ones, but compares 
   const context = operation('swarm:index:Preflight', 'test');
   try {
     const inputs = { machines: all.slice(0, -1) };
-    const old = { inputs, ...(await new PreflightResource(first).create(inputs, context)) };
-    const add = (machines: PreflightMachine[]) => new PreflightResource(second).update(old, { machines }, context);
+    const old = { inputs, ...(await new PreflightResource(new Run(first)).create(inputs, context)) };
+    const add = (machines: PreflightMachine[]) =>
+      new PreflightResource(new Run(second)).update(old, { machines }, context);
     const before = lan.accepted;
     expect(Object.keys((await add(all)).found)).toHaveLength(34);
     expect(lan.accepted - before).toBe(1 + 16 + 1);

@@ -3,8 +3,8 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import { type Probe } from '../../../core/swarm/preflight/reachability';
-import { measureMtus } from '../../../provider/preflight/path-mtu';
-import { reachCommand, ReachProcess } from '../../../provider/preflight/reach';
+import { measureMtus } from '../../../provider/resources/preflight/path-mtu';
+import { reachCommand, ReachProcess } from '../../../provider/resources/preflight/reach';
 import { fit } from '../core/swarm/preflight/builders';
 import { until } from '../ssh/server';
 

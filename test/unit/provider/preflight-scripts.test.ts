@@ -5,7 +5,7 @@ import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-
 import { machineFindings } from '../../../core/swarm/preflight/findings';
 import { type MachineState, type Plans } from '../../../core/swarm/preflight/machine';
 import { clockFindings } from '../../../core/swarm/preflight/together';
-import { readState } from '../../../provider/preflight/machine-state';
+import { readState } from '../../../provider/resources/preflight/machine-state';
 import { certificateOf } from '../../support/simulation/certificate';
 import { fit, settings } from '../core/swarm/preflight/builders';
 

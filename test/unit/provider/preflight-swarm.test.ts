@@ -1,8 +1,9 @@
 /** Machines that are in a swarm when preflight meets them; they are simulated. */
-import { type PreflightInputs, type PreflightMachine } from '../../../provider/preflight/properties';
-import { PreflightResource } from '../../../provider/preflight/resource';
-import { environmentOf } from '../../../provider/protocol/urn';
-import { Access } from '../../../provider/shared/access';
+import { environmentOf } from '../../../core/state/urn';
+import { Access } from '../../../operations/access/access';
+import { type PreflightInputs, type PreflightMachine } from '../../../provider/resources/preflight/properties';
+import { PreflightResource } from '../../../provider/resources/preflight/resource';
+import { Run } from '../../../provider/run/run';
 import { operation } from '../../support/operation';
 import { Lan } from '../../support/simulation/lan';
 import { init } from '../../support/simulation/membership';
@@ -12,7 +13,7 @@ describe('the manager of a swarm that was made by hand', () => {
   const simulation = new Simulation();
   const lan = new Lan(simulation);
   const access = new Access();
-  const preflight = new PreflightResource(access);
+  const preflight = new PreflightResource(new Run(access));
   const context = operation(preflight.token, 'test');
 
   /** All machines. @param managers names of those that are to be managers */

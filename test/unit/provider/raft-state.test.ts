@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import script from '../../../provider/cluster/raft-state.sh';
+import script from '../../../provider/resources/cluster/raft-state.sh';
 
 /** Three entries from 1001 on, the last of which is committed; without the zeros that the file goes on with. */
 const LOG = `

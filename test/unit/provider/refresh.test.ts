@@ -1,7 +1,9 @@
 /** What a refresh shows, and a removal does, while no manager of the swarm answers. */
+import { type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
-import { type PropertyMap } from '../../../provider/protocol/values';
+import { type ProviderDefinition } from '../../../provider/protocol/definition';
 import { provider } from '../../../provider/provider';
+import { Run } from '../../../provider/run/run';
 import { MemoryAccess } from '../../support/simulation/in-process';
 import { Simulation } from '../../support/simulation/simulation';
 import { contextOf, FakeSwarm } from '../../support/swarm';
@@ -9,7 +11,7 @@ import { contextOf, FakeSwarm } from '../../support/swarm';
 describe('a refresh of a swarm of which no manager answers', () => {
   const context = contextOf('dev');
   const swarm = new FakeSwarm({ node1: 'unreachable', node2: 'unreachable', node3: 'unreachable' });
-  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), swarm.access);
+  let resources: ProviderDefinition['resources'];
   const managers = swarm.managers as unknown as PropertyMap[];
   const read = async (token: string, outputs: PropertyMap): Promise<PropertyMap | undefined> => {
     const resource = resources.find((other) => other.token === `swarm:index:${token}`);
@@ -19,6 +21,7 @@ describe('a refresh of a swarm of which no manager answers', () => {
 
   beforeEach(() => {
     context.said.length = 0;
+    ({ resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access)));
   });
 
   it('shows the stacks in their last known state and as unchecked, and says why', async () => {
@@ -36,7 +39,8 @@ describe('a refresh of a swarm of which no manager answers', () => {
 
   it('reports the reason once', async () => {
     await read('Node', { nodeId: 'n1' });
-    expect(context.said).toEqual(['showing the last known state']);
+    await read('Node', { nodeId: 'n2' });
+    expect(context.said).toEqual([expect.stringContaining('node3: nothing answers'), 'showing the last known state']);
   });
 
   it('assumes that the managers of a swarm with autolock are locked, as they will be when they start', async () => {
@@ -53,7 +57,7 @@ describe('a refresh of a swarm of which no manager answers', () => {
 describe('a refresh of a swarm whose machines are off', () => {
   const context = contextOf('dev');
   const swarm = new FakeSwarm({ node1: 'unreachable', node2: 'unreachable' });
-  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), swarm.access);
+  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access));
   const managers = swarm.managers as unknown as PropertyMap[];
   const machines = managers.map((manager) => ({ ...manager, role: 'manager' }));
   const inputsOf = (token: string): PropertyMap =>
@@ -94,7 +98,7 @@ describe('a refresh of a swarm whose machines are off', () => {
 describe('a removal from a swarm of which no manager answers', () => {
   const context = contextOf('dev');
   const swarm = new FakeSwarm({ node1: 'unreachable' });
-  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), swarm.access);
+  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access));
   const stack = resources.find(({ token }) => token === 'swarm:index:Stack');
   const managers = swarm.managers as unknown as PropertyMap[];
   const inputs = { name: 'web', clusterId: 'ours', managers, limits: { quorumSeconds: 0 } };
@@ -121,17 +125,17 @@ describe('a removal from a swarm of which no manager answers', () => {
     const machines = simulation.addMachines(3);
     for (const machine of machines.slice(0, off)) machine.setPower('off');
     const access = new MemoryAccess(simulation);
-    const waiting = jest.spyOn(access, 'onManager').mockRejectedValue(new Error('no quorum'));
+    const own = contextOf('dev');
     const all = machines.map(({ name, address }) => ({
       name,
       address,
       connection: { host: address, privateKey: 'k' },
     }));
-    const resource = provider('0.0.0', () => Promise.resolve(importSource), access).resources.find(
+    const resource = provider('0.0.0', () => Promise.resolve(importSource), new Run(access)).resources.find(
       ({ token }) => token === stack?.token,
     );
     process.env.SWARM_MACHINES_GO = 'dev';
-    await resource?.delete({ id: 'web', inputs: { ...inputs, managers: all }, outputs: {} }, context);
-    expect(waiting.mock.calls.length === 0).toBe(isSkipped);
+    await resource?.delete({ id: 'web', inputs: { ...inputs, managers: all }, outputs: {} }, own);
+    expect(own.said.includes('the managers are off, so stacks and nodes end with their machines')).toBe(isSkipped);
   });
 });

@@ -1,6 +1,6 @@
 /** The order in which engines are updated, although Pulumi starts with all of them at once. */
 import { SETTLE_SECONDS, type UpdateRank } from '../../../core/swarm/membership/rolling-update';
-import { RollingUpdate, type NodeUpdate } from '../../../provider/engine/rolling-update';
+import { RollingUpdate, type NodeUpdate } from '../../../operations/update/rolling-update';
 
 /** The update of a node in a test. */
 interface Node {

@@ -1,6 +1,6 @@
 /** What the provider keeps secret though a program, in YAML for one, has given it as plain text. */
+import { type PropertyMap } from '../../../core/state/values';
 import { unmarkedSecrets } from '../../../provider/protocol/secret-inputs';
-import { type PropertyMap } from '../../../provider/protocol/values';
 
 const found = (value: PropertyMap, ...marked: string[]): string[] =>
   unmarkedSecrets({ value, secretPaths: new Set(marked) });

@@ -1,7 +1,7 @@
 /** How a stack stands in the state: in few values, from which the same is read again. */
-import { parseCompose } from '../../../core/swarm/compose/parse';
-import { childPath, type PropertyMap, UNKNOWN, type Value } from '../../../provider/protocol/values';
-import { stackEncoding as packing } from '../../../provider/stack/state-encoding';
+import { parseCompose } from '../../../core/compose/parse';
+import { stackEncoding as packing } from '../../../core/state/stack-encoding';
+import { childPath, type PropertyMap, UNKNOWN, type Value } from '../../../core/state/values';
 import { corpus, CORPUS_VARIABLES, corpusEnvFiles } from '../../support/corpus';
 
 const modelOf = (text: string): PropertyMap => {

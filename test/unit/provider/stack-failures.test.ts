@@ -1,11 +1,11 @@
 /** Why a stack has failed, when its images can't be pulled: what the registry says to the manager's engine. */
+import type { ServiceOverride } from '../../../core/compose/merge/overrides';
+import { parseCompose } from '../../../core/compose/parse';
+import type { Cursor } from '../../../core/compose/yaml/cursor';
 import { ApiError, type EngineApi } from '../../../core/docker/engine-api';
-import type { ServiceOverride } from '../../../core/swarm/compose/merge/overrides';
-import { parseCompose } from '../../../core/swarm/compose/parse';
-import type { Cursor } from '../../../core/swarm/compose/yaml/cursor';
 import type { Convergence } from '../../../core/swarm/services/convergence';
-import type { ConnectedMachine } from '../../../provider/shared/access';
-import { explainFailures } from '../../../provider/stack/failures';
+import type { ConnectedMachine } from '../../../operations/access/access';
+import { explainFailures } from '../../../provider/resources/stack/failures';
 
 const context = {
   urn: 'urn',

@@ -1,7 +1,7 @@
 /** Stacks that want what another one of the same run has, on a simulated swarm. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClaimResource } from '../../../provider/claim/resource';
-import { UNKNOWN } from '../../../provider/protocol/values';
+import { UNKNOWN } from '../../../core/state/values';
+import { ClaimResource } from '../../../provider/resources/claim/resource';
 import type * as simulatedTime from '../../support/simulated-time';
 import { refusalOf, Scene } from '../../support/simulation/scene';
 import { StackRun } from '../../support/simulation/stack-run';
@@ -25,7 +25,7 @@ describe('a port that another stack owns', () => {
   /** Pulumi checks the claims before the stacks that depend on them. */
   const beginRun = (needs: Record<string, string[]> = {}): ClaimResource => {
     scene.beginRun();
-    const claim = new ClaimResource(scene.access.run);
+    const claim = new ClaimResource(scene.run);
     claim.check({ name: 'port 80/tcp', stack: 'other', stacks: { one: [], other: [], ...needs } });
     return claim;
   };

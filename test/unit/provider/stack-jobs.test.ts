@@ -1,7 +1,7 @@
 /** Services that come to an end by themselves, deployed on a simulated swarm. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { healthOf } from '../../../core/swarm/health';
-import { readSwarm } from '../../../provider/shared/services';
+import { readSwarm } from '../../../operations/access/services';
+import { healthOf } from '../../../operations/health/swarm';
 import type * as simulatedTime from '../../support/simulated-time';
 import { refusalOf, Scene } from '../../support/simulation/scene';
 import { changeByHand } from '../../support/simulation/stack-run';
@@ -87,7 +87,7 @@ describe('jobs', () => {
         .length;
     };
     const problems = async (): Promise<string[]> => {
-      const look = await readSwarm((work) => scene.access.onManager(scene.swarm, scene.context, work));
+      const look = await readSwarm((work) => scene.run.access.onManager(scene.swarm, scene.context, work));
       return healthOf(look).services.flatMap((service) => service.problems);
     };
     /** Earlier releases left the restart policy to swarm. */

@@ -1,13 +1,13 @@
 /** Deployments of scheduled jobs on a simulated swarm. The test does what the managers' timers would. */
+import { diffStacks } from '../../../core/compose/diff';
+import { changeLines } from '../../../core/compose/diff/describe';
 import { type ServiceSpec } from '../../../core/docker/types';
-import { diffStacks } from '../../../core/swarm/compose/diff';
-import { changeLines } from '../../../core/swarm/compose/diff/describe';
 import { jobStateOf, resumed } from '../../../core/swarm/schedules/marks';
 import { pinOf, withPlacement } from '../../../core/swarm/volumes/marks';
-import { stopped } from '../../../operations/power/stop-services';
+import { stopped } from '../../../operations/services/stop';
 import type * as simulatedTime from '../../support/simulated-time';
 import { refusalOf, Scene, type Traits } from '../../support/simulation/scene';
-import { modelOf } from '../core/swarm/compose/read';
+import { modelOf } from '../core/compose/read';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),

@@ -1,16 +1,14 @@
 /** What is secret in a stack shows neither in plain state nor in what is said, wherever in the compose file it stands. */
 import fc from 'fast-check';
-import { type Importer } from '../../../provider/import/importer';
+import { childPath, type PropertyMap, type PropertyPath, type Value } from '../../../core/state/values';
 import { type Existing } from '../../../provider/protocol/resource';
-import { childPath, type PropertyMap, type PropertyPath, type Value } from '../../../provider/protocol/values';
-import { type Access } from '../../../provider/shared/access';
-import { Run } from '../../../provider/shared/run';
-import { type StackInputs, type StackOutputs } from '../../../provider/stack/properties';
-import { StackResource } from '../../../provider/stack/resource';
+import { type StackInputs, type StackOutputs } from '../../../provider/resources/stack/properties';
+import { StackResource } from '../../../provider/resources/stack/resource';
+import { type Importer } from '../../../provider/run/importer';
+import { Run } from '../../../provider/run/run';
 import { connection } from '../../support/swarm-inputs';
 
-const access = { run: new Run() } satisfies Partial<Access> as unknown as Access;
-const resource = new StackResource(access, undefined as unknown as Importer);
+const resource = new StackResource(new Run(), undefined as unknown as Importer);
 
 /** Places for a text, in a service and beside it. */
 const INSIDE = [

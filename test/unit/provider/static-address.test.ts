@@ -1,9 +1,9 @@
 /** What a preview shows of a fixed address; that machines get it is tested on a lab machine. */
 import { type ExecResult } from '../../../core/ssh/channel';
 import { type ExecOptions } from '../../../core/ssh/session';
-import { UNKNOWN } from '../../../provider/protocol/values';
-import { Access } from '../../../provider/shared/access';
-import { StaticAddressResource, type StaticAddressInputs } from '../../../provider/static-address/resource';
+import { UNKNOWN } from '../../../core/state/values';
+import { Access } from '../../../operations/access/access';
+import { StaticAddressResource, type StaticAddressInputs } from '../../../provider/resources/static-address/resource';
 import { MachineRoot } from '../../support/machine-root';
 import { contextOf } from '../../support/swarm';
 

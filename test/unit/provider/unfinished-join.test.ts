@@ -1,8 +1,9 @@
 import { StepError } from '../../../core/errors';
-import { waitForMembership } from '../../../provider/node/join';
-import { cleanUpAfterFailedJoin } from '../../../provider/node/stale-entries';
-import { type NodeInputs } from '../../../provider/node/properties';
-import { type Access, type ConnectedMachine } from '../../../provider/shared/access';
+import { type Access, type ConnectedMachine } from '../../../operations/access/access';
+import { waitForMembership } from '../../../provider/resources/node/join';
+import { type NodeInputs } from '../../../provider/resources/node/properties';
+import { cleanUpAfterFailedJoin } from '../../../provider/resources/node/stale-entries';
+import { Run } from '../../../provider/run/run';
 import { operation } from '../../support/operation';
 import { certificateOf } from '../../support/simulation/certificate';
 
@@ -93,7 +94,7 @@ describe('the stale entries of a join that failed here while the engine went on'
       onManager: (_swarm: object, _context: object, work: (manager: object) => unknown) => work({ api }),
     };
     const context = operation('swarm:index:Node');
-    await cleanUpAfterFailedJoin(access as unknown as Access, { name: 'node5' } as NodeInputs, context);
+    await cleanUpAfterFailedJoin(new Run(access as unknown as Access), { name: 'node5' } as NodeInputs, context);
     return removed;
   };
 

@@ -3,14 +3,12 @@ import fc from 'fast-check';
 import {
   childPath,
   containsUnknown,
-  decode,
-  encode,
   pathSegments,
-  secretTexts,
   UNKNOWN,
   type PropertyMap,
   type Value,
-} from '../../../provider/protocol/values';
+} from '../../../core/state/values';
+import { decode, encode, secretTexts } from '../../../provider/protocol/values';
 
 const scalar = fc.oneof(
   fc.string(),

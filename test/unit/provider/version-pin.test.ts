@@ -1,5 +1,5 @@
 /** Which package versions a pin stands for. */
-import { matchesPin } from '../../../provider/engine/plan';
+import { matchesPin } from '../../../provider/resources/engine/plan';
 
 describe('a version pin', () => {
   it.each([

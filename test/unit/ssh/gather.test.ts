@@ -1,5 +1,5 @@
 import { Duplex } from 'node:stream';
-import { withBatchedWrites } from '../../../core/ssh/built-in/gather';
+import { withBatchedWrites } from '../../../core/ssh/built-in/transport';
 
 /** Keeps what reaches the other end, a text for each system call there would be. */
 class Wire extends Duplex {

@@ -12,7 +12,8 @@ const keys = keysOf(environment);
 
 it('every generated reference file is up to date', () => {
   const check = ['--import', 'tsx', 'tools/reference/main.ts', '--check'];
-  expect(spawnSync(process.execPath, check, { cwd: root, encoding: 'utf8' }).stdout).toBe('');
+  const { status, stdout, stderr } = spawnSync(process.execPath, check, { cwd: root, encoding: 'utf8' });
+  expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
 });
 
 describe('the reference of environment files', () => {

@@ -1,5 +1,5 @@
 /** When the absence of differences means that nothing was changed by hand. */
-import { findDrift } from '../../../../command/review/find-drift';
+import { findDrift } from '../../../../command/review/drift';
 import { NO_PLAN, readPlan } from '../../../../command/review/plan';
 
 const step = (op: string): object => ({

@@ -1,5 +1,5 @@
+import { driftLines } from '../../../../core/compose/diff/describe';
 import type { ApiNetwork } from '../../../../core/docker/types';
-import { driftLines } from '../../../../core/swarm/compose/diff/describe';
 import { fingerprintNetwork } from '../../../../core/swarm/services/fingerprint';
 
 describe('the fingerprint of a network', () => {

@@ -1,12 +1,12 @@
 /** What is seen of changes by hand, judged by what the Engine API shows of services that a compose file has made. */
 import * as fc from 'fast-check';
+import { diffTrees } from '../../../../core/compose/diff';
+import { driftLines } from '../../../../core/compose/diff/describe';
+import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../core/docker/types';
-import { diffTrees } from '../../../../core/swarm/compose/diff';
-import { driftLines } from '../../../../core/swarm/compose/diff/describe';
-import { serviceSpecs } from '../../../../core/swarm/compose/swarm-spec';
 import { fingerprintService, isSame, type Fingerprint } from '../../../../core/swarm/services/fingerprint';
-import { EVERYTHING } from './compose/everything';
-import { modelOf } from './compose/read';
+import { EVERYTHING } from '../compose/everything';
+import { modelOf } from '../compose/read';
 import { NETWORKS, shown } from './shown';
 
 type Service = Record<string, unknown>;

@@ -1,7 +1,5 @@
-import { healthOf } from '../../../../core/swarm/health';
-import { withEnvironmentNames } from '../../../../core/swarm/health/names';
-import { taskTable } from '../../../../core/swarm/health/task-table';
-import { healthText } from '../../../../core/swarm/health/text';
+import { taskTable } from '../../../../command/services/tasks';
+import { withEnvironmentNames, healthOf, healthText } from '../../../../operations/health/swarm';
 import { aNode, aService, aTask } from './builders';
 import { running } from './judge';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { changedTriggers, servicesToRebalance, commonTriggers } from '../../../../core/swarm/services/rebalance';
-import { modelOf } from './compose/read';
+import { modelOf } from '../compose/read';
 
 const reasons = fc.dictionary(fc.constantFrom('n1', 'n2', 'n3', 'n4'), fc.constantFrom('a', 'b'));
 

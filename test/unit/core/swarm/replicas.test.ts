@@ -5,7 +5,7 @@ import {
   judgeRestored,
   fullyReplicatedServices,
   servicesOnlyOn,
-  type SwarmLook,
+  type SwarmSnapshot,
 } from '../../../../core/swarm/services/replicas';
 import { aNode, aService, aTask } from './builders';
 
@@ -15,7 +15,7 @@ const nodes = ['node1', 'node2', 'node3'].map((name) => aNode({ name }));
 const drained = nodes.map((node) =>
   node.ID === 'id-node1' ? { ...node, Spec: { ...node.Spec, Availability: 'drain' as const } } : node,
 );
-const look = (tasks: ApiTask[], services: ApiService[] = [web], among = nodes): SwarmLook => ({
+const look = (tasks: ApiTask[], services: ApiService[] = [web], among = nodes): SwarmSnapshot => ({
   services,
   tasks,
   nodes: among,

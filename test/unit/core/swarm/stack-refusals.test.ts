@@ -1,8 +1,8 @@
 /** What is in the way of a stack, and what only looks so. */
 import type { ApiNetwork, ApiNode, ApiPort, ApiService } from '../../../../core/docker/types';
 import { refusalsOf, waitingServices, type SwarmContents } from '../../../../core/swarm/services/refusals';
+import { modelOf, serviceWith } from '../compose/read';
 import { aNode, aService } from './builders';
-import { modelOf, serviceWith } from './compose/read';
 
 const empty: SwarmContents = {
   nodes: [aNode({ name: 'node1' })],

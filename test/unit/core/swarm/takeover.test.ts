@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { parse } from 'yaml';
+import { serviceSpecs } from '../../../../core/compose/swarm-spec';
+import type { FileIds } from '../../../../core/compose/swarm-spec/service';
 import type { ApiService } from '../../../../core/docker/types';
-import { serviceSpecs } from '../../../../core/swarm/compose/swarm-spec';
-import type { FileIds } from '../../../../core/swarm/compose/swarm-spec/service';
 import { harmsText, yamlText, type Harm } from '../../../../core/swarm/takeover/harm';
 import { firewallHarms, memberHarms, renameHarms, type DeclaredNode } from '../../../../core/swarm/takeover/nodes';
 import {
@@ -11,8 +11,8 @@ import {
   type DeclaredStack,
   type RunningSwarm,
 } from '../../../../core/swarm/takeover/stacks';
+import { modelOf } from '../compose/read';
 import { aNode, aService, aTask } from './builders';
-import { modelOf } from './compose/read';
 
 const lines = (harms: Harm[]): string[][] => harms.map(({ effect, keep }) => [effect, ...keep]);
 

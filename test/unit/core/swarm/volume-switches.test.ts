@@ -1,11 +1,11 @@
 /** Which changes of compose files give a service another volume in place of the one with its data. */
 import * as fc from 'fast-check';
+import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import { mapValues } from '../../../../core/records';
-import { serviceSpecs } from '../../../../core/swarm/compose/swarm-spec';
 import { type VolumePolicies } from '../../../../core/swarm/volumes/local';
 import { outlineOf, runningOutlines, type StackOutlines } from '../../../../core/swarm/volumes/outline';
 import { findSwitches } from '../../../../core/swarm/volumes/switches';
-import { modelOf } from './compose/read';
+import { modelOf } from '../compose/read';
 
 interface Traits {
   service?: string;

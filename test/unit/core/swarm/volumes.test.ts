@@ -1,7 +1,7 @@
 import fc from 'fast-check';
+import { STACK_LABEL } from '../../../../core/compose/objects';
 import type { ApiNode, ApiService } from '../../../../core/docker/types';
-import { STACK_LABEL } from '../../../../core/swarm/compose/objects';
-import type { SwarmLook } from '../../../../core/swarm/services/replicas';
+import type { SwarmSnapshot } from '../../../../core/swarm/services/replicas';
 import { canonical } from '../../../../core/swarm/services/tasks';
 import { rankNodes } from '../../../../core/swarm/volumes/choose-nodes';
 import { planHandover, sourceOf } from '../../../../core/swarm/volumes/handover';
@@ -27,7 +27,7 @@ function using(name: string, volumes: string[], traits: ServiceTraits = {}): Api
 }
 
 /** @param running each service with the nodes of its tasks */
-function swarmWith(...running: [ApiService, ...string[]][]): SwarmLook {
+function swarmWith(...running: [ApiService, ...string[]][]): SwarmSnapshot {
   const tasks = running.flatMap(([service, ...nodes]) => nodes.map((node, slot) => aTask(service, { node, slot })));
   return { nodes: [a, b, c], services: running.map(([service]) => service), tasks };
 }
@@ -41,7 +41,7 @@ describe('the pins of any stack', () => {
     .map((list) =>
       list.map(([volumes, nodes], index): [ApiService, ...string[]] => [using(`s${index}`, volumes), ...nodes]),
     );
-  const plan = ({ services }: SwarmLook, look: SwarmLook) =>
+  const plan = ({ services }: SwarmSnapshot, look: SwarmSnapshot) =>
     planPins(
       { name: 'app', specs: services.map(({ Spec }) => Spec), policies: { default: 'pinned' } },
       look,
@@ -91,7 +91,7 @@ describe('the node for a new volume', () => {
 });
 
 describe('a move', () => {
-  const fromAToC = (look: SwarmLook) => planHandover(look, 'data', c, (node) => node === a);
+  const fromAToC = (look: SwarmSnapshot) => planHandover(look, 'data', c, (node) => node === a);
   const db = using('db', ['data', 'logs']);
 
   it('takes along the other volumes of its services, and their services', () => {

@@ -1,8 +1,8 @@
 /** Installs the program that backs up a machine. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { backupPackages, backupPart, noBackup, trySettings } from '../../../../provider/backup/settings';
-import { settingsScript } from '../../../../provider/host/read-settings';
+import { backupPackages, backupPart, noBackup, trySettings } from '../../../../provider/resources/backup/settings';
+import { settingsScript } from '../../../../provider/resources/host/read-settings';
 import { BackupRoot } from '../../../support/backup-root';
 import { SILENT_SUCCESS } from '../../../support/machine-root';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { backupList } from '../../../../operations/backup/list';
-import { liveBackupsOf } from '../../../../provider/backup/live-copies';
-import { mismatchOf, planRestore } from '../../../../provider/backup/restore-plan';
-import { formatTime, type Snapshot } from '../../../../provider/backup/snapshots';
+import { liveBackupsOf } from '../../../../operations/backup/live-copies';
+import { formatTime, type Snapshot } from '../../../../operations/backup/snapshots';
+import { mismatchOf, planRestore } from '../../../../provider/resources/backup/restore-plan';
 
 const day = (number: number): Date => new Date(Date.UTC(2026, 0, number));
 /** @param id a letter for the machine, then the day */

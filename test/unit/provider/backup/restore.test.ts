@@ -1,7 +1,7 @@
 /** Restores of volumes and folders, with real restic. */
+import { restoreStep } from '../../../../operations/backup/program';
+import type { Restoration } from '../../../../operations/backup/snapshots';
 import { fetchVolume, placeVolume } from '../../../../operations/backup/volume';
-import { restoreStep } from '../../../../provider/backup/program';
-import type { Restoration } from '../../../../provider/backup/snapshots';
 import { BackupRoot, VOLUME } from '../../../support/backup-root';
 
 const { signal } = new AbortController();

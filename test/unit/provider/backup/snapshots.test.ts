@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { mismatchOf } from '../../../../provider/backup/restore-plan';
-import { parseSnapshots, restorationsOf, snapshotsUntil, type Snapshot } from '../../../../provider/backup/snapshots';
+import { parseSnapshots, restorationsOf, snapshotsUntil, type Snapshot } from '../../../../operations/backup/snapshots';
+import { mismatchOf } from '../../../../provider/resources/backup/restore-plan';
 
 const snapshot = (id: string, time: string, hostname: string, ...tags: string[]): Snapshot => ({
   ...{ id, time, hostname, tags: ['home', ...tags] },

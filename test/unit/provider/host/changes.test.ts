@@ -1,14 +1,13 @@
 /** What the provider decides of a host without any contact to its machine. */
 import * as fc from 'fast-check';
 import { type HostFirewall } from '../../../../core/settings/values';
-import { hostFailures } from '../../../../provider/host/check';
-import { describeHost } from '../../../../provider/host/describe';
-import { hostChanges } from '../../../../provider/host/diff';
-import { otherHostsDigest } from '../../../../provider/host/member';
-import { type MemberHost } from '../../../../provider/host/member-host';
-import { type HostOutputs, type HostParts } from '../../../../provider/host/properties';
-import { failureIn } from '../../../../provider/host/set-up';
-import { UNKNOWN } from '../../../../provider/protocol/values';
+import { UNKNOWN } from '../../../../core/state/values';
+import { hostFailures } from '../../../../provider/resources/host/check';
+import { describeHost } from '../../../../provider/resources/host/describe';
+import { hostChanges } from '../../../../provider/resources/host/diff';
+import { otherHostsDigest, type MemberHost } from '../../../../provider/resources/host/member';
+import { type HostOutputs, type HostParts } from '../../../../provider/resources/host/properties';
+import { failureIn } from '../../../../provider/resources/host/set-up';
 
 const own = { name: 'node1', connection: { host: 'node1', hostKey: 'ssh-ed25519 AAAA', password: 'word' } };
 const existing = (inputs: HostParts, outputs: Partial<HostOutputs> = {}) => ({

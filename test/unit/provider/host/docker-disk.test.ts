@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { dockerDisk } from '../../../../provider/host/docker-disk';
 import type { HostScript } from '../../../../core/hosts/script';
+import { dockerDisk } from '../../../../provider/resources/host/parts';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
 
 const DISK_SIZE = 32 * 1024 * 1024;

@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { entries } from '../../../../provider/host/entries';
+import { entries } from '../../../../provider/resources/host/parts';
 import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
 
 let root: MachineRoot;

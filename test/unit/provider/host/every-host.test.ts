@@ -1,7 +1,7 @@
 /** What every machine of a swarm needs of its operating system, set up for real. */
 import * as fs from 'node:fs';
 import { joinScripts } from '../../../../core/hosts/script';
-import { partsOf } from '../../../../provider/host/parts';
+import { partsOf } from '../../../../provider/resources/host/parts';
 import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
 
 let root: MachineRoot;

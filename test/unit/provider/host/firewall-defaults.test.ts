@@ -1,5 +1,5 @@
-import { hostFailures } from '../../../../provider/host/check';
-import { partsOf } from '../../../../provider/host/parts';
+import { hostFailures } from '../../../../provider/resources/host/check';
+import { partsOf } from '../../../../provider/resources/host/parts';
 
 it('a firewall needs only a policy, which is all that the schema requires of programs in other languages', () => {
   const connection = { host: 'node1', hostKey: 'ssh-ed25519 AAAA', password: 'word' };

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { canonicalAddress } from '../../../../core/ip-addresses';
-import { iptablesRules, nftablesRules, type FirewallRules } from '../../../../provider/host/firewall-rules';
+import { iptablesRules, nftablesRules, type FirewallRules } from '../../../../provider/resources/host/firewall-rules';
 
 const rules: FirewallRules = {
   members: ['10.0.0.1', 'fd00::2'],

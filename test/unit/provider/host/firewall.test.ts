@@ -1,8 +1,8 @@
 /** The firewall for real: in a network namespace whose packets come from a member, from a stranger and from an admin. */
 import * as fs from 'node:fs';
-import { firewall, noFirewall } from '../../../../provider/host/firewall';
-import type { FirewallRules } from '../../../../provider/host/firewall-rules';
 import type { HostScript } from '../../../../core/hosts/script';
+import type { FirewallRules } from '../../../../provider/resources/host/firewall-rules';
+import { firewall, noFirewall } from '../../../../provider/resources/host/parts';
 import { END, NETWORK, PROBES } from '../../../support/firewall-probes';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
 

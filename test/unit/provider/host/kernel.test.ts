@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { kernelModules, kernelParameters } from '../../../../provider/host/kernel';
+import { kernelModules, kernelParameters } from '../../../../provider/resources/host/kernel';
 import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
 
 let root: MachineRoot;

@@ -1,8 +1,8 @@
 /** The units written for what is mounted and exported; NFS itself is tested on lab machines. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { nfs, noNfs } from '../../../../provider/host/nfs';
 import type { HostScript } from '../../../../core/hosts/script';
+import { nfs, noNfs } from '../../../../provider/resources/host/nfs';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
 import { members, settings } from './nfs-settings';
 

@@ -1,7 +1,7 @@
 /** What is exported and mounted where. */
-import { nfsPackages } from '../../../../components/hosts/packages';
+import { nfsPackages } from '../../../../components/hosts/plan';
 import { type NfsSettings } from '../../../../core/hosts/settings';
-import { nfs } from '../../../../provider/host/nfs';
+import { nfs } from '../../../../provider/resources/host/nfs';
 import { members, settings } from './nfs-settings';
 
 describe('shared folders', () => {

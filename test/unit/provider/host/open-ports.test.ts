@@ -4,8 +4,8 @@
  */
 import { mkdirSync } from 'node:fs';
 import { commandsFor, rulesFor } from '../../../../core/hosts/firewalls';
-import { partsOf, type Part } from '../../../../provider/host/parts';
-import { parseSettings, settingsScript, type HostState } from '../../../../provider/host/read-settings';
+import { partsOf, type Part } from '../../../../provider/resources/host/parts';
+import { parseSettings, settingsScript, type HostState } from '../../../../provider/resources/host/read-settings';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
 
 const UFW = `echo "$*" >>$LOG/calls

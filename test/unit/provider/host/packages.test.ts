@@ -1,7 +1,7 @@
 /** Which packages are installed when; that apt itself does it is tested on a lab machine. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { packages } from '../../../../provider/host/packages';
+import { packages } from '../../../../provider/resources/host/packages';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
 
 let root: MachineRoot;

@@ -2,16 +2,16 @@
 import * as fs from 'node:fs';
 import { joinScripts } from '../../../../core/hosts/script';
 import { type HostFirewall } from '../../../../core/settings/values';
+import { MTU_PROBING } from '../../../../provider/resources/host/kernel';
+import { partsOf, type Part } from '../../../../provider/resources/host/parts';
+import { type HostParts } from '../../../../provider/resources/host/properties';
 import {
   differingPaths,
   settingsScript,
   parseSettings,
   unfinishedParts,
   type HostState,
-} from '../../../../provider/host/read-settings';
-import { MTU_PROBING } from '../../../../provider/host/kernel';
-import { partsOf, type Part } from '../../../../provider/host/parts';
-import { type HostParts } from '../../../../provider/host/properties';
+} from '../../../../provider/resources/host/read-settings';
 import { MachineRoot } from '../../../support/machine-root';
 
 const members = [

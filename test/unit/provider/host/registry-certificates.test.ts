@@ -3,8 +3,8 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import { registryCertificates } from '../../../../provider/host/registry-certificates';
 import common from '../../../../core/hosts/common.sh';
+import { registryCertificates } from '../../../../provider/resources/host/parts';
 
 let etc: string;
 beforeEach(() => {

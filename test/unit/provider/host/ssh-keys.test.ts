@@ -1,7 +1,7 @@
 /** Files of SSH on a host; that hosts let each other in is tested on lab machines. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { sshKeys } from '../../../../provider/host/ssh-keys';
+import { sshKeys } from '../../../../provider/resources/host/ssh-keys';
 import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
 
 let root: MachineRoot;

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { quote } from '../../../../core/ssh/shell';
 import { type CronTimes, formatTimes, parseCron } from '../../../../core/swarm/schedules/cron';
-import calendar from '../../../../provider/scheduler/scripts/program/calendar.sh';
+import calendar from '../../../../operations/schedules/program/calendar.sh';
 
 interface Question {
   expression: string;

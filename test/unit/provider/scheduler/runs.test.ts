@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { type ServiceSpec } from '../../../../core/docker/types';
 import { quote } from '../../../../core/ssh/shell';
-import { jobHealthOf, jobHealthText } from '../../../../core/swarm/schedules/health';
 import { jobStateOf, suspended, withoutRuns, withSchedule } from '../../../../core/swarm/schedules/marks';
 import { withPlacement } from '../../../../core/swarm/volumes/marks';
-import calendar from '../../../../provider/scheduler/scripts/program/calendar.sh';
-import runs from '../../../../provider/scheduler/scripts/program/runs.sh';
-import service from '../../../../provider/scheduler/scripts/program/service.sh';
+import { jobHealthOf, jobHealthText } from '../../../../operations/health/jobs';
+import calendar from '../../../../operations/schedules/program/calendar.sh';
+import runs from '../../../../operations/schedules/program/runs.sh';
+import service from '../../../../operations/schedules/program/service.sh';
 
 const NOON = Date.parse('2026-12-21T12:00Z') / 1000;
 /** Values that look like the keys which the program looks for. */

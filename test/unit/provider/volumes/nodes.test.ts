@@ -1,10 +1,10 @@
 /** Nodes with volumes that are drained, removed and replaced, on a simulated swarm. */
-import { stopServices } from '../../../../operations/power/stop-services';
-import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../provider/engine/drain';
-import { withDefaultLimits } from '../../../../provider/shared/limits';
-import { hold, servicesToHold } from '../../../../provider/volumes/holds';
-import { volumeNamed } from '../../../support/simulation/machine';
+import { withDefaultLimits } from '../../../../operations/access/limits';
+import { stopServices } from '../../../../operations/services/stop';
+import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../operations/update/drain';
+import { hold, servicesToHold } from '../../../../operations/volumes/holds';
 import type * as simulatedTime from '../../../support/simulated-time';
+import { volumeNamed } from '../../../support/simulation/machine';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>

@@ -1,11 +1,11 @@
 /** Services that are pinned to their volumes, on a simulated swarm. */
 import { withoutPin } from '../../../../core/swarm/volumes/marks';
+import { waitDown } from '../../../../operations/access/nodes';
 import { moveVolume } from '../../../../operations/volumes/move';
-import { RunningSwarm } from '../../../../operations/volumes/swarm';
-import { waitDown } from '../../../../provider/node/members';
+import { VolumeSwarm } from '../../../../operations/volumes/swarm';
+import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
-import type * as simulatedTime from '../../../support/simulated-time';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
@@ -27,9 +27,9 @@ function plant(machine: string, volume = volumeNamed('app_data')): void {
 }
 
 function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
-  const { access, swarm, context } = app.scene;
-  const machines = [...access.run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
-  return moveVolume(new RunningSwarm(access, machines, swarm.managers, context), { volume, from: node, to: node });
+  const { run, swarm, context } = app.scene;
+  const machines = [...run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
+  return moveVolume(new VolumeSwarm(run.access, machines, swarm.managers, context), { volume, from: node, to: node });
 }
 
 describe('a service with a local volume', () => {

@@ -6,7 +6,7 @@ import { volumeNamed } from '../../../support/simulation/machine';
 import { refusalOf } from '../../../support/simulation/scene';
 import { StackRun } from '../../../support/simulation/stack-run';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
-import { modelOf } from '../../core/swarm/compose/read';
+import { modelOf } from '../../core/compose/read';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -26,7 +26,7 @@ describe.each<[string, VolumePolicies | undefined]>([
   const move = (volume: object, more: object = {}): string => {
     const text = JSON.stringify({ services: { db: database({}, more) }, volumes: { data: volume } });
     stage.services = { web };
-    stage.scene.access.run.outlines.set('app', { web: {} }).set('other', outlineOf('other', modelOf(text)));
+    stage.scene.run.outlines.set('app', { web: {} }).set('other', outlineOf('other', modelOf(text)));
     return text;
   };
   const deployOther = (text: string): Promise<string[]> =>

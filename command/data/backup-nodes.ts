@@ -1,0 +1,54 @@
+/** The nodes that make backups, as an environment's state has them. */
+import { commandLine, page } from '../../core/command-line';
+import { isConnectionFailure, withFix } from '../../core/errors';
+import { type BackupInputs } from '../../core/settings/values';
+import { type SwarmAccess } from '../../operations/access/access';
+import { listSnapshots } from '../../operations/backup/program';
+import { type Snapshot } from '../../operations/backup/snapshots';
+import { type RunningEnvironment } from '../open';
+import { nodesAmong, type StoredResource, type StoredNode } from '../stored';
+
+export interface BackupNode extends StoredNode {
+  backup: Pick<BackupInputs, 'repository' | 'volumes' | 'folders'>;
+}
+
+/** Returns the nodes with their settings; none if the environment has no backups. */
+export function backupNodesAmong(resources: readonly StoredResource[]): BackupNode[] {
+  const backups = resources
+    .filter(({ type }) => type === 'swarm:index:Backup')
+    .map(({ inputs }) => inputs as BackupInputs);
+  return nodesAmong(resources).flatMap((node) => {
+    const backup = backups.find(({ name }) => name === node.name);
+    return backup ? [{ ...node, backup }] : [];
+  });
+}
+
+/** @throws Error with the settings to add, if the environment has no backups */
+export function nodesWithBackups({ environment, resources }: RunningEnvironment): BackupNode[] {
+  const nodes = backupNodesAmong(resources);
+  if (nodes.length > 0) return nodes;
+  throw new Error(
+    withFix(
+      `${environment} has no backups yet`,
+      `say in Pulumi.${environment}.yaml where they go, then run: ${commandLine('up', environment)}\n` +
+        '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n      volumes: { shop_database: {} }\n' +
+        `    ${page('backups.md')} has more`,
+    ),
+  );
+}
+
+/** Asks the first node that answers; all of them if the repository is a folder, which may be on each node's own disk. */
+export async function readSnapshots(nodes: readonly BackupNode[], { logIn, signal }: SwarmAccess): Promise<Snapshot[]> {
+  const lists: Snapshot[][] = [];
+  for (const node of nodes) {
+    try {
+      lists.push(await listSnapshots(await logIn(node), signal));
+      if (!node.backup.repository.startsWith('/')) break;
+    } catch (error) {
+      if (!isConnectionFailure(error)) throw error;
+      console.error(`warning: ${error.message}`);
+    }
+  }
+  if (lists.length === 0) throw new Error("the backups can't be listed, as no node answers");
+  return [...new Map(lists.flat().map((snapshot) => [snapshot.id, snapshot])).values()];
+}

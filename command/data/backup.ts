@@ -1,0 +1,174 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { type Command, Option } from 'commander';
+import { valueAt } from '../../config/file/edit';
+import { page } from '../../core/command-line';
+import { messageOf, withFix } from '../../core/errors';
+import { requireBytes } from '../../core/read-text';
+import { backupList } from '../../operations/backup/list';
+import { BACKUP_PROGRAM, restoreStep } from '../../operations/backup/program';
+import { type BackupResult, parseResult, unmentionedVolumes } from '../../operations/backup/result';
+import { formatTime, restorationsOf } from '../../operations/backup/snapshots';
+import startScript from '../../operations/backup/start.sh';
+import { textOf, runOnNode } from '../nodes/run-on';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import type { Project } from '../project/project';
+import { type StoredNode } from '../stored';
+import { environmentCommand, targetOf } from '../target';
+import { machineLog } from '../terminal/node-lines';
+import { type BackupNode, nodesWithBackups, readSnapshots } from './backup-nodes';
+
+/** The nodes that make backups, and the connections to them. */
+interface Fleet {
+  nodes: readonly BackupNode[];
+  running: RunningEnvironment;
+}
+
+/** Parts of a project that can be made again. */
+const LEFT_OUT = ['./node_modules', './.git', './dist', './coverage'];
+const MAX_PROJECT_BYTES = 2 ** 30;
+
+export function addBackup(program: Command): void {
+  environmentCommand(program, 'backup', 'back up volumes, folders, the state of the swarm and this project now')
+    .option(
+      '--verify',
+      'then restore the newest backups into a temporary folder of another node, and compare the files',
+    )
+    .addOption(new Option('--list', 'only list the backups that there are').conflicts('verify'))
+    .action(async (name: string | undefined, { verify, list }: { verify?: true; list?: true }) => {
+      // Ctrl-C ends the process: the nodes finish their backups on their own.
+      await withEnvironment(targetOf(name), {}, async (running) => {
+        const fleet = { nodes: nodesWithBackups(running), running };
+        await running.requireOwnSwarm();
+        await (list ? listBackups(fleet) : backUp(fleet, verify ?? false));
+      });
+    });
+}
+
+async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
+  const failures = [await backUpNodes(fleet), await storeProject(fleet), verify ? await verifyBackups(fleet) : 0];
+  const failed = failures.reduce((sum, count) => sum + count, 0);
+  if (failed > 0) throw new Error(withFix(`${failed} of the steps failed, see above`, page('backups.md')));
+}
+
+async function listBackups(fleet: Fleet): Promise<void> {
+  console.log(
+    backupList(
+      await readSnapshots(fleet.nodes, fleet.running),
+      [...new Set(fleet.nodes.flatMap(declaredOn))],
+      new Date(),
+    ),
+  );
+}
+
+/** Returns `volume <name>` and `folder <path>` of everything that a node backs up if it has it. */
+function declaredOn({ backup: { volumes = {}, folders = {} } }: BackupNode): string[] {
+  return [
+    ...Object.keys(volumes).map((name) => `volume ${name}`),
+    ...Object.keys(folders).map((name) => `folder ${name}`),
+  ];
+}
+
+/** Backs up all nodes side by side. @returns the number of nodes where something failed, or else of missing volumes */
+async function backUpNodes(fleet: Fleet): Promise<number> {
+  const results = await Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node)));
+  const complete = results.flatMap((result) => (result?.succeeded ? [result] : []));
+  if (complete.length < results.length) return results.length - complete.length;
+  const volumes = new Set(fleet.nodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {})));
+  const missing = unmentionedVolumes([...volumes], complete);
+  for (const name of missing) console.log(`volume ${name}: failed: no node has it, or has it mounted`);
+  return missing.length;
+}
+
+async function backUpNode(
+  { nodes, running: { logIn, signal } }: Fleet,
+  node: StoredNode,
+): Promise<BackupResult | undefined> {
+  const log = machineLog(nodes).bind(undefined, node.name);
+  try {
+    const ssh = await logIn(node);
+    const options = { stdin: startScript, onStderr: log, timeoutSeconds: Infinity, signal };
+    const result = parseResult(await ssh.run('backing up', 'bash --norc -s', options));
+    log(result ? result.lines.join('\n') || 'has none of the volumes and folders' : "its result can't be read");
+    return result;
+  } catch (error) {
+    log(messageOf(error));
+    return undefined;
+  }
+}
+
+/** Stores the project with the state of its environments, through the first node that takes it. @returns 0 or 1 */
+async function storeProject({ nodes, running }: Fleet): Promise<number> {
+  const { project, environment } = running;
+  const state = project.pulumi(['stack', 'export', '--stack', environment]);
+  const archive = archiveOf(project, environment, state);
+  // The key of Pulumi Cloud, or of a cloud's key service, never leaves it.
+  const key =
+    valueAt(JSON.parse(state), ['deployment', 'secrets_providers', 'type']) === 'passphrase'
+      ? 'and its passphrase'
+      : `but not the key of its secrets: ${page('state.md')}`;
+  let refusals = 0;
+  for (const node of nodes) {
+    const result = await runOnNode(running, node, `${BACKUP_PROGRAM} store`, archive);
+    if (result.status === 0) {
+      console.log(`project: ${Math.ceil(archive.length / 1e6)} MB saved, with the state ${key}`);
+      return 0;
+    }
+    machineLog(nodes)(node.name, `the project could not be stored: ${textOf(result)}`);
+    // Then it is the storage, for which every other node would wait as well.
+    if (result.failure === undefined && ++refusals === 2) break;
+  }
+  return 1;
+}
+
+/**
+ * Returns the project's folder as a compressed archive, with a copy of Pulumi's state and of a passphrase that the user has
+ * set: both may be kept outside of the folder.
+ */
+function archiveOf(project: Project, environment: string, state: string): Buffer {
+  const copy = project.statePath('copy');
+  try {
+    mkdirSync(copy, { recursive: true, mode: 0o700 });
+    const options = { mode: 0o600 };
+    writeFileSync(path.join(copy, `${environment}.json`), state, options);
+    const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
+    const passphrase = given ?? (file ? requireBytes(path.resolve(project.folder, file)) : undefined);
+    if (passphrase !== undefined) writeFileSync(path.join(copy, 'passphrase'), passphrase, options);
+    const args = ['-C', project.folder, ...LEFT_OUT.map((part) => `--exclude=${part}`), '-czf', '-', '.'];
+    const { status, stdout, stderr, error } = spawnSync('tar', args, { maxBuffer: MAX_PROJECT_BYTES });
+    // 1: a file has changed while it was read.
+    if (error || (status !== 0 && status !== 1)) {
+      throw new Error(`the project can't be packed: ${error?.message ?? stderr.toString().trim()}`, { cause: error });
+    }
+    return stdout;
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+/** Restores the newest backups of each node on the next one. @returns how many could not be restored */
+async function verifyBackups(fleet: Fleet): Promise<number> {
+  const { nodes } = fleet;
+  const { logIn, signal } = fleet.running;
+  const snapshots = await readSnapshots(fleet.nodes, fleet.running);
+  const log = machineLog(nodes);
+  let failed = 0;
+  await Promise.all(
+    nodes.map(async (node, index) => {
+      const other = nodes[(index + 1) % nodes.length] ?? node;
+      for (const backup of restorationsOf(node.name, snapshots)) {
+        const item = `${backup.kind} ${backup.name}`;
+        if (!declaredOn(node).includes(item)) continue;
+        try {
+          const size = await restoreStep(await logIn(other), 'verify', 'verify', backup, signal);
+          log(node.name, `${item}, on ${other.name}: ${size} restored and compared (${formatTime(backup.time)})`);
+        } catch (error) {
+          failed++;
+          log(node.name, messageOf(error));
+        }
+      }
+    }),
+  );
+  return failed;
+}

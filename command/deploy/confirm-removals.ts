@@ -1,0 +1,60 @@
+/** Asks before `up` or `down` removes something, in environments with `confirm`. */
+import { withFix } from '../../core/errors';
+import { restoreRequest } from '../../core/restore-request';
+import type { CommandSettings } from '../project/environment-file';
+import { requireUnclaimed } from '../project/state/exclusive';
+import { allResourcesOf, type StoredResource } from '../stored';
+import type { Target } from '../target';
+import { confirm, yesFlag } from '../terminal/question';
+import { previewSteps } from './preview-steps';
+import { describeRemovals, removalsIn, type PreviewStep } from './removals';
+
+/** True if the environment has `confirm`, and no option agrees beforehand. */
+export function mustAsk({ confirm: isWanted }: CommandSettings, options: readonly string[]): boolean {
+  return isWanted && !options.includes('--yes') && !options.includes('-y');
+}
+
+/** @throws Error if `pulumi up` would remove nodes or stacks, and the user doesn't agree */
+export async function confirmUp(target: Target): Promise<void> {
+  // A restore only runs once the swarm is lost.
+  if (restoreRequest(target.environment)) return;
+  await confirmRemovals(target, previewRemovals(target, ['preview']));
+  // The answer may have taken long.
+  requireUnclaimed(target);
+}
+
+/** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */
+export async function confirmDestroy(target: Target): Promise<void> {
+  await confirmRemovals(target, previewRemovals(target, ['destroy', '--preview-only']));
+  requireUnclaimed(target);
+}
+
+async function confirmRemovals(target: Target, steps: readonly PreviewStep[]): Promise<void> {
+  const removals = removalsIn(steps);
+  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals, steps) : undefined;
+  if (text !== undefined) await confirm(target.environment, `This removes parts of ${target.environment}:\n${text}`);
+}
+
+/** @param resources the whole state @throws Error unless the user agrees */
+export async function confirmDeletion(target: Target, resources: readonly StoredResource[]): Promise<void> {
+  const lines = [
+    `This deletes the environment ${target.environment} with its swarm and its state:`,
+    describeRemovals(resources, new Map(resources.map(({ urn }) => [urn, 'remove']))) ?? '  it has no nodes or stacks',
+    'The environment file stays, and so does the passphrase while an encrypted value or another environment needs it.',
+  ];
+  await confirm(target.environment, lines.join('\n'));
+  requireUnclaimed(target);
+}
+
+/** @throws Error if the preview fails, as the run could still remove something */
+function previewRemovals(target: Target, command: readonly string[]): PreviewStep[] {
+  console.error(`environment ${target.environment}: checking whether nodes or stacks would be removed`);
+  const steps = previewSteps(target, command);
+  if (steps) return steps;
+  throw new Error(
+    withFix(
+      'the preview failed, so it is unknown what would be removed; nothing was changed',
+      `correct the error above; or add ${yesFlag()} to run without this check`,
+    ),
+  );
+}

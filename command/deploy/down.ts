@@ -1,0 +1,156 @@
+import type { Command } from 'commander';
+import { commandLine } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { foreignContents } from '../../core/swarm/takeover/stacks';
+import { type Access } from '../../operations/access/access';
+import { SHORT_TIMEOUTS } from '../../operations/access/limits';
+import { allowsServiceLoss, serviceLossError } from '../../operations/access/ownership';
+import { readContents } from '../../operations/access/services';
+import { loggingContext } from '../../operations/context';
+import { withEnvironment, type RunningEnvironment } from '../open';
+import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
+import { labSharer, removeLab } from '../project/lab';
+import { UsageError } from '../project/project';
+import { runOperation } from '../project/pulumi/operation';
+import { backendOf, hasOwnBackend } from '../project/pulumi/settings';
+import { installAwsPlugin } from '../project/setup';
+import { requireUnclaimed } from '../project/state/exclusive';
+import { requireCompleteState } from '../project/state/journal';
+import { requireState, stackExists } from '../project/state/presence';
+import { recover } from '../project/state/recover';
+import { forgetState, removeState } from '../project/state/stack';
+import { stacksAmong, nodesAmong, allResourcesOf, ofOneSwarm, type StoredResource } from '../stored';
+import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
+import { interruption, ProgramFailure } from '../terminal/process';
+import { yesOption } from '../terminal/question';
+import { mustAsk, confirmDeletion, confirmDestroy } from './confirm-removals';
+import { leave } from './leave';
+import { whatStays } from './removals';
+
+/** Kinds of machines that are created and deleted with their environment. */
+const CREATED_MACHINES = ['uml', 'aws', 'virtualbox'];
+
+const MACHINES_DELETED =
+  'The machines are deleted with their disks and all volumes on them. Backups that are stored elsewhere stay.';
+
+interface DownOptions {
+  yes?: true;
+  leave?: true;
+}
+
+export function addDown(program: Command): void {
+  const description = 'delete an environment with its state and all machines created for it';
+  withPulumiOptions(environmentCommand(program, 'down', description))
+    .addOption(yesOption())
+    .option('--leave', 'only forget the environment: its swarm and everything on its machines keep running')
+    .action(async (name: string | undefined, more: string[], chosen: DownOptions) => {
+      await down(targetOf(name, more), chosen);
+    });
+}
+
+/** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
+async function down(target: Target, { yes, leave: leaves }: DownOptions): Promise<void> {
+  const { project, environment, options } = target;
+  if (leaves && options.length > 0) throw new UsageError(withFix('--leave takes no options for Pulumi', 'remove them'));
+  const settings = readEnvironment(project, environment, settingsIn);
+  requireState(target);
+  requireUnclaimed(target);
+  requireCompleteState(target);
+  // Another environment's machines may be in the lab.
+  const ownsLab = settings.lab !== '' && labSharer(target, settings.lab) === undefined;
+  if (!stackExists(target)) {
+    if (ownsLab && options.length === 0 && !leaves) await removeLab(target, settings.lab);
+    const place = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
+    console.error(`environment ${environment}: nothing to delete, as it has no state in ${place}`);
+    forgetState(target);
+    return;
+  }
+  if (settings.kind === 'aws') await installAwsPlugin(project);
+  recover(target);
+  const isPreview = options.some((option) => /^--preview-only(=true)?$/.test(option));
+  const asks = !isPreview && !yes && mustAsk(settings, options);
+  if (leaves) return leave(target, { asks });
+  const deletesMachines = CREATED_MACHINES.includes(settings.kind);
+  if (options.length === 0) {
+    // Machines that are deleted need no look, unless a question lists them.
+    const all = deletesMachines && !asks ? [] : allResourcesOf(target);
+    const resources = deletesMachines ? [] : (ofOneSwarm(all, environment) ?? []);
+    return withEnvironment(target, { resources }, async (running) => {
+      await requireOnlyOwnWork(running, all);
+      if (asks) await confirmDeletion(target, all);
+      await deleteEnvironment(target, settings, ownsLab);
+      if (deletesMachines) console.log(MACHINES_DELETED);
+      else await reportExistingMachines(running, all);
+    });
+  }
+  if (asks) await confirmDestroy(target);
+  // Pulumi rejects --yes together with --preview-only.
+  process.exitCode = (await runOperation(target, 'destroy', isPreview ? options : ['--yes', ...options])).status;
+}
+
+/**
+ * The provider refuses the same, but only after the question, and after the environment's own stacks are removed.
+ * @throws Error if the swarm is another environment's, or has services that this one didn't make
+ */
+async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly StoredResource[]): Promise<void> {
+  const { environment, storedNodes, quietly } = running;
+  if (storedNodes.every(({ isMade }) => isMade)) return;
+  const manager = await running.requireOwnSwarm();
+  if (!manager || allowsServiceLoss(environment)) return;
+  const stacks = stacksAmong(all).map(({ name }) => name);
+  const foreign = foreignContents(await readContents(manager, quietly), stacks);
+  if (foreign.length > 0) throw serviceLossError(environment, foreign, 'down');
+}
+
+/** Lab machines are removed even if `pulumi destroy` fails. */
+async function deleteEnvironment(target: Target, { kind, lab }: CommandSettings, ownsLab: boolean): Promise<void> {
+  const { environment } = target;
+  const deletesMachines = CREATED_MACHINES.includes(kind);
+  // Tells the provider that all machines will be deleted, so it needn't clean up on them.
+  if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
+  const { status, isInterrupted } = await runOperation(target, 'destroy', ['--yes']);
+  if (status !== 0) {
+    if (isInterrupted) throw new ProgramFailure(130);
+    const fix = `correct that, then run this again: ${commandLine('down', environment)}`;
+    if (!ownsLab) throw new Error(withFix(`environment ${environment} could not be deleted, see above`, fix));
+    console.error(`pulumi destroy failed for environment ${environment}, see above; removing its machines anyway`);
+  }
+  if (ownsLab) await removeLab(target, lab);
+  removeState(target, { force: status !== 0 });
+}
+
+/** Prints what stays on the machines. @throws Error unless each is known to have left the swarm */
+async function reportExistingMachines(
+  { access }: RunningEnvironment,
+  resources: readonly StoredResource[],
+): Promise<void> {
+  if (nodesAmong(resources).length === 0) return;
+  console.log(['The machines keep Docker and their set-up.', ...whatStays(resources, resources)].join('\n'));
+  const remaining = await possibleMembers(access, resources);
+  if (remaining.length === 0) return;
+  throw new Error(
+    withFix(
+      `the environment is deleted, but its containers may still run on ${remaining.join(', ')}`,
+      'unless such a machine is gone for good, run on it: docker swarm leave --force',
+    ),
+  );
+}
+
+/** Lists the machines that may still be in the swarm, each with the reason. The provider removes a node that is Down. */
+async function possibleMembers(access: Access, resources: readonly StoredResource[]): Promise<string[]> {
+  const nodeIds = new Set(resources.flatMap(({ outputs = {} }) => ('nodeId' in outputs ? [outputs.nodeId] : [])));
+  const signal = interruption();
+  const found = await Promise.all(
+    nodesAmong(resources).map(async ({ name, connection }) => {
+      try {
+        const machine = { name, connection: { ...connection, ...SHORT_TIMEOUTS } };
+        const context = loggingContext(name, signal, () => undefined);
+        const { api } = await access.connect(machine, context);
+        return nodeIds.has((await api.info({ signal })).Swarm.NodeID) ? [`${name} (has not left the swarm)`] : [];
+      } catch {
+        return [`${name} (unreachable)`];
+      }
+    }),
+  );
+  return found.flat();
+}

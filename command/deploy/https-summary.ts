@@ -1,0 +1,109 @@
+/** The part of the summary after `up` that is about HTTPS: URLs, certificates, and the DNS records to set. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { align } from '../../core/columns';
+import type { HttpsAccess } from '../../core/https/sites';
+import { type SwarmAccess } from '../../operations/access/access';
+import { type CertificateHealth, certificateProblems } from '../../operations/health/certificates';
+import { type DeployedHttps, readCertificates } from '../../operations/health/read-certificates';
+import { type RunningEnvironment } from '../open';
+import { hostNamesOf } from '../project/local-ssh';
+import { httpsAmong, type StoredResource } from '../stored';
+import { type NamedEnvironment } from '../target';
+import { checkDns, type DnsFinding, resolveHere, type Resolver } from './dns';
+
+/** Time for proxies that have just started to get their certificates. */
+const ORDER_MS = 30_000;
+const INTERVAL_MS = 1000;
+
+export interface HttpsSummary {
+  text: string;
+  warnings: string[];
+}
+
+/** Returns undefined if the environment has no sites. Saves the certificate of the internal authority. */
+export async function summarizeHttps(
+  running: RunningEnvironment,
+  resolve: Resolver = resolveHere,
+): Promise<HttpsSummary | undefined> {
+  const { resources } = running;
+  const https = httpsAmong(resources);
+  if (!https) return undefined;
+  const access = accessAmong(resources);
+  const connections = https.proxies.map(({ connection }) => connection);
+  const aliases = await hostNamesOf(connections);
+  const addresses = (access?.addresses ?? connections.map(({ host }) => host)).map((host) => aliases.get(host) ?? host);
+  const dns = await checkDns(
+    https.sites.map(({ name }) => name),
+    addresses,
+    resolve,
+  );
+  const certificates = await awaitCertificates(running, https, dns);
+  const nodes = https.proxies.map(({ name }) => name);
+  return renderHttps({ sites: https.sites, nodes }, certificates, dns, saveRoot(running, access?.rootCertificate));
+}
+
+/** Returns undefined if the program doesn't export `access`. */
+function accessAmong(resources: readonly StoredResource[]): HttpsAccess | undefined {
+  const outputs: { access?: { https?: HttpsAccess } } =
+    resources.find(({ type }) => type === 'pulumi:pulumi:Stack')?.outputs ?? {};
+  return outputs.access?.https;
+}
+
+/** Waits while a certificate may still come by itself. */
+async function awaitCertificates(
+  access: SwarmAccess,
+  https: DeployedHttps,
+  dns: readonly DnsFinding[],
+): Promise<CertificateHealth[]> {
+  const isComing = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
+    const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
+    return state === 'missing' && reason === undefined && isReachable;
+  };
+  const end = Date.now() + ORDER_MS;
+  for (;;) {
+    const certificates = await readCertificates(https, access);
+    if (!certificates.some(isComing) || Date.now() > end) return certificates;
+    await sleep(INTERVAL_MS);
+  }
+}
+
+/** @returns the path of the file, from the current folder */
+function saveRoot({ project, environment }: NamedEnvironment, rootCertificate: string | undefined): string | undefined {
+  if (rootCertificate === undefined) return undefined;
+  const file = project.statePath('https', `${environment}.crt`);
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, rootCertificate);
+  return path.relative('.', file);
+}
+
+/** @param rootFile path of the internal authority's certificate, if there is one */
+export function renderHttps(
+  { sites, nodes }: Pick<DeployedHttps, 'sites'> & { nodes: readonly string[] },
+  certificates: readonly CertificateHealth[],
+  dns: readonly DnsFinding[],
+  rootFile?: string,
+): HttpsSummary {
+  const rows = sites.map(({ name, service }) => {
+    const own = certificates.filter((certificate) => certificate.name === name);
+    return [`https://${name}/`, service, stateOf(own)];
+  });
+  const table = (all: readonly string[][]): string => align(all).replace(/^/gm, '  ');
+  const sections = [`HTTPS, through ${nodes.join(', ')}:\n${table(rows)}`];
+  const records = dns.flatMap((finding) => (finding.warning ? finding.records : []));
+  if (records.length > 0) sections.push(`DNS records to set:\n${table(records)}`);
+  if (rootFile !== undefined) sections.push(`Clients have to trust the internal authority: ${rootFile}`);
+  // An order that still runs, or one that waits for DNS, is in the table already.
+  const explained = certificates.filter(({ state, reason }) => state !== 'missing' || reason !== undefined);
+  const warnings = [...dns.flatMap(({ warning }) => warning ?? []), ...certificateProblems(explained)];
+  return { text: `${sections.join('\n\n')}\n`, warnings };
+}
+
+function stateOf(certificates: readonly CertificateHealth[]): string {
+  const count = (...states: CertificateHealth['state'][]): number =>
+    certificates.filter(({ state }) => states.includes(state)).length;
+  const usable = count('valid', 'ending');
+  if (usable === 0) return count('missing', 'expired') > 0 ? 'no valid certificate yet' : 'certificate unknown';
+  return usable === certificates.length ? 'ok' : `certificate on ${usable} of ${certificates.length} proxies`;
+}

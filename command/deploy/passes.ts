@@ -1,0 +1,117 @@
+/**
+ * Gets `up` past a bad machine or stack. Pulumi stops at the first failure, so it runs again without what has failed and
+ * what depends on that, and without deletions. Its own `--continue-on-error` would delete resources whose successors have
+ * failed, and never ends if a deletion fails that a replacement waits for.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { MEMBERS_SUFFIX, NOTES_VARIABLE, readNotes } from '../../core/failure-notes';
+import { nameOf, typeOf } from '../../core/state/urn';
+import { wasKilled, type Exit } from '../terminal/process';
+import type { PreviewStep } from './removals';
+
+/** The end of one `pulumi up`. */
+export interface Pass extends Exit {
+  /** URNs of the resources whose creation, update or deletion has failed. */
+  failed: readonly string[];
+}
+
+/** Runs Pulumi on one environment. */
+export interface PassRunner {
+  /** @param variables additional environment variables */
+  up(options: readonly string[], variables: Record<string, string>): Promise<Pass>;
+  /** Returns the steps of a preview; undefined if it fails. */
+  preview(options: readonly string[]): Promise<PreviewStep[] | undefined> | PreviewStep[] | undefined;
+  /** Prints a line. */
+  say(message: string): void;
+}
+
+/** Pulumi takes either targets or exclusions, and a plan binds it to one pass. */
+const ONE_PASS_ONLY = /^(-t|--(target|target-replace|plan|continue-on-error)(=|$))/;
+
+/**
+ * Runs `pulumi up` until all is done that doesn't depend on a failure.
+ * @returns the status of the last pass that has failed, if any
+ */
+export async function upInPasses(runner: PassRunner, options: readonly string[]): Promise<Exit> {
+  const folder = mkdtempSync(path.join(tmpdir(), 'swarm-passes-'));
+  const passes = new Passes(runner, path.join(folder, 'failures'));
+  try {
+    const hasFailed = await passes.up(options);
+    if (hasFailed && !options.some((option) => ONE_PASS_ONLY.test(option))) await passes.goOn(forLaterPasses(options));
+    return passes.exit;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+class Passes {
+  exit: Exit = { status: 0, isInterrupted: false };
+  /** URNs of the resources that later passes exclude. */
+  private readonly failed = new Set<string>();
+  private isStopped = false;
+
+  /** @param notes file in which the providers note failures */
+  constructor(
+    private readonly runner: PassRunner,
+    private readonly notes: string,
+  ) {}
+
+  /** Runs one pass. @returns true if further resources have failed, and the next pass can do without them */
+  async up(options: readonly string[]): Promise<boolean> {
+    const [notesBefore, failedBefore] = [readNotes(this.notes).length, this.failed.size];
+    const { status, isInterrupted, failed } = await this.runner.up(options, { [NOTES_VARIABLE]: this.notes });
+    this.exit = { status: status === 0 ? this.exit.status : status, isInterrupted };
+    const notes = readNotes(this.notes).slice(notesBefore);
+    const waited = new Set(notes.filter(({ kind }) => kind === 'wait').map(({ name }) => name));
+    for (const urn of failed) if (!waited.has(urn)) this.failed.add(urn);
+    // Each pass excludes more than the one before, so the passes end.
+    const hasNewFailures = this.failed.size > failedBefore;
+    this.isStopped = isInterrupted || wasKilled(status) || (status !== 0 && !hasNewFailures);
+    return hasNewFailures && !this.isStopped;
+  }
+
+  /** Makes the changes that don't depend on a failure, and deletes only if no failure matters. */
+  async goOn(options: readonly string[]): Promise<void> {
+    const excluding = (more: readonly string[] = []): string[] => [
+      ...options,
+      ...[...this.failed, ...more].flatMap((urn) => ['--exclude', urn]),
+    ];
+    for (let isOpen = true; isOpen;) {
+      const steps = await this.runner.preview([...excluding(), '--exclude-dependents']);
+      // An exclusion doesn't keep Pulumi from deleting a resource again that is in the way of a replacement.
+      if (!steps || steps.some(({ op, urn }) => op === 'delete-replaced' && this.failed.has(urn))) return;
+      if (!steps.some(isChange)) break;
+      this.runner.say(`continuing without ${[...new Set([...this.failed].map(nameOf))].join(', ')}`);
+      isOpen = await this.up([...excluding(steps.filter(isDeletion).map(({ urn }) => urn)), '--exclude-dependents']);
+    }
+    if (this.isStopped) return;
+    // With --exclude-dependents, Pulumi keeps all that is connected to a failed resource, so deletions need another pass.
+    const rest = (await this.runner.preview(excluding())) ?? [];
+    if (!rest.some(isDeletion)) return;
+    if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isChange)) await this.up(excluding());
+    else this.runner.say('some resources failed, so what has left the environment is not deleted yet');
+  }
+}
+
+/** Leaves out the refresh and replacements, which the first pass has done. */
+function forLaterPasses(options: readonly string[]): string[] {
+  const isDone = (option: string, index: number): boolean =>
+    /^(-r$|--(refresh|replace)(=|$))/.test(option) || options[index - 1] === '--replace';
+  return [...options.filter((option, index) => !isDone(option, index)), '--refresh=false'];
+}
+
+function isDeletion({ op }: PreviewStep): boolean {
+  return op === 'delete';
+}
+
+/** Returns true for a step that creates, updates or replaces a resource. */
+function isChange({ op }: PreviewStep): boolean {
+  return ['create', 'update', 'replace', 'create-replacement', 'import'].includes(op);
+}
+
+/** Returns true for a resource that tells a host about the others. That one is off mustn't keep a node from leaving. */
+function onlyTellsOfOthers(urn: string): boolean {
+  return urn.endsWith(MEMBERS_SUFFIX) && ['swarm:index:Host', 'command:remote:Command'].includes(typeOf(urn));
+}

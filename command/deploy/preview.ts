@@ -1,0 +1,28 @@
+import type { Command } from 'commander';
+import { readEnvironment, settingsIn } from '../project/environment-file';
+import { environmentCommand, targetOf, withPulumiOptions } from '../target';
+import { prepareState } from './up';
+
+export function addPreview(program: Command): void {
+  withPulumiOptions(
+    environmentCommand(program, 'preview', 'show what `up` would change, without connecting to any machine'),
+  )
+    .option('--json', 'print the changes in the JSON format of pulumi')
+    .action(async (name: string | undefined, more: string[], { json }: { json?: true }) => {
+      const target = targetOf(name, more);
+      const { project, environment, options } = target;
+      const settings = readEnvironment(project, environment, settingsIn);
+      await project.setUp();
+      if (project.isUnfinished(environment)) {
+        console.error(
+          `warning: ${environment} is off or its last run is unfinished, so up may change more than the state shows`,
+        );
+      }
+      // For large swarms: Pulumi checks the next resource while the provider compares one.
+      if (!settings.checkpoints) process.env.PULUMI_PARALLEL_DIFF ??= 'true';
+      await prepareState(target, settings);
+      // Pulumi prints lists in the outputs in full if one item changes; the changes of resources are shown anyway.
+      const args = ['preview', '--stack', environment, '--suppress-outputs', ...(json ? ['--json'] : []), ...options];
+      process.exitCode = await project.showPulumi(args);
+    });
+}

@@ -1,0 +1,117 @@
+/** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
+import { align } from '../../core/columns';
+import { type PropertyMap } from '../../core/state/values';
+import { compareNames } from '../../core/swarm/membership/nodes';
+import { describeSwitch, keepingLine } from '../../core/swarm/volumes/switches';
+import { stacksAmong, nodesAmong, type StoredResource } from '../stored';
+import { switchesBetween } from './volume-switches';
+
+/** What a run does to resources, by URN. */
+export type RemovalsByUrn = ReadonlyMap<string, 'remove' | 'replace'>;
+
+/** A step in the output of `pulumi preview --json`. */
+export interface PreviewStep {
+  op: string;
+  urn: string;
+  oldState?: StepState;
+  newState?: StepState;
+}
+
+interface StepState {
+  type: string;
+  inputs?: { address?: unknown; isMade?: boolean };
+}
+
+const STACK = 'swarm:index:Stack';
+const NODE = 'swarm:index:Node';
+/** Matches the URN of the resource that creates a machine, and captures its name. */
+const MACHINE = /swarm:machines:(?:Aws\$aws:ec2\/instance:Instance|(?:Uml|VirtualBox)\$command:local:Command)::(.+)$/;
+const SHARED_FILES = 'aws:efs/fileSystem:FileSystem';
+/** How Pulumi's JSON shows a secret value. */
+const HIDDEN = '[secret]';
+
+export function removalsIn(steps: readonly PreviewStep[]): RemovalsByUrn {
+  const joining = new Set(steps.filter(({ op }) => op === 'create').map(({ newState }) => existingAddress(newState)));
+  const removals = new Map<string, 'remove' | 'replace'>();
+  for (const { op, urn, oldState } of steps) {
+    // Pulumi deletes the resource of a renamed node, but its machine stays in the swarm.
+    const address = existingAddress(oldState);
+    if (op === 'delete' && (address === undefined || !joining.has(address))) removals.set(urn, 'remove');
+    if (['replace', 'create-replacement', 'delete-replaced'].includes(op)) removals.set(urn, 'replace');
+  }
+  return removals;
+}
+
+/** Returns the address of a node on an existing machine; undefined for other resources. */
+function existingAddress(state: StepState | undefined): unknown {
+  const { address, isMade } = state?.inputs ?? {};
+  return state?.type === NODE && !isMade && address !== HIDDEN ? address : undefined;
+}
+
+/**
+ * Describes what goes and what stays.
+ * @param resources the whole state before the run
+ * @param steps of the run. Default: it deploys nothing
+ * @returns undefined if no stack, node, machine or file system goes
+ */
+export function describeRemovals(
+  resources: readonly StoredResource[],
+  removals: RemovalsByUrn,
+  steps: readonly PreviewStep[] = [],
+): string | undefined {
+  const rows = resources.flatMap((resource) => {
+    const action = removals.get(resource.urn);
+    const cells = action && cellsOf(resource);
+    return cells ? [['', action, ...cells]] : [];
+  });
+  if (rows.length === 0) return undefined;
+  rows.sort((one, other) => compareNames(one.join(' '), other.join(' ')));
+  const going = resources.filter(({ urn }) => removals.has(urn));
+  return [align(rows), ...whatStays(resources, going), ...emptyVolumeLines(resources, removals, steps)].join('\n');
+}
+
+/** That a volume stays is no comfort if its service gets another one. */
+function emptyVolumeLines(
+  resources: readonly StoredResource[],
+  removals: RemovalsByUrn,
+  steps: readonly PreviewStep[],
+): string[] {
+  const before = resources.filter(({ type }) => type === STACK);
+  const changed = steps.flatMap(({ newState }) => (newState?.type === STACK ? [newState] : []));
+  const stacks = (all: readonly { inputs?: object }[]) =>
+    all.map(({ inputs = {} }) => ({ inputs: inputs as PropertyMap }));
+  const after = [...before.filter(({ urn }) => !removals.has(urn)), ...changed];
+  return switchesBetween(stacks(before), stacks(after)).map(
+    (one) => `But ${describeSwitch(one)}.\n  To keep the data, don’t agree, and ${keepingLine(one)}.`,
+  );
+}
+
+function cellsOf(resource: StoredResource): string[] | undefined {
+  const [stack] = stacksAmong([resource]);
+  if (stack) return [`stack ${stack.name}`, `services: ${Object.keys(stack.model?.services ?? {}).join(', ')}`];
+  const [node] = nodesAmong([resource]);
+  if (node) return [`node ${node.name}`, `${node.role} at ${node.address}`];
+  if (resource.type === SHARED_FILES) return ['shared files', 'deleted with all data in them'];
+  const machine = machineOf(resource);
+  return machine === undefined ? undefined : [`machine ${machine}`, 'deleted with its disks and all volumes on them'];
+}
+
+/** Returns the name of the machine that is deleted with this resource. Commands that delete nothing only set it up. */
+function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefined {
+  return type.startsWith('command:') && !('delete' in inputs) ? undefined : MACHINE.exec(urn)?.[1];
+}
+
+/** Returns a line each about volumes and backups that outlast the resources in `going`. */
+export function whatStays(resources: readonly StoredResource[], going: readonly StoredResource[]): string[] {
+  const volumes = stacksAmong(going).flatMap(({ name, model }) =>
+    Object.entries(model?.volumes ?? {}).map(([key, one]) => one.name ?? (one.external ? key : `${name}_${key}`)),
+  );
+  const named = volumes.length > 0 ? `: ${[...new Set(volumes)].join(', ')}` : '.';
+  const deletesMachines = going.some((resource) => machineOf(resource) !== undefined);
+  const hasBackups = resources.some(({ type }) => type === 'swarm:index:Backup');
+  const backups = `Backups stay in their repository${deletesMachines ? ', unless it is on a deleted machine' : ''}.`;
+  return [
+    ...(deletesMachines ? [] : [`Volumes stay on their machines${named}`]),
+    hasBackups ? backups : 'No backups are set up.',
+  ];
+}

@@ -1,0 +1,118 @@
+import { commandLine } from '../../core/command-line';
+import { messageOf, withFix } from '../../core/errors';
+import { runningPorts } from '../../core/hosts/published-ports';
+import { HTTPS_STACK } from '../../core/https/sites';
+import { usesOpenSsh } from '../../core/ssh/connection';
+import { withDefaultLimits } from '../../operations/access/limits';
+import { ForeignSwarm } from '../../operations/access/ownership';
+import { readSwarm } from '../../operations/access/services';
+import { pollUntilDone } from '../../operations/access/wait';
+import { type PortStatus, portStatuses } from '../../operations/health/ports';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import type { Project } from '../project/project';
+import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, resourcesIn } from '../stored';
+import type { Target } from '../target';
+import { summarizeHttps } from './https-summary';
+import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
+import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
+
+/** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
+const RECOVERY_SECONDS = 120;
+
+interface Findings {
+  services: ServiceOutcome[];
+  /** A line for each node that isn't ready. */
+  nodes: string[];
+  ports: PortStatus[];
+  /** Why the swarm couldn't be asked. */
+  failure?: string;
+}
+
+export interface SummaryOptions {
+  /** True if all nodes have to be ready, too. Default: false. */
+  allNodes?: boolean;
+  /** Last steps of the command, with the same state and connections. */
+  before?: (running: RunningEnvironment) => Promise<void>;
+}
+
+/** Prints the summary that is shown after `up`, and fails unless the services run. */
+export async function showSummary(target: Target, { allNodes = false, before }: SummaryOptions = {}): Promise<void> {
+  const exported = exportState(target.project, target.environment);
+  const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
+  await withEnvironment(target, { resources }, async (running) => {
+    await before?.(running);
+    await summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, allNodes);
+  });
+}
+
+async function summarize(running: RunningEnvironment, stored: Outputs, allNodes: boolean): Promise<void> {
+  const { environment, storedNodes: nodes } = running;
+  const connections = nodes.map(({ connection }) => connection);
+  const [findings, managers, endpoints] = await Promise.all([
+    askSwarm(running, allNodes),
+    // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
+    askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
+    withoutAliases(stored.endpoints, connections),
+  ]);
+  const outputs = { ...stored, endpoints };
+  const [answers, https] = await Promise.all([askEndpoints(outputs), summarizeHttps(running)]);
+  // The proxies have a section of their own.
+  const details = {
+    services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK),
+    ports: findings.ports,
+  };
+  console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
+  if (https) console.log(https.text);
+  for (const line of https?.warnings ?? []) console.error(`warning: ${line}`);
+  assertRunning(environment, findings, allNodes);
+}
+
+function assertRunning(environment: string, { services, nodes, failure }: Findings, allNodes: boolean): void {
+  if (failure !== undefined) throw new Error(`it is unknown whether ${environment} is running: ${failure}`);
+  const warnings = [...(allNodes ? [] : nodes), ...services.flatMap(({ warning }) => warning ?? [])];
+  for (const line of warnings) console.error(`warning: ${line}`);
+  const problems = [...(allNodes ? nodes : []), ...services.flatMap(({ problem }) => problem ?? [])];
+  if (problems.length === 0) return;
+  const fix = `correct the cause, then run: ${commandLine('up', environment, '--refresh')}`;
+  throw new Error(withFix([`not everything in ${environment} is running`, ...problems], fix));
+}
+
+/** Asks a manager what runs, and waits for services that may still be starting. */
+async function askSwarm(running: RunningEnvironment, allNodes: boolean): Promise<Findings> {
+  const { access, storedNodes: nodes, signal } = running;
+  const stacks = stacksAmong(running.resources);
+  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [], ports: [] };
+  // A program may deploy stacks to a swarm that it doesn't manage.
+  if (nodes.length === 0) return unknown;
+  const swarm = { managers: running.managers, limits: nodes[0]?.limits };
+  const context = { waitsForElectionsOnly: true, signal, status: console.error };
+  const limits = new Map(stacks.map(({ name, convergeTimeoutSeconds }) => [name, convergeTimeoutSeconds]));
+  const begin = Date.now();
+  const isWithin = (seconds = RECOVERY_SECONDS): boolean => Date.now() - begin < seconds * 1000;
+  try {
+    return await pollUntilDone<Findings>({ step: 'the swarm', intervalMs: 1000 }, context, async () => {
+      const view = await readSwarm((work) => access.onManager(swarm, context, work));
+      const found: Findings = {
+        services: serviceOutcomes(stacks, view),
+        nodes: nodeProblems(nodes, view),
+        ports: portStatuses(runningPorts(view.services), exposuresOf(stacks)),
+      };
+      const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
+      const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);
+      const pending = service?.problem ?? (waitsForNodes ? found.nodes[0] : undefined);
+      return pending === undefined ? { done: found } : { pending };
+    });
+  } catch (error) {
+    if (error instanceof ForeignSwarm) throw error;
+    return { ...unknown, failure: messageOf(error) };
+  }
+}
+
+function exportState(project: Project, environment: string): string {
+  try {
+    return project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
+  } catch (error) {
+    const fix = `if the environment doesn't exist yet, run: ${commandLine('up', environment)}`;
+    throw new Error(withFix(`the state of ${environment} can't be read: ${messageOf(error)}`, fix), { cause: error });
+  }
+}

@@ -1,0 +1,98 @@
+import type { Command } from 'commander';
+import { withFix } from '../../core/errors';
+import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
+import { warnOfTrackedPassphrase } from '../project/init/gitignore';
+import { bootLab, labSharer } from '../project/lab';
+import type { EventListener } from '../project/pulumi/event-log';
+import { runOperation } from '../project/pulumi/operation';
+import { installAwsPlugin, prepareComputer } from '../project/setup';
+import { requireUnclaimed } from '../project/state/exclusive';
+import { hasJournal, upWithJournal } from '../project/state/journal';
+import { recover } from '../project/state/recover';
+import { createStack } from '../project/state/stack';
+import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
+import type { Exit } from '../terminal/process';
+import { yesOption } from '../terminal/question';
+import { confirmUp, mustAsk } from './confirm-removals';
+import { upInPasses, type Pass } from './passes';
+import { previewSteps } from './preview-steps';
+import { showSummary } from './show-summary';
+
+/** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
+const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
+
+export function addUp(program: Command): void {
+  withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and show a summary'))
+    .option('--refresh', 'first read the real state, to repair what was changed manually or was down')
+    .addOption(yesOption())
+    .action(async (name: string | undefined, more: string[], { refresh, yes }: { refresh?: true; yes?: true }) => {
+      const target = targetOf(name, more);
+      const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
+      process.exitCode = await up({ ...target, options });
+      if (process.exitCode !== 0) return;
+      target.project.noteFinished(target.environment);
+      await showSummary(target);
+    });
+}
+
+/** Creates or updates an environment, which stays marked as unfinished. @returns Pulumi's exit status */
+export async function up(target: Target): Promise<number> {
+  const { project, environment } = target;
+  const settings = readEnvironment(project, environment, settingsIn);
+  requireUnclaimed(target);
+  warnOfTrackedPassphrase(project);
+  await prepareComputer(target, settings);
+  const hasBooted = settings.lab !== '' && (await bootLab(settings.lab));
+  const isContinued = hasJournal(target);
+  // A refresh finds what Pulumi's state doesn't show: locked managers, nodes that are still down, or the rest of an
+  // interrupted run.
+  const mustRefresh = hasBooted || settings.autolock || project.isUnfinished(environment) || isContinued;
+  const options = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
+  const { isNew } = await prepareState(target, settings);
+  if (!isNew && mustAsk(settings, options)) {
+    // As in the first run of upWithJournal.
+    await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options });
+  }
+  project.noteUnfinished(environment);
+  const run = (chosen: readonly string[]): Promise<Exit> =>
+    upInPasses(
+      {
+        up: (all, variables) => pulumiUp(target, all, variables),
+        preview: (all) => previewSteps({ ...target, options: [...all] }, ['preview']),
+        say: (message) => {
+          console.error(`environment ${environment}: ${message}`);
+        },
+      },
+      chosen,
+    );
+  if (settings.checkpoints && !isContinued) return (await run(options)).status;
+  return upWithJournal({ ...target, options }, settings, run);
+}
+
+/** Runs `pulumi up` once. */
+async function pulumiUp(target: Target, options: readonly string[], env: Record<string, string>): Promise<Pass> {
+  const failed: string[] = [];
+  const onEvent: EventListener = ({ resOpFailedEvent: failure }) => {
+    if (failure && failure.metadata.op !== 'refresh') failed.push(failure.metadata.urn);
+  };
+  return { ...(await runOperation(target, 'up', [...UP_OPTIONS, ...options], { onEvent, env })), failed };
+}
+
+/** Readies plugins and state for `pulumi up` or `preview`. */
+export async function prepareState(target: Target, { kind, lab }: CommandSettings): Promise<{ isNew: boolean }> {
+  const { project, environment } = target;
+  if (kind === 'aws') await installAwsPlugin(project);
+  const sharer = lab === '' ? undefined : labSharer(target, lab);
+  if (sharer !== undefined) {
+    throw new Error(
+      withFix(
+        `environments ${environment} and ${sharer} use the same lab, ${lab}`,
+        `choose another lab for ${environment}: machines.lab in Pulumi.${environment}.yaml`,
+      ),
+    );
+  }
+  recover(target);
+  // Tells the provider that differences come from an interrupted run, not from manual changes.
+  if (project.isUnfinished(environment)) process.env.SWARM_UNFINISHED = '1';
+  return createStack(target);
+}

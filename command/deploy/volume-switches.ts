@@ -1,0 +1,28 @@
+/** Finds the services that get new volumes in place of their old ones, from the inputs of stacks. */
+import { isRecord } from '../../core/records';
+import { secretPlaces, stackEncoding } from '../../core/state/stack-encoding';
+import type { PropertyMap, PropertyPath } from '../../core/state/values';
+import type { VolumePolicies } from '../../core/swarm/volumes/local';
+import { outlineOf, type StackOutlines } from '../../core/swarm/volumes/outline';
+import { switchesToNewVolumes, type VolumeSwitch } from '../../core/swarm/volumes/switches';
+
+interface PlannedStack {
+  inputs: PropertyMap;
+  /** Paths of the inputs that must not be shown. Default: secrets are hidden already. */
+  secretPaths?: ReadonlySet<PropertyPath>;
+}
+
+/** @param after of two with the same name, the later one counts */
+export function switchesBetween(before: readonly PlannedStack[], after: readonly PlannedStack[]): VolumeSwitch[] {
+  const policies = after.map(({ inputs }) => inputs.volumes).findLast(isRecord) as VolumePolicies | undefined;
+  return switchesToNewVolumes(outlinesOf(before), outlinesOf(after), policies);
+}
+
+function outlinesOf(stacks: readonly PlannedStack[]): StackOutlines {
+  return Object.fromEntries(
+    stacks.flatMap(({ inputs, secretPaths = new Set<PropertyPath>() }) => {
+      const { name, model } = stackEncoding.decode(inputs);
+      return typeof name === 'string' ? [[name, outlineOf(name, model, secretPlaces(secretPaths))]] : [];
+    }),
+  );
+}

@@ -1,0 +1,161 @@
+import * as path from 'node:path';
+import type { Command } from 'commander';
+import { wantsConfirmation, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
+import { commandLine } from '../../core/command-line';
+import type { ApiNode } from '../../core/docker/types';
+import { messageOf, withFix } from '../../core/errors';
+import { MAC_ADDRESS } from '../../core/ip-addresses';
+import { readText } from '../../core/read-text';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { volumesText } from '../../core/swarm/volumes/local';
+import { nodesText } from '../../core/swarm/volumes/location';
+import { type RunOnManager } from '../../operations/access/access';
+import { readSwarm } from '../../operations/access/services';
+import { loggingContext, type MachineLog } from '../../operations/context';
+import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../../operations/power/record';
+import { shutDown, shutDownGroups, unreachableError } from '../../operations/power/shut-down';
+import { stopOrder } from '../../operations/power/stop-order';
+import { stopServices } from '../../operations/services/stop';
+import { hold, servicesToHold } from '../../operations/volumes/holds';
+import { withEnvironment, type RunningEnvironment } from '../open';
+import { exclusively } from '../project/state/exclusive';
+import { stackOrders, resourcesOf, type StoredResource, nodesAmong } from '../stored';
+import { environmentCommand, targetOf, type Target } from '../target';
+import { machineLog } from '../terminal/node-lines';
+import { interruption } from '../terminal/process';
+import { confirm, yesOption } from '../terminal/question';
+import { runOn } from './run-on';
+
+/** Wait for a new leader if one dies: an election begins after 10 to 20 s. Longer would use up the battery in an emergency. */
+const ELECTION_SECONDS = 30;
+
+export function addOff(program: Command): void {
+  const description = 'stop all services in the reverse of their start order, and switch all machines off';
+  environmentCommand(program, 'off', description)
+    .addOption(yesOption())
+    .action(async (name: string | undefined, { yes }: { yes?: true }) => {
+      const target = targetOf(name);
+      const resources = resourcesOf(target);
+      if (!yes && mustAsk(target)) await confirm(target.environment, consequences(target, resources));
+      const signal = interruption();
+      try {
+        await withEnvironment(target, { signal, resources }, (running) =>
+          exclusively(target, () => switchOff(running)),
+        );
+      } catch (error) {
+        if (!signal.aborted) throw error;
+        const fix = `to continue, run: ${commandLine('off', target.environment)}; to undo it: ${commandLine('on', target.environment)}`;
+        throw new Error(withFix('interrupted', fix), { cause: error });
+      }
+    });
+}
+
+function mustAsk({ project, environment }: Target): boolean {
+  const read = readText(path.join(project.folder, `Pulumi.${environment}.yaml`));
+  if ('failure' in read) return false;
+  try {
+    return wantsConfirmation(environmentIn(parseEnvironmentFile(read.text)));
+  } catch {
+    // A shutdown needs only the state, and must work in an emergency while the file is being edited.
+    return /\bconfirm\b/.test(read.text);
+  }
+}
+
+function consequences(target: Target, resources: StoredResource[]): string {
+  const services = stackOrders(resources).flatMap(({ startGroups }) => startGroups.flat());
+  const machines = nodesAmong(resources).map(({ name }) => name);
+  return [
+    `This shuts ${target.environment} down:`,
+    ...(services.length > 0 ? [`  stop        ${services.join(', ')}`] : []),
+    `  switch off  ${machines.join(', ')}`,
+    "Volumes stay. Machines that can't be woken have to be switched on by hand.",
+  ].join('\n');
+}
+
+async function switchOff(running: RunningEnvironment): Promise<void> {
+  const { project, environment, resources, nodes: machines, managers, access, signal } = running;
+  await running.requireOwnSwarm();
+  const log = machineLog(machines);
+  const before = readRecord(project.folder, environment);
+  if (before.unfinished === 'off' && project.isUnfinished(environment)) {
+    console.log('continuing the shutdown that was interrupted');
+  }
+  // After a successful `up`, the machines have been running again.
+  const switchedOff = project.isUnfinished(environment) ? (before.switchedOff ?? []) : [];
+  const hardwareAddresses = await hardwareAddressesOf(running, before.hardwareAddresses);
+  writeRecord(project.folder, environment, { ...before, hardwareAddresses, switchedOff, unfinished: 'off' });
+  project.noteUnfinished(environment);
+  const swarm = { managers, limits: { quorumSeconds: ELECTION_SECONDS } };
+  const context = loggingContext('services', signal, log);
+  const nodes = await stopAll((work) => access.onManager(swarm, context, work), resources, signal, log);
+  const groups = shutDownGroups(machines, nodes);
+  const [last] = groups.at(-1) ?? [];
+  const lastManager = nodes.length > 0 ? last?.name : before.lastManager;
+  const record: PowerRecord = { lastManager, hardwareAddresses, switchedOff };
+  writeRecord(project.folder, environment, { ...record, unfinished: 'off' });
+  const noteSwitchedOff = (name: string): void => {
+    if (!switchedOff.includes(name)) switchedOff.push(name);
+    writeRecord(project.folder, environment, { ...record, unfinished: 'off' });
+  };
+  const failures: string[] = [];
+  const unreachable: string[] = [];
+  for (const group of groups) {
+    const result = await shutDown(access, group, { switchedOff, noteSwitchedOff }, signal, log);
+    failures.push(...result.failures);
+    unreachable.push(...result.unreachable);
+  }
+  if (unreachable.length > 0) failures.push(unreachableError(unreachable, nodes));
+  if (failures.length > 0) throw new Error(failures.join('\n'));
+  writeRecord(project.folder, environment, record);
+  const note = lastManager === undefined ? '' : `; ${lastManager}, the last manager, has the newest state of the swarm`;
+  console.log(`\nAll ${machines.length} machines are off${note}`);
+  console.log(`To switch them on: ${commandLine('on', environment)}`);
+}
+
+/**
+ * Stops the services of all stacks in order. If no manager answers, they end with their machines.
+ * @returns the nodes; empty if no manager answers
+ */
+async function stopAll(
+  on: RunOnManager,
+  resources: readonly StoredResource[],
+  signal: AbortSignal,
+  log: MachineLog,
+): Promise<readonly ApiNode[]> {
+  let look: SwarmSnapshot;
+  try {
+    look = await readSwarm(on, { signal });
+  } catch (error) {
+    signal.throwIfAborted();
+    log('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
+    return [];
+  }
+  const stateful = servicesToHold(look);
+  for (const { service, nodes, volumes } of stateful) {
+    log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+  }
+  await hold(on, stateful, loggingContext('services', signal, log));
+  const running = look.services.map(({ Spec }) => Spec.Name);
+  for (const group of stopOrder(stackOrders(resources), running)) {
+    await stopServices(on, group, loggingContext(group.join(', '), signal, log));
+    log(group.join(', '), 'stopped');
+  }
+  return look.nodes;
+}
+
+/**
+ * Returns the addresses of Ethernet cards; others, such as InfiniBand's, can't wake a machine.
+ * @param known addresses from an earlier `off`, for the machines that are off already
+ */
+async function hardwareAddressesOf(
+  running: RunningEnvironment,
+  known: PowerRecord['hardwareAddresses'],
+): Promise<PowerRecord['hardwareAddresses']> {
+  const results = await runOn(running, running.nodes, LIST_HARDWARE_ADDRESSES);
+  return Object.fromEntries(
+    results.map(({ name, status, stdout }) => [
+      name,
+      status === null ? (known[name] ?? []) : stdout.split('\n').filter((line) => MAC_ADDRESS.test(line)),
+    ]),
+  );
+}

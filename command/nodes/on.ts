@@ -1,0 +1,132 @@
+import * as path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Command } from 'commander';
+import { declaredMacAddresses } from '../../config/file/mac-addresses';
+import { commandLine, home } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { type SwarmAccess } from '../../operations/access/access';
+import { withDefaultLimits } from '../../operations/access/limits';
+import { NoManager } from '../../operations/access/no-manager';
+import { instancesAmong, startInstances, withAddresses, type Ec2Instance } from '../../operations/power/ec2';
+import { readRecord, writeRecord, type PowerRecord } from '../../operations/power/record';
+import { wake } from '../../operations/power/wake';
+import { release } from '../../operations/volumes/holds';
+import { showSummary } from '../deploy/show-summary';
+import { up } from '../deploy/up';
+import { withEnvironment, type RunningEnvironment } from '../open';
+import { type StoredNode } from '../stored';
+import { environmentCommand, targetOf } from '../target';
+import { endInterruption, interruption } from '../terminal/process';
+import { yesOption } from '../terminal/question';
+import { runOn } from './run-on';
+
+/** Time for machines to boot, and for the user to press their power buttons, in seconds. */
+const BOOT_SECONDS = 900;
+
+export function addOn(program: Command): void {
+  const description = 'switch on the machines that can be woken, and bring the swarm and its services back';
+  environmentCommand(program, 'on', description)
+    .addOption(yesOption())
+    .action(async (name: string | undefined, { yes }: { yes?: true }) => {
+      const target = targetOf(name);
+      const { project, environment } = target;
+      const record = readRecord(project.folder, environment);
+      await withEnvironment(target, { signal: interruption() }, (running) => switchOn(running, record));
+      endInterruption();
+      const status = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
+      if (status === 0) {
+        await showSummary(target, {
+          allNodes: true,
+          before: async (running) => {
+            await releaseOtherServices(running);
+            writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
+            project.noteFinished(environment);
+          },
+        });
+        return;
+      }
+      const again = commandLine('on', environment);
+      console.error(
+        withFix('error: the swarm is not complete, see above', `correct that, then continue with: ${again}`),
+      );
+      process.exitCode = status;
+    });
+}
+
+/** Wakes the machines, and waits for them. */
+async function switchOn(running: RunningEnvironment, record: PowerRecord): Promise<void> {
+  const { project, environment, resources, storedNodes: machines, signal } = running;
+  const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
+  const cards = machines.flatMap(({ name }) => declared.get(name) ?? record.hardwareAddresses[name] ?? []);
+  if (record.unfinished === 'on' && project.isUnfinished(environment)) {
+    console.log('continuing the start that was interrupted');
+  }
+  project.noteUnfinished(environment);
+  writeRecord(project.folder, environment, { ...record, switchedOff: [], unfinished: 'on' });
+  const instances = instancesAmong(resources);
+  if (instances.length === 0) await wake(resources, { home, project: project.folder }, cards);
+  await waitForMachines(
+    running,
+    machines,
+    instances.length > 0 ? onAws(instances) : AT_KNOWN_ADDRESSES,
+    record.lastManager,
+  );
+  if (signal.aborted) throw new Error(withFix('interrupted', `to continue, run: ${commandLine('on', environment)}`));
+}
+
+/** Releases the services that `off` has held and no stack has deployed again, such as those made by hand. */
+async function releaseOtherServices({ onManager, signal }: RunningEnvironment): Promise<void> {
+  const context = { signal, status: console.log };
+  const { readySeconds } = withDefaultLimits({});
+  // If no manager answers, the summary says so.
+  await release(onManager, () => true, context, readySeconds).catch((error: unknown) => {
+    if (!(error instanceof NoManager)) throw error;
+  });
+}
+
+/** How to wait for machines of one kind. */
+interface Waiting {
+  /** Returns the machines that can still come up, at their current addresses. */
+  locate: (machines: readonly StoredNode[]) => Promise<readonly StoredNode[]>;
+  /** What the user can do meanwhile. */
+  advice: string;
+}
+
+const AT_KNOWN_ADDRESSES: Waiting = {
+  locate: (machines) => Promise.resolve(machines),
+  advice: 'switch on machines that do not start by themselves',
+};
+
+/** Starts instances at each look: right after `off`, they still count as running, then as stopping, and refuse a start. */
+export function onAws(instances: readonly Ec2Instance[]): Waiting {
+  return {
+    locate: async (machines) => withAddresses(machines, await startInstances(instances)),
+    advice: 'instances take a few minutes to stop and start, and answer only to machines.sshFrom',
+  };
+}
+
+/** Waits until all machines answer, but not longer than BOOT_SECONDS. */
+export async function waitForMachines(
+  access: Pick<SwarmAccess, 'logIn' | 'signal'>,
+  machines: readonly StoredNode[],
+  { locate, advice }: Waiting,
+  lastManager: string | undefined,
+  betweenLooksMs = 3000,
+): Promise<void> {
+  const { signal } = access;
+  const deadline = Date.now() + BOOT_SECONDS * 1000;
+  let missing = [...machines];
+  let shown = '';
+  while (Date.now() < deadline && !signal.aborted) {
+    const located = await locate(missing);
+    const results = await runOn(access, located, 'true');
+    const unanswered = new Set(results.filter(({ status }) => status !== 0).map(({ name }) => name));
+    missing = missing.filter(({ name }) => unanswered.has(name));
+    if (missing.length === 0) return;
+    const names = missing.map(({ name }) => (name === lastManager ? `${name} (the last manager)` : name)).join(', ');
+    if (names !== shown) console.log(`waiting for ${names}: ${advice}`);
+    shown = names;
+    await sleep(betweenLooksMs, undefined, { signal }).catch(() => undefined);
+  }
+  if (!signal.aborted) console.log(`continuing without ${shown}`);
+}

@@ -1,0 +1,75 @@
+/** Chooses nodes, and runs a command on them in parallel. */
+import { isPackaged } from '../../core/command-line';
+import { messageOf, withFix } from '../../core/errors';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { type SwarmAccess } from '../../operations/access/access';
+import { UsageError } from '../project/project';
+import { type StoredNode } from '../stored';
+
+/**
+ * Selects nodes. @param words names and roles, separated by spaces or commas; empty for all @throws Error for unknown
+ * words
+ */
+export function selectNodes(targets: readonly StoredNode[], words: string): StoredNode[] {
+  const wanted = words.split(/[\s,]+/).filter(Boolean);
+  const unknown = wanted.find((word) => !targets.some(({ name, role }) => word === name || word === role));
+  if (unknown !== undefined) {
+    const names = targets.map(({ name }) => name).join(', ');
+    const option = isPackaged() ? '--nodes' : 'NODES';
+    throw new Error(
+      withFix(`there is no node '${unknown}'`, `set ${option} to manager, worker or any of these names: ${names}`),
+    );
+  }
+  return targets.filter(({ name, role }) => wanted.length === 0 || wanted.includes(name) || wanted.includes(role));
+}
+
+export type LogIn = Pick<SwarmAccess, 'logIn'>;
+
+/** Result of a command on one node. */
+export interface NodeResult {
+  name: string;
+  /** Exit status; null if the command was ended by a signal or never started. */
+  status: number | null;
+  stdout: string;
+  stderr: string;
+  /** Reason if the command couldn't be started. */
+  failure?: string;
+}
+
+/** Runs a command as root on all nodes at once. */
+export function runOn(access: LogIn, nodes: readonly MachineEndpoint[], command: string): Promise<NodeResult[]> {
+  return Promise.all(nodes.map((node) => runOnNode(access, node, command)));
+}
+
+/** @param stdin standard input of the command. Default: none */
+export async function runOnNode(
+  { logIn }: LogIn,
+  node: MachineEndpoint,
+  command: string,
+  stdin?: Buffer,
+): Promise<NodeResult> {
+  const { name } = node;
+  try {
+    const ssh = await logIn(node);
+    const { code, stdout, stderr } = await ssh.exec(command, { timeoutSeconds: Infinity, stdin, loginShell: true });
+    return { name, status: code, stdout, stderr };
+  } catch (error) {
+    return { name, status: null, stdout: '', stderr: '', failure: messageOf(error) };
+  }
+}
+
+/** Returns the text to print for a result. */
+export function textOf({ status, stdout, stderr, failure }: NodeResult): string {
+  if (failure !== undefined) return failure;
+  const end = status === 0 ? '' : `exit status ${String(status)}\n`;
+  return `${stdout}${stderr}${end}` || 'done';
+}
+
+/** @throws UsageError with the names that exist */
+export function nodeNamed(nodes: readonly StoredNode[], name: string): StoredNode {
+  const found = nodes.find((node) => node.name === name);
+  if (found) return found;
+  throw new UsageError(
+    withFix(`there is no node '${name}'`, `use one of: ${nodes.map((node) => node.name).join(', ')}`),
+  );
+}

@@ -1,0 +1,45 @@
+import type { Command } from 'commander';
+import { commandLine, isPackaged } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { withEnvironment } from '../open';
+import { Project, UsageError } from '../project/project';
+import { machineLog } from '../terminal/node-lines';
+import { remoteCommand, SPLIT_WARNING } from '../terminal/remote-command';
+import { selectNodes, textOf, runOnNode } from './run-on';
+
+interface RunOptions {
+  nodes: string;
+  json?: true;
+  literal?: true;
+}
+
+export function addRun(program: Command): void {
+  program
+    .command('run')
+    .description('run a command as root on all or some nodes of an environment, in parallel')
+    .argument('<environment>', 'name of the environment')
+    .argument('<command...>', "command for the node's shell; after --, no word is taken for an option of run")
+    .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
+    .option('--json', 'print the results as JSON')
+    .option('--literal', "pass each word as one argument, without the node's shell splitting or expanding it")
+    .action(async (environment: string, words: string[], { nodes, json, literal }: RunOptions) => {
+      const { command, splitsWords } = remoteCommand(words, literal);
+      if (splitsWords) console.error(SPLIT_WARNING);
+      const sample = isPackaged() ? `${commandLine('run', environment)} uptime` : "make run CMD='uptime'";
+      if (command.trim() === '') throw new UsageError(withFix('no command is given', `add one, as in: ${sample}`));
+      const results = await withEnvironment({ project: Project.find(), environment }, {}, async (running) => {
+        const chosen = selectNodes(running.nodes, nodes);
+        await running.requireOwnSwarm();
+        const log = machineLog(chosen);
+        const runs = chosen.map(async (node) => {
+          const result = await runOnNode(running, node, command);
+          if (!json) log(node.name, textOf(result));
+          return result;
+        });
+        return Promise.all(runs);
+      });
+      if (json) console.log(JSON.stringify(results, undefined, 2));
+      const failed = results.filter(({ status }) => status !== 0).length;
+      if (failed > 0) throw new Error(`the command failed on ${failed} of ${results.length} nodes`);
+    });
+}

@@ -1,0 +1,112 @@
+/** Opens an environment for a command: its state is read once, and one pool of connections serves all of its work. */
+import { commandLine } from '../core/command-line';
+import { withFix } from '../core/errors';
+import { type SshConnection } from '../core/ssh/session';
+import { type ManagerEndpoint, type MachineEndpoint } from '../core/swarm/endpoints';
+import { type Owner } from '../core/swarm/owner';
+import {
+  type SwarmAccess,
+  Access,
+  type AccessContext,
+  type LiveManager,
+  type RunOnManager,
+  type ConnectedMachine,
+} from '../operations/access/access';
+import { type Project } from './project/project';
+import { readProjectFile } from './project/pulumi/settings';
+import { resourcesOf, type StoredNode, nodesAmong, type StoredResource } from './stored';
+import { type NamedEnvironment } from './target';
+
+/** Time for an election of a leader. There is no wait for machines that are off. */
+const QUORUM_SECONDS = 15;
+
+export interface OpenOptions {
+  /** Default: none, so that Ctrl-C ends the process. */
+  signal?: AbortSignal;
+  /** The resources of its swarm, for a command that has read the whole state. */
+  resources?: readonly StoredResource[];
+}
+
+/** Runs `work` with an environment, and then closes its connections. @throws Error if it has no state */
+export async function withEnvironment<T>(
+  target: NamedEnvironment,
+  { signal = new AbortController().signal, resources = resourcesOf(target) }: OpenOptions,
+  work: (running: RunningEnvironment) => Promise<T>,
+): Promise<T> {
+  const running = new RunningEnvironment(target, resources, signal);
+  try {
+    return await work(running);
+  } finally {
+    await running.access.close();
+  }
+}
+
+export class RunningEnvironment implements NamedEnvironment, SwarmAccess {
+  readonly project: Project;
+  readonly environment: string;
+  /** Refuses managers of another environment's swarm. */
+  readonly access: Access;
+  /** None if the environment has never got so far, or its program only deploys stacks. */
+  readonly storedNodes: readonly StoredNode[];
+  /** For calls that have nothing to say while they wait. */
+  readonly quietly: AccessContext;
+  private ownerCheck?: Promise<LiveManager | undefined>;
+
+  constructor(
+    target: NamedEnvironment,
+    readonly resources: readonly StoredResource[],
+    readonly signal: AbortSignal,
+  ) {
+    this.project = target.project;
+    this.environment = target.environment;
+    this.access = new Access(ownerNamed(target));
+    this.storedNodes = nodesAmong(resources);
+    this.quietly = { signal, status: () => undefined };
+  }
+
+  /** @throws Error if there are none */
+  get nodes(): readonly StoredNode[] {
+    if (this.storedNodes.length > 0) return this.storedNodes;
+    throw new Error(withFix(`${this.environment} has no nodes`, commandLine('up', this.environment)));
+  }
+
+  get managers(): ManagerEndpoint[] {
+    return this.nodes
+      .filter(({ role }) => role === 'manager')
+      .map(({ address, ...node }) => ({ ...withOneTry(node), address }));
+  }
+
+  readonly onManager: RunOnManager = (work) => {
+    const swarm = { managers: this.managers, limits: { quorumSeconds: QUORUM_SECONDS } };
+    return this.access.onManager(swarm, { ...this.quietly, waitsForElectionsOnly: true }, work);
+  };
+
+  /** Doesn't ask whose swarm the machine is in. */
+  readonly logIn = (machine: MachineEndpoint): Promise<SshConnection> =>
+    this.access.ssh(withOneTry(machine), this.quietly);
+
+  /** @throws ForeignSwarm */
+  readonly connect = async (node: MachineEndpoint): Promise<ConnectedMachine> => {
+    await this.requireOwnSwarm();
+    return this.access.connect(withOneTry(node), this.quietly);
+  };
+
+  /**
+   * For work on machines that needs no manager itself.
+   * @returns the manager that has answered, if any
+   * @throws ForeignSwarm
+   */
+  requireOwnSwarm(): Promise<LiveManager | undefined> {
+    return (this.ownerCheck ??= this.access.checkOwner(this.managers, this.quietly));
+  }
+}
+
+/** Returns an environment as the mark of its swarm names it. */
+export function ownerNamed({ project, environment }: NamedEnvironment): Owner {
+  return { project: readProjectFile(project.folder).name ?? '', environment };
+}
+
+/** One try shows which machines are off; more would only take time. */
+function withOneTry({ name, connection }: MachineEndpoint): MachineEndpoint {
+  return { name, connection: { dialErrorLimit: 1, ...connection } };
+}

@@ -1,0 +1,106 @@
+/** The stacks that `add` copies into a project. None needs a registry: every node builds their images. */
+import { secretSetLine } from '../../../config/file/secret-names';
+import { page, subcommandLine } from '../../../core/command-line';
+import type { StackPort } from './ports';
+
+export const RECEIVERS = ['webhook', 'ntfy'] as const;
+
+export interface AddRequest {
+  environment: string;
+  /** Name of the environment's first manager. */
+  manager: string;
+  alarms?: (typeof RECEIVERS)[number];
+}
+
+export interface ShippedStack {
+  /** Files and folders of the package's `stacks`, by their path in the new stack's folder. */
+  sources: Readonly<Record<string, string>>;
+  /** Changes the text of its compose file. */
+  adapt?: (compose: string) => string;
+  /** Entries for `images` of the environment. */
+  images: Readonly<Record<string, { context: string }>>;
+  /** Its entry for `stacks`. */
+  entry: Readonly<Record<string, unknown>>;
+  published?: StackPort;
+  /** Files that protect it, with a word that they lack in copies of earlier releases. */
+  protection?: { files: readonly string[]; word: string; risk: string };
+  /** Commands to run before `up`, and after it. */
+  before: readonly string[];
+  after: readonly string[];
+  note: string;
+}
+
+export const CATALOG = { visualizer, registry, wordpress };
+
+function visualizer({ environment, alarms }: AddRequest): ShippedStack {
+  const compose = 'stacks/visualizer/compose.yaml';
+  const receivers = [...RECEIVERS, 'mail'].map((name) => `alarms/${name}.yaml`);
+  return {
+    sources: {
+      'compose.yaml': 'visualizer/compose.yaml',
+      visualizer: 'visualizer/visualizer',
+      ...Object.fromEntries(receivers.map((file) => [file, `visualizer/${file}`])),
+    },
+    images: { visualizer: { context: 'stacks/visualizer/visualizer' } },
+    entry: {
+      compose: alarms ? [compose, `stacks/visualizer/alarms/${alarms}.yaml`] : compose,
+      images: { VISUALIZER_IMAGE: 'visualizer' },
+    },
+    before: alarms ? [secretSetLine(environment, ['stacks', 'visualizer', 'secrets', `${alarms}-url`])] : [],
+    after: [subcommandLine('tunnel', environment, 'visualizer_visualizer:8080')],
+    note:
+      'The page has no login, so it publishes no port: `tunnel` opens it.' +
+      (alarms ? '' : '\nIt shows alarms. To have them sent, see stacks/visualizer/visualizer/README.md.'),
+  };
+}
+
+function registry({ manager }: AddRequest): ShippedStack {
+  return {
+    sources: { 'compose.yaml': 'registry/compose.yaml' },
+    images: {},
+    entry: {
+      compose: 'stacks/registry/compose.yaml',
+      variables: { REGISTRY_PLACEMENT: `node.hostname == ${manager}` },
+    },
+    published: { port: 5000, audience: 'members' },
+    before: [],
+    after: [],
+    note: `Every node pulls and pushes at 127.0.0.1:5000: ${page('images.md')}`,
+  };
+}
+
+function wordpress({ environment }: AddRequest): ShippedStack {
+  return {
+    sources: { '.': 'wordpress' },
+    adapt: withLocalVolumes,
+    images: {
+      wordpress: { context: 'stacks/wordpress/wordpress' },
+      'wordpress-db': { context: 'stacks/wordpress/db' },
+    },
+    entry: {
+      compose: 'stacks/wordpress/compose.yaml',
+      images: { WORDPRESS_IMAGE: 'wordpress', DB_IMAGE: 'wordpress-db' },
+    },
+    published: { port: 8000, audience: 'everybody' },
+    protection: {
+      files: ['wordpress/Dockerfile', 'wordpress/entrypoint.sh', 'wordpress/php.ini'],
+      word: 'installer-password',
+      risk: 'anybody could set WordPress up',
+    },
+    before: [`${secretSetLine(environment, ['stacks', 'wordpress', 'secrets', 'db-password'])} --generate`],
+    after: [subcommandLine('exec', environment, 'wordpress_wordpress -- cat /run/installer-password')],
+    note:
+      'The installer asks for a password, which the last command prints. Open it at the address that visitors are to use,\n' +
+      `as WordPress keeps that: http://<a node>:8000/, or a domain with HTTPS (${page('wordpress.md')}).`,
+  };
+}
+
+/** Replaces the volumes on NFS, which few have, by volumes on the nodes. */
+function withLocalVolumes(compose: string): string {
+  const services = compose.slice(compose.indexOf('\nservices:'), compose.lastIndexOf('\nvolumes:'));
+  return `# WordPress with MariaDB. Each keeps its data in a volume on its node: ${page('volumes.md')}${services}
+volumes:
+  database: {}
+  uploads: {}
+`;
+}

@@ -1,0 +1,72 @@
+/** Decides which rule an environment needs for the port of a ready-made stack. */
+import { valueAt, type Keys } from '../../../config/file/edit';
+import { withFix } from '../../../core/errors';
+
+/** A TCP port that a stack publishes, and who is to reach it. */
+export interface StackPort {
+  port: number;
+  audience: 'members' | 'everybody';
+}
+
+export interface PortPlan {
+  /** A rule to append to the list at `keys`. */
+  addition?: { keys: Keys; rule: { port: number; from?: string[] } };
+  /** Says who reaches the port afterwards. */
+  note: string;
+}
+
+const FIREWALL = ['hosts', 'firewall'];
+const ALLOW = [...FIREWALL, 'allow'];
+const PUBLISH = ['machines', 'publish'];
+
+/**
+ * Leaves the rules that the file has for the port as they are.
+ * @param settings the value of `swarm:environment`
+ * @throws Error if a rule opens a port to everybody that is for members only
+ */
+export function planPort(settings: unknown, { port, audience }: StackPort, file: string): PortPlan {
+  const isAws = valueAt(settings, ['machines', 'kind']) === 'aws';
+  const keys = isAws ? PUBLISH : ALLOW;
+  const list = keys.join('.');
+  const sources = sourcesOf(valueAt(settings, keys), port);
+  const isOpen = sources.some((source) => source.endsWith('/0'));
+  const named = [...new Set(sources)].join(', ');
+
+  if (audience === 'everybody') {
+    const isClosed = isAws || valueAt(settings, [...FIREWALL, 'publishedPorts']) === 'closed';
+    const note = `Port ${port} is open to everybody.`;
+    if (isOpen) return { note };
+    if (sources.length > 0) return { note: `Port ${port} is only open to ${named}, as ${list} says.` };
+    return isClosed ? { addition: { keys, rule: { port } }, note } : { note };
+  }
+
+  if (isOpen) {
+    throw new Error(
+      withFix(
+        `${list} in ${file} opens port ${port} to everybody, and this stack has no login`,
+        'take the port out of that rule, or limit the rule by `from`, then run this again',
+      ),
+    );
+  }
+  const others = [...new Set(sources)].filter((source) => source !== 'members');
+  const note = `Port ${port} is only open to the nodes${others.length > 0 ? `, and by ${list} to ${others.join(', ')}` : ''}.`;
+  // Security groups are closed without a rule, and a node always reaches its own ports.
+  if (isAws || sources.includes('members')) return { note };
+  const addition = { keys, rule: { port, from: ['members'] } };
+  if (valueAt(settings, FIREWALL) !== undefined) return { addition, note };
+  return { addition, note: `${note} So are the swarm's own ports, now that the file has hosts.firewall.` };
+}
+
+/** Lists where the rules let connections to a TCP port come from. */
+function sourcesOf(rules: unknown, port: number): string[] {
+  return (Array.isArray(rules) ? rules : [])
+    .filter((rule) => valueAt(rule, ['protocol']) !== 'udp' && covers(valueAt(rule, ['port']), port))
+    .flatMap((rule) => [valueAt(rule, ['from']) ?? '0.0.0.0/0'].flat().map(String));
+}
+
+/** @param ports of a rule: a number, a range such as `8000-8010`, or undefined for all */
+function covers(ports: unknown, port: number): boolean {
+  if (typeof ports !== 'string') return ports === undefined || ports === port;
+  const [first = NaN, last = first] = ports.split('-').map(Number);
+  return first <= port && port <= last;
+}

@@ -1,0 +1,124 @@
+/** Copies a stack that ships into the project, and adds it to an environment. */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import * as path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { Argument, Option, type Command } from 'commander';
+import { valueAt, withItem, withValue } from '../../../config/file/edit';
+import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { commandLine, isPackaged, home } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { requireBytes } from '../../../core/read-text';
+import { ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
+import { editFile } from '../edit-file';
+import { environmentFile, readEnvironment } from '../environment-file';
+import { writeNewFiles, type NewFile } from '../new-files';
+import { UsageError } from '../project';
+import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
+import { planPort } from './ports';
+
+/** Tests of the visualizer, which a clone has beside its source. */
+const FOR_TESTS = /_test\.go$|(^|\/)testdata\//;
+
+export function addAdd(program: Command): void {
+  program
+    .command('add')
+    .description('copy a ready-made stack into the project, and add it to an environment')
+    .addArgument(new Argument('<stack>').choices(Object.keys(CATALOG)))
+    .argument('[environment]', ENVIRONMENT_HELP)
+    .addOption(new Option('--alarms <receiver>', 'for the visualizer: send alarms there').choices(RECEIVERS))
+    .action((name: keyof typeof CATALOG, environment: string | undefined, { alarms }: Pick<AddRequest, 'alarms'>) => {
+      if (alarms && name !== 'visualizer') throw new UsageError('only the visualizer sends alarms');
+      const target = targetOf(environment);
+      if (!isPackaged() && target.project.folder === home) {
+        throw new UsageError(
+          withFix('a clone has these stacks already', 'name one in the environment file, see docs/stacks.md'),
+        );
+      }
+      add(target, name, alarms);
+    });
+}
+
+function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
+  const settings = environmentIn(readEnvironment(project, environment, parseEnvironmentFile));
+  const stack = CATALOG[name]({ environment, manager: firstManager(settings, environment), alarms });
+  const file = environmentFile(project, environment);
+  const entries = newEntries(settings, name, stack, path.basename(file));
+  const { addition, note } = stack.published ? planPort(settings, stack.published, path.basename(file)) : {};
+  const files = filesOf(stack);
+  const folder = `stacks/${name}`;
+  checkProtection(project.folder, folder, stack);
+  const kept = writeNewFiles(path.join(project.folder, folder), files);
+  if (kept.length < Object.keys(files).length) console.log(`wrote ${folder}`);
+  if (kept.length > 0) console.log(`kept  ${folder}: ${kept.length} of its files exist already`);
+  editFile(file, (text) => {
+    const changed = entries.reduce((at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value), text);
+    return addition ? withItem(changed, ['config', CONFIG_KEY, ...addition.keys], addition.rule) : changed;
+  });
+  for (const [keys] of entries) console.log(`added ${keys.join('.')} to ${path.basename(file)}`);
+  if (addition) console.log(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file)}`);
+  const next = [...stack.before, commandLine('up', environment), ...stack.after];
+  console.log(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
+}
+
+/** @throws Error if the project has files of the stack that would be kept, and that lack its protection */
+function checkProtection(projectFolder: string, folder: string, { protection }: ShippedStack): void {
+  if (!protection) return;
+  const lacking = protection.files.filter((file) => {
+    const place = path.join(projectFolder, folder, file);
+    return existsSync(place) && !requireBytes(place).includes(protection.word);
+  });
+  if (lacking.length === 0) return;
+  throw new Error(
+    withFix(
+      `${folder} has ${lacking.join(', ')} without ${protection.word}, so ${protection.risk}`,
+      'move those files away, run this again, then take over your own changes',
+    ),
+  );
+}
+
+function firstManager(settings: unknown, environment: string): string {
+  const nodes = valueAt(settings, ['nodes']);
+  const first: unknown = Array.isArray(nodes) && nodes.find((node) => valueAt(node, ['role']) === 'manager');
+  const name = valueAt(first, ['name']);
+  if (typeof name === 'string') return name;
+  throw new Error(withFix(`${environment} has no manager`, `add one under nodes in Pulumi.${environment}.yaml`));
+}
+
+/** Lists what the environment lacks of a stack. @throws Error if one of its names stands for something else */
+function newEntries(
+  settings: unknown,
+  name: string,
+  { images, entry }: ShippedStack,
+  file: string,
+): [string[], unknown][] {
+  const taken = (keys: string[]): Error =>
+    new Error(withFix(`${file} has another ${keys.join('.')} already`, 'rename or remove that, then run this again'));
+  const lacking = Object.entries(images).flatMap(([image, value]): [string[], unknown][] => {
+    const context = valueAt(settings, ['images', image, 'context']);
+    if (valueAt(settings, ['images', image]) === undefined) return [[['images', image], value]];
+    if (context !== value.context) throw taken(['images', image]);
+    return [];
+  });
+  const keys = ['stacks', name];
+  if (valueAt(settings, keys) === undefined) return [...lacking, [keys, entry]];
+  const present: unknown[] = [valueAt(settings, [...keys, 'compose'])].flat();
+  const wanted = [entry.compose].flat();
+  if (present[0] !== wanted[0]) throw taken(keys);
+  const all = [...new Set([...present, ...wanted])];
+  return isDeepStrictEqual(all, present) ? lacking : [...lacking, [[...keys, 'compose'], all]];
+}
+
+function filesOf({ sources, adapt = String }: ShippedStack): Record<string, NewFile> {
+  const files = Object.entries(sources).flatMap(([to, from]) => {
+    const source = path.join(home, 'stacks', from);
+    const inside = statSync(source).isFile() ? [''] : readdirSync(source, { recursive: true, encoding: 'utf8' });
+    return inside.flatMap((file): [string, NewFile][] => {
+      const [place, copy] = [path.join(source, file), path.join(to, file)];
+      const found = statSync(place);
+      if (!found.isFile() || FOR_TESTS.test(file)) return [];
+      const content = requireBytes(place);
+      return [[copy, { content: copy === 'compose.yaml' ? adapt(content.toString()) : content, mode: found.mode }]];
+    });
+  });
+  return Object.fromEntries(files);
+}

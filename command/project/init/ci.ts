@@ -1,0 +1,59 @@
+/** Sets up CI for a project, in the repository that contains it. */
+import { spawnSync } from 'node:child_process';
+import * as path from 'node:path';
+import { page, subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { requireBytes } from '../../../core/read-text';
+import { hasLocalMachines, readEnvironment, settingsIn } from '../environment-file';
+import { writeAndList } from '../new-files';
+import type { Project } from '../project';
+import { readProjectFile } from '../pulumi/settings';
+import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowSettings } from './workflows';
+
+/** @throws Error if a file exists with other contents, which then stays */
+export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): void {
+  const top = repositoryOf(project.folder);
+  const settings: WorkflowSettings = {
+    folder: path.relative(top, project.folder) || '.',
+    backend: readProjectFile(project.folder).backend?.url,
+    environments: project.environments.filter((name) => !hasLocalMachines(project, name)),
+    usesAws: project.environments.some((name) => readEnvironment(project, name, settingsIn).kind === 'aws'),
+  };
+  const files = Object.entries(workflowFiles(system, settings)).map(
+    ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,
+  );
+  const kept = writeAndList(project.folder, Object.fromEntries(files));
+  console.log(adviceFor(system, settings));
+  const others = files.filter(
+    ([file, text]) => kept.includes(file) && requireBytes(path.join(project.folder, file)).toString() !== text,
+  );
+  if (others.length === 0) return;
+  throw new Error(
+    withFix(
+      `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
+      'move it away, run this again, then take over your own changes',
+    ),
+  );
+}
+
+/** Returns the top folder of the git repository; the project's own if there is none yet. */
+function repositoryOf(folder: string): string {
+  const { status, stdout } = spawnSync('git', ['rev-parse', '--show-cdup'], { cwd: folder, encoding: 'utf8' });
+  return status === 0 ? path.resolve(folder, stdout.trim()) : folder;
+}
+
+function adviceFor(system: string, settings: WorkflowSettings): string {
+  const secrets = [
+    ...(system === 'gitlab' ? ['GITLAB_TOKEN'] : []),
+    ...stateSecrets(settings),
+    ...(canDeploy(settings) ? ['SSH_PRIVATE_KEY'] : []),
+  ];
+  return [
+    ...(secrets.length > 0
+      ? [`Add these secrets to the repository: ${secrets.join(', ')} (${page('pull-requests.md')})`]
+      : []),
+    ...(settings.backend === undefined
+      ? [`Jobs that deploy and find drift need a shared state: ${subcommandLine('state move <url>')}, then this again.`]
+      : []),
+  ].join('\n');
+}

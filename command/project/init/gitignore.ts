@@ -1,0 +1,60 @@
+/** Keeps the folder .state, which has the passphrase for the state's secrets, out of git. */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, realpathSync } from 'node:fs';
+import * as path from 'node:path';
+import { page } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { requireBytes } from '../../../core/read-text';
+import { quote } from '../../../core/ssh/shell';
+import type { Project } from '../project';
+
+export const IGNORED = ['/node_modules/', '/.state/'];
+
+/** Lists the lines of {@link IGNORED} that a .gitignore lacks in any spelling, or takes back by a later `!`. */
+function missingLines(text: string): string[] {
+  // Git drops spaces at the end of a line, but not at its beginning.
+  const folderOf = (line: string): string => line.replace(/ *\r?$/, '').replace(/^!?(\*\*)?\/?|\/\**$/g, '');
+  const lines = text.split('\n');
+  return IGNORED.filter(
+    (wanted) => lines.findLast((line) => folderOf(line) === folderOf(wanted))?.startsWith('!') ?? true,
+  );
+}
+
+/** Adds the missing lines to the .gitignore of a folder, with its own line ends. @returns those lines */
+export function completeGitignore(folder: string): string[] {
+  const file = path.join(folder, '.gitignore');
+  const bytes = requireBytes(file);
+  if (bytes.includes(0)) {
+    throw new Error(
+      withFix('.gitignore is in UTF-16, which git does not read', 'save it as UTF-8, then run this again'),
+    );
+  }
+  // Git reads bytes, so comments may be in any encoding.
+  const text = bytes.toString('latin1').replace(/^\xef\xbb\xbf/, '');
+  const missing = missingLines(text);
+  const end = text.includes('\r\n') ? '\r\n' : '\n';
+  const lines = [...(text === '' || text.endsWith('\n') ? [] : ['']), ...missing];
+  if (missing.length > 0) appendFileSync(file, lines.map((line) => line + end).join(''));
+  return missing;
+}
+
+/** Warns if git tracks the passphrase. Says nothing without git, or outside of a repository. */
+export function warnOfTrackedPassphrase({ folder }: Project): void {
+  const { PULUMI_CONFIG_PASSPHRASE_FILE: given = '' } = process.env;
+  for (const file of new Set(['.state/passphrase', given].filter(Boolean).map((one) => path.resolve(folder, one)))) {
+    if (!existsSync(file)) continue;
+    // Git doesn't look behind symbolic links.
+    const real = realpathSync(file);
+    const args = ['--literal-pathspecs', 'ls-files', '--error-unmatch', '--', path.basename(real)];
+    if (spawnSync('git', args, { cwd: path.dirname(real), env: process.env, stdio: 'ignore' }).status !== 0) continue;
+    const shown = path.relative(folder, real);
+    const untracked = shown === '.state/passphrase' ? '.state' : shown;
+    console.error(
+      withFix(
+        `warning: git tracks ${shown}, which decrypts the secrets of the state and of the environment files`,
+        `add ${untracked} to .gitignore, and run in the project's folder: git rm -rf --cached ${quote(untracked)}`,
+        `if it was pushed, other checkouts need a copy before they pull; and change the secrets: ${page('security.md')}`,
+      ),
+    );
+  }
+}

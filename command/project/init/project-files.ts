@@ -1,0 +1,166 @@
+/** Creates the files that `init` writes. */
+import { isIP } from 'node:net';
+import { PACKAGE, page } from '../../../core/command-line';
+import { IGNORED } from './gitignore';
+import { mayBePublic } from './public-hosts';
+
+export const KINDS = ['existing', 'virtualbox', 'aws'] as const;
+
+export interface ProjectSettings {
+  /** Name of the first environment. */
+  environment: string;
+  /** URL of a shared state; undefined for the project's folder. */
+  backend?: string;
+  /** Whether machines exist or are created. */
+  kind: (typeof KINDS)[number];
+  /** Addresses or names of existing machines. */
+  managers: readonly string[];
+  workers: readonly string[];
+  /** Login user of the machines; undefined to leave it to ~/.ssh/config. */
+  user?: string;
+  /** True if the user isn't root. */
+  sudo: boolean;
+  /** True to log in with this computer's `ssh`. */
+  hasOpenSsh: boolean;
+}
+
+export interface ProjectFolder {
+  /** Name of the Pulumi project. */
+  project: string;
+  /** Path of the npm package, relative to the project's folder. */
+  packageFolder: string;
+  /** True if package.json makes .js files ECMAScript modules. */
+  isModule: boolean;
+}
+
+/** Returns the contents of a new project's files, by path. */
+export function projectFiles(
+  settings: ProjectSettings,
+  { project, packageFolder, isModule }: ProjectFolder,
+): Record<string, string> {
+  return {
+    'Pulumi.yaml': `name: ${project}
+description: Docker Swarm clusters and their stacks, one environment per stack configuration
+runtime:
+  name: nodejs
+  options:
+    typescript: false
+main: index.js
+plugins:
+  providers:
+    - name: swarm
+      path: ${packageFolder}/provider
+${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(settings.backend)}\n`}`,
+    'index.js': isModule
+      ? `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`
+      : `module.exports = require('${PACKAGE}/program.js');\n`,
+    [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings, packageFolder),
+    'stacks/web/compose.yaml': COMPOSE,
+    '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),
+  };
+}
+
+const COMPOSE = `# An example: a web page on port 80 of every node.
+services:
+  web:
+    image: nginx:stable-alpine
+    ports:
+      - '80:80'
+    deploy:
+      replicas: 2
+`;
+
+const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSettings) => string>> = {
+  existing: existingMachines,
+  virtualbox: virtualBoxMachines,
+  aws: awsMachines,
+};
+
+function environmentFile(settings: ProjectSettings, packageFolder: string): string {
+  return `# yaml-language-server: $schema=${packageFolder}/docs/environment.schema.json
+# The environment \`${settings.environment}\`: its machines and stacks. All settings: ${page('environments.md')}
+config:
+  swarm:environment:
+    confirm: true # ask before down, off, and an up that removes nodes or stacks; scripts add --yes
+${MACHINES[settings.kind](settings)}
+    volumes:
+      default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
+    stacks:
+      web:
+        compose: stacks/web/compose.yaml
+`;
+}
+
+function existingMachines({ managers, workers, user, sudo, hasOpenSsh }: ProjectSettings): string {
+  const names = nodeNamesFor([...managers, ...workers]);
+  const nodes = [...managers, ...workers].map((at, index) => {
+    const role = index < managers.length ? 'manager' : 'worker';
+    return `      - name: ${names[index] ?? ''}\n        role: ${role}\n        ${isIP(at) ? 'address' : 'host'}: ${at}`;
+  });
+  const login = [
+    ...(hasOpenSsh ? ['client: openssh # this computer’s ssh, with your ~/.ssh/config, keys and agent'] : []),
+    ...(user === undefined ? [] : [`user: ${user}`]),
+    ...(sudo ? ['sudo: true'] : []),
+    ...(hasOpenSsh
+      ? []
+      : [
+          `privateKeyFile: ~/.ssh/id_ed25519 # copy its public key to each machine: ssh-copy-id ${user ?? 'root'}@<address>`,
+        ]),
+  ];
+  return `    machines:
+      kind: existing # existing machines with Debian, Ubuntu, CentOS or similar
+    ssh:
+${login.map((line) => `      ${line}`).join('\n')}
+    nodes:
+${nodes.join('\n')}
+${FIREWALL}${[...managers, ...workers].some(mayBePublic) ? `\n${ENCRYPTION}` : ''}`;
+}
+
+/** Without `policy`, so that SSH and the other programs of a machine stay as reachable as they were. */
+const FIREWALL = `    hosts:
+      firewall: # only nodes reach the swarm's own ports: ${page('security.md')}
+        publishedPorts: closed # ports of services need a rule below; SSH and the machines' own programs don't
+        allow:
+          - port: 80 # open to everybody; to limit it, add from: [203.0.113.0/24]`;
+
+/** Also for a single node: on a running swarm, the change interrupts the services. */
+const ENCRYPTION = `    cluster:
+      encryptNetworks: true # the nodes may reach each other over a public network`;
+
+/**
+ * Derives node names from host names, because a machine's host name is set to its node's name. Else they are numbered.
+ */
+function nodeNamesFor(addresses: readonly string[]): string[] {
+  const labels = addresses.map((at) => (isIP(at) ? '' : (at.split('.')[0] ?? '')));
+  const areTold = labels.every((label) => label !== '') && new Set(labels).size === labels.length;
+  return areTold ? labels : addresses.map((_, index) => `node${index + 1}`);
+}
+
+function virtualBoxMachines(): string {
+  const nodes = ['manager1', 'worker1', 'worker2'].map(
+    (name, index) =>
+      `      - name: ${name}\n        role: ${name.replace(/\d/, '')}\n        address: 192.168.56.${11 + index}`,
+  );
+  return `    machines:
+      kind: virtualbox # what this computer needs: ${page('virtualbox.md')}
+      image:
+        file: ~/Downloads/debian-13-generic-amd64.qcow2 # from https://cloud.debian.org/images/cloud/
+    nodes:
+${nodes.join('\n')}`;
+}
+
+/**
+ * Nodes for AWS. The number at the end of a name selects the availability zone, so that managers are spread over zones.
+ */
+function awsMachines(): string {
+  const nodes = ['manager1', 'manager2', 'manager3', 'worker1', 'worker2'];
+  return `    machines:
+      kind: aws
+      region: eu-central-1
+      sshFrom:
+        - 203.0.113.7/32 # the public address of your own network
+      publish:
+        - port: 80
+    nodes:
+${nodes.map((name) => `      - name: ${name}\n        role: ${name.replace(/\d/, '')}`).join('\n')}`;
+}

@@ -1,0 +1,10 @@
+import { isIP } from 'node:net';
+import { isPublicAddress } from '../../../core/ip-addresses';
+
+/** Domains for private networks (RFC 6761, 6762 with its appendix G, 8375), and that of Tailscale. */
+const LOCAL_NAME = /(^localhost|\.(localhost|localdomain|local|lan|home|internal|home\.arpa|ts\.net))\.?$/i;
+
+/** False if an address or name plainly belongs to a private network. A name without dots may be an alias for any machine. */
+export function mayBePublic(host: string): boolean {
+  return isIP(host) === 0 ? !LOCAL_NAME.test(host) : isPublicAddress(host);
+}

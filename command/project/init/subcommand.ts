@@ -1,0 +1,237 @@
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import * as path from 'node:path';
+import { createInterface } from 'node:readline/promises';
+import { Option, type Command } from 'commander';
+import { commandLine, PACKAGE, subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { requireBytes } from '../../../core/read-text';
+import { configuredUsers, hasOpenSsh } from '../local-ssh';
+import { writeAndList } from '../new-files';
+import { Project, UsageError } from '../project';
+import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
+import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
+import { setUpCi } from './ci';
+import { completeGitignore } from './gitignore';
+import { KINDS, projectFiles, type ProjectFolder, type ProjectSettings } from './project-files';
+import { keepTarballIn } from './tarball';
+import { CI_SYSTEMS } from './workflows';
+
+/** Example addresses (RFC 5737), used if none are given. */
+const MANAGERS = '192.0.2.11';
+const WORKERS = '192.0.2.12, 192.0.2.13';
+
+interface InitOptions {
+  kind?: ProjectSettings['kind'];
+  managers?: string;
+  workers?: string;
+  user?: string;
+  state?: string;
+  ci?: (typeof CI_SYSTEMS)[number];
+}
+
+/** The answer for a state in the project's folder. */
+const LOCAL_STATE = 'local';
+
+export function addInit(program: Command): void {
+  program
+    .command('init')
+    .description('create a project in this folder, interactively or from options; it overwrites no file')
+    .argument('[environment]', 'name of the first environment; default: production')
+    .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
+    .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
+    .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
+    .option(
+      '--user <name>',
+      'login user of the machines: root, or a user with sudo; default: as in ~/.ssh/config, else root',
+    )
+    .option('--state <url>', `keep the state where a team can share it: ${BACKEND_HELP}; default: ${LOCAL_STATE}`)
+    .addOption(
+      new Option('--ci <system>', 'write CI jobs that review changes; also for an existing project').choices(
+        CI_SYSTEMS,
+      ),
+    )
+    .action(async (environment: string | undefined, { ci, ...options }: InitOptions) => {
+      const folder = process.cwd();
+      const projectFolder = inspectFolder(folder);
+      const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && isProject(folder);
+      const next = onlyCi ? undefined : await createProject(projectFolder, environment ?? 'production', options);
+      keepTarballIn(folder);
+      if (ci) setUpCi(new Project(folder), ci);
+      if (next !== undefined) console.log(next);
+    });
+}
+
+function isProject(folder: string): boolean {
+  return existsSync(path.join(folder, 'Pulumi.yaml'));
+}
+
+/** @returns the next steps */
+async function createProject(projectFolder: ProjectFolder, environment: string, options: InitOptions): Promise<string> {
+  const folder = process.cwd();
+  if (!/^[\w.-]+$/.test(environment))
+    throw new UsageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
+  const isNew = !isProject(folder);
+  const settings = { environment, ...(await ask(isNew ? options : { state: LOCAL_STATE, ...options })) };
+  checkManagers(settings);
+  const { backend } = settings;
+  if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
+    throw new UsageError(withFix('this project has a place for its state already', subcommandLine('state move <url>')));
+  }
+  const kept = writeAndList(folder, projectFiles(settings, projectFolder));
+  const added = completeGitignore(folder);
+  if (added.length > 0) console.log(`added ${added.join(' and ')} to .gitignore`);
+  checkKept(folder, kept, settings);
+  if (!kept.includes(`Pulumi.${environment}.yaml`)) tellOfPorts(settings);
+  if (!isNew || backend === undefined) return nextSteps(settings);
+  const needsFile = !hasPassphrase(folder);
+  if (needsFile) createPassphrase(folder);
+  return `\n${backendNeeds(backend, needsFile)}\n${nextSteps(settings)}`;
+}
+
+/** Asks for missing options. Without a terminal, uses example values that the user can edit later. */
+async function ask(options: InitOptions): Promise<Omit<ProjectSettings, 'environment'>> {
+  const terminal = process.stdin.isTTY ? createInterface(process.stdin, process.stdout) : undefined;
+  const answer: Answer = async (given, question, otherwise) => {
+    if (given !== undefined || !terminal) return given ?? otherwise;
+    return (await terminal.question(`${question} [${otherwise}]: `)).trim() || otherwise;
+  };
+  try {
+    const machines = await askForMachines(options, answer);
+    // A command line that names the machines asks nothing else.
+    const given = options.state ?? ((options.managers ?? options.kind) && LOCAL_STATE);
+    const state = await answer(
+      given,
+      `Place of the state: ${LOCAL_STATE}; or for a team, ${BACKEND_HELP}`,
+      LOCAL_STATE,
+    );
+    return { ...machines, backend: state === LOCAL_STATE ? undefined : backendUrl(state) };
+  } finally {
+    terminal?.close();
+  }
+}
+
+type Answer = (given: string | undefined, question: string, otherwise: string) => Promise<string>;
+
+async function askForMachines(
+  { kind, managers, workers, user }: InitOptions,
+  answer: Answer,
+): Promise<Omit<ProjectSettings, 'environment'>> {
+  const chosen = await answer(kind ?? (managers && KINDS[0]), `Kind of machines, ${KINDS.join(' or ')}`, KINDS[0]);
+  const known = KINDS.find((one) => one === chosen);
+  if (known === undefined) throw new UsageError(`unknown kind of machines '${chosen}'; use ${KINDS.join(' or ')}`);
+  if (known !== 'existing') return { kind: known, managers: [], workers: [], sudo: false, hasOpenSsh: false };
+  // If managers are given, but no workers, there are none.
+  const others = managers === undefined ? WORKERS : '';
+  const hosts = {
+    managers: listed(await answer(managers, 'Addresses of the managers, an odd number', MANAGERS)),
+    workers: listed(await answer(workers ?? (managers && ''), 'Addresses of the workers', others)),
+  };
+  const settings = { kind: known, ...hosts, hasOpenSsh: hasOpenSsh() };
+  const users = settings.hasOpenSsh && user === undefined && configuredUsers([...hosts.managers, ...hosts.workers]);
+  if (users) return { ...settings, sudo: users.some((one) => one !== 'root') };
+  const login = await answer(user ?? (managers && 'root'), 'Login user', 'root');
+  return { ...settings, user: login, sudo: login !== 'root' };
+}
+
+function listed(text: string): string[] {
+  return text.split(/[\s,]+/).filter(Boolean);
+}
+
+function checkManagers({ kind, managers }: ProjectSettings): void {
+  if (kind !== 'existing' || managers.length % 2 === 1) return;
+  throw new UsageError(
+    withFix(
+      `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
+      'use an odd number',
+    ),
+  );
+}
+
+/** Collects what the files of the project depend on. @throws UsageError if the package isn't installed */
+function inspectFolder(folder: string): ProjectFolder {
+  const own = path.join(folder, 'package.json');
+  const isModule = existsSync(own) && (JSON.parse(requireBytes(own).toString()) as { type?: string }).type === 'module';
+  return {
+    // Project names of Pulumi may contain letters, digits, dots and hyphens.
+    project: path.basename(folder).replace(/[^\w.-]+/g, '-') || 'swarm',
+    packageFolder: packageIn(folder),
+    isModule,
+  };
+}
+
+function packageIn(folder: string): string {
+  const found = resolvePackage(folder);
+  if (found === undefined) {
+    throw new UsageError(
+      withFix(
+        `the package ${PACKAGE} is not installed in this folder`,
+        'npm install <tarball or git URL of the package>',
+      ),
+    );
+  }
+  if (found === folder) {
+    throw new UsageError(
+      withFix(
+        'this folder is a clone of the repository, which is already a project',
+        `write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
+      ),
+    );
+  }
+  const usual = path.join('node_modules', PACKAGE);
+  return existsSync(path.join(folder, usual)) ? `./${usual}` : path.relative(folder, found);
+}
+
+/**
+ * Returns the folder of the installed package, which npm may have put into a parent folder; undefined if there is none.
+ */
+function resolvePackage(folder: string): string | undefined {
+  try {
+    return path.dirname(createRequire(path.join(folder, 'index.js')).resolve(`${PACKAGE}/package.json`));
+  } catch {
+    return undefined;
+  }
+}
+
+/** @throws Error if files that existed keep the project from being the one that was asked for */
+function checkKept(
+  folder: string,
+  kept: readonly string[],
+  { environment, kind, managers, workers }: ProjectSettings,
+): void {
+  const examples = listed(`${MANAGERS} ${WORKERS}`);
+  const needed: Record<string, string[]> = {
+    'Pulumi.yaml': ['providers'],
+    // In an existing project, the program may be the user's own, in any file.
+    'index.js': kept.includes('Pulumi.yaml') ? [] : [PACKAGE],
+    [`Pulumi.${environment}.yaml`]:
+      kind !== 'existing' ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
+  };
+  for (const file of kept) {
+    const text = requireBytes(path.join(folder, file)).toString();
+    const missing = (needed[file] ?? []).filter((word) => !text.includes(word));
+    if (missing.length === 0) continue;
+    throw new Error(
+      withFix(
+        `${file} exists already, and does not mention ${missing.join(', ')}`,
+        'edit it; or move it away, then run this again',
+      ),
+    );
+  }
+}
+
+function tellOfPorts({ kind }: ProjectSettings): void {
+  if (kind === 'virtualbox') return;
+  const list = kind === 'aws' ? 'machines.publish' : 'hosts.firewall.allow';
+  console.log(
+    `\nServices only answer on port 80. To open another port, add a line like \`- port: 8080\` under ${list}.`,
+  );
+}
+
+function nextSteps({ environment, kind }: ProjectSettings): string {
+  const aws = kind === 'aws' ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
+  return `
+Next: edit Pulumi.${environment}.yaml, then
+${aws}  npx ${PACKAGE} preview ${environment}
+  npx ${PACKAGE} up ${environment}`;
+}

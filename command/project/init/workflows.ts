@@ -1,0 +1,237 @@
+/** Creates the files for GitHub Actions and GitLab CI that `init --ci` writes (docs/pull-requests.md). */
+import { PACKAGE, page } from '../../../core/command-line';
+
+export const CI_SYSTEMS = ['github', 'gitlab'] as const;
+
+export interface WorkflowSettings {
+  /** Path of the project in its repository; `.` at the top. */
+  folder: string;
+  /** URL of the shared state. Without one, a job can review changes, but neither deploy them nor find drift. */
+  backend?: string;
+  /** Environments whose machines a job can reach. */
+  environments: readonly string[];
+  /** True if an environment has machines on AWS. */
+  usesAws: boolean;
+}
+
+const AWS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
+
+/** Variables from which Pulumi takes the login to a backend, by the scheme of its URL. */
+const LOGINS: Readonly<Record<string, readonly string[]>> = {
+  s3: AWS,
+  gs: ['GOOGLE_CREDENTIALS'],
+  azblob: ['AZURE_STORAGE_ACCOUNT', 'AZURE_STORAGE_KEY'],
+  postgres: ['PGPASSWORD'],
+  http: ['PULUMI_ACCESS_TOKEN'],
+  https: ['PULUMI_ACCESS_TOKEN'],
+};
+
+/** Returns the contents of the files, by their path in the repository. */
+export function workflowFiles(system: (typeof CI_SYSTEMS)[number], settings: WorkflowSettings): Record<string, string> {
+  if (system === 'gitlab') return { '.gitlab-ci.yml': gitLabJobs(settings) };
+  return {
+    '.github/workflows/swarm-review.yml': gitHubReview(settings),
+    ...(canDeploy(settings) && {
+      '.github/workflows/swarm-deploy.yml': gitHubDeploy(settings),
+      '.github/workflows/swarm-drift.yml': gitHubDrift(settings),
+    }),
+  };
+}
+
+export function canDeploy({ backend, environments }: WorkflowSettings): boolean {
+  return backend !== undefined && environments.length > 0;
+}
+
+/** Lists the secrets with which a job opens the state. */
+export function stateSecrets({ backend, usesAws }: WorkflowSettings): string[] {
+  if (backend === undefined) return [];
+  const login = LOGINS[backend.split(':')[0] ?? ''] ?? [];
+  return [...new Set(['PULUMI_CONFIG_PASSPHRASE', ...login, ...(usesAws ? AWS : [])])];
+}
+
+/** A job without secrets, as for a fork, compares the two revisions. */
+function reviewScript(base: string): string[] {
+  return [
+    '[ -n "${PULUMI_CONFIG_PASSPHRASE:-}${PULUMI_ACCESS_TOKEN:-}" ] || set -- --without-state',
+    `OUTPUT=review.md npx ${PACKAGE} review "$${base}" "$@"`,
+  ];
+}
+
+/** Both SSH clients find the key in this file. A runner of one's own keeps the key that it has. */
+const INSTALL_KEY =
+  '[ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || ' +
+  '(umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)';
+
+const lines = (indent: number, texts: readonly string[]): string =>
+  texts.map((text) => `${' '.repeat(indent)}${text}`).join('\n');
+
+const listOf = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
+
+const fromSecrets = (names: readonly string[]): string[] => names.map((name) => `${name}: \${{ secrets.${name} }}`);
+
+function gitHubSetUp({ folder }: WorkflowSettings): string {
+  return `    defaults:
+      run:
+        working-directory: ${JSON.stringify(folder)}
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 22
+      - run: npm ci`;
+}
+
+function gitHubReview(settings: WorkflowSettings): string {
+  return `# Comments on each pull request what it changes in the swarm: ${page('pull-requests.md')}
+name: swarm review
+on: pull_request
+
+permissions:
+  contents: read
+  pull-requests: write
+
+concurrency:
+  group: swarm-review-\${{ github.event.pull_request.number }}
+  cancel-in-progress: true
+
+jobs:
+  review:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+${gitHubSetUp(settings)}
+      - name: Review
+        env:
+${lines(10, ['BASE: ${{ github.event.pull_request.base.sha }}', ...fromSecrets(stateSecrets(settings))])}
+        run: |
+${lines(10, reviewScript('BASE'))}
+      - name: Show it in the summary
+        if: \${{ !cancelled() }}
+        run: cat review.md >>"$GITHUB_STEP_SUMMARY"
+      - name: Comment
+        # The token of a fork's pull request may not write.
+        if: \${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
+        env:
+          GITHUB_TOKEN: \${{ github.token }}
+          PULL_REQUEST: \${{ github.event.pull_request.number }}
+        run: npx ${PACKAGE} comment review.md
+`;
+}
+
+/** Returns the rest of a job that connects to the machines. */
+function gitHubConnected(settings: WorkflowSettings, variables: readonly string[], command: string): string {
+  return `    # For machines in a private network, set this variable of the repository to the label of a runner there.
+    runs-on: \${{ vars.SWARM_RUNNER || 'ubuntu-latest' }}
+${gitHubSetUp(settings)}
+      - name: Install the SSH key
+        env:
+${lines(10, fromSecrets(['SSH_PRIVATE_KEY']))}
+        run: |
+          ${INSTALL_KEY}
+      - env:
+${lines(10, [...variables, ...fromSecrets(stateSecrets(settings))])}
+        run: npx ${PACKAGE} ${command}
+`;
+}
+
+function gitHubDeploy(settings: WorkflowSettings): string {
+  return `# Deploys an environment when somebody starts this workflow: ${page('pull-requests.md')}
+name: swarm deploy
+on:
+  workflow_dispatch:
+    inputs:
+      environment:
+        type: choice
+        options: ${listOf(settings.environments)}
+
+permissions:
+  contents: read
+
+jobs:
+  deploy:
+    # Reviewers of the GitHub environment with this name have to approve the run.
+    environment: \${{ inputs.environment }}
+    # A running job is never cancelled, as it may be changing managers.
+    concurrency: swarm-\${{ inputs.environment }}
+${gitHubConnected(settings, ['ENVIRONMENT: ${{ inputs.environment }}'], 'up "$ENVIRONMENT" --yes')}`;
+}
+
+function gitHubDrift(settings: WorkflowSettings): string {
+  const variables = ['ENVIRONMENT: ${{ matrix.environment }}', 'GITHUB_TOKEN: ${{ github.token }}'];
+  return `# Looks for manual changes every night, and reports them in one issue: ${page('pull-requests.md')}
+name: swarm drift
+on:
+  schedule:
+    - cron: '17 3 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+  issues: write
+
+jobs:
+  drift:
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: ${listOf(settings.environments)}
+    concurrency: swarm-\${{ matrix.environment }}
+    timeout-minutes: 30
+${gitHubConnected(settings, variables, 'drift "$ENVIRONMENT"')}`;
+}
+
+function gitLabJobs(settings: WorkflowSettings): string {
+  const script = (texts: readonly string[]): string => `    - |\n${lines(6, texts)}`;
+  const review = `# Comments on each merge request what it changes in the swarm: ${page('pull-requests.md')}
+.swarm:
+  image: node:22
+  variables:
+    GIT_DEPTH: '0'
+    PROJECT_FOLDER: ${JSON.stringify(settings.folder)}
+  before_script:
+    - cd "$PROJECT_FOLDER"
+    - npm ci
+
+swarm review:
+  extends: .swarm
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  interruptible: true
+  script:
+${script(reviewScript('CI_MERGE_REQUEST_DIFF_BASE_SHA'))}
+  after_script:
+${script(['cd "$PROJECT_FOLDER"', 'cat review.md', `[ -z "\${GITLAB_TOKEN:-}" ] || npx ${PACKAGE} comment review.md`])}
+`;
+  if (!canDeploy(settings)) return review;
+  return `${review}
+# For machines in a private network, add the tag of a runner there.
+.swarm machines:
+  extends: .swarm
+  parallel:
+    matrix:
+      - ENVIRONMENT: ${listOf(settings.environments)}
+  # A running job is never cancelled, as it may be changing managers.
+  resource_group: swarm-$ENVIRONMENT
+
+swarm deploy:
+  extends: .swarm machines
+  stage: deploy
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: manual
+      allow_failure: true
+  environment: $ENVIRONMENT
+  script:
+${script([INSTALL_KEY, `npx ${PACKAGE} up "$ENVIRONMENT" --yes`])}
+
+# Runs in a scheduled pipeline, and reports manual changes in one issue.
+swarm drift:
+  extends: .swarm machines
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script:
+${script([INSTALL_KEY, `npx ${PACKAGE} drift "$ENVIRONMENT"`])}
+`;
+}

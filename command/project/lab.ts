@@ -1,0 +1,63 @@
+/** The lab of an environment whose machines run on this computer (lab/README.md). */
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { type } from 'node:os';
+import * as path from 'node:path';
+import { commandLine, isPackaged, home } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import type { Target } from '../target';
+import { runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
+import { labOf } from './environment-file';
+import { stackExists } from './state/presence';
+
+const LAB_SCRIPT = path.join(home, 'lab/lab');
+
+/** @throws Error if this computer can't run the lab, with the environments that it can run */
+export function requireLabSupport({ project, environment }: Target): void {
+  if (isPackaged()) {
+    throw new Error(
+      withFix(
+        `environment ${environment} needs the lab, which is only part of the pulumi-swarm repository`,
+        'run it in a clone of the repository, or use your own machines (machines.kind: existing)',
+      ),
+    );
+  }
+  if (type() === 'Linux' && existsSync('/dev/net/tun')) return;
+  const cause =
+    type() === 'Linux' ? 'has no /dev/net/tun (as root: modprobe tun)' : `must run Linux, but runs ${type()}`;
+  const others = project.environments.filter((name) => labOf(project, name) === '');
+  const instead =
+    others.map((name) => commandLine('up', name)).join(', ') || 'write an environment file, see README.md';
+  throw new Error(
+    `environment ${environment} creates its machines on this computer, which ${cause}; to use your own machines: ${instead}`,
+  );
+}
+
+/** Returns another existing environment that uses the same lab, if there is one. */
+export function labSharer({ project, environment }: Target, lab: string): string | undefined {
+  return project.environments.find(
+    (other) => other !== environment && labOf(project, other) === lab && stackExists({ project, environment: other }),
+  );
+}
+
+/** Boots the machines again after a restart of this computer. @returns true if any was off */
+export async function bootLab(lab: string): Promise<boolean> {
+  let booted = '';
+  const exit = await supervise(() => {
+    const child = spawn(LAB_SCRIPT, ['up'], {
+      env: { ...process.env, LAB: lab },
+      stdio: ['inherit', 'pipe', 'inherit'],
+    });
+    child.stdout.on('data', (chunk: Buffer) => (booted += chunk.toString()));
+    return child;
+  });
+  // The lab has printed which machine doesn't boot, if any. The others are still updated.
+  return statusUnlessInterrupted(exit) !== 0 || booted.trim() !== '';
+}
+
+export async function removeLab({ environment }: Target, lab: string): Promise<void> {
+  if (isPackaged() || type() !== 'Linux') return;
+  if ((await runProgram(LAB_SCRIPT, ['down'], { env: { ...process.env, LAB: lab } })) === 0) return;
+  const fix = `run this again: ${commandLine('down', environment)}`;
+  throw new Error(withFix("the lab's machines could not be removed, see above", fix));
+}

@@ -1,0 +1,177 @@
+/** The secrets in an environment's file. Pulumi encrypts them, but doesn't write the file, whose layout it would change. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '../../../config/file/edit';
+import { canBeSecret, encryptedPaths } from '../../../config/file/encrypted';
+import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
+import { pathText, schemaProblems } from '../../../config/problems';
+import { environmentSchema } from '../../../config/schema';
+import { subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { requireBytes } from '../../../core/read-text';
+import { isRecord } from '../../../core/records';
+import type { Target } from '../../target';
+import { editFile } from '../edit-file';
+import { environmentFile, readEnvironment, settingsIn } from '../environment-file';
+import { UsageError } from '../project';
+import { requireState } from '../state/presence';
+import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
+import { createStack } from '../state/stack';
+
+/** The only key in the file that Pulumi gets. An encrypted value doesn't depend on its key. */
+const VALUE_KEY = 'swarm:value';
+
+/** By section, how many keys lead to one of its stacks, nodes or sites. */
+const OWNER_DEPTHS = new Map([
+  ['stacks', 2],
+  ['nodes', 2],
+  ['https', 3],
+]);
+
+export interface ListedSecret {
+  name: string;
+  isEncrypted: boolean;
+}
+
+export class Secrets {
+  /** The value of `swarm:environment` when the command began. */
+  private readonly settings: unknown;
+
+  constructor(private readonly target: Target) {
+    this.settings = environmentIn(this.read(parseEnvironmentFile));
+  }
+
+  /** Lists the encrypted values, and the passwords, keys and secrets of stacks that are plain text. */
+  list(): ListedSecret[] {
+    const settings = this.settings;
+    const named = (isEncrypted: boolean) => (keys: Keys) => ({ name: nameOfSecret(keys, settings), isEncrypted });
+    const plain = placesOf(settings, (one) => typeof one === 'string').filter(
+      (keys) =>
+        canBeSecret(keys) &&
+        keys.at(-1) !== 'secure' &&
+        (keys[2] === 'secrets' || keys[3] === 'users' || isPassword(keys)),
+    );
+    return [...encryptedPaths(settings).map(named(true)), ...plain.map(named(false))];
+  }
+
+  /** @param getValue called once the name is known to be right, and the state to be here */
+  async set(
+    name: string,
+    getValue: () => string | Promise<string>,
+    { replaces }: { replaces: boolean },
+  ): Promise<void> {
+    const keys = this.settableKeys(name);
+    if (!replaces && valueAt(this.settings, keys) !== undefined) {
+      const remove = subcommandLine('secret remove', this.target.environment, name);
+      throw new Error(
+        withFix(`${name} has a value, which a database or backup may depend on`, `to give it up: ${remove}`),
+      );
+    }
+    await createStack(this.target);
+    const value = await getValue();
+    // Pulumi drops one line break at the end.
+    const encrypted = this.configure({}, ['set', '--secret'], `${value}\n`).stored;
+    editFile(this.file, (text) => {
+      const changed = withValue(text, inFile(keys), encrypted);
+      // Checks that Pulumi can still pass the environment on.
+      settingsIn(changed);
+      return changed;
+    });
+  }
+
+  decrypt(name: string): string {
+    const stored = valueAt(this.settings, this.existingKeys(name));
+    if (typeof stored === 'string') return stored;
+    requireState(this.target);
+    const { printed } = this.configure({ [VALUE_KEY]: stored }, ['get', '--json']);
+    return (JSON.parse(printed) as { value: string }).value;
+  }
+
+  remove(name: string): void {
+    const keys = this.existingKeys(name);
+    editFile(this.file, (text) => withoutKey(text, inFile(keys)));
+  }
+
+  private get file(): string {
+    return environmentFile(this.target.project, this.target.environment);
+  }
+
+  private read<T>(parse: (text: string) => T): T {
+    return readEnvironment(this.target.project, this.target.environment, parse);
+  }
+
+  private existingKeys(name: string): Keys {
+    const keys = keysOfSecret(name, this.settings);
+    const names = this.list().map((secret) => secret.name);
+    if (keys && names.includes(nameOfSecret(keys, this.settings))) return keys;
+    const problem = `${this.target.environment} has no secret ${name}`;
+    throw new UsageError(names.length > 0 ? withFix(problem, `use one of: ${names.join(', ')}`) : problem);
+  }
+
+  /** @throws UsageError unless the environment has a place for this secret. Quotes no name that may be a value. */
+  private settableKeys(name: string): Keys {
+    const settings = this.settings;
+    const keys = keysOfSecret(name, settings);
+    if (!keys || !canBeSecret(keys) || keys.join() === 'backup,credentials') {
+      throw new UsageError(
+        withFix(
+          'that is not the name of a secret',
+          'use STACK/SECRET, stacks.STACK.variables.NAME, or a key such as ' +
+            'backup.password, backup.credentials.NAME or ssh.sudoPassword',
+        ),
+      );
+    }
+    this.requireOwner(keys);
+    const places = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
+    const problem = schemaProblems(environmentSchema, changedAt(settings, keys, 'x')).find(
+      ({ path: place, message }) => places.includes(place) && /^(unknown key|must be .*, not )/.test(message),
+    );
+    if (problem) throw new UsageError(`${problem.path}: ${problem.message}`);
+    return keys;
+  }
+
+  /** @throws UsageError unless the stack, node or site of a secret exists, as a mapping that can take another key */
+  private requireOwner(keys: Keys): void {
+    const depth = OWNER_DEPTHS.get(String(keys[0]));
+    if (depth === undefined) return;
+    const owner = valueAt(this.settings, keys.slice(0, depth));
+    if (isRecord(owner)) return;
+    const [file, name, section] = [path.basename(this.file), keys[depth - 1], keys.slice(0, depth - 1).join('.')];
+    throw new UsageError(
+      owner === undefined
+        ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)
+        : withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first`),
+    );
+  }
+
+  /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */
+  private configure(config: object, words: readonly string[], input?: string): { stored: unknown; printed: string } {
+    const { project, environment } = this.target;
+    const encryption = Object.entries(this.read(parseEnvironmentFile)).filter(([key]) => ENCRYPTION_KEYS.includes(key));
+    const folder = mkdtempSync(path.join(tmpdir(), 'secret-'));
+    const file = path.join(folder, path.basename(this.file));
+    try {
+      writeFileSync(file, JSON.stringify({ ...Object.fromEntries(encryption), config }));
+      const printed = project.pulumi(
+        ['config', ...words, VALUE_KEY, '--stack', environment, '--config-file', file],
+        input,
+      );
+      const written = requireBytes(file).toString();
+      // Pulumi adds what the file lacks, as after a checkout that has dropped the salt.
+      editFile(this.file, (text) => withEncryptionOf(text, written));
+      return { stored: valueAt(parseEnvironmentFile(written), ['config', VALUE_KEY]), printed };
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  }
+}
+
+function inFile(keys: Keys): Keys {
+  return ['config', CONFIG_KEY, ...keys];
+}
+
+function isPassword(keys: Keys): boolean {
+  return keys[2] !== 'variables' && /password$|^privateKey$/i.test(String(keys.at(-1)));
+}

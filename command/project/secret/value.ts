@@ -1,0 +1,73 @@
+/** Gets the value of a secret without it appearing on the screen or in a list of arguments. */
+import { isUtf8 } from 'node:buffer';
+import { randomBytes } from 'node:crypto';
+import { createInterface } from 'node:readline';
+import { withFix } from '../../../core/errors';
+import { ProgramFailure } from '../../terminal/process';
+import { MAX_VARIABLE_BYTES } from '../environment-file';
+import { UsageError } from '../project';
+
+/** Returns 192 random bits, in characters that need no quoting in a URL, a shell or SQL. */
+export function generatedValue(): string {
+  return randomBytes(24).toString('hex');
+}
+
+/** Asks twice on a terminal, else reads standard input. */
+export async function readValue(name: string): Promise<string> {
+  if (!process.stdin.isTTY) return valueIn(await readInput());
+  const [first = '', second] = await askHidden([`Value of ${name}: `, 'Once more: ']);
+  if (first === second) return valueIn(Buffer.from(first));
+  throw new UsageError(
+    withFix('the two values differ', 'run this again; give a value of several lines on standard input'),
+  );
+}
+
+/** Drops the line break that `echo` and editors add to a single line. Several lines, as of a key, stay as they are. */
+export function valueIn(bytes: Buffer): string {
+  if (!isUtf8(bytes) || bytes.includes(0)) {
+    throw new UsageError(withFix('the value is not text in UTF-8', 'encode it, for example with base64'));
+  }
+  // Editors on Windows begin a file with a byte order mark.
+  const text = bytes.toString().replace(/^\uFEFF/, '');
+  const value = /^([^\r\n]*)\r?\n$/.exec(text)?.[1] ?? text;
+  if (value === '')
+    throw new UsageError(withFix('the value is empty', 'give one on standard input, or add --generate'));
+  return value;
+}
+
+async function readInput(): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size < MAX_VARIABLE_BYTES) continue;
+    throw new UsageError(
+      withFix(
+        `the value is over ${MAX_VARIABLE_BYTES / 1024} KB, the limit of a whole environment`,
+        'name it in the compose file, by file',
+      ),
+    );
+  }
+  return Buffer.concat(chunks);
+}
+
+async function askHidden(questions: readonly string[]): Promise<string[]> {
+  // Without an output, nothing is echoed.
+  const terminal = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
+  const lines = terminal[Symbol.asyncIterator]();
+  const answers: string[] = [];
+  try {
+    for (const question of questions) {
+      process.stderr.write(question);
+      const line = await lines.next();
+      process.stderr.write('\n');
+      // After Ctrl-C or Ctrl-D.
+      if (line.done) throw new ProgramFailure(130);
+      answers.push(line.value);
+    }
+    return answers;
+  } finally {
+    terminal.close();
+  }
+}

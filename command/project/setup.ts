@@ -1,0 +1,49 @@
+/** Prepares this computer for an environment. */
+import { existsSync } from 'node:fs';
+import * as path from 'node:path';
+import type { Command } from 'commander';
+import { withFix } from '../../core/errors';
+import { devDependencies } from '../../package.json';
+import { environmentCommand, targetOf, type Target } from '../target';
+import { runProgram } from '../terminal/process';
+import { readEnvironment, settingsIn, type CommandSettings } from './environment-file';
+import { requireLabSupport } from './lab';
+import type { Project } from './project';
+import { pulumiHome } from './pulumi/settings';
+
+const AWS_PLUGIN = 'pulumi-resource-aws';
+const DOWNLOAD_MS = 900_000;
+
+export function addSetup(program: Command): void {
+  environmentCommand(program, 'setup', 'only install what an environment needs on this computer, as `up` does')
+    .option('--check', 'install nothing, but fail if this computer cannot run its machines')
+    .action(async (name: string | undefined, { check }: { check?: true }) => {
+      const target = targetOf(name);
+      const settings = readEnvironment(target.project, target.environment, settingsIn);
+      if (!check) await prepareComputer(target, settings);
+      else if (settings.kind === 'uml') requireLabSupport(target);
+    });
+}
+
+export async function prepareComputer(target: Target, { kind }: CommandSettings): Promise<void> {
+  if (kind === 'uml') requireLabSupport(target);
+  process.env.LAB_IMAGES_FOR = path.join(target.project.folder, `Pulumi.${target.environment}.yaml`);
+  await target.project.setUp(...(kind === 'uml' ? ['lab'] : []));
+}
+
+/** Installs Pulumi's AWS plugin if it is missing. It is large, and few environments need it. */
+export async function installAwsPlugin({ folder, variables }: Project): Promise<void> {
+  const version = devDependencies['@pulumi/aws'];
+  const installed = path.join(pulumiHome(folder), 'plugins', `resource-aws-v${version}`);
+  const places = [installed, ...(variables.PATH ?? '').split(path.delimiter)];
+  if (places.some((place) => existsSync(path.join(place, AWS_PLUGIN)))) return;
+  console.error(`downloading Pulumi's AWS plugin, ${version}`);
+  const args = ['plugin', 'install', 'resource', 'aws', version];
+  if ((await runProgram('pulumi', args, { env: variables, stdio: [0, 2, 2], timeout: DOWNLOAD_MS })) === 0) return;
+  throw new Error(
+    withFix(
+      "Pulumi's AWS plugin is not installed, and the download failed",
+      `install it with internet access: pulumi ${args.join(' ')}; or put ${AWS_PLUGIN} on PATH`,
+    ),
+  );
+}

@@ -1,0 +1,37 @@
+/** The places for a shared state, as users name them. */
+import { withFix } from '../../../core/errors';
+import { UsageError } from '../project';
+
+const PULUMI_CLOUD = 'https://api.pulumi.com';
+
+export const BACKEND_HELP = 'a bucket (s3://…, gs://…, azblob://…), or cloud for Pulumi Cloud';
+
+/** Returns the URL for Pulumi.yaml. @throws UsageError, without quoting the text, which may contain a password */
+export function backendUrl(text: string): string {
+  if (text === 'cloud') return PULUMI_CLOUD;
+  if (!/^(s3|gs|azblob|postgres|file|https?):\/\/\S/.test(text)) {
+    throw new UsageError(withFix('that is no place for a state', `name ${BACKEND_HELP}`));
+  }
+  if (/^\w+:\/\/[^/?]*:[^/?]*@|[?&]password=/.test(text)) {
+    throw new UsageError(
+      withFix(
+        'the URL contains a password, which would be committed with Pulumi.yaml',
+        "leave it out, and set it in the backend's own variables",
+      ),
+    );
+  }
+  return text;
+}
+
+export function isPulumiCloud(url: string): boolean {
+  return /^https?:/.test(url);
+}
+
+/** Returns what each member of a team needs for this backend. */
+export function backendNeeds(url: string, hasPassphrase: boolean): string {
+  const login = isPulumiCloud(url)
+    ? 'a login to Pulumi Cloud (PULUMI_ACCESS_TOKEN, or pulumi login)'
+    : "the backend's credentials (for S3: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)";
+  const passphrase = '\n  and the file .state/passphrase; keep it in a password manager, and never commit it';
+  return `Everybody who works on the swarm needs\n  ${login}${hasPassphrase ? passphrase : ''}`;
+}

@@ -1,0 +1,82 @@
+/**
+ * Runs that write the state only at their end (`checkpoints: false`). If one is killed, the next `up` finds its work on the
+ * machines. A journal keeps what can't be found there: the nodes and stacks to look for, and the host keys of first contacts.
+ */
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { commandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { CONTINUED } from '../../../core/failure-notes';
+import type { Target } from '../../target';
+import { wasKilled, type Exit } from '../../terminal/process';
+import { readEnvironment, removablePartsIn, type CommandSettings } from '../environment-file';
+
+/** Returns the journal's folder, which exists as long as the state may lack something. */
+function journalOf({ project, environment }: Target): string {
+  return project.statePath('journal', environment);
+}
+
+export function hasJournal(target: Target): boolean {
+  return existsSync(path.join(journalOf(target), 'parts'));
+}
+
+/** @throws Error if a deletion would miss what a killed run has created */
+export function requireCompleteState(target: Target): void {
+  if (!hasJournal(target)) return;
+  const again = commandLine('up', target.environment);
+  throw new Error(
+    withFix(
+      `the last run of ${target.environment} has not written the state, which may lack nodes and stacks`,
+      `complete it first: ${again}; or, to leave those on the machines, delete ${journalOf(target)}`,
+    ),
+  );
+}
+
+/** @param run runs `pulumi up` with these options @returns its exit status */
+export async function upWithJournal(
+  target: Target,
+  { checkpoints }: CommandSettings,
+  run: (options: readonly string[]) => Promise<Exit>,
+): Promise<number> {
+  const { environment, options } = target;
+  const isContinued = hasJournal(target);
+  beginJournal(target);
+  process.env.SWARM_JOURNAL = journalOf(target);
+  if (isContinued) process.env[CONTINUED] = environment;
+  if (!checkpoints) process.env.PULUMI_SKIP_CHECKPOINTS = 'true';
+  if (isContinued) {
+    // A refresh only asks the managers in the state. If the killed run has replaced them, it would take the swarm for gone.
+    const { status, isInterrupted } = await run([...options, '--refresh=false']);
+    if (isInterrupted || wasKilled(status)) return status === 0 ? 130 : status;
+    console.error(`environment ${environment}: checking all machines for other changes of that run`);
+  }
+  const { status } = await run(options);
+  // Only a successful run of all resources has found everything that a killed one did.
+  const hasFoundAll = status === 0 && !options.some((option) => /^(--target|-t|--exclude)/.test(option));
+  if (isContinued ? hasFoundAll : !wasKilled(status)) rmSync(journalOf(target), { recursive: true });
+  return status;
+}
+
+/** @throws Error if a part has left the file that the state may not know, as nothing would remove it */
+function beginJournal(target: Target): void {
+  const { project, environment } = target;
+  const file = path.join(journalOf(target), 'parts');
+  const parts = readEnvironment(project, environment, removablePartsIn);
+  if (hasJournal(target)) {
+    const recorded = readFileSync(file, 'utf8').split('\n');
+    const gone = recorded.filter((part) => part !== '' && !parts.includes(part));
+    if (gone.length > 0) {
+      throw new Error(
+        withFix(
+          `the last run of ${environment} has not written the state, and may have created what has left the file since: ` +
+            gone.join(', '),
+          `put that back for one run; or remove it from the swarm by hand, and its line from ${file}`,
+        ),
+      );
+    }
+    console.error(`environment ${environment}: continuing a run that was killed before it wrote the state`);
+  }
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(`${file}.new`, `${parts.join('\n')}\n`, { flush: true });
+  renameSync(`${file}.new`, file);
+}

@@ -1,0 +1,91 @@
+/** Moves the states of a project from its folder to a backend that a team can share. */
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import * as path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { withValue } from '../../../config/file/edit';
+import { subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { resourcesIn, type StoredResource } from '../../stored';
+import { type NamedEnvironment } from '../../target';
+import { editFile } from '../edit-file';
+import { UsageError, type Project } from '../project';
+import { ownBackend } from '../pulumi/settings';
+import { requireUnclaimed } from './exclusive';
+import { requireCompleteState } from './journal';
+import { ownStateFile, requirePassphrase, requireState, stackExists } from './presence';
+import { recover } from './recover';
+import { initStack } from './stack';
+
+/** Copies all states, and only then switches the project, so that it can be run again after a failure. */
+export async function moveStates(project: Project, backend: string): Promise<void> {
+  const stacks = project.environments.map((environment) => ({ project, environment }));
+  const here = stacks.filter((stack) => existsSync(ownStateFile(stack)));
+  process.env.PULUMI_BACKEND_URL = backend;
+  const unmoved = stacks.filter((stack) => here.includes(stack) || !stackExists(stack));
+  process.env.PULUMI_BACKEND_URL = ownBackend(project.folder);
+  // After the switch, nothing would show that an environment has a state in another checkout.
+  for (const stack of unmoved) requireState(stack);
+  const states = here.map(exportState);
+  process.env.PULUMI_BACKEND_URL = backend;
+  for (const state of states) await importState(state);
+  editFile(path.join(project.folder, 'Pulumi.yaml'), (text) => withValue(text, ['backend', 'url'], backend));
+  if (here.length === 0) return;
+  const former = project.statePath('before-move');
+  rmSync(former, { recursive: true, force: true });
+  mkdirSync(former);
+  renameSync(project.statePath('.pulumi'), path.join(former, '.pulumi'));
+  console.log('.state/before-move has the former state, which is no longer used.');
+}
+
+interface ExportedState {
+  stack: NamedEnvironment;
+  /** For `pulumi stack import`. Secrets stay encrypted, with the same passphrase. */
+  text: string;
+  resources: StoredResource[];
+}
+
+function exportState(stack: NamedEnvironment): ExportedState {
+  const { project, environment } = stack;
+  const target = { ...stack, options: [] };
+  requireUnclaimed(target);
+  requireCompleteState(target);
+  recover(target);
+  const resources = storedResources(stack);
+  // Only a folder or a bucket lets the provider read the managers of these nodes: docs/state.md.
+  if (resources.some(({ type, inputs = {} }) => type === 'swarm:index:Node' && !('managers' in inputs))) {
+    throw new Error(
+      withFix(
+        `the state of ${environment} is of an earlier version`,
+        `update it first: ${subcommandLine('up', environment)}`,
+      ),
+    );
+  }
+  return { stack, text: project.pulumi(['stack', 'export', '--stack', environment]), resources };
+}
+
+async function importState({ stack, text, resources }: ExportedState): Promise<void> {
+  const { project, environment } = stack;
+  requirePassphrase(stack);
+  if (!stackExists(stack)) await initStack(stack);
+  const present = storedResources(stack);
+  // An outdated copy of .state has the same resources as the shared state, with other values.
+  if (present.length > 0 && !isDeepStrictEqual(present, resources)) {
+    throw new UsageError(
+      withFix(
+        `that backend has another state of ${environment} already`,
+        'choose another bucket or folder in it, or another project name',
+      ),
+    );
+  }
+  project.pulumi(['stack', 'import', '--stack', environment], text);
+  if (!isDeepStrictEqual(storedResources(stack), resources)) {
+    throw new Error(`the backend has not stored the whole state of ${environment}`);
+  }
+  console.log(`copied the state of ${environment}: ${resources.length} resources`);
+}
+
+/** Returns the resources with their secrets, whose encrypted texts differ in each copy. */
+function storedResources({ project, environment }: NamedEnvironment): StoredResource[] {
+  const exported = project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
+  return resourcesIn(exported).map(({ urn, type, id, inputs, outputs }) => ({ urn, type, id, inputs, outputs }));
+}

@@ -1,0 +1,146 @@
+/** Finds out whether an environment's state is here, and says how to get it if it is somewhere else. */
+import { existsSync, readFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { expandHome } from '../../../config/file/paths';
+import { page, subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { type NamedEnvironment } from '../../target';
+import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
+import { backendOf, hasOwnBackend, hasPassphrase, ownBackend, readProjectFile } from '../pulumi/settings';
+import { isPulumiCloud } from './backend-url';
+import { hasEncryptedValues, hasSalt, needsKeyOfState } from './salt';
+
+/** Returns where a file backend keeps an environment's state and locks; undefined for another backend. */
+export function stateFiles(
+  { project, environment }: NamedEnvironment,
+  backend = backendOf(project.folder),
+): { state: string; locks: string } | undefined {
+  const place = /^file:\/\/([^]*)/.exec(backend)?.[1];
+  if (place === undefined) return undefined;
+  const folder = path.resolve(project.folder, expandHome(place), '.pulumi');
+  const { name = '' } = readProjectFile(project.folder);
+  return {
+    state: path.join(folder, 'stacks', name, `${environment}.json`),
+    locks: path.join(folder, 'locks/organization', name, environment),
+  };
+}
+
+/** Returns the file that has an environment's state if that is in the project's folder. */
+export function ownStateFile(stack: NamedEnvironment): string {
+  return stateFiles(stack, ownBackend(stack.project.folder))?.state ?? '';
+}
+
+/** @throws Error if the backend doesn't answer, or only has the stack in an organization that Pulumi wouldn't use */
+export function stackExists(stack: NamedEnvironment): boolean {
+  const { project, environment } = stack;
+  const { exists, otherOrganizations: others } = findStack(stack);
+  if (exists || others.length === 0 || hasLocalMachines(project, environment)) return exists;
+  throw new Error(
+    withFix(
+      `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default`,
+      `run: pulumi org set-default ${others[0] ?? ''}`,
+      `if that is another project of the same name: ${subcommandLine('state new', environment)}`,
+    ),
+  );
+}
+
+/** Looks at the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
+export function findStack({ project, environment }: NamedEnvironment): {
+  exists: boolean;
+  otherOrganizations: string[];
+} {
+  const files = stateFiles({ project, environment });
+  if (files) return { exists: existsSync(files.state), otherOrganizations: [] };
+  const { status, stdout, stderr } = project.tryPulumi(['stack', 'ls', '--json']);
+  if (status === 0) {
+    const names = (JSON.parse(stdout) as { name: string }[]).map(({ name }) => name.split('/'));
+    const found = names.filter((parts) => parts.at(-1) === environment);
+    // Pulumi writes `organization/stack` unless the organization is the default one.
+    const otherOrganizations = found.flatMap((parts) => (parts.length === 2 ? parts.slice(0, 1) : []));
+    return { exists: found.length > otherOrganizations.length, otherOrganizations };
+  }
+  console.error(stderr.trimEnd());
+  throw new Error(
+    withFix(
+      `can't find out whether environment ${environment} exists, see above`,
+      'check the connection to the Pulumi backend (pulumi whoami --verbose), then run this again',
+    ),
+  );
+}
+
+/** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
+export function requireState(stack: NamedEnvironment): void {
+  const { project, environment } = stack;
+  const file = environmentFile(project, environment);
+  // A program that uses the library needs no file in Pulumi Cloud.
+  if (!existsSync(file)) return;
+  const isSalted = hasSalt(file);
+  const isInCloud = isPulumiCloud(backendOf(project.folder));
+  // Everybody has their own machines of the lab or of VirtualBox, and so their own state.
+  if ((isSalted || isInCloud) && !hasLocalMachines(project, environment)) {
+    if (hasOwnBackend(project.folder)) requireOwnState(stack);
+    else requireMovedState(stack);
+    if (isInCloud) requireCloudStack(stack, isSalted);
+  }
+  requirePassphrase(stack);
+}
+
+/** @throws Error if the environment has encrypted values, in its file or its state, and there is no passphrase */
+export function requirePassphrase(stack: NamedEnvironment): void {
+  const { project, environment } = stack;
+  if (hasPassphrase(project.folder) || !hasSalt(environmentFile(project, environment))) return;
+  const isUnused = hasOwnBackend(project.folder) && !existsSync(ownStateFile(stack));
+  if (isUnused && !readEnvironment(project, environment, hasEncryptedValues)) return;
+  throw missingPassphrase(`the passphrase of ${environment} is not in this checkout`);
+}
+
+export function missingPassphrase(cause: string): Error {
+  return new Error(
+    withFix(
+      cause,
+      `copy .state/passphrase from a checkout that has it, or set PULUMI_CONFIG_PASSPHRASE: ${page('state.md')}`,
+    ),
+  );
+}
+
+function requireOwnState(stack: NamedEnvironment): void {
+  const file = ownStateFile(stack);
+  // `down` leaves the salt of a file with secrets. Pulumi then keeps the deleted state under this name.
+  if (existsSync(file) || existsSync(`${file}.bak`)) return;
+  const { environment } = stack;
+  throw new Error(
+    withFix(
+      `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
+      `share it from there, and commit Pulumi.yaml: ${subcommandLine('state move <url>')}`,
+      `or copy that folder here. If it is lost, see ${page('state.md')}`,
+    ),
+  );
+}
+
+/** Refuses to begin a second state in a backend that was set while the first one is still in the project's folder. */
+function requireMovedState(stack: NamedEnvironment): void {
+  const file = ownStateFile(stack);
+  if (!existsSync(file) || !readFileSync(file).includes('"swarm:index:') || stackExists(stack)) return;
+  throw new Error(
+    withFix(
+      `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend`,
+      `move it there: ${subcommandLine('state move')}`,
+    ),
+  );
+}
+
+/** Refuses to begin a second state for a login that doesn't see the first one, of which the file shows traces. */
+function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
+  const { project, environment } = stack;
+  if (stackExists(stack) || !(isSalted || readEnvironment(project, environment, hasEncryptedValues))) return;
+  const lost = readEnvironment(project, environment, needsKeyOfState)
+    ? `so is the key for the file's encrypted values: ${page('state.md')}`
+    : `begin an empty one: ${subcommandLine('state new', environment)}`;
+  throw new Error(
+    withFix(
+      `${environment} has had a state, but your login to Pulumi Cloud sees none`,
+      'get access to its organization; pulumi whoami --verbose lists yours',
+      `if the state is deleted, ${lost}`,
+    ),
+  );
+}

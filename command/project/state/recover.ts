@@ -1,0 +1,128 @@
+/** Cleans up after a Pulumi process that was killed, so that the next run can continue. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import * as path from 'node:path';
+import { withFix } from '../../../core/errors';
+import type { Target } from '../../target';
+import { describeProcess } from '../../terminal/process';
+import { removeRecord } from '../project';
+import { backendOf } from '../pulumi/settings';
+import { stateFiles } from './presence';
+
+interface Lock {
+  pid: number;
+  hostname: string;
+}
+
+interface ExportedDeployment {
+  pending_operations?: { resource: { type: string } }[];
+}
+
+/** Removes the locks of this computer's dead processes, and interrupted creates. @throws Error if Pulumi still runs */
+export function recover(target: Target): void {
+  const files = stateFiles(target);
+  if (!files) {
+    recoverInBucket(target);
+    return;
+  }
+  const locks = namesIn(files.locks)
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => lockIn(path.join(files.locks, name)));
+  if (!removeStaleLocks(target, locks)) return;
+  if (existsSync(files.state) && readFileSync(files.state).includes('"pending_operations"'))
+    clearPendingCreates(target);
+}
+
+/**
+ * Records a Pulumi process that locks a state in a bucket, whose locks take a run of Pulumi to read. Pulumi Cloud has no such
+ * locks. @returns a function that removes the record
+ */
+export function recordProcess(target: Target, pid: number | undefined): () => void {
+  if (pid === undefined || /^(file:|https?:|$)/.test(backendOf(target.project.folder))) return () => undefined;
+  mkdirSync(recordsOf(target), { recursive: true });
+  const file = path.join(recordsOf(target), String(pid));
+  writeFileSync(file, '');
+  return () => {
+    removeRecord(file);
+  };
+}
+
+/** Only removes the locks of recorded processes: computers that share a bucket may have the same host name. */
+function recoverInBucket(target: Target): void {
+  const { project, environment } = target;
+  const pids = namesIn(recordsOf(target)).map(Number);
+  if (pids.length === 0) return;
+  requireEnded(environment, pids);
+  // Pulumi has no command that lists locks. This one names them in its error; without any, it refuses the name.
+  const { stderr } = project.tryPulumi(['stack', 'rename', environment, '--stack', environment]);
+  const locks = [...stderr.matchAll(/created by .*@(.*) \(pid (\d+)\)/g)].map(([, host = '', pid]) => ({
+    hostname: host,
+    pid: Number(pid),
+  }));
+  // The records stay for the next run if the bucket hasn't answered.
+  if (locks.length === 0 && !/already exists|no stack named/.test(stderr)) return;
+  if (!locks.every(({ pid }) => pids.includes(pid)) || !removeStaleLocks(target, locks)) return;
+  clearPendingCreates(target);
+  for (const pid of pids) removeRecord(path.join(recordsOf(target), String(pid)));
+}
+
+/** @returns false if another computer has a lock; all stay then, as `pulumi cancel` can't remove single ones */
+function removeStaleLocks({ project, environment }: Target, locks: readonly Lock[]): boolean {
+  const pids = locks.filter((lock) => lock.hostname === hostname()).map(({ pid }) => pid);
+  requireEnded(environment, pids);
+  if (pids.length < locks.length) return false;
+  if (pids.length === 0) return true;
+  console.error(
+    `removing the lock on environment ${environment} that was left by a killed pulumi (process ${pids.join(' ')})`,
+  );
+  if (project.tryPulumi(['cancel', '--yes', '--stack', environment]).status === 0) return true;
+  throw new Error(
+    withFix(`the lock on environment ${environment} could not be removed`, `run: pulumi cancel --stack ${environment}`),
+  );
+}
+
+function requireEnded(environment: string, pids: readonly number[]): void {
+  const running = pids.find((pid) => describeProcess(pid, 'comm').includes('pulumi'));
+  if (running !== undefined) throw busyError(environment, 'pulumi', running);
+}
+
+export function busyError(environment: string, program: string, pid: number): Error {
+  return new Error(
+    withFix(
+      `environment ${environment} is being changed by another ${program} (process ${pid})`,
+      `wait until it is done, or stop it: kill -INT ${pid}`,
+    ),
+  );
+}
+
+/**
+ * Pulumi asks the user to check every interrupted create operation. For the types below this isn't needed, because creating
+ * them again adopts what exists. Other types are left to the user.
+ */
+function clearPendingCreates({ project, environment }: Target): void {
+  const { status, stdout } = project.tryPulumi(['stack', 'export', '--stack', environment]);
+  if (status !== 0) return;
+  const pending = (JSON.parse(stdout) as { deployment?: ExportedDeployment }).deployment?.pending_operations ?? [];
+  if (pending.length === 0 || !pending.every(({ resource }) => /^(swarm|command):/.test(resource.type))) return;
+  console.error(`environment ${environment}: clearing interrupted create operations; they will be repeated`);
+  // An import drops pending operations.
+  if (project.tryPulumi(['stack', 'import', '--stack', environment], stdout).status === 0) return;
+  console.error('they could not be cleared; Pulumi will only print a warning');
+}
+
+/** A lock that can't be read, such as one that is just being removed, counts as that of another computer. */
+function lockIn(file: string): Lock {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as Lock;
+  } catch {
+    return { pid: 0, hostname: '' };
+  }
+}
+
+function recordsOf({ project, environment }: Target): string {
+  return project.statePath('running', environment);
+}
+
+function namesIn(folder: string): string[] {
+  return existsSync(folder) ? readdirSync(folder) : [];
+}

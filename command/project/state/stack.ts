@@ -1,0 +1,139 @@
+/** Creates and removes the Pulumi stack of an environment. */
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import * as path from 'node:path';
+import { parseEnvironmentFile } from '../../../config/file/environment-file';
+import { type NamedEnvironment } from '../../target';
+import { ProgramFailure, runProgram } from '../../terminal/process';
+import { editFile } from '../edit-file';
+import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
+import type { Project } from '../project';
+import { backendOf, createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { isPulumiCloud } from './backend-url';
+import { missingPassphrase, requireState, stackExists } from './presence';
+import { hasEncryptedValues, needsKeyOfState, usesPassphrase, withEncryptionOf, withoutSalt } from './salt';
+
+/** Creates and selects the stack if it doesn't exist. @throws Error if it exists in another checkout */
+export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boolean }> {
+  const { project, environment } = stack;
+  requireState(stack);
+  if (stackExists(stack)) {
+    takeSalt(stack);
+    return { isNew: false };
+  }
+  const lacksPassphrase = !hasPassphrase(project.folder) && secretsProviderOf(stack) === undefined;
+  if (lacksPassphrase && usesPassphrase(project.folder) && !hasLocalMachines(project, environment)) {
+    throw missingPassphrase(
+      `${environment} needs the passphrase of the other environments, which is not in this checkout`,
+    );
+  }
+  await initStack(stack);
+  return { isNew: true };
+}
+
+/**
+ * Creates and selects an empty stack. Pulumi adds an encryption salt to the environment file, but would also reformat the
+ * whole file. So it works on a copy, from which only the salt is taken over.
+ */
+export async function initStack(stack: NamedEnvironment): Promise<void> {
+  const { project, environment } = stack;
+  const file = environmentFile(project, environment);
+  const copy = copyOf(stack);
+  if (hasOwnBackend(project.folder)) {
+    // A salt without a state or secrets may belong to a passphrase that no longer exists.
+    editFile(file, withoutSalt);
+    createPassphrase(project.folder);
+  }
+  copyProject(project, file, copy);
+  // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
+  const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...encryptionOptions(stack)];
+  const status = await runProgram('pulumi', args, { env: project.variables, stdio: [0, 2, 2] });
+  if (status !== 0) throw new ProgramFailure(status);
+  takeSalt(stack);
+}
+
+/** Chooses the secrets provider. The default one of Pulumi Cloud has a key that is lost with the stack, and in no backup. */
+function encryptionOptions(stack: NamedEnvironment): string[] {
+  const { project } = stack;
+  const named = secretsProviderOf(stack);
+  if (named !== undefined) return ['--secrets-provider', named];
+  // A CI job sets the variable to an empty text if the repository has no such secret.
+  const isUsable = hasPassphrase(project.folder) && process.env.PULUMI_CONFIG_PASSPHRASE !== '';
+  return isUsable && !hasOwnBackend(project.folder) ? ['--secrets-provider', 'passphrase'] : [];
+}
+
+function secretsProviderOf({ project, environment }: NamedEnvironment): string | undefined {
+  const { secretsprovider: named } = readEnvironment(project, environment, parseEnvironmentFile);
+  return typeof named === 'string' ? named : undefined;
+}
+
+/** Completes {@link initStack}, also that of an interrupted run. */
+function takeSalt(stack: NamedEnvironment): void {
+  const { project, environment } = stack;
+  const [file, copy] = [environmentFile(project, environment), copyOf(stack)];
+  if (!existsSync(copy)) return;
+  const written = readFileSync(path.join(copy, path.basename(file)), 'utf8');
+  editFile(file, (text) => withEncryptionOf(text, written));
+  rmSync(copy, { recursive: true });
+  project.pulumi(['stack', 'select', environment]);
+}
+
+function copyOf({ project, environment }: NamedEnvironment): string {
+  return project.statePath(`new-${environment}`);
+}
+
+function copyProject({ folder }: Project, environmentPath: string, copy: string): void {
+  rmSync(copy, { recursive: true, force: true });
+  mkdirSync(copy, { recursive: true, mode: 0o700 });
+  for (const name of ['Pulumi.yaml', path.basename(environmentPath)]) {
+    copyFileSync(path.join(folder, name), path.join(copy, name));
+  }
+  // Pulumi.yaml refers to these by relative paths.
+  for (const name of ['provider', 'node_modules']) {
+    if (existsSync(path.join(folder, name))) symlinkSync(path.join(folder, name), path.join(copy, name));
+  }
+}
+
+/**
+ * Removes an environment's state, so that the encrypted values of its file stay readable. Changes nothing on machines.
+ * @param force true to remove a state that still has resources
+ */
+export function removeState(stack: NamedEnvironment, { force }: { force: boolean }): void {
+  const { project, environment } = stack;
+  const text = readEnvironment(project, environment, String);
+  const holdsKey = needsKeyOfState(text);
+  // In Pulumi Cloud, a removed stack can't be told from one that the login doesn't see: requireCloudStack.
+  if (holdsKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(text))) {
+    if (force) emptyState(stack);
+    const reason = holdsKey
+      ? `has the key for the encrypted values in Pulumi.${environment}.yaml`
+      : 'is for the next up';
+    console.log(`The empty Pulumi stack ${environment} stays: it ${reason}.`);
+  } else {
+    const args = ['stack', 'rm', environment, '--yes', '--preserve-config', ...(force ? ['--force'] : [])];
+    process.stdout.write(project.pulumi(args));
+  }
+  forgetState(stack);
+  if (hasOwnBackend(project.folder) && existsSync(project.statePath('passphrase'))) {
+    console.log('The passphrase stays in .state/passphrase: encrypted values or other environments need it.');
+  }
+}
+
+function emptyState({ project, environment }: NamedEnvironment): void {
+  const state = JSON.parse(project.pulumi(['stack', 'export', '--stack', environment])) as { deployment?: object };
+  const deployment = { ...state.deployment, resources: [], pending_operations: [] };
+  project.pulumi(['stack', 'import', '--stack', environment], JSON.stringify({ ...state, deployment }));
+}
+
+/**
+ * Removes the traces of a deleted environment: its records; its salt, unless the file contains encrypted values; and the
+ * project's state folder with the passphrase, once no environment uses it any more.
+ */
+export function forgetState({ project, environment }: NamedEnvironment): void {
+  project.noteFinished(environment);
+  editFile(environmentFile(project, environment), withoutSalt);
+  if (!hasOwnBackend(project.folder)) return;
+  const stacks = project.statePath('.pulumi/stacks');
+  const states = existsSync(stacks) ? readdirSync(stacks, { recursive: true, encoding: 'utf8' }) : [];
+  if (states.some((name) => /\.json(\.gz|\.zst)?$/.test(name)) || usesPassphrase(project.folder)) return;
+  rmSync(project.statePath(), { recursive: true, force: true });
+}

@@ -1,0 +1,57 @@
+/** The subcommands that decide where a state is (docs/state.md). */
+import type { Command } from 'commander';
+import { page, subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { environmentCommand, targetOf } from '../../target';
+import { readEnvironment, settingsIn } from '../environment-file';
+import { Project, UsageError } from '../project';
+import { backendOf, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { BACKEND_HELP, backendNeeds, backendUrl } from './backend-url';
+import { moveStates } from './move';
+import { findStack, requirePassphrase } from './presence';
+import { needsKeyOfState } from './salt';
+import { initStack } from './stack';
+
+export function addState(program: Command): void {
+  const state = program.command('state').description('share the state with a team, or begin again after its loss');
+  state
+    .command('move')
+    .description('move the states of all environments from the folder .state to a shared backend')
+    .argument('[url]', `${BACKEND_HELP}; default: the backend that is set`)
+    .action(async (url: string | undefined) => {
+      const project = Project.find();
+      const backend = destinationOf(project, url);
+      await moveStates(project, backend);
+      console.log(`Pulumi.yaml names the backend: commit it.\n${backendNeeds(backend, hasPassphrase(project.folder))}`);
+    });
+  environmentCommand(state, 'new', 'begin an empty state in place of a lost one').action(
+    async (name: string | undefined) => {
+      const target = targetOf(name);
+      const { project, environment } = target;
+      readEnvironment(project, environment, settingsIn);
+      if (findStack(target).exists) throw new Error(`${environment} has a state already`);
+      if (readEnvironment(project, environment, needsKeyOfState)) {
+        throw new Error(
+          withFix(
+            `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them`,
+            `remove each, and set it again afterwards: ${subcommandLine('secret remove', environment, '<name>')}`,
+          ),
+        );
+      }
+      requirePassphrase(target);
+      await initStack(target);
+      console.log(`${environment} has an empty state. To take its swarm over: ${subcommandLine('up', environment)}`);
+    },
+  );
+}
+
+function destinationOf({ folder }: Project, url: string | undefined): string {
+  if (hasOwnBackend(folder)) return backendUrl(url ?? '');
+  if (url === undefined || backendUrl(url) === backendOf(folder)) return backendUrl(backendOf(folder));
+  throw new UsageError(
+    withFix(
+      'the project uses a shared backend already, and this only moves states out of .state',
+      `see ${page('state.md')}`,
+    ),
+  );
+}

@@ -1,0 +1,76 @@
+/** Runs a scheduled job now, or ends its run. */
+import type { Command } from 'commander';
+import { commandLine, jobCommand, page } from '../../core/command-line';
+import type { ApiService } from '../../core/docker/types';
+import { messageOf, withFix } from '../../core/errors';
+import { isScheduled, jobStateOf, withRunStopped } from '../../core/swarm/schedules/marks';
+import { nodeNameOf } from '../../core/swarm/services/tasks';
+import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
+import { tasksOfLastRun } from '../../operations/health/jobs';
+import { runJob } from '../../operations/schedules/jobs';
+import { stopServices } from '../../operations/services/stop';
+import { withEnvironment } from '../open';
+import { UsageError } from '../project/project';
+import { targetOf } from '../target';
+import { prefixLines } from '../terminal/node-lines';
+import { interruption } from '../terminal/process';
+import { serviceCommand, serviceNamed } from './services';
+
+/** The command `logs` has the rest. */
+const LOG_LINES = 200;
+/** Timeout for a log, as its node may be unreachable. */
+const LOG_SECONDS = 10;
+
+export function addJob(program: Command): void {
+  serviceCommand(program, 'job', 'run a scheduled job now, wait for its end, and print its log')
+    .option('--stop', 'end its current run instead')
+    .action(async (environment: string, name: string, { stop }: { stop?: true }) => {
+      await withEnvironment(targetOf(environment), { signal: interruption() }, async ({ onManager, signal }) => {
+        const job = await onManager((manager) => serviceNamed(manager, name));
+        if (!isScheduled(job.Spec)) {
+          throw new UsageError(withFix(`${name} has no schedule`, `give it one, see ${page('schedules.md')}`));
+        }
+        await (stop ? stopRun(onManager, job, signal) : run(environment, onManager, job, signal));
+      });
+    });
+}
+
+async function run(environment: string, onManager: RunOnManager, job: ApiService, signal: AbortSignal): Promise<void> {
+  const { Name: name, Mode } = job.Spec;
+  const { isSuspended, isRunning } = jobStateOf(job.Spec);
+  if (isSuspended) {
+    const fix = Mode.Replicated?.Replicas === 0 ? 'give it replicas' : commandLine('up', environment, '--refresh');
+    throw new Error(withFix(`${name} is suspended`, fix));
+  }
+  if (isRunning) console.error(`${name} is running already, and is not started again`);
+  const ended = await runJob(onManager, job, { signal, status: console.error }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    const stop = jobCommand(environment, name, { stop: true });
+    throw new Error(withFix(`interrupted, but ${name} goes on`, `to end its run: ${stop}`), { cause: error });
+  });
+  for (const log of await onManager((manager) => logsOf(manager, ended))) console.log(log);
+  const { result, reason = 'the reason is unknown' } = jobStateOf(ended.Spec);
+  if (result !== 'complete') throw new Error(`${name} failed: ${reason}`);
+  console.error(`${name} is complete`);
+}
+
+async function logsOf({ api }: ConnectedMachine, job: ApiService): Promise<string[]> {
+  const [tasks, nodes] = await Promise.all([api.tasks({ service: [job.ID] }), api.nodes()]);
+  const byId = new Map(nodes.map((node) => [node.ID, node]));
+  const begun = tasksOfLastRun(job, tasks).filter(({ Status }) => Status.ContainerStatus?.ContainerID);
+  const logs = begun.map(async (task) => {
+    const log = await api
+      .taskLogs(task.ID, { tail: LOG_LINES, timeoutSeconds: LOG_SECONDS })
+      .catch((error: unknown) => `its log can't be read: ${messageOf(error)}`);
+    return log.trim() === '' ? [] : [prefixLines(nodeNameOf(task, byId) ?? '', 0, log.trimEnd())];
+  });
+  return (await Promise.all(logs)).flat();
+}
+
+async function stopRun(onManager: RunOnManager, { Spec }: ApiService, signal: AbortSignal): Promise<void> {
+  const context = { signal, status: console.error };
+  await stopServices(onManager, [Spec.Name], context, (spec) => withRunStopped(spec, Date.now() / 1000));
+  console.error(
+    jobStateOf(Spec).isRunning ? `${Spec.Name} is stopped until its next time` : `${Spec.Name} is not running`,
+  );
+}

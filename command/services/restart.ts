@@ -1,0 +1,68 @@
+/** Restarts a service, and waits until its new tasks run. */
+import type { Command } from 'commander';
+import { dockerCommand, inspectCommand, jobCommand } from '../../core/command-line';
+import { STACK_LABEL } from '../../core/compose/objects';
+import type { ApiService } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { isScheduled } from '../../core/swarm/schedules/marks';
+import { isJob } from '../../core/swarm/services/mode';
+import { DEFAULT_CONVERGE_SECONDS } from '../../operations/access/limits';
+import { loggingContext } from '../../operations/context';
+import { restartService } from '../../operations/services/restart';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { exclusively } from '../project/state/exclusive';
+import { stacksAmong } from '../stored';
+import { targetOf } from '../target';
+import { interruption } from '../terminal/process';
+import { serviceCommand, serviceNamed } from './services';
+
+export function addRestart(program: Command): void {
+  serviceCommand(
+    program,
+    'restart',
+    'replace the tasks of a service in a rolling update, and wait until they run',
+  ).action(async (environment: string, name: string) => {
+    const target = targetOf(environment);
+    const signal = interruption();
+    const context = loggingContext(name, signal, (_, message) => {
+      console.log(`${name}  ${message}`);
+    });
+    const restart = async ({ onManager, resources }: RunningEnvironment): Promise<void> => {
+      const service = await onManager((manager) => serviceNamed(manager, name));
+      assertRestartable(environment, service);
+      const stack = stacksAmong(resources).find((one) => one.name === service.Spec.Labels?.[STACK_LABEL]);
+      const limitSeconds = stack?.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
+      const outcome = await restartService(service, limitSeconds, onManager, context);
+      if (!outcome) throw new Error(`${name} was removed during its restart`);
+      if (outcome.failed) {
+        const fix = outcome.fix ?? `see what its tasks say: ${inspectCommand('logs', environment, name)}`;
+        throw new Error(withFix([`the restart has failed: ${outcome.line}`, ...outcome.errors], fix));
+      }
+      console.log(`${name}  restarted: ${outcome.running}/${outcome.desired} running on ${outcome.nodes.join(', ')}`);
+    };
+    await withEnvironment(target, { signal }, (running) => exclusively(target, () => restart(running))).catch(
+      (error: unknown) => {
+        if (!signal.aborted) throw error;
+        const fix = `see how far it is: ${inspectCommand('tasks', environment, name)}`;
+        throw new Error(withFix('interrupted; swarm goes on with a restart that has begun', fix), { cause: error });
+      },
+    );
+  });
+}
+
+export function assertRestartable(environment: string, { Spec, ServiceStatus }: ApiService): void {
+  const { Name, Mode } = Spec;
+  if (isScheduled(Spec))
+    throw new Error(withFix(`${Name} is a scheduled job`, `to run it now: ${jobCommand(environment, Name)}`));
+  if (isJob(Mode)) {
+    throw new Error(
+      withFix(
+        `${Name} is a job, which would run once more`,
+        `if you want that, run: ${dockerCommand(environment, `service update --force ${Name}`)}`,
+      ),
+    );
+  }
+  if ((Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
+    throw new Error(`${Name} has no tasks to restart: ${Mode.Global ? 'no node fits it' : 'it has 0 replicas'}`);
+  }
+}

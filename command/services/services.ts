@@ -1,0 +1,26 @@
+/** Finds services of a swarm by name. */
+import type { Command } from 'commander';
+import type { ApiService } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import type { ConnectedMachine } from '../../operations/access/access';
+import { UsageError } from '../project/project';
+
+/** Adds a subcommand for a service of an environment. */
+export function serviceCommand(program: Command, name: string, description: string): Command {
+  return program
+    .command(name)
+    .description(description)
+    .argument('<environment>', 'name of the environment')
+    .argument('<service>', 'name of the service, including its stack, as in home_httpd');
+}
+
+/** @param name as shown by `docker service ls`, such as home_httpd @throws UsageError with the existing names */
+export async function serviceNamed({ api }: ConnectedMachine, name: string): Promise<ApiService> {
+  const services = await api.services();
+  const found = services.find(({ Spec }) => Spec.Name === name);
+  if (found) return found;
+  const names = services.map(({ Spec }) => Spec.Name).sort();
+  const fix =
+    names.length > 0 ? `use one of: ${names.join(', ')}` : 'deploy a stack first, as the swarm has no services';
+  throw new UsageError(withFix(`there is no service '${name}'`, fix));
+}

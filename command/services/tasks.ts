@@ -1,0 +1,62 @@
+/** Shows current and earlier tasks of a service. */
+import type { Command } from 'commander';
+import { align } from '../../core/columns';
+import type { ApiNode, ApiTask } from '../../core/docker/types';
+import { compareNames, isReady } from '../../core/swarm/membership/nodes';
+import { isPlaceholder } from '../../core/swarm/schedules/marks';
+import { isEnded, isWanted, nodeNameOf, reasonOf } from '../../core/swarm/services/tasks';
+import { withEnvironment } from '../open';
+import { targetOf } from '../target';
+import { interruption } from '../terminal/process';
+import { serviceCommand, serviceNamed } from './services';
+
+export function addTasks(program: Command): void {
+  serviceCommand(
+    program,
+    'tasks',
+    'show the current and earlier tasks of a service, with the reasons for failures',
+  ).action(async (environment: string, service: string) => {
+    const table = await withEnvironment(targetOf(environment), { signal: interruption() }, ({ onManager }) =>
+      onManager(async (manager) => {
+        const { ID: id } = await serviceNamed(manager, service);
+        const [own, nodes] = await Promise.all([manager.api.tasks({ service: [id] }), manager.api.nodes()]);
+        return taskTable(own, nodes, Date.now());
+      }),
+    );
+    console.log(table);
+  });
+}
+
+/** @param now milliseconds since 1970 */
+export function taskTable(tasks: readonly ApiTask[], nodes: readonly ApiNode[], now: number): string {
+  const byId = new Map(nodes.map((node) => [node.ID, node]));
+  const place = (task: ApiTask): string => String(task.Slot ?? nodeNameOf(task, byId) ?? '');
+  const sorted = tasks
+    .filter((task) => !isPlaceholder(task))
+    .sort((one, other) => compareNames(place(one), place(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1));
+  // The swarm keeps the last state that a node has reported.
+  const ready = new Set(nodes.filter(isReady).map(({ ID }) => ID));
+  const isUnknown = (task: ApiTask): boolean => !isEnded(task) && !!task.NodeID && !ready.has(task.NodeID);
+  const rows = sorted.map((task) => [
+    isWanted(task) ? place(task) : `  ${place(task)}`,
+    nodeNameOf(task, byId) ?? 'not assigned',
+    isUnknown(task) ? 'unknown' : task.Status.State,
+    ago(task.Status.Timestamp, now),
+    (task.Spec.ContainerSpec?.Image ?? '').replace(/@sha256:.*/, ''),
+    isUnknown(task) ? `its node is down; last state: ${task.Status.State}` : (reasonOf(task) ?? ''),
+  ]);
+  return align([['TASK', 'NODE', 'STATE', 'SINCE', 'IMAGE', 'REASON'], ...rows]);
+}
+
+const UNITS = [
+  ['d', 86_400],
+  ['h', 3600],
+  ['m', 60],
+] as const;
+
+/** Formats the time since a date in its largest unit: `3 h`. */
+function ago(time: string, now: number): string {
+  const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
+  const [unit, length] = UNITS.find(([, size]) => seconds >= size) ?? ['s', 1];
+  return `${Math.floor(seconds / length)} ${unit}`;
+}

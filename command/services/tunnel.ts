@@ -1,0 +1,95 @@
+/** Makes a port of a service available on this computer. */
+import type { Command } from 'commander';
+import { isConnectionFailure, messageOf, withFix } from '../../core/errors';
+import { whenAborted } from '../../core/time-limit';
+import { type ContainerNetwork, listeningPorts, networkOf, relay } from '../../operations/tunnel/container-port';
+import { Listener, LOOPBACK } from '../../operations/tunnel/listener';
+import { withEnvironment } from '../open';
+import { UsageError } from '../project/project';
+import { targetOf } from '../target';
+import { interruption } from '../terminal/process';
+import { type ReachedTask, reachTask, type TaskChoice, withTaskChoice } from './reach-task';
+
+interface TunnelOptions extends TaskChoice {
+  port?: number;
+}
+
+export interface TunnelEnd {
+  service: string;
+  port: number;
+}
+
+export function addTunnel(program: Command): void {
+  withTaskChoice(program.command('tunnel'))
+    .description("make a service's TCP port available on this computer's loopback address, published or not")
+    .argument('<environment>', 'name of the environment')
+    .argument('<service:port>', 'the service and the port in its container, as in shop_db:5432', parseServicePort)
+    .option('--port <number>', 'port on this computer; default: the same one if it is free, or else any', (text) =>
+      parsePort(text, 0),
+    )
+    .action(async (environment: string, wanted: TunnelEnd, { node, replica, port }: TunnelOptions) => {
+      await withEnvironment(
+        targetOf(environment),
+        { signal: interruption() },
+        ({ nodes, onManager, connect, signal }) => {
+          const search = { environment, service: wanted.service, nodes, node, replica };
+          return serveTunnel(wanted, port, () => reachTask(search, onManager, connect), signal);
+        },
+      );
+    });
+}
+
+export function parseServicePort(text: string): TunnelEnd {
+  const [, service, port] = /^([^:]+):([^:]+)$/.exec(text) ?? [];
+  if (service && port) return { service, port: parsePort(port, 1) };
+  throw new UsageError(withFix(`'${text}' is not a service and a port`, 'name both, as in shop_db:5432'));
+}
+
+function parsePort(text: string, lowest: number): number {
+  const port = /^\d{1,5}$/.test(text) ? Number(text) : NaN;
+  if (port >= lowest && port <= 65_535) return port;
+  throw new UsageError(withFix(`'${text}' is not a TCP port`, `use a number from ${lowest} to 65535`));
+}
+
+/** Serves connections until the signal is aborted. @param reach finds a task, at first and whenever the last one is gone */
+export async function serveTunnel(
+  { service, port }: TunnelEnd,
+  localPort: number | undefined,
+  reach: () => Promise<ReachedTask>,
+  signal: AbortSignal,
+): Promise<void> {
+  let task = await reach();
+  const currentNetwork = async (): Promise<ContainerNetwork> => {
+    const known = await networkOf(task.machine, task.container, signal).catch((error: unknown) => {
+      if (!isConnectionFailure(error)) throw error;
+    });
+    if (known) return known;
+    const next = await reach();
+    const network = await networkOf(next.machine, next.container, signal);
+    if (!network) throw new Error(`the task of ${service} has just ended`);
+    if (next.container !== task.container) console.log(`The tunnel now leads to ${next.place}`);
+    task = next;
+    return network;
+  };
+  assertListening({ service, port }, await listeningPorts(await currentNetwork(), signal));
+  const listener = new Listener(
+    async (socket) => relay(await currentNetwork(), port, socket),
+    (error) => {
+      console.error(`warning: a connection to ${service} failed: ${messageOf(error)}`);
+    },
+  );
+  const opened = await (localPort === undefined ? listener.listen(port, 0) : listener.listen(localPort));
+  console.log(`${LOOPBACK}:${opened} leads to ${service}:${port}, ${task.place}. Ctrl-C closes the tunnel.`);
+  await new Promise((resolve) => whenAborted(signal, resolve));
+  listener.close();
+}
+
+/** A task without any port may still be starting. */
+function assertListening({ service, port }: TunnelEnd, ports: readonly number[]): void {
+  if (ports.length === 0) console.error(`warning: ${service} listens on no TCP port yet`);
+  else if (!ports.includes(port)) {
+    throw new Error(
+      withFix(`${service} doesn't listen on port ${port}`, `use a port of its container: ${ports.join(', ')}`),
+    );
+  }
+}

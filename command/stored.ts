@@ -1,0 +1,176 @@
+/** Reads an environment's state, which says how to reach its nodes whatever kind of machine they are. */
+import { commandLine } from '../core/command-line';
+import type { StackModel } from '../core/compose/model';
+import { wavesOf } from '../core/compose/order';
+import { messageOf, withFix } from '../core/errors';
+import { type Exposure, type PortRules, servicePorts } from '../core/hosts/published-ports';
+import { servedNames } from '../core/https/route-labels';
+import { HTTPS_STACK, PROXY_LABEL, PROXY_SERVICE } from '../core/https/sites';
+import { isRecordOrList, mapValues } from '../core/records';
+import { type Connection } from '../core/ssh/connection';
+import { withLoginOf } from '../core/ssh/login';
+import { withoutConnectionLines } from '../core/state/connection-encoding';
+import { stackEncoding } from '../core/state/stack-encoding';
+import { nameOf } from '../core/state/urn';
+import { SIGNATURE_KEY, type PropertyMap } from '../core/state/values';
+import { compareNames } from '../core/swarm/membership/nodes';
+import type { Limits } from '../operations/access/limits';
+import { type DeployedHttps } from '../operations/health/read-certificates';
+import type { StackOrder } from '../operations/power/stop-order';
+import { readEnvironment } from './project/environment-file';
+import { requireState } from './project/state/presence';
+import { type NamedEnvironment } from './target';
+
+/** A node as recorded in the state. */
+export interface StoredNode {
+  name: string;
+  role: string;
+  /** Advertise address. */
+  address: string;
+  connection: Connection;
+  labels?: Record<string, string>;
+  /** True if the environment has created its machine. */
+  isMade?: boolean;
+  /** Longest waits, as the environment file has them. */
+  limits?: Partial<Limits>;
+}
+
+/** A resource in an exported state. */
+export interface StoredResource {
+  urn: string;
+  type: string;
+  /** What its provider knows it by. */
+  id?: string;
+  /** Secrets are shown as they are. */
+  inputs?: object;
+  outputs?: object;
+  /** URN and id of its provider, joined by `::`. */
+  provider?: string;
+  /** URNs of the resources that it needs. */
+  dependencies?: string[];
+  /** Another one has taken its place, and it is still to be deleted. */
+  delete?: boolean;
+}
+
+/** Reads the resources of an environment's swarm out of its state. @throws Error if it isn't clear which swarm is meant */
+export function resourcesOf(target: NamedEnvironment): StoredResource[] {
+  const resources = ofOneSwarm(allResourcesOf(target), target.environment);
+  if (resources) return resources;
+  throw new Error(
+    withFix(
+      `the program of ${target.environment} has several swarms, and none is named ${target.environment}`,
+      'use docker on a manager of the swarm that you mean; or give each swarm a Pulumi stack of its own',
+    ),
+  );
+}
+
+export function allResourcesOf({ project, environment }: NamedEnvironment): StoredResource[] {
+  requireState({ project, environment });
+  try {
+    return resourcesIn(project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]));
+  } catch (error) {
+    if (!messageOf(error).startsWith('no stack named')) throw error;
+    readEnvironment(project, environment, String);
+    throw new Error(withFix(`${environment} is not deployed`, commandLine('up', environment)), { cause: error });
+  }
+}
+
+/** Of a program with several swarms, leaves out all but the one with this name; undefined if there is none. */
+export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
+  const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');
+  if (swarms.length < 2) return resources;
+  const own = swarms.find(({ urn }) => nameOf(urn) === name);
+  return own && resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || provider === own.provider);
+}
+
+/** @param exported by `pulumi stack export --show-secrets` */
+export function resourcesIn(exported: string): StoredResource[] {
+  const { deployment } = JSON.parse(exported) as { deployment?: { resources?: StoredResource[] } };
+  const resources = (deployment?.resources ?? []).filter(({ delete: isOld }) => !isOld);
+  return resources.map((resource) => ({
+    ...resource,
+    inputs: decrypted(resource.inputs) as object,
+    outputs: decrypted(resource.outputs) as object,
+  }));
+}
+
+export function nodesAmong(resources: readonly StoredResource[]): StoredNode[] {
+  // The login that machines share is in their provider's configuration.
+  const providers = resources.filter(({ type }) => type === 'pulumi:providers:swarm');
+  const logins = new Map(providers.map(({ urn, id, inputs }) => [`${urn}::${id}`, inputs as { login?: Connection }]));
+  return resources
+    .filter(({ type }) => type === 'swarm:index:Node')
+    .map(({ inputs, provider = '' }) => {
+      const node = withoutConnectionLines({ ...inputs }) as unknown as StoredNode;
+      return { ...node, connection: withLoginOf(node.connection, logins.get(provider)?.login ?? {}) };
+    })
+    .sort((one, other) => compareNames(one.name, other.name));
+}
+
+/** Returns the outputs of an environment as `pulumi stack output` shows them, with its secrets hidden. */
+export function outputsIn(exported: string): object {
+  const hide = (_: string, value: unknown): unknown =>
+    isRecordOrList(value) && SIGNATURE_KEY in value ? '[secret]' : value;
+  const { deployment } = JSON.parse(exported, hide) as { deployment?: { resources?: StoredResource[] } };
+  return deployment?.resources?.find(({ type }) => type === 'pulumi:pulumi:Stack')?.outputs ?? {};
+}
+
+function decrypted(value: unknown): unknown {
+  if (!isRecordOrList(value)) return value;
+  if (Array.isArray(value)) return value.map(decrypted);
+  // An exported secret is an object with a signature, and its value as JSON.
+  if (SIGNATURE_KEY in value) return decrypted(JSON.parse((value as { plaintext: string }).plaintext));
+  return mapValues(value, decrypted);
+}
+
+const STACK = 'swarm:index:Stack';
+
+/** A stack as recorded in the state. */
+export interface StoredStack {
+  name: string;
+  model?: StackModel;
+  convergeTimeoutSeconds?: number;
+  portRules?: PortRules;
+  /** Names of the stacks that it depends on. */
+  needs: string[];
+}
+
+/** @param resources of an environment's state */
+export function stacksAmong(resources: readonly StoredResource[]): StoredStack[] {
+  const stacks = resources.filter(({ type }) => type === STACK);
+  const names = new Map(stacks.map(({ urn, inputs }) => [urn, stackNameOf(inputs)]));
+  return stacks.map(({ inputs, dependencies = [] }) => {
+    const { model, convergeTimeoutSeconds, portRules } = stackEncoding.decode(
+      inputs as PropertyMap,
+    ) as Partial<StoredStack>;
+    const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
+    return { name: stackNameOf(inputs), model, convergeTimeoutSeconds, portRules, needs };
+  });
+}
+
+/** Returns the declared ports of each stack, with their rules. */
+export function exposuresOf(stacks: readonly StoredStack[]): Exposure[] {
+  return stacks.map(({ name, model, portRules }) => ({ ports: servicePorts(name, model), rules: portRules }));
+}
+
+/** @param resources of an environment's state */
+export function stackOrders(resources: readonly StoredResource[]): StackOrder[] {
+  return stacksAmong(resources).map(({ name, model, needs }) => {
+    const startGroups = wavesOf(model?.services ?? {}).map((services) => services.map((each) => `${name}_${each}`));
+    return { name, needs, startGroups };
+  });
+}
+
+function stackNameOf(inputs: object | undefined): string {
+  return (inputs as { name: string }).name;
+}
+
+/** Returns undefined if the environment has no sites. Doesn't use its outputs, which a failed run removes. */
+export function httpsAmong(resources: readonly StoredResource[]): DeployedHttps | undefined {
+  const stack = stacksAmong(resources).find(({ name }) => name === HTTPS_STACK);
+  const sites = servedNames(stack?.model?.services[PROXY_SERVICE]?.labels ?? {});
+  const proxies = nodesAmong(resources).filter(({ labels }) => labels?.[PROXY_LABEL.key] === PROXY_LABEL.value);
+  return sites.length > 0
+    ? { sites: sites.sort((one, other) => compareNames(one.name, other.name)), proxies }
+    : undefined;
+}

@@ -1,0 +1,48 @@
+/** Subcommands for an environment. They take its name first, then options for Pulumi. */
+import type { Command } from 'commander';
+import { withFix } from '../core/errors';
+import { Project, UsageError } from './project/project';
+
+export interface NamedEnvironment {
+  project: Project;
+  /** Name of the environment. */
+  environment: string;
+}
+
+/** What the arguments of a subcommand name. */
+export interface Target extends NamedEnvironment {
+  /** Additional options for Pulumi. */
+  options: string[];
+}
+
+export const ENVIRONMENT_HELP = 'name of the environment, as in Pulumi.<name>.yaml; optional if there is only one';
+
+/** Adds a subcommand for an environment. The name is optional if there is only one environment. */
+export function environmentCommand(program: Command, name: string, description: string): Command {
+  return program.command(name).description(description).argument('[environment]', ENVIRONMENT_HELP);
+}
+
+/** Passes unknown options of a subcommand on to Pulumi. */
+export function withPulumiOptions(command: Command): Command {
+  return command.argument('[pulumi-options...]', 'additional options for pulumi, after --');
+}
+
+/**
+ * Parses the arguments of such a subcommand. @throws UsageError if the name is missing and there isn't exactly one
+ * environment
+ */
+export function targetOf(first: string | undefined, rest: readonly string[] = []): Target {
+  const project = Project.find();
+  const isName = first !== undefined && !first.startsWith('-');
+  const environment = isName ? first : onlyEnvironment(project);
+  const options = first === undefined || isName ? rest : [first, ...rest];
+  return { project, environment, options: [...options] };
+}
+
+function onlyEnvironment(project: Project): string {
+  const [only, ...others] = project.environments;
+  if (only !== undefined && others.length === 0) return only;
+  if (only === undefined)
+    throw new UsageError(withFix('there is no environment yet', 'create one: npx pulumi-swarm init'));
+  throw new UsageError(withFix('no environment is given', `name one of them: ${[only, ...others].join(', ')}`));
+}

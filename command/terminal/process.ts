@@ -1,0 +1,88 @@
+/** Runs programs in the user's terminal, and looks at other processes of this computer. */
+import { execFileSync, spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
+
+/** Ends the command with the status of a program that has printed its own error. */
+export class ProgramFailure extends Error {
+  constructor(readonly status: number) {
+    super(`exit status ${status}`);
+  }
+}
+
+export interface Exit {
+  /** As in a shell: 128 plus its number after a signal. */
+  status: number;
+  /** True if the command got SIGINT or SIGTERM meanwhile. It must then start nothing new. */
+  isInterrupted: boolean;
+}
+
+/**
+ * Starts a child and waits for its end, also after SIGINT or SIGTERM.
+ * @param onSignal by default passes SIGTERM on, which make sends to this process only. Ctrl-C reaches the child by itself.
+ */
+export async function supervise(
+  start: () => ChildProcess,
+  onSignal = (signal: NodeJS.Signals, child: ChildProcess): unknown => signal === 'SIGTERM' && child.kill(signal),
+): Promise<Exit> {
+  let isInterrupted = false;
+  let child: ChildProcess;
+  const listener = (signal: NodeJS.Signals): void => {
+    isInterrupted = true;
+    onSignal(signal, child);
+  };
+  // Before the start, or a signal could end this process and leave the child behind.
+  process.on('SIGINT', listener).on('SIGTERM', listener);
+  try {
+    child = start();
+    const [status, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
+    return { status: status ?? 128 + constants.signals[signal], isInterrupted };
+  } finally {
+    process.off('SIGINT', listener).off('SIGTERM', listener);
+  }
+}
+
+/** Runs a program in this terminal. @returns its exit status @throws ProgramFailure if it was interrupted */
+export async function runProgram(file: string, args: readonly string[], options: SpawnOptions): Promise<number> {
+  return statusUnlessInterrupted(await supervise(() => spawn(file, args, { stdio: 'inherit', ...options })));
+}
+
+/** @throws ProgramFailure if the program was interrupted */
+export function statusUnlessInterrupted({ status, isInterrupted }: Exit): number {
+  if (isInterrupted) throw new ProgramFailure(status === 0 ? 130 : status);
+  return status;
+}
+
+/** Returns the name of a process, or the words of its command line; nothing if it doesn't exist. */
+export function describeProcess(pid: number, part: 'comm' | 'cmdline'): string[] {
+  try {
+    // Some Linux systems have no ps, and macOS has no /proc.
+    if (process.platform === 'linux') return readFileSync(`/proc/${pid}/${part}`, 'utf8').split(/[\0\n]/);
+    const args = ['-o', part === 'comm' ? 'comm=' : 'args=', '-p', String(pid)];
+    return execFileSync('ps', args, { encoding: 'utf8' }).split(/[\s/]/);
+  } catch {
+    return [];
+  }
+}
+
+/** Status 2 may be a crash of a Go program, 129 and above is a signal; older versions of Pulumi report failures by 255. */
+export function wasKilled(status: number): boolean {
+  return status === 2 || (status > 128 && status !== 255);
+}
+
+/** Returns a signal that is aborted by Ctrl-C or SIGTERM. */
+export function interruption(): AbortSignal {
+  const interrupted = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM']) {
+    process.once(name, () => {
+      interrupted.abort();
+    });
+  }
+  return interrupted.signal;
+}
+
+/** Lets Ctrl-C and SIGTERM end the process again, after {@link interruption}. */
+export function endInterruption(): void {
+  process.removeAllListeners('SIGINT').removeAllListeners('SIGTERM');
+}

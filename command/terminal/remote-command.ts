@@ -1,0 +1,80 @@
+/** Finds the command for the nodes among the arguments of `run`, `exec`, `ssh` and `docker`, and makes one line for their shell of it. */
+import { quote } from '../../core/ssh/shell';
+
+/** Options of `run` that may follow the command. A mistyped --nodes must be an error, or the command runs everywhere. */
+const OWN_OPTION = /^(--json|--literal|--?nodes?(=.*)?)$/;
+
+/** The subcommands whose options end where their command begins, with the number of arguments before it. */
+const OPERANDS = new Map([
+  ['exec', 2],
+  ['ssh', 2],
+  ['docker', 1],
+]);
+
+/** Their options: with the value in the next word, and in one word. */
+const TAKES_VALUE = /^--(node|replica|user)$/;
+const STANDS_ALONE = /^(--(node|replica|user)=.*|--no-tty|--help)$/;
+
+/**
+ * Moves the command for the nodes behind `--`, so that its options, such as `--force`, `-h` or `--version`, aren't parsed.
+ * @param words all arguments; those of other subcommands are returned unchanged
+ */
+export function separateRemoteCommand(words: readonly string[]): string[] {
+  if (words[0] === 'run') return separateCommandOfRun(words);
+  let operands = OPERANDS.get(words[0] ?? '');
+  if (operands === undefined) return [...words];
+  for (let at = 1; at < words.length && words[at] !== '--'; at++) {
+    const word = words[at] ?? '';
+    // No command begins with a dash, but the arguments of docker may.
+    const isOption = operands > 0 || words[0] !== 'docker' ? word.startsWith('-') : STANDS_ALONE.test(word);
+    if (TAKES_VALUE.test(word)) at++;
+    else if (!isOption && operands-- === 0) return [...words.slice(0, at), '--', ...words.slice(at)];
+  }
+  return [...words];
+}
+
+function separateCommandOfRun(words: readonly string[]): string[] {
+  const options: string[] = [];
+  /** The environment, then the command. */
+  const operands: string[] = [];
+  const rest = words.slice(1);
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const isOption = operands.length < 2 ? word.startsWith('-') : OWN_OPTION.test(word);
+    if (word === '--') {
+      // After an option of the command, the separator belongs to the command too.
+      if (operands.some((operand) => /^-./.test(operand))) operands.push(word);
+      operands.push(...rest.splice(0));
+    } else if (!isOption) operands.push(word);
+    else if (word !== '--nodes') options.push(word);
+    else if (rest.length === 0) return ['run', word];
+    else options.push(word, ...rest.splice(0, 1));
+  }
+  return ['run', ...options, '--', ...operands];
+}
+
+export const SPLIT_WARNING = "warning: the node's shell splits words with spaces; --literal keeps them whole";
+
+/**
+ * Joins words with spaces, as ssh does, so that `'|'` and `'*.log'` work on the node. The script of `sh -c` stays whole.
+ * @param isLiteral true to keep every word whole and unexpanded
+ * @returns `splitsWords`: true if the node's shell will split an argument
+ */
+export function remoteCommand(words: readonly string[], isLiteral = false): { command: string; splitsWords: boolean } {
+  const script = words.findIndex((word, at) => hasBareSpace(word) && followsShell(words.slice(0, at)));
+  const passed = words.map((word, at) => (isLiteral || at === script ? quote(word) : word));
+  return { command: passed.join(' '), splitsWords: passed.slice(1).some(hasBareSpace) };
+}
+
+/** Returns true if the words end like `sh -c` or `/bin/bash -e -c`, outside of quotes that an earlier word has opened. */
+function followsShell(before: readonly string[]): boolean {
+  const line = withoutQuoted(before.join(' '));
+  return !/['"]/.test(line) && /(^|[ /])(ba|da|a|k|z)?sh( -\S+| pipefail)* -[a-z]*c$/.test(line);
+}
+
+function hasBareSpace(word: string): boolean {
+  return /^[^'"]*\s/.test(withoutQuoted(word));
+}
+
+function withoutQuoted(text: string): string {
+  return text.replaceAll(/\\.|'[^']*'|"(\\.|[^"\\])*"/gs, '_');
+}

@@ -1,0 +1,162 @@
+/** Reads the `env_file` of services, with the rules of `docker stack deploy`. */
+import { isRecord, ownValue } from '../records';
+import { ANY_FILE, envFileName, type Reading } from './load/reading';
+import { type Layer, layBeneath } from './merge';
+import { leaf, type Tree, treeOf } from './merge/tree';
+import { ENV_FILE_KEYS } from './support/parts';
+import { Cursor, present } from './yaml/cursor';
+import type { Scope } from './yaml/source';
+
+/** An env file that a service refers to. */
+interface EnvFileReference {
+  at: Cursor;
+  path: string;
+  /** True if a missing file is a problem. */
+  required: boolean;
+  /** True for `format: raw`. Docker always reads values literally; this only turns off the warning about it. */
+  raw: boolean;
+}
+
+/** Lists the env files of a service. Later ones take precedence. */
+function envFileReferences(service: Cursor): EnvFileReference[] {
+  const files = service.at('env_file');
+  if (!files.present) return [];
+  if (isRecord(files.value)) files.report('must be a path, or a list');
+  return isRecord(files.value)
+    ? []
+    : present((Array.isArray(files.value) ? files.items() : [files]).map(readReference));
+}
+
+function readReference(at: Cursor): EnvFileReference | undefined {
+  if (!isRecord(at.value)) {
+    const path = at.file();
+    return path === undefined ? undefined : { at, path, required: true, raw: false };
+  }
+  at.support(ENV_FILE_KEYS);
+  const path = at.checked(at.at('path').file(), 'path is missing');
+  const required = at.at('required').flag() ?? true;
+  const raw = at.at('format').oneOf(['raw']) !== undefined;
+  return path === undefined ? undefined : { at, path, required, raw };
+}
+
+/**
+ * Adds the variables of env files to the services' `environment`, which takes precedence. Docker does so in each
+ * compose file separately, before it merges them (docker/cli, cli/compose/loader, resolveEnvironment).
+ */
+export function withEnvFiles(layer: Layer, reading: Reading): Layer {
+  const { source, value } = layer;
+  const services = new Cursor(source, [], value).at('services');
+  const trees = services.records().flatMap(([name, service]): [string, Tree][] => {
+    const variables = envFileReferences(service).flatMap((reference) => readVariables(reference, reading));
+    if (variables.length === 0) return [];
+    const own = ownNames(service.at('environment'));
+    for (const { name: key, names, scope } of variables.filter((variable) => !own.has(variable.name)))
+      source.use([...service.path, 'environment', key], names, undefined, scope);
+    const entries = variables.map((variable): [string, Tree] => [variable.name, variable.tree]);
+    return [[name, treeOf(service, { environment: treeOf(service, entries) })]];
+  });
+  return trees.length === 0 ? layer : layBeneath(treeOf(services, { services: treeOf(services, trees) }), layer);
+}
+
+/** Returns the names of variables in the service's `environment`. */
+function ownNames(environment: Cursor): ReadonlySet<string> {
+  const { value } = environment;
+  if (isRecord(value)) return new Set(Object.keys(value));
+  const pairs = Array.isArray(value) ? environment.items().map((item) => item.text() ?? '') : [];
+  return new Set(pairs.map((pair) => pair.split('=', 1)[0] ?? ''));
+}
+
+/** A variable from an env file. */
+interface EnvVariable {
+  name: string;
+  tree: Tree;
+  /** Names of the variables and files that its value depends on. */
+  names: string[];
+  scope: Scope;
+}
+
+function readVariables({ at, path, required, raw }: EnvFileReference, reading: Reading): EnvVariable[] {
+  const [file, read, { scope }] = [envFileName(path), reading.envFile(path), at];
+  if (!read) {
+    at.source.use(at.path, [file, ANY_FILE.envFiles]);
+    return [];
+  }
+  if ('failure' in read) {
+    if (required || read.kind !== 'missing') at.report(`${path}: ${read.failure}`);
+    return [];
+  }
+  const lines = reading.variablesIn(at, read.text, parseEnvFile);
+  const joined = read.text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
+  if (joined !== -1)
+    at.warn(
+      `${path}:${joined + 1}: a carriage return alone ends no line, so what follows it is no variable; ` +
+        'save the file with LF or CRLF line endings',
+    );
+  return lines.flatMap(({ line, ...entry }): EnvVariable[] => {
+    if ('problem' in entry) at.report(`${path}:${line}: ${entry.problem}`);
+    if (!('name' in entry)) return [];
+    if (!raw && MEANT_FOR_COMPOSE.test(entry.value ?? ''))
+      at.warn(
+        `${path}:${line}: quotes, leading and trailing spaces, comments and variables are part of the value; ` +
+          'set format: raw if that is intended',
+      );
+    const value = entry.value ?? ownValue(scope.variables, entry.name);
+    if (value === undefined)
+      // Without the name, which may be a line of a multi-line secret.
+      at.report(`${path}:${line}: no value; add one after =, or set a variable of that name`);
+    if (value === undefined) return [];
+    const names = entry.value === undefined ? [file, entry.name] : [file];
+    return [{ name: entry.name, tree: leaf(at.source, at.path, value), names, scope }];
+  });
+}
+
+/** Text that docker compose would remove or replace in a value. */
+const MEANT_FOR_COMPOSE = /^["'\s]|\s$|\s#|\$\{|\$[a-z_]/i;
+
+/** A line of an env file, counted from 1. Without `value` if the line is only a name. */
+export type EnvLine = { line: number } & ({ name: string; value?: string } | { problem: string });
+
+/**
+ * Parses the lines of an env file. Everything after the first = is the value, including quotes, variables and comments.
+ * Source: docker/cli, pkg/kvfile. A quoted value over several lines is a problem: its other lines, which may be part of
+ * a private key, would be read as names.
+ */
+export function parseEnvFile(text: string): EnvLine[] {
+  const lines = text
+    .replace(/^\ufeff/, '')
+    .split('\n')
+    .map((written) => written.replace(/\r$/, '').replace(/^\p{White_Space}+/u, ''));
+  const parsed: EnvLine[] = [];
+  for (let index = 0; index < lines.length; index++) {
+    const line = lines[index] ?? '';
+    const end = endOfQuoted(lines, index);
+    if (end > index)
+      parsed.push({ line: index + 1, problem: `the value continues until line ${end + 1}, but must be on one line` });
+    else if (line !== '' && !line.startsWith('#')) parsed.push({ line: index + 1, ...parseLine(line) });
+    index = end;
+  }
+  return parsed;
+}
+
+/** Maximum length of a quoted value in lines: more than any key or certificate has. */
+const MOST_LINES = 200;
+
+/** A line with a name and a value. The last line of a base64-encoded key can contain = too, but only at its end. */
+const ASSIGNMENT = /^[A-Za-z_]\w*=["']?[^"'=]/;
+
+/** Returns the index of the line where a quoted value ends, or `index` if it is on one line or has no end. */
+function endOfQuoted(lines: readonly string[], index: number): number {
+  const quote = /^[^#=]*=(["'])(?!.*\1)/.exec(lines[index] ?? '')?.[1];
+  if (quote === undefined) return index;
+  const length = lines.slice(index + 1, index + MOST_LINES).findIndex((line) => line.includes(quote));
+  const last = lines[index + 1 + length];
+  return length !== -1 && last?.trimEnd().endsWith(quote) && !ASSIGNMENT.test(last) ? index + 1 + length : index;
+}
+
+function parseLine(line: string): { name: string; value?: string } | { problem: string } {
+  const equals = line.indexOf('=');
+  const name = equals === -1 ? line : line.slice(0, equals);
+  if (name === '') return { problem: 'the name before = is missing' };
+  if (/[ \t]/.test(name)) return { problem: 'a name must not contain spaces; remove export, and spaces before =' };
+  return { name, ...(equals !== -1 && { value: line.slice(equals + 1) }) };
+}

@@ -1,0 +1,73 @@
+/** Reads all files of a stack into one document. */
+import * as path from 'node:path';
+import { isRecord } from '../../records';
+import { withEnvFiles } from '../env-files';
+import { type Layer, mergeLayers } from '../merge';
+import { applyOverrides } from '../merge/overrides';
+import { without } from '../merge/remove';
+import { leaf, toDocument } from '../merge/tree';
+import type { ComposeFile } from '../parse';
+import { Cursor } from '../yaml/cursor';
+import { type Path, type Scope, Source } from '../yaml/source';
+import { resolveDocument } from './include';
+import { applyProfiles, type Profiles } from './profiles';
+import type { Reading } from './reading';
+import { withVariableFiles } from './variables';
+
+/** Value of variables that are still unknown. */
+const STAND_IN = '?';
+
+/** Path of problems with `variablesFrom`, which belong to no file. */
+export const VARIABLES_FROM = 'variablesFrom';
+
+/**
+ * Returns the content of a stack; undefined if it is open, or if a problem leaves a part of it missing.
+ * @throws LimitError
+ */
+export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { profiles: Profiles }) | undefined {
+  const { text, file, layers = [], given = [], overrides = {}, overridesPlace } = compose;
+  const isComplete = (): boolean => reading.isWhole && !reading.isOpen;
+  const scope = scopeOf(compose, reading);
+  if (!isComplete()) return undefined;
+  const documents = [{ text, file }, ...layers].map((layer, index) => {
+    const document = reading.document(layer.text, layer.file, scope);
+    if (index === 0) for (const { path: at, name } of given) document.source.use(at, [name]);
+    return resolveDocument(document, reading, [path.relative(path.dirname(file), layer.file || '.')]);
+  });
+  // Removed before env files are read: a later file may remove `env_file` itself, or only `environment`.
+  const read = documents.map((document, index) => {
+    const removed = documents.slice(index + 1).flatMap((later) => later.removed);
+    return withEnvFiles(withoutValues(document, removed), reading);
+  });
+  if (!isComplete()) return undefined;
+  const merged = layers.length === 0 && read[0] ? read[0] : mergeLayers(read);
+  const overridden =
+    Object.keys(overrides).length === 0
+      ? merged
+      : applyOverrides(merged, overrides, reading.add(new Source('', scope, reading.unknown)), overridesPlace);
+  const stack = applyProfiles(overridden, compose.profiles, reading);
+  if (!isComplete()) return undefined;
+  retractUnusedServices(stack, reading);
+  return stack;
+}
+
+function scopeOf({ variables = {}, unknown = [], variablesFrom = [] }: ComposeFile, reading: Reading): Scope {
+  const standIns = Object.fromEntries(unknown.map((name) => [name, STAND_IN]));
+  const scope: Scope = { variables: { ...variables, ...standIns }, origins: new Map(), folder: '' };
+  const at = new Cursor(reading.add(new Source('', scope)), [VARIABLES_FROM], null);
+  const files = variablesFrom.map((file) => ({ path: file, at, required: true }));
+  return withVariableFiles(scope, files, reading);
+}
+
+function withoutValues(layer: Layer, removed: readonly Path[]): Layer {
+  const { source, value } = layer;
+  return removed.length === 0 ? layer : toDocument(without(leaf(source, [], value), removed), [source]);
+}
+
+/** Removes problems, such as missing variables, of services that neither run nor are extended by one that runs. */
+function retractUnusedServices({ source, value }: Layer, reading: Reading): void {
+  const { value: services } = new Cursor(source, [], value).at('services');
+  if (!isRecord(services)) return;
+  const used = new Set(Object.keys(services).flatMap((name) => [name, ...(reading.bases.get(name) ?? [])]));
+  source.retractWhere(([section, name]) => section === 'services' && typeof name === 'string' && !used.has(name));
+}

@@ -1,0 +1,157 @@
+import { expansionProblem } from '../input-limits';
+import { mapValues } from '../records';
+import { checkUnbuilt } from './check/builds';
+import { checkReferences } from './check/references';
+import { dependentPaths } from './flow';
+import { hiddenValuesOf, withHidden } from './hidden-values';
+import { loadStack } from './load';
+import type { Profiles } from './load/profiles';
+import { type ReadFile, Reading, type Referenced } from './load/reading';
+import type { Overrides } from './merge/overrides';
+import type { StackModel } from './model';
+import { withSchedules } from './read/schedules';
+import { readModel } from './read/stack';
+import { TOP_KEYS } from './support';
+import { LimitError } from './yaml/budget';
+import { Cursor } from './yaml/cursor';
+import { type ComposeProblem, formatProblem, type Path, Source } from './yaml/source';
+
+/** The text of a compose file. */
+export interface ComposeText {
+  text: string;
+  /** File name in messages; empty if the text doesn't come from a file. */
+  file: string;
+}
+
+/** Converts the texts of files to the form that {@link ComposeFile} has. */
+export function asRead(texts: Readonly<Record<string, string>> = {}): Referenced['files'] {
+  return mapValues(texts, (text) => ({ text }));
+}
+
+/** A compose file, and everything that is needed to read it. */
+export interface ComposeFile extends ComposeText, Partial<Referenced> {
+  /** Files to merge into it; later ones take precedence. Default none. */
+  layers?: readonly ComposeText[];
+  /** Values that replace those of the files, by service. Default none. */
+  overrides?: Overrides;
+  /** Path of the overrides in messages. Default: `overrides`. */
+  overridesPlace?: string;
+  /** Name of the stack. If set, the length of service names is checked too. */
+  stack?: string;
+  /** Values for `${...}`. Default none. */
+  variables?: Readonly<Record<string, string>>;
+  /** Paths of `.env` files with further variables, from the folder of the first compose file. Default none. */
+  variablesFrom?: readonly string[];
+  /** The profiles that are on. Default: those in the variable COMPOSE_PROFILES. */
+  profiles?: readonly string[];
+  /** True if services with `build` are built. Default false: then they run their `image`, and need one. */
+  builds?: boolean;
+  /** Paths of values that the caller inserted into the text, with a name for each. Default none. */
+  given?: readonly { name: string; path: Path }[];
+  /**
+   * Names of variables, of `given` values, of overrides (`overrideName`) and of files (`envFileName`, `ANY_FILE`) that are
+   * still unknown in this preview. Placeholders for them are ignored. Default none.
+   */
+  unknown?: readonly string[];
+}
+
+interface Parsed {
+  warnings: ComposeProblem[];
+  /** The content of the files, for callers that report problems at a place in it. */
+  root: Cursor;
+  /** The files that the compose files refer to. */
+  referenced: Referenced;
+  /** The secret values of `.env` files that the stack uses. They are masked in its problems and warnings. */
+  hiddenValues: string[];
+  /** All profiles that services name. */
+  profiles: Profiles['declared'];
+  /** True if unknown values decide which files are read, or which services there are. The model is then empty. */
+  isOpen: boolean;
+  /** Returns the paths in the model that depend on the given names, which are of the same kinds as in `unknown`. */
+  dependents: (names: Iterable<string>) => string[][];
+}
+
+/**
+ * The model if the file has no problems, else all problems in the order of the file. Also has warnings about ignored
+ * keys.
+ */
+export type ParsedCompose = Parsed &
+  ({ model: StackModel; problems: [] } | { model?: undefined; problems: ComposeProblem[] });
+
+/**
+ * Parses the compose files of a stack for swarm.
+ * @param readFile reads the files that they refer to. Default: they are taken from `files` and `envFiles`
+ */
+export function parseCompose(compose: ComposeFile, readFile?: ReadFile): ParsedCompose {
+  const reading = new Reading(compose.file, new Set(compose.unknown), readFile ?? compose);
+  const { root, profiles, excess } = load(compose, reading);
+  root.support(TOP_KEYS);
+  const model = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
+  if (profiles) checkStack(root, model, profiles, compose, reading);
+  const { isOpen, referenced, sources } = reading;
+  const hiddenValues = hiddenValuesOf(root);
+  const parsed: Parsed = {
+    warnings: withHidden(distinct(sources.flatMap(({ warnings }) => warnings)), hiddenValues),
+    hiddenValues,
+    root,
+    referenced,
+    profiles: profiles?.declared ?? new Set(),
+    isOpen,
+    dependents: (names) => dependentPaths(root.source.uses, new Set(names)),
+  };
+  // With parts of an open stack missing, its problems may be none.
+  const problems = excess ? [excess] : distinct(isOpen ? [] : sources.flatMap((source) => source.problems));
+  return problems.length > 0
+    ? { problems: withHidden(problems, hiddenValues), ...parsed }
+    : { model, problems: [], ...parsed };
+}
+
+/** Returns the content of the stack. It is empty and has no `profiles` if the stack can't be read as a whole. */
+function load(compose: ComposeFile, reading: Reading): { root: Cursor; profiles?: Profiles; excess?: ComposeProblem } {
+  const empty = new Source(compose.file, { variables: {}, origins: new Map(), folder: '' }, reading.unknown);
+  try {
+    const stack = loadStack(compose, reading);
+    if (stack) return { root: new Cursor(stack.source, [], stack.value), profiles: stack.profiles };
+    if (reading.isOpen) empty.use([], [...reading.unknown]);
+    return { root: new Cursor(empty, [], null) };
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    return { root: new Cursor(empty, [], null), excess: error.problem };
+  }
+}
+
+function checkStack(root: Cursor, model: StackModel, profiles: Profiles, compose: ComposeFile, reading: Reading): void {
+  const services = root.at('services');
+  if (!services.present && reading.sources.every(({ problems }) => problems.length === 0))
+    root.report('services is missing: a stack needs at least one');
+  checkReferences(root, model, profiles);
+  checkEnvironments(services, model);
+  if (compose.builds !== true) checkUnbuilt(services);
+  if (compose.stack !== undefined) checkNameLengths(services, compose.stack);
+}
+
+/** A key of `environment` without a value gets that of a variable, which hasn't been counted while the files were read. */
+function checkEnvironments(services: Cursor, model: StackModel): void {
+  const values = Object.values(model.services).flatMap(({ environment }) => Object.values(environment));
+  const problem = expansionProblem({ values: 0, characters: values.reduce((sum, { length }) => sum + length, 0) });
+  if (problem) services.report(`their environments expand to ${problem}`);
+}
+
+/** Removes duplicates, which come from files that are read more than once. */
+function distinct(problems: readonly ComposeProblem[]): ComposeProblem[] {
+  return [...new Map(problems.map((problem) => [formatProblem(problem), problem])).values()];
+}
+
+/** The longest name of a service (swarmkit controlapi), including the stack's name that docker adds. */
+const LONGEST_SERVICE_NAME = 63;
+
+function checkNameLengths(services: Cursor, stack: string): void {
+  for (const [name, service] of services.entries()) {
+    const full = `${stack}_${name}`;
+    if (full.length > LONGEST_SERVICE_NAME) {
+      service.report(
+        `${full} has ${full.length} characters, but swarm allows ${LONGEST_SERVICE_NAME}; shorten the name`,
+      );
+    }
+  }
+}

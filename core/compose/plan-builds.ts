@@ -1,0 +1,93 @@
+/** Plans which images to build for services with `build`, and their names. */
+import * as path from 'node:path';
+import { hasRegistry } from '../registries';
+import { isImageReference } from './image';
+import type { BuildModel, ServiceBuild } from './read/build';
+import type { ComposeProblem } from './yaml/source';
+
+/** A service to build, and its stack. */
+export interface StackBuild extends ServiceBuild {
+  stack: string;
+  /** Path of the compose file. The build context is relative to its folder. */
+  file: string;
+}
+
+/** An image to build. */
+export interface PlannedImage {
+  /** Stack and service that it was first planned for, `home.web`. Unique. */
+  name: string;
+  /** Registry and name, without a tag. */
+  repository: string;
+  /** An additional tag, besides the one derived from the content. */
+  tag?: string;
+  /** The context is relative to the program's working directory. */
+  build: BuildModel;
+}
+
+export interface BuildPlan {
+  images: PlannedImage[];
+  /** The name of the image that each service runs, by stack and service. */
+  runs: Record<string, Record<string, string>>;
+  problems: ComposeProblem[];
+}
+
+/**
+ * Plans one image for all services with the same build settings, unless their names differ. As with docker compose,
+ * `image` sets the name; the default is `<stack>-<service>` of the first service.
+ * @param registry registry for images whose name contains none
+ */
+export function planBuilds(builds: readonly StackBuild[], registry: string): BuildPlan {
+  const plan: BuildPlan = { images: [], runs: {}, problems: [] };
+  const named = builds.filter(({ image }) => image !== '');
+  const unnamed = builds.filter(({ image }) => image === '');
+  // Named images first: a service without a name shares the image of another one with the same settings.
+  for (const build of [...named, ...unnamed]) {
+    const image = findOrAdd(plan, build, registry);
+    if (image) plan.runs[build.stack] = { ...plan.runs[build.stack], [build.service]: image.name };
+  }
+  return plan;
+}
+
+function findOrAdd(plan: BuildPlan, build: StackBuild, registry: string): PlannedImage | undefined {
+  const { stack, service, image } = build;
+  const wanted: PlannedImage = {
+    name: `${stack}.${service}`,
+    ...parseName(image === '' ? `${stack}-${service}` : image, registry),
+    build: { ...build.build, context: fromCompose(build.file, build.build.context) },
+  };
+  const isSameBuild = (other: PlannedImage): boolean => JSON.stringify(other.build) === JSON.stringify(wanted.build);
+  const isSameName = (other: PlannedImage): boolean =>
+    other.repository === wanted.repository && other.tag === wanted.tag;
+  const found = plan.images.find((other) => isSameBuild(other) && (image === '' || isSameName(other)));
+  if (found) return found;
+  const problem = nameProblem(build, wanted, plan.images.find(isSameName));
+  if (problem) plan.problems.push(problem);
+  else plan.images.push(wanted);
+  return problem ? undefined : wanted;
+}
+
+/** Splits `name:tag` and adds the registry if the name has none. For Docker Hub the name must start with docker.io. */
+function parseName(image: string, registry: string): Pick<PlannedImage, 'repository' | 'tag'> {
+  const [, name = image, tag] = /^(.+?)(?::([^:/]*))?$/.exec(image) ?? [];
+  return { repository: hasRegistry(name) ? name : `${registry}/${name}`, ...(tag !== undefined && { tag }) };
+}
+
+/** Returns the context relative to the working directory, so that it is the same in every clone. */
+function fromCompose(file: string, context: string): string {
+  return path.join(path.isAbsolute(context) ? '' : path.dirname(file), context, '.').replace(/(?<=.)\/$/, '');
+}
+
+function nameProblem(
+  { at, image }: StackBuild,
+  { repository, tag = 'tag' }: PlannedImage,
+  other: PlannedImage | undefined,
+): ComposeProblem | undefined {
+  if (image.includes('@'))
+    return at.problem('an image that is built has no fixed digest; remove the digest from image');
+  const reference = `${repository}:${tag}`;
+  if (!isImageReference(reference)) return at.problem(`${repository} is not a valid image name; set one with image`);
+  if (other?.tag === undefined) return undefined;
+  return at.problem(
+    `${reference} is already built from other settings for ${other.name.replace('.', '_')}; use another name for one of them`,
+  );
+}

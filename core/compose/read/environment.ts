@@ -1,0 +1,25 @@
+import { ownValue } from '../../records';
+import type { Cursor } from '../yaml/cursor';
+
+/**
+ * Returns the environment variables of a service. As in docker, a variable of the stack replaces an empty value.
+ * Source: docker/cli, cli/compose/loader, updateEnvironment.
+ */
+export function readEnvironment(environment: Cursor): Record<string, string> {
+  const { source, path } = environment;
+  const values = Object.entries(environment.textMap(valueOfVariable)).map(([key, value]) => {
+    if (value !== '') return [key, value];
+    source.use([...path, key], [key]);
+    return [key, ownValue(source.scopeAt([...path, key]).variables, key) ?? ''];
+  });
+  return Object.fromEntries(values) as Record<string, string>;
+}
+
+/** Returns the stack's variable for a `KEY` without a value. The environment of the deploying computer isn't used. */
+export function valueOfVariable(key: string, at: Cursor): string | undefined {
+  at.source.use(at.path, [key], key);
+  return at.checked(
+    ownValue(at.scope.variables, key),
+    `${at.source.writtenAt(at.path) ?? key} has no value; add one, or set a variable of that name`,
+  );
+}

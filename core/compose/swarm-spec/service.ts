@@ -1,0 +1,242 @@
+/** Converts a service of a compose file to the Engine API's format. */
+import type { ServiceMode, ServiceSpec, TaskSpec, UpdateConfig } from '../../docker/types';
+import { normalImage } from '../image';
+import type {
+  DeployModel,
+  FileReferenceModel,
+  HealthcheckModel,
+  PortModel,
+  ResourceModel,
+  ServiceModel,
+  UpdateModel,
+  VolumeModel,
+} from '../model';
+import { STACK_LABEL } from '../objects';
+import { parseDuration } from '../units';
+import { mountsOf } from './mounts';
+
+/** Label with the image as written in the compose file. The service itself has the digest. */
+export const IMAGE_LABEL = 'com.docker.stack.image';
+
+/** The configs and secrets in the swarm, by the keys in the compose file. */
+export type FileIds = Record<'configs' | 'secrets', Readonly<Record<string, { id: string; name: string }>>>;
+
+/** The parts of the stack that a service's spec depends on. */
+export interface StackContext {
+  stack: string;
+  networks: { Target: string; Aliases?: string[]; DriverOpts?: Record<string, string> }[];
+  volumes: Readonly<Record<string, VolumeModel>>;
+  ids: FileIds;
+}
+
+const NANO = 1e9;
+
+export function serviceSpec(name: string, service: ServiceModel, stack: StackContext): ServiceSpec {
+  const { deploy } = service;
+  const stackLabel = { [STACK_LABEL]: stack.stack };
+  return {
+    Name: name,
+    Labels: { ...deploy.labels, ...stackLabel, [IMAGE_LABEL]: service.image },
+    TaskTemplate: taskTemplate(service, { ...service.labels, ...stackLabel }, stack),
+    Mode: modeOf(deploy),
+    UpdateConfig: updateOf(deploy.update_config),
+    RollbackConfig: updateOf(deploy.rollback_config),
+    EndpointSpec: { Mode: deploy.endpoint_mode, ...filled({ Ports: service.ports.map(portOf).sort(byPublished) }) },
+  };
+}
+
+function taskTemplate(service: ServiceModel, labels: Record<string, string>, stack: StackContext): TaskSpec {
+  const { deploy, logging } = service;
+  const isLogged = logging?.driver !== undefined || Object.keys(logging?.options ?? {}).length > 0;
+  return {
+    ContainerSpec: {
+      Image: normalImage(service.image),
+      Labels: labels,
+      ...processOf(service),
+      // Sent by docker too. Without it, swarm would consider the tasks changed and restart them.
+      Privileges: { CredentialSpec: null, SELinuxContext: null, NoNewPrivileges: false },
+      Healthcheck: healthcheckOf(service.healthcheck),
+      DNSConfig: dnsConfig(service),
+      ...filled({
+        Command: service.entrypoint ?? [],
+        Args: service.command ?? [],
+        Env: pairs(service.environment),
+        Hosts: service.extra_hosts.map(hostOf),
+        Mounts: mountsOf(service.volumes, stack),
+        Configs: filesOf(service.configs, stack.ids.configs).map(({ name, id, File }) => ({
+          File,
+          ConfigID: id,
+          ConfigName: name,
+        })),
+        Secrets: filesOf(service.secrets, stack.ids.secrets).map(({ name, id, File }) => ({
+          File,
+          SecretID: id,
+          SecretName: name,
+        })),
+        Ulimits: Object.entries(service.ulimits).map(([Name, { soft, hard }]) => ({ Name, Soft: soft, Hard: hard })),
+        ...capabilitiesOf(service),
+      }),
+    },
+    LogDriver: isLogged ? { Name: logging?.driver, ...filledRecord({ Options: logging?.options ?? {} }) } : undefined,
+    Resources: resourcesOf(deploy.resources),
+    RestartPolicy: restartOf(deploy.restart_policy),
+    Placement: placementOf(deploy.placement),
+    Networks: [...stack.networks].sort((one, other) => (one.Target < other.Target ? -1 : 1)),
+    ForceUpdate: 0,
+  };
+}
+
+function processOf(service: ServiceModel): Record<string, unknown> {
+  const { stop_grace_period: grace } = service;
+  return {
+    Hostname: service.hostname,
+    Dir: service.working_dir,
+    User: service.user,
+    StopGracePeriod: grace === undefined ? undefined : nanoseconds(grace),
+    StopSignal: service.stop_signal,
+    TTY: service.tty === true || undefined,
+    OpenStdin: service.stdin_open === true || undefined,
+    ReadOnly: service.read_only === true || undefined,
+    Init: service.init,
+    OomScoreAdj: service.oom_score_adj === 0 ? undefined : service.oom_score_adj,
+    ...filledRecord({ Sysctls: service.sysctls }),
+  };
+}
+
+function modeOf({ mode, replicas }: DeployModel): ServiceMode {
+  if (mode === 'global') return { Global: {} };
+  if (mode === 'global-job') return { GlobalJob: {} };
+  if (mode === 'replicated-job') return { ReplicatedJob: { MaxConcurrent: replicas, TotalCompletions: replicas } };
+  return { Replicated: { Replicas: replicas } };
+}
+
+function updateOf(update: UpdateModel | undefined): UpdateConfig | undefined {
+  if (update === undefined || Object.keys(update).length === 0) return undefined;
+  return {
+    Parallelism: update.parallelism ?? 1,
+    Delay: positive(update.delay),
+    FailureAction: update.failure_action,
+    Monitor: positive(update.monitor),
+    MaxFailureRatio: update.max_failure_ratio ?? 0,
+    Order: update.order ?? '',
+  };
+}
+
+function restartOf(policy: DeployModel['restart_policy']): TaskSpec['RestartPolicy'] {
+  if (policy === undefined || Object.keys(policy).length === 0) return undefined;
+  const { condition, delay, max_attempts, window } = policy;
+  return {
+    Condition: condition,
+    Delay: delay === undefined ? undefined : nanoseconds(delay),
+    MaxAttempts: max_attempts,
+    Window: window === undefined ? undefined : nanoseconds(window),
+  };
+}
+
+function resourcesOf({ limits, reservations }: DeployModel['resources']): TaskSpec['Resources'] {
+  const isSet = (part: ResourceModel): boolean => Object.values(part).some((value) => value !== undefined);
+  const amounts = ({ cpus, memory }: ResourceModel) => ({
+    NanoCPUs: cpus === undefined ? undefined : Math.round(Number(cpus) * NANO) || undefined,
+    MemoryBytes: memory === 0 ? undefined : memory,
+  });
+  const generic = reservations.generic_resources?.map(({ kind, value }) => ({
+    DiscreteResourceSpec: { Kind: kind, Value: value },
+  }));
+  return {
+    ...(isSet(limits) && { Limits: { ...amounts(limits), Pids: limits.pids === 0 ? undefined : limits.pids } }),
+    ...(isSet(reservations) && { Reservations: { ...amounts(reservations), GenericResources: generic } }),
+  };
+}
+
+function placementOf(placement: DeployModel['placement']): TaskSpec['Placement'] {
+  const { constraints, preferences, max_replicas_per_node } = placement;
+  return {
+    ...filled({
+      Constraints: constraints,
+      Preferences: preferences.map(({ spread }) => ({ Spread: { SpreadDescriptor: spread } })),
+    }),
+    MaxReplicas: max_replicas_per_node,
+  };
+}
+
+function portOf({ protocol, target, published, mode }: PortModel) {
+  return { Protocol: protocol, TargetPort: target, PublishedPort: published, PublishMode: mode };
+}
+
+function byPublished(one: { PublishedPort?: number }, other: { PublishedPort?: number }): number {
+  return (one.PublishedPort ?? 0) - (other.PublishedPort ?? 0);
+}
+
+function healthcheckOf(check: HealthcheckModel | undefined): object | undefined {
+  if (check === undefined || Object.keys(check).length === 0) return undefined;
+  if (check.disable) return { Test: ['NONE'] };
+  return {
+    Test: check.test,
+    Interval: positive(check.interval),
+    Timeout: positive(check.timeout),
+    Retries: check.retries === 0 ? undefined : check.retries,
+    StartPeriod: positive(check.start_period),
+    StartInterval: positive(check.start_interval),
+  };
+}
+
+function dnsConfig({ dns, dns_search }: ServiceModel): object | undefined {
+  if (dns.length + dns_search.length === 0) return undefined;
+  return filled({ Nameservers: dns, Search: dns_search });
+}
+
+/** Converts `name:address` to the format of hosts(5). */
+function hostOf(pair: string): string {
+  const colon = pair.indexOf(':');
+  return `${pair.slice(colon + 1)} ${pair.slice(0, colon)}`;
+}
+
+/** Returns the references to configs or secrets, sorted by their names in the swarm. */
+function filesOf(references: readonly FileReferenceModel[], ids: FileIds['configs']) {
+  return references
+    .map(({ source, target, uid, gid, mode }) => {
+      const { id = '', name = source } = ids[source] ?? {};
+      return { name, id, File: { Name: target, UID: uid, GID: gid, Mode: mode } };
+    })
+    .sort((one, other) => (one.name < other.name ? -1 : Number(one.name > other.name)));
+}
+
+/** Added capabilities take precedence over dropped ones, and ALL over single ones. */
+function capabilitiesOf({ cap_add, cap_drop }: ServiceModel) {
+  const [added, dropped] = [normalCapabilities(cap_add), normalCapabilities(cap_drop)];
+  return { CapabilityAdd: added, CapabilityDrop: dropped.filter((capability) => !added.includes(capability)) };
+}
+
+function normalCapabilities(capabilities: readonly string[]): string[] {
+  const normal = capabilities.map((text) =>
+    text
+      .trim()
+      .toUpperCase()
+      .replace(/^(?!CAP_|ALL$)/, 'CAP_'),
+  );
+  return normal.includes('ALL') ? ['ALL'] : [...new Set(normal)].sort();
+}
+
+function pairs(record: Readonly<Record<string, string>>): string[] {
+  return Object.entries(record)
+    .map(([key, value]) => `${key}=${value}`)
+    .sort();
+}
+
+/** Removes empty lists. */
+function filled<T extends Record<string, readonly unknown[]>>(lists: T): Partial<T> {
+  return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) as Partial<T>;
+}
+
+function filledRecord(records: Record<string, object>): Record<string, object> {
+  return Object.fromEntries(Object.entries(records).filter(([, record]) => Object.keys(record).length > 0));
+}
+
+function nanoseconds(duration: string): number {
+  return Number(parseDuration(duration) ?? 0n);
+}
+
+/** Returns undefined for zero, which means swarm's default and isn't sent. */
+function positive(duration: string | undefined): number | undefined {
+  return duration === undefined ? undefined : nanoseconds(duration) || undefined;
+}

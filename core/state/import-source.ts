@@ -1,0 +1,31 @@
+/** What the provider needs of an environment file to import a resource. */
+import { StepError } from '../errors';
+import { type StackInputs } from '../settings/values';
+import { type Connection } from '../ssh/connection';
+import { type ManagerEndpoint } from '../swarm/endpoints';
+
+/** The parts of an environment that an import needs. */
+export interface ImportSource {
+  managers: ManagerEndpoint[];
+  nodes: { name: string; address: string; connection: Connection }[];
+  /** By name. */
+  stacks: Record<
+    string,
+    Pick<StackInputs, (typeof DECLARING)[number] | 'file' | 'overrides' | 'overridesPlace'> & { compose: string }
+  >;
+}
+
+/**
+ * Reads an environment from the value of `swarm:environment`.
+ * @param what the imported resource, for messages: `node4`
+ * @throws StepError if the environment is missing, or if it contains machines that don't exist yet
+ */
+export type ReadSource = (configuration: string | undefined, what: string) => ImportSource;
+
+/** @param machine name of the resource that could not be imported */
+export function refused(machine: string, cause: string, fix: string): StepError {
+  return new StepError({ machine, step: 'import', cause, fix });
+}
+
+/** The inputs with the compose files and what they are read with. */
+export const DECLARING = ['compose', 'layers', 'files', 'profiles', 'variables', 'variablesFrom', 'envFiles'] as const;

@@ -1,0 +1,115 @@
+/**
+ * The state encoding of stacks: each setting of a service is a single value, as JSON if it has parts, and so is the
+ * fingerprint of each deployed service. Pulumi shows JSON in a readable form.
+ */
+import { type ServiceModel } from '../compose/model';
+import { isRecord, isRecordOrList, mapValues } from '../records';
+import {
+  containsUnknown,
+  type PropertyMap,
+  type Value,
+  type StateEncoding,
+  pathSegments,
+  type PropertyPath,
+} from './values';
+
+/** Settings that often change, are secret or are unknown in part: each key in them is a separate value. */
+const SPLIT_SETTINGS = ['environment', 'deploy'];
+
+/** Defaults of services, which are not stored. */
+const DEFAULTS = {
+  environment: {},
+  labels: {},
+  sysctls: {},
+  ulimits: {},
+  ports: [],
+  volumes: [],
+  configs: [],
+  secrets: [],
+  dns: [],
+  dns_search: [],
+  extra_hosts: [],
+  cap_add: [],
+  cap_drop: [],
+} satisfies Partial<ServiceModel>;
+
+export const stackEncoding: StateEncoding = {
+  encode(properties, secretPaths) {
+    const places = secretPlaces(secretPaths);
+    const open = new Set(places.flatMap((place) => place.map((_, length) => JSON.stringify(place.slice(0, length)))));
+    const encodeService = (service: PropertyMap, name: string): PropertyMap => {
+      const declared = Object.entries(service).filter(
+        ([key, value]) => !(Object.hasOwn(DEFAULTS, key) && isEmpty(value)),
+      );
+      return mapKeys(Object.fromEntries(declared), (value, ...keys) =>
+        open.has(JSON.stringify(['services', name, ...keys])) || containsUnknown(value) ? value : encodeValue(value),
+      );
+    };
+    return mapParts(properties, encodeService, encodeValue);
+  },
+
+  decode(properties) {
+    const decodeService = (service: PropertyMap): PropertyMap => ({ ...DEFAULTS, ...mapKeys(service, decodeValue) });
+    return mapParts(properties, decodeService, decodeValue);
+  },
+};
+
+/** Returns the path in the state of the value that contains a place of the model. */
+export function placeInState(place: readonly string[]): readonly string[] {
+  return place[0] === 'services' ? place.slice(0, SPLIT_SETTINGS.includes(place[2] ?? '') ? 4 : 3) : place;
+}
+
+type Change = (value: Value | undefined, ...keys: string[]) => Value | undefined;
+
+/** Changes the settings of a service, except for its environment variables, which are texts anyway. */
+function mapKeys(service: PropertyMap, change: Change): PropertyMap {
+  return mapValues(service, (value, key) => {
+    if (key === 'environment') return value;
+    const isSplit = SPLIT_SETTINGS.includes(key) && isRecord(value);
+    return isSplit ? mapValues(value, (part, inside) => change(part, key, inside)) : change(value, key);
+  });
+}
+
+function mapParts(
+  properties: PropertyMap,
+  ofService: (service: PropertyMap, name: string) => PropertyMap,
+  ofPrint: Change,
+): PropertyMap {
+  const { model, deployed } = properties;
+  const services = isRecord(model) && isRecord(model.services) ? model.services : undefined;
+  const changed =
+    services && mapValues(services, (service, name) => (isRecord(service) ? ofService(service, name) : service));
+  return {
+    ...properties,
+    ...(changed && { model: { ...(model as PropertyMap), services: changed } }),
+    ...(isRecord(deployed) && { deployed: mapValues(deployed, (print) => ofPrint(print)) }),
+  };
+}
+
+function isEmpty(value: unknown): boolean {
+  return isRecordOrList(value) && Object.keys(value).length === 0;
+}
+
+/** Matches texts that may be JSON. Other texts that match are encoded too, so that decoding restores them. */
+const JSON_TEXT = /^["[{]/;
+
+function encodeValue(value: Value | undefined): Value | undefined {
+  const isText = isRecordOrList(value) || (typeof value === 'string' && JSON_TEXT.test(value));
+  return isText ? JSON.stringify(value) : value;
+}
+
+/** Decodes a value. States of older versions contain unencoded texts, such as `{{.Node.Hostname}}`. */
+function decodeValue(value: Value | undefined): Value | undefined {
+  if (typeof value !== 'string' || !JSON_TEXT.test(value)) return value;
+  try {
+    return JSON.parse(value) as Value;
+  } catch {
+    return value;
+  }
+}
+
+/** Returns the places of the secrets in the model, given the paths of the secret inputs. */
+export function secretPlaces(secretInputs: ReadonlySet<PropertyPath>): string[][] {
+  const paths = [...secretInputs].map((path) => pathSegments(path).map(String));
+  return paths.flatMap(([input, ...place]) => (input === 'model' ? [place] : []));
+}

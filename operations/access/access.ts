@@ -1,0 +1,284 @@
+/** Connects to machines: one SSH connection per machine, which also carries the Engine API. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { EngineApi } from '../../core/docker/engine-api';
+import { type ApiSwarm } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { type HostKey } from '../../core/ssh/host-key';
+import { ConnectionPool, type GetOptions } from '../../core/ssh/pool';
+import { type SshConnection } from '../../core/ssh/session';
+import { needsSudo } from '../../core/ssh/shell';
+import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { type Owner } from '../../core/swarm/owner';
+import { within } from '../../core/time-limit';
+import { type StepContext } from '../context';
+import { KnownManagers } from './known-managers';
+import { withDefaultLimits, type Limits } from './limits';
+import { Mutexes } from './mutex';
+import { isServerError, mayComeBack, NoManager } from './no-manager';
+import { assertOwnedBy, ForeignSwarm } from './ownership';
+
+/** A swarm, identified by its managers and, if known, by its id. Managers of another swarm are refused. */
+export interface SwarmTarget {
+  managers: ManagerEndpoint[];
+  clusterId?: string;
+  /** Timeouts. Only `quorumSeconds` is used. */
+  limits?: Partial<Limits>;
+}
+
+/** A connected machine and the API of its engine. */
+export interface ConnectedMachine {
+  name: string;
+  ssh: SshConnection;
+  api: EngineApi;
+}
+
+/** A manager that answers and has quorum, and the swarm as this manager sees it. */
+export interface LiveManager extends ConnectedMachine {
+  swarm: ApiSwarm;
+}
+
+/** Milliseconds before the other managers are asked as well. On a local network, an answer takes about 20 ms. */
+const HEAD_START_MS = 1000;
+
+const MANAGER_RETRY_MS = 500;
+
+/** Milliseconds for which the manager that answered last is used again unasked, as it would answer the same. */
+const REUSE_MS = 250;
+
+/** Timeout in seconds for a question that can do without an answer. */
+const PATIENCE_SECONDS = 10;
+
+/** With sudo, the engine is reached through a program, which starts beside those of all other reads of a refresh. */
+const SUDO_PATIENCE_SECONDS = 30;
+
+/** Returns how many seconds to wait for machines that may be down, if the work can go on without them. */
+export function patienceWith(machines: readonly MachineEndpoint[]): number {
+  return machines.some(({ connection }) => needsSudo(connection)) ? SUDO_PATIENCE_SECONDS : PATIENCE_SECONDS;
+}
+
+/** Runs repeatable work on any manager that works; see {@link Access.onManager}. */
+export type RunOnManager = <T>(work: (manager: ConnectedMachine) => Promise<T>) => Promise<T>;
+
+/** The connections to one swarm. */
+export interface SwarmAccess {
+  onManager: RunOnManager;
+  /** Tries only once, as more tries for a machine that is off would only take time. */
+  logIn: (machine: MachineEndpoint) => Promise<SshConnection>;
+  signal: AbortSignal;
+}
+
+export type AccessContext = Pick<StepContext, 'signal' | 'status' | 'waitsForElectionsOnly'>;
+
+/** The connections of one command, or of all resources of one provider process. */
+export class Access {
+  /** For changes of which a swarm allows only one at a time. */
+  readonly mutexes = new Mutexes();
+  readonly knownManagers = new KnownManagers();
+  private readonly pool = new ConnectionPool();
+  /** The manager that answered last, and when. */
+  private last: { manager: LiveManager; at: number } | undefined;
+  /** Timestamp until which those wait who only wait for elections. They share it. */
+  private electionDeadline: number | undefined;
+
+  /** @param owner the environment that acts: a manager of another one's swarm is refused with {@link ForeignSwarm} */
+  constructor(public owner?: Owner) {}
+
+  async ssh({ name, connection }: MachineEndpoint, context: AccessContext): Promise<SshConnection> {
+    return this.pool.get(name, connection, retryOptions(context));
+  }
+
+  /** Returns the host key that a machine presents, in wire format. @param known the key to ask for first */
+  async hostKeyOf({ name, connection }: MachineEndpoint, context: AccessContext, known?: HostKey): Promise<Buffer> {
+    return this.pool.hostKeyOf(name, connection, retryOptions(context), known);
+  }
+
+  async connect(machine: MachineEndpoint, context: AccessContext): Promise<ConnectedMachine> {
+    const ssh = await this.ssh(machine, context);
+    return { name: machine.name, ssh, api: new EngineApi(ssh) };
+  }
+
+  /**
+   * Runs work on a manager. If that manager fails or is demoted meanwhile, the work runs again on another one, so it
+   * must be repeatable. Waits up to `limits.quorumSeconds` for elections and for managers that restart. Callers that wait
+   * for elections only do so once, together.
+   * @param avoid name of a manager to ask last, because it is about to leave
+   */
+  async onManager<T>(
+    swarm: SwarmTarget,
+    context: AccessContext,
+    work: (manager: ConnectedMachine) => Promise<T>,
+    avoid?: string,
+  ): Promise<T> {
+    const patienceMs = 1000 * withDefaultLimits(swarm.limits).quorumSeconds;
+    let deadline = Date.now() + patienceMs;
+    let hasFailed = false;
+    for (;;) {
+      const cached = hasFailed ? undefined : this.cachedManager(swarm, avoid);
+      try {
+        return await work(cached ?? (await this.findManager(swarm, context, avoid)));
+      } catch (error) {
+        context.signal.throwIfAborted();
+        const mayRetry = mayComeBack(error, context.waitsForElectionsOnly);
+        // Noticing that a manager has died during the work can take longer than the whole wait for another one.
+        if (!hasFailed && !(error instanceof NoManager)) deadline = Date.now() + patienceMs;
+        hasFailed = true;
+        if (cached && mayRetry) {
+          if (this.last?.manager === cached) this.last.at = 0;
+          continue;
+        }
+        if (context.waitsForElectionsOnly) deadline = this.electionDeadline ??= Date.now() + patienceMs;
+        if (!mayRetry || Date.now() > deadline) throw error;
+        context.status('waiting for a manager that answers and has quorum');
+        await sleep(MANAGER_RETRY_MS);
+      }
+    }
+  }
+
+  /** Returns the manager that has just answered, if it belongs to this swarm. */
+  private cachedManager({ managers, clusterId }: SwarmTarget, avoid?: string): LiveManager | undefined {
+    if (!this.last || Date.now() - this.last.at > REUSE_MS) return undefined;
+    const { name, swarm } = this.last.manager;
+    const isAmong = name !== avoid && swarm.ID === clusterId && managers.some((manager) => manager.name === name);
+    return isAmong ? this.last.manager : undefined;
+  }
+
+  private async findManager(swarm: SwarmTarget, context: AccessContext, avoid?: string): Promise<LiveManager> {
+    const managers = this.allManagersOf(swarm);
+    const others = managers.filter(({ name }) => name !== avoid);
+    if (others.length === 0 || others.length === managers.length) return this.liveManager(swarm, context);
+    return this.askManagers(others, swarm.clusterId, context).catch(() => this.liveManager(swarm, context));
+  }
+
+  /**
+   * Returns the given managers and all others seen in this run. A resource that is being deleted knows only the old
+   * managers, a new one only the new managers.
+   */
+  private allManagersOf({ managers, clusterId }: SwarmTarget): ManagerEndpoint[] {
+    const byName = new Map(this.knownManagers.all(clusterId).map((manager) => [manager.name, manager]));
+    for (const { name } of managers) byName.delete(name);
+    return [...managers, ...byName.values()];
+  }
+
+  /**
+   * Returns a manager that answers and has quorum. Asks the one that answered last; if that takes longer than
+   * {@link HEAD_START_MS}, also all others, so that an unreachable manager costs no more time than this.
+   * @throws NoManager with the cause for each manager
+   */
+  async liveManager(swarm: SwarmTarget, context: AccessContext): Promise<LiveManager> {
+    return this.askManagers(this.allManagersOf(swarm), swarm.clusterId, context);
+  }
+
+  /**
+   * Refuses the swarm of another environment, for work that needs no manager itself. That work goes on if none answers,
+   * as it may be what brings them back.
+   * @returns the manager that has answered, if any
+   * @throws ForeignSwarm
+   */
+  async checkOwner(managers: readonly MachineEndpoint[], context: AccessContext): Promise<LiveManager | undefined> {
+    const limits = { signal: context.signal, seconds: patienceWith(managers) };
+    return within(limits, (signal) => this.askManagers(managers, undefined, { ...context, signal })).catch(
+      (error: unknown) => {
+        if (error instanceof ForeignSwarm || context.signal.aborted) throw error;
+        return undefined;
+      },
+    );
+  }
+
+  private async askManagers(
+    managers: readonly MachineEndpoint[],
+    clusterId: string | undefined,
+    context: AccessContext,
+  ): Promise<LiveManager> {
+    const live = await this.firstToAnswer(managers, clusterId, context);
+    if (this.owner) assertOwnedBy(this.owner, live.name, live.swarm);
+    this.last = { manager: live, at: Date.now() };
+    return live;
+  }
+
+  private async firstToAnswer(
+    managers: readonly MachineEndpoint[],
+    clusterId: string | undefined,
+    context: AccessContext,
+  ): Promise<LiveManager> {
+    const preferred = managers.find(({ name }) => name === this.last?.manager.name) ?? managers[0];
+    const others = managers.filter((manager) => manager !== preferred);
+    const first = preferred
+      ? this.askManager(preferred, clusterId, context)
+      : Promise.reject(new Error('there is no manager'));
+    // The timer must not keep a command from ending.
+    const headStart = Promise.race([first.catch(() => undefined), sleep(HEAD_START_MS, undefined, { ref: false })]);
+    const rest = others.map(async (manager) => {
+      if ((await headStart) !== undefined) throw new Error('not needed');
+      return this.askManager(manager, clusterId, context);
+    });
+    const attempts = [first, ...rest];
+    try {
+      return await Promise.race([Promise.any(attempts), rejectIfLeaderless(attempts)]);
+    } catch (error) {
+      context.signal.throwIfAborted();
+      const errors = error instanceof AggregateError ? error.errors : [error];
+      throw new NoManager([...(preferred ? [preferred] : []), ...others], errors);
+    }
+  }
+
+  private async askManager(
+    manager: MachineEndpoint,
+    clusterId: string | undefined,
+    context: AccessContext,
+  ): Promise<LiveManager> {
+    const reached = await this.connect(manager, context);
+    const swarm = await reached.api.swarmInspect({ signal: context.signal });
+    if (clusterId !== undefined && swarm.ID !== clusterId) throw foreignManager(manager.name, swarm.ID, clusterId);
+    return { ...reached, swarm };
+  }
+
+  /**
+   * Returns true if the swarm no longer exists. Every manager has to confirm it: an unreachable one may still be in it.
+   */
+  async hasEnded(swarm: SwarmTarget, context: AccessContext): Promise<boolean> {
+    const isAlive = await this.liveManager(swarm, context).then(
+      () => true,
+      () => false,
+    );
+    if (isAlive) return false;
+    const states = this.allManagersOf(swarm).map(async (manager) => {
+      const { api } = await this.connect(manager, context);
+      return (await api.info({ signal: context.signal })).Swarm.LocalNodeState;
+    });
+    const answers = await Promise.allSettled(states);
+    return answers.every((answer) => answer.status === 'fulfilled' && answer.value === 'inactive');
+  }
+
+  async close(): Promise<void> {
+    await this.pool.close();
+  }
+}
+
+/**
+ * Rejects one second after a manager has reported that the swarm has no leader, with the errors known by then. It can
+ * take minutes to find that a machine is unreachable, and by then the other managers have long elected a leader.
+ */
+async function rejectIfLeaderless(attempts: readonly Promise<LiveManager>[]): Promise<never> {
+  const errors = attempts.map((): unknown => new Error('no answer yet'));
+  const leaderless = attempts.map(async (attempt, index) => {
+    errors[index] = await attempt.catch((error: unknown) => error);
+    if (!isServerError(errors[index])) throw new Error('it has a leader, or is no manager');
+  });
+  // If no manager reports a missing leader, only the attempts themselves decide.
+  await Promise.any(leaderless).catch(() => new Promise(() => undefined));
+  await sleep(HEAD_START_MS);
+  throw new AggregateError(errors);
+}
+
+function retryOptions({ signal, status }: AccessContext): GetOptions {
+  return { signal, onRetry: status };
+}
+
+function foreignManager(machine: string, found: string, wanted: string): StepError {
+  return new StepError({
+    machine,
+    step: 'looking for a manager',
+    cause: `it is a manager of the swarm ${found}, not of ${wanted}`,
+    fix: 'run `pulumi refresh` to update the state',
+  });
+}

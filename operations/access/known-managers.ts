@@ -1,0 +1,32 @@
+/** The managers that may answer for a swarm, besides those that a caller names. */
+import { type ManagerEndpoint } from '../../core/swarm/endpoints';
+
+/** By swarm id and machine name. */
+type Managers = Map<string, Map<string, ManagerEndpoint>>;
+
+export class KnownManagers {
+  private readonly current: Managers = new Map();
+  private readonly former: Managers = new Map();
+
+  /** Sets the managers that the environment declares. A resource that is being deleted knows only the old ones. */
+  declare(clusterId: string, managers: readonly ManagerEndpoint[]): void {
+    this.current.set(clusterId, new Map(managers.map((manager) => [manager.name, manager])));
+  }
+
+  /** Returns the managers that the environment declares; none while it is destroyed. */
+  declared(clusterId: string | undefined): ManagerEndpoint[] {
+    return [...(this.current.get(clusterId ?? '')?.values() ?? [])];
+  }
+
+  /** Adds managers from before this run: while they are being replaced, only they can answer. */
+  addFormer(clusterId: string, managers: readonly ManagerEndpoint[]): void {
+    const known = this.former.get(clusterId) ?? new Map<string, ManagerEndpoint>();
+    for (const manager of managers) known.set(manager.name, manager);
+    this.former.set(clusterId, known);
+  }
+
+  /** Returns all of them, the declared ones first. */
+  all(clusterId: string | undefined): ManagerEndpoint[] {
+    return [...this.declared(clusterId), ...(this.former.get(clusterId ?? '')?.values() ?? [])];
+  }
+}

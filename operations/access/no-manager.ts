@@ -1,0 +1,70 @@
+/** Errors for a swarm without a working manager, and whether it makes sense to wait. */
+import { page } from '../../core/command-line';
+import { ApiError, isLocked } from '../../core/docker/engine-api';
+import { isConnectionFailure, messageOf, StepError, type FailureParts } from '../../core/errors';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
+
+/** No manager answers and has quorum. */
+export class NoManager extends StepError {
+  /** True if waiting may help. If all managers are locked, it never does. */
+  readonly mayComeBack: boolean;
+  /** True if at least one manager answers, so that the cause may just be an election. */
+  readonly mayBeElection: boolean;
+
+  constructor(managers: readonly MachineEndpoint[], errors: unknown[]) {
+    const causes = errors.map((error, index) => {
+      const cause = error instanceof StepError ? error.parts.cause : messageOf(error);
+      return `${managers[index]?.name ?? '?'}: ${cause.split('\n')[0] ?? ''}`;
+    });
+    super({
+      machine: managers.map(({ name }) => name).join(', '),
+      step: 'looking for a manager that answers and has quorum',
+      ...whyNone(errors),
+      cause: causes.join('; '),
+    });
+    this.mayBeElection = errors.some(isServerError);
+    const others = errors.filter((error) => !isLocked(error));
+    this.mayComeBack =
+      !errors.every(isRefusal) && others.some(others.length < errors.length ? isServerError : isManagerLost);
+  }
+}
+
+/** Returns true for a lost connection, and for the server error of a manager that was demoted or has no leader. */
+function isManagerLost(error: unknown): boolean {
+  return isConnectionFailure(error) || isServerError(error);
+}
+
+/** Returns true if a machine answers, and its key or the login is refused. Trying again could lock the user out. */
+function isRefusal(error: unknown): error is StepError {
+  return error instanceof StepError && ['host-key', 'login', 'credentials'].includes(error.kind);
+}
+
+/** Returns true if a manager answers but can't process requests, usually because the swarm has no leader. */
+export function isServerError(error: unknown): boolean {
+  return error instanceof ApiError && error.status >= 500;
+}
+
+function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
+  if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
+  const start = `start the managers that are down; if too many are lost for good, see ${page('quorum.md')}`;
+  // One manager that let us in would do, unless the swarm has no leader.
+  const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
+  const fix = refusal?.parts.fix ?? start;
+  return { kind: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
+}
+
+/** Returns true if no manager works because all that answer wait for the unlock key. */
+export function isSwarmLocked(error: unknown): boolean {
+  return error instanceof StepError && error.kind === 'locked';
+}
+
+/** Returns true if no manager works because too few of them can be reached. */
+export function isSwarmUnreachable(error: unknown): boolean {
+  return error instanceof NoManager && error.kind === 'unreachable';
+}
+
+/** Returns true if waiting may help. */
+export function mayComeBack(error: unknown, waitsForElectionsOnly = false): boolean {
+  if (!(error instanceof NoManager)) return isManagerLost(error);
+  return error.mayComeBack && (error.mayBeElection || !waitsForElectionsOnly);
+}

@@ -1,0 +1,172 @@
+/** Changes nodes through a manager, and waits for the effect. */
+import { isNotFound, type EngineApi } from '../../core/docker/engine-api';
+import { type ApiNode, type NodeSpec } from '../../core/docker/types';
+import { clusterSpecFromApi } from '../../core/swarm/cluster-settings';
+import { type StepContext } from '../context';
+import { type RunOnManager, type Access } from './access';
+import { withDefaultLimits, type Limits } from './limits';
+import { changeVersioned } from './services';
+import { waitUntil, type Observation } from './wait';
+
+type Context = Pick<StepContext, 'signal' | 'status'>;
+
+/**
+ * Changes the spec of a node. Repeats the change if another one came in between.
+ * @param entry the node, if it was just read
+ */
+export async function changeNode(
+  onManager: RunOnManager,
+  nodeId: string,
+  { signal }: Context,
+  change: (spec: NodeSpec) => NodeSpec,
+  entry?: ApiNode,
+): Promise<void> {
+  let known = entry;
+  await onManager(({ api }) =>
+    changeVersioned(async () => {
+      const node = known ?? (await api.node(nodeId, { signal }));
+      known = undefined;
+      await api.nodeUpdate(nodeId, node.Version.Index, change(node.Spec), { signal });
+    }),
+  );
+}
+
+/** Removes a node from the node list. Succeeds if it is already gone, as the call may be a repetition. */
+export async function removeEntry(
+  api: EngineApi,
+  nodeId: string,
+  force: boolean,
+  { signal }: Pick<Context, 'signal'>,
+): Promise<void> {
+  await api.nodeRemove(nodeId, force, { signal }).catch((error: unknown) => {
+    if (!isNotFound(error)) throw error;
+  });
+}
+
+/** Waits until no task runs on a drained node. */
+export async function waitEmpty(
+  onManager: RunOnManager,
+  nodeId: string,
+  name: string,
+  context: Context,
+  limitSeconds: number,
+): Promise<void> {
+  const wait = {
+    machine: name,
+    step: 'its tasks to end',
+    limitSeconds,
+    fix: 'list the remaining tasks with `docker node ps`; their stop_grace_period may be too long',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const tasks = await onManager(({ api }) => api.tasks({ node: [nodeId] }, { signal: context.signal }));
+    const running = tasks.filter(({ Status }) => Status.State === 'running' || Status.State === 'starting');
+    return running.length === 0 ? { done: true } : { pending: `${running.length} still running` };
+  });
+}
+
+/**
+ * A node is reported as Down after three missed heartbeats, or six after a change of the leader (swarmkit, dispatcher).
+ */
+const HEARTBEATS_UNTIL_DOWN = 6;
+
+/**
+ * Waits until the swarm reports a node as Down or no longer knows it.
+ * @param limitSeconds shortest timeout; raised if the heartbeats of the swarm are too far apart for it
+ */
+export async function waitDown(
+  onManager: RunOnManager,
+  nodeId: string,
+  name: string,
+  context: Context,
+  limitSeconds: number,
+): Promise<void> {
+  const fix =
+    'the node is still running: restore its SSH access or its engine, or switch the machine off; then run it again';
+  const { Spec: spec } = await onManager(({ api }) => api.swarmInspect({ signal: context.signal }));
+  // One more heartbeat for the check itself.
+  const heartbeats = (HEARTBEATS_UNTIL_DOWN + 1) * clusterSpecFromApi(spec).heartbeatPeriodSeconds;
+  const wait = {
+    machine: name,
+    step: 'the swarm to report it as Down',
+    limitSeconds: Math.max(limitSeconds, heartbeats),
+    fix,
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const node = await onManager(({ api }) => findNode(api, nodeId, context));
+    return !node || node.Status.State === 'down' ? { done: true } : { pending: node.Status.State };
+  });
+}
+
+/** Waits until the swarm reports a node as Ready and, if it is a manager, as reachable. */
+export async function waitReady(
+  onManager: RunOnManager,
+  nodeId: string,
+  name: string,
+  context: Context,
+  limitSeconds: number,
+): Promise<ApiNode> {
+  const wait = {
+    machine: name,
+    step: 'the swarm to report it as Ready',
+    limitSeconds,
+    fix: 'check that 2377/tcp, 7946/tcp+udp and 4789/udp are open between the machines, and see `journalctl -u docker` on this one',
+  };
+  return waitUntil(wait, context, async (): Promise<Observation<ApiNode>> => {
+    const node = await onManager(({ api }) => findNode(api, nodeId, context));
+    if (!node) return { pending: 'not in the node list yet' };
+    const reachable = node.ManagerStatus === undefined || node.ManagerStatus.Reachability === 'reachable';
+    if (node.Status.State === 'ready' && reachable) return { done: node };
+    return { pending: `${node.Status.State}${reachable ? '' : ', not reachable as a manager'}` };
+  });
+}
+
+/**
+ * Returns a node, or undefined if it does not exist. Reads only this one: a list of all would be slow with many nodes.
+ */
+export async function findNode(
+  api: EngineApi,
+  nodeId: string,
+  { signal }: Pick<Context, 'signal'>,
+): Promise<ApiNode | undefined> {
+  return api.node(nodeId, { signal }).catch((error: unknown) => {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  });
+}
+
+/** Runs changes of the managers one at a time, restarts of their engines included, as each of them costs a vote. */
+export function changeManagersAlone<T>(
+  access: Access,
+  { clusterId }: { clusterId: string },
+  { signal }: StepContext,
+  work: () => Promise<T>,
+): Promise<T> {
+  return access.mutexes.get(`managers of ${clusterId}`).run(signal, work);
+}
+
+/** Promotes or demotes a node, and waits for the effect. */
+export async function setRole(
+  onManager: RunOnManager,
+  nodeId: string,
+  role: 'manager' | 'worker',
+  target: { name: string; limits?: Partial<Limits> },
+  context: StepContext,
+): Promise<void> {
+  await changeNode(onManager, nodeId, context, (spec) => ({ ...spec, Role: role }));
+  const wait = {
+    machine: target.name,
+    step: `the swarm to report it as ${role}`,
+    limitSeconds: withDefaultLimits(target.limits).readySeconds,
+    fix: 'check `docker node ls` on a manager',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const node = await onManager(({ api }) => api.node(nodeId, { signal: context.signal }));
+    const settled =
+      role === 'worker' ? node.ManagerStatus === undefined : node.ManagerStatus?.Reachability === 'reachable';
+    if (!settled) return { pending: 'the change has not taken effect yet' };
+    // A new leader reports a node as unknown until the node has contacted it.
+    return node.Status.State === 'unknown'
+      ? { pending: 'the node has not contacted the new leader yet' }
+      : { done: true };
+  });
+}

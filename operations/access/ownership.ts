@@ -1,0 +1,83 @@
+/** Keeps an environment away from the swarm of another one, and from harming what it didn't make. */
+import { commandLine, subcommandLine } from '../../core/command-line';
+import { type ApiSwarm } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { quote } from '../../core/ssh/shell';
+import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
+
+/** Set to the name of a swarm's owner, `project/environment`, to take the swarm from it. */
+const TAKE_FROM = 'SWARM_TAKE_FROM';
+
+/** Set to the name of the environment to let its swarm end with services that it didn't make. */
+const SERVICE_LOSS = 'SWARM_ALLOW_SERVICE_LOSS';
+
+/** A swarm has the mark of another environment. */
+export class ForeignSwarm extends Error {
+  constructor(
+    machine: string,
+    readonly mark: string,
+    owner: Owner,
+  ) {
+    const { environment } = owner;
+    const [project, other] = mark.split('/');
+    const take = `${takeFromHint(mark)} ${commandLine('up', environment)}`;
+    super(
+      withFix(
+        `${machine} is in the swarm of the environment ${other ?? ''} of the project ${project ?? ''}, ` +
+          `not of ${ownerName(owner)}; nothing was changed`,
+        `give ${environment} machines of its own. A second copy of an application on the same swarm is a second ` +
+          `stack in the file of ${other ?? ''}.`,
+        `To hand the swarm over, run \`down --leave\` for ${mark}; if that was renamed or is gone: ${take}`,
+        `To forget ${environment} and change nothing on the machines: ${leaveCommand(environment)}`,
+      ),
+    );
+    this.name = 'ForeignSwarm';
+  }
+}
+
+/** @param machine a manager of the swarm @throws ForeignSwarm */
+export function assertOwnedBy(owner: Owner, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
+  const mark = markOf(Spec);
+  if (mark === undefined || mark === ownerName(owner) || mark === process.env[TAKE_FROM]) return;
+  throw new ForeignSwarm(machine, mark, owner);
+}
+
+/** Returns the variable with which a run takes a swarm from this owner. */
+export function takeFromHint(mark: string): string {
+  return `${TAKE_FROM}=${/^[\w./-]+$/.test(mark) ? mark : quote(mark)}`;
+}
+
+/** Returns true if the user takes a swarm from its owner in this run. */
+export function isTakingFromOwner(): boolean {
+  return Boolean(process.env[TAKE_FROM]);
+}
+
+/** Returns true if the user lets the swarm end with all that is in it. */
+export function allowsServiceLoss(environment: string): boolean {
+  return process.env[SERVICE_LOSS] === environment;
+}
+
+/**
+ * @param foreign what isn't the environment's, such as `service notes`
+ * @param action the refused command
+ */
+export function serviceLossError(environment: string, foreign: readonly string[], action: 'up' | 'down'): Error {
+  const [keep, again] =
+    action === 'down'
+      ? [
+          `forget ${environment} and leave it all running: ${leaveCommand(environment)}`,
+          commandLine('down', environment),
+        ]
+      : ['save what you need of that, and remove it by hand', commandLine('up', environment)];
+  return new Error(
+    withFix(
+      `the swarm has what ${environment} did not make, and that would end with it: ${foreign.join(', ')}; no node was removed`,
+      keep,
+      `or give that up: ${SERVICE_LOSS}=${environment} ${again}`,
+    ),
+  );
+}
+
+function leaveCommand(environment: string): string {
+  return subcommandLine('down', environment, '--leave');
+}

@@ -1,0 +1,98 @@
+/** Reads and changes the services of a whole swarm, whichever stack they belong to. */
+import { STACK_LABEL } from '../../core/compose/objects';
+import { isNotFound, ApiError, type EngineApi } from '../../core/docker/engine-api';
+import { type ServiceSpec, type ApiNode, type ApiService, type ApiTask } from '../../core/docker/types';
+import { type SwarmContents } from '../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { canonical } from '../../core/swarm/services/tasks';
+import { type RunningSwarm } from '../../core/swarm/takeover/stacks';
+import { type StepContext } from '../context';
+import { type ConnectedMachine, type RunOnManager } from './access';
+
+type Context = Pick<StepContext, 'signal'>;
+
+export function readSwarm(onManager: RunOnManager, { signal }: Partial<Context> = {}): Promise<SwarmSnapshot> {
+  return onManager(async ({ api }) => {
+    const [services, tasks, nodes] = await Promise.all([
+      api.services({}, { signal }),
+      api.tasks({}, { signal }),
+      api.nodes({}, { signal }),
+    ]);
+    return { services, tasks, nodes };
+  });
+}
+
+/** Reads everything in a swarm but its tasks. */
+export async function readContents({ api }: ConnectedMachine, { signal }: Context): Promise<SwarmContents> {
+  const [nodes, services, networks, configs, secrets] = await Promise.all([
+    api.nodes({}, { signal }),
+    api.services({}, { signal }),
+    api.networks({}, { signal }),
+    api.configs({}, { signal }),
+    api.secrets({}, { signal }),
+  ]);
+  return { nodes, services, networks, configs, secrets };
+}
+
+export async function readRunningSwarm(manager: ConnectedMachine, { signal }: Context): Promise<RunningSwarm> {
+  const [contents, tasks] = await Promise.all([readContents(manager, { signal }), manager.api.tasks({}, { signal })]);
+  return { ...contents, tasks };
+}
+
+/** Changes the spec of a service, unless it has the change already or somebody has removed it. */
+export async function changeService(
+  onManager: RunOnManager,
+  id: string,
+  { signal }: Context,
+  change: (spec: ServiceSpec) => ServiceSpec,
+): Promise<void> {
+  await onManager(({ api }) =>
+    changeVersioned(async () => {
+      const { Version, Spec } = await api.service(id, { signal });
+      const spec = change(Spec);
+      if (canonical(spec) !== canonical(Spec)) await api.serviceUpdate(id, Version.Index, { spec }, { signal });
+    }),
+  ).catch((error: unknown) => {
+    if (!isNotFound(error)) throw error;
+  });
+}
+
+/** Labels, roles and the swarm's own bookkeeping change the same object, so conflicts are common. */
+const ATTEMPTS = 5;
+
+/** Repeats an update if another one came in between. @param change reads the object, then writes it */
+export async function changeVersioned(change: () => Promise<void>): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await change();
+      return;
+    } catch (error) {
+      if (attempt === ATTEMPTS || !String(error).includes('update out of sequence')) throw error;
+    }
+  }
+}
+
+/** Returns true if another run was faster, or this run itself through a manager that failed before its answer. */
+export function isRace(error: unknown): boolean {
+  if (!(error instanceof ApiError)) return false;
+  const { status, parts } = error;
+  return status === 409 || status === 404 || parts.cause.includes('update out of sequence');
+}
+
+export const stackFilter = (stack: string) => ({ label: [`${STACK_LABEL}=${stack}`] });
+
+/** The services and tasks of the stack, and all nodes. */
+export interface StackView {
+  services: ApiService[];
+  tasks: ApiTask[];
+  nodes: ApiNode[];
+}
+
+export async function viewStack(api: EngineApi, stack: string, signal: AbortSignal): Promise<StackView> {
+  const [services, tasks, nodes] = await Promise.all([
+    api.services(stackFilter(stack), { signal }),
+    api.tasks(stackFilter(stack), { signal }),
+    api.nodes({}, { signal }),
+  ]);
+  return { services, tasks, nodes };
+}

@@ -1,0 +1,152 @@
+/** With autolock, a restarted manager needs the unlock key before it takes part in the swarm again. */
+import { ApiError } from '../../core/docker/engine-api';
+import { messageOf, StepError } from '../../core/errors';
+import { type StepContext } from '../context';
+import { type Access, type LiveManager, type ConnectedMachine, type SwarmTarget } from './access';
+import { withDefaultLimits } from './limits';
+import { allUnlocked, lockedAmong, survey } from './survey';
+import { waitUntil, type Observation } from './wait';
+
+type Context = Pick<StepContext, 'signal' | 'status'>;
+
+/**
+ * Seconds for one unlock call: it only returns once the manager is ready, which takes a quorum. Its state is checked
+ * between calls.
+ */
+const CALL_SECONDS = 20;
+
+/** Returns the key that unlocks managers (secret); undefined without autolock. */
+export async function readUnlockKey(
+  { api, swarm }: Pick<LiveManager, 'api' | 'swarm'>,
+  { signal }: Context,
+): Promise<string | undefined> {
+  return swarm.Spec.EncryptionConfig?.AutoLockManagers === true ? api.swarmUnlockKey({ signal }) : undefined;
+}
+
+/**
+ * Unlocks a manager if it is locked, and waits until it is in the swarm again. Does nothing for a machine outside of
+ * any swarm.
+ * @throws StepError if the key is wrong or after a timeout: the manager needs a majority of the managers to return
+ */
+export async function unlockIfLocked(
+  machine: ConnectedMachine,
+  key: string,
+  limitSeconds: number,
+  context: Context,
+): Promise<void> {
+  const wait = {
+    machine: machine.name,
+    step: 'the unlocked manager to be in the swarm again',
+    limitSeconds,
+    fix: 'start the managers that are down: a majority of them is needed; see also `journalctl -u docker` on this one',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
+    if (swarm.LocalNodeState === 'locked') {
+      await unlock(machine, key, context);
+      return { pending: 'unlocked, not ready yet' };
+    }
+    if (swarm.LocalNodeState === 'pending') return { pending: 'connecting to the other managers' };
+    return { done: true };
+  });
+}
+
+/**
+ * Unlocks all locked managers of a swarm at the same time, as they may only have quorum together. If the other managers
+ * have quorum, a manager that can't be unlocked only causes a warning.
+ * @param earlierKeys old keys: a manager that was down during a key change still needs the old one
+ * @returns true if all managers were unlocked before, so that the old keys are no longer needed. A manager that was
+ * unlocked with an old key switches to the new one only after it has caught up with the others.
+ * @throws StepError if the swarm has no quorum without the managers that are still locked
+ */
+export async function unlockManagers(
+  access: Access,
+  swarm: SwarmTarget,
+  earlierKeys: readonly string[],
+  context: StepContext,
+): Promise<boolean> {
+  const candidates = await survey(access, swarm.managers, context);
+  const locked = lockedAmong(candidates);
+  if (locked.length === 0) return allUnlocked(candidates);
+  context.status(`unlocking ${locked.join(', ')}`);
+  const current = await currentKey(access, swarm, context);
+  const keys = [...new Set([...(current === undefined ? [] : [current]), ...earlierKeys])];
+  const failures = keys.length === 0 ? [unknownKey(locked)] : await unlockAll(access, swarm, locked, keys, context);
+  context.signal.throwIfAborted();
+  if (failures.length === 0) {
+    context.info(`unlocked ${locked.join(', ')}`);
+    return false;
+  }
+  await access.liveManager(swarm, context).catch(() => {
+    throw failures[0];
+  });
+  for (const failure of failures) context.warn(`the swarm continues without this manager: ${messageOf(failure)}`);
+  return false;
+}
+
+/** @returns the errors of the managers that are still locked */
+async function unlockAll(
+  access: Access,
+  { managers, limits }: SwarmTarget,
+  locked: readonly string[],
+  keys: string[],
+  context: Context,
+): Promise<unknown[]> {
+  const { readySeconds } = withDefaultLimits(limits);
+  const endpoints = managers.filter(({ name }) => locked.includes(name));
+  const outcomes = await Promise.allSettled(
+    endpoints.map(async (manager) =>
+      unlockWithAny(await access.connect(manager, context), keys, readySeconds, context),
+    ),
+  );
+  return outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []));
+}
+
+async function unlockWithAny(
+  machine: ConnectedMachine,
+  keys: string[],
+  limitSeconds: number,
+  context: Context,
+): Promise<void> {
+  const [key = '', ...others] = keys;
+  try {
+    await unlockIfLocked(machine, key, limitSeconds, context);
+  } catch (error) {
+    if (!(error instanceof WrongKey) || others.length === 0) throw error;
+    await unlockWithAny(machine, others, limitSeconds, context);
+  }
+}
+
+/** Returns the unlock key from a manager that is not locked, if there is one. */
+async function currentKey(access: Access, swarm: SwarmTarget, context: Context): Promise<string | undefined> {
+  const live = await access.liveManager(swarm, context).catch(() => undefined);
+  return live && readUnlockKey(live, context);
+}
+
+async function unlock({ name, api }: ConnectedMachine, key: string, { signal }: Context): Promise<void> {
+  try {
+    await api.swarmUnlock(key, { signal, timeoutSeconds: CALL_SECONDS });
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof ApiError && error.parts.cause.includes('invalid key')) throw new WrongKey(name);
+    const goesOn = error instanceof StepError && (error.kind === 'time-limit' || error instanceof ApiError);
+    if (!goesOn) throw error;
+  }
+}
+
+class WrongKey extends StepError {
+  constructor(machine: string) {
+    const cause = 'the unlock key in the state is wrong for this manager';
+    super({ machine, step: 'unlocking the swarm', cause, fix: unlockByHand(machine) });
+  }
+}
+
+function unknownKey(locked: string[]): StepError {
+  const machine = locked.join(', ');
+  const cause = 'the swarm is locked, and the state contains no unlock key';
+  return new StepError({ machine, step: 'unlocking the swarm', cause, fix: unlockByHand(machine) });
+}
+
+function unlockByHand(machine: string): string {
+  return `run \`docker swarm unlock\` on ${machine} with your copy of the key, then run this again`;
+}

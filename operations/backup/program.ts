@@ -1,0 +1,75 @@
+/** The program on each machine that makes and restores its backups. */
+import { StepError } from '../../core/errors';
+import { type SshConnection } from '../../core/ssh/session';
+import { quote } from '../../core/ssh/shell';
+import common from './program/common.sh';
+import definition from './program/definition.sh';
+import hooks from './program/hooks.sh';
+import main from './program/main.sh';
+import repository from './program/repository.sh';
+import restore from './program/restore.sh';
+import run from './program/run.sh';
+import save from './program/save.sh';
+import volumes from './program/volumes.sh';
+import { parseSnapshots, type Restoration, type Snapshot } from './snapshots';
+
+/** Where it is installed. Sudo on Red Hat's systems doesn't look in this folder. */
+export const BACKUP_PROGRAM = '/usr/local/sbin/swarm-backup';
+
+export const PROGRAM_TEXT = [common, repository, definition, volumes, hooks, save, run, restore, main]
+  .join('\n')
+  .trimEnd();
+
+/** A connection to a machine whose backups are set up. */
+export type BackupMachine = Pick<SshConnection, 'run' | 'machine'>;
+
+/** Large volumes take hours. */
+const RESTORE_SECONDS = 86_400;
+const LIST_SECONDS = 600;
+
+/** The commands of scripts/program/restore.sh, and how messages name them. */
+const STEPS = {
+  require_no_swarm: 'restoring',
+  fetch_volume: 'downloading',
+  place_volume: 'restoring',
+  place_folder: 'restoring',
+  verify: 'verifying',
+};
+
+/**
+ * Lists the complete snapshots of the machine's environment, from all of its machines.
+ * @throws StepError if the repository can't be read
+ */
+export async function listSnapshots(ssh: BackupMachine, signal: AbortSignal): Promise<Snapshot[]> {
+  return parseSnapshots(await runProgram(ssh, 'listing the backups', ['snapshots'], LIST_SECONDS, signal));
+}
+
+/** Runs a command of scripts/program/restore.sh. @returns its output @throws StepError if it fails */
+export function restoreStep(
+  ssh: BackupMachine,
+  command: keyof typeof STEPS,
+  restoreId: string,
+  { kind, name, snapshot, source }: Restoration,
+  signal: AbortSignal,
+): Promise<string> {
+  const words = [command, restoreId, snapshot, source, name];
+  return runProgram(ssh, `${STEPS[command]} the ${kind} ${name}`, words, RESTORE_SECONDS, signal);
+}
+
+/** Sends the program along: the installed one may be of an earlier release, and a restore shouldn't need an `up` first. */
+async function runProgram(
+  ssh: BackupMachine,
+  step: string,
+  words: readonly string[],
+  timeoutSeconds: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const options = { stdin: `{\n${PROGRAM_TEXT}\n} </dev/null\n`, timeoutSeconds, signal };
+  try {
+    return (await ssh.run(step, `bash --norc -s ${words.map(quote).join(' ')}`, options)).trim();
+  } catch (error) {
+    if (!(error instanceof StepError)) throw error;
+    const [, cause, fix] = /^(.*); fix: (.*) \(exit code 1\)$/.exec(error.parts.cause) ?? [];
+    throw cause === undefined ? error : new StepError({ ...error.parts, cause, fix });
+  }
+}

@@ -1,0 +1,97 @@
+/** Judges the last backup of each machine, for `status`. */
+import { align } from '../../core/columns';
+import { commandLine } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { type BackupResult, parseResult } from '../backup/result';
+import { formatTime } from '../backup/snapshots';
+
+export interface BackupHealth {
+  node: string;
+  /**
+   * `scheduled`: the first backup isn't due yet, or still runs. `stopped`: the timer doesn't run. `outdated`: the program
+   * is that of an earlier release.
+   */
+  state: 'complete' | 'scheduled' | 'failed' | 'overdue' | 'stopped' | 'outdated' | 'unknown';
+  /** When the last backup ended, in RFC 3339. */
+  finished?: string;
+  ageSeconds?: number;
+  isRunning?: boolean;
+  /** Empty if the backups are healthy. */
+  problems: string[];
+}
+
+/** Time for the timer to start a backup, also after a boot. */
+const START_SECONDS = 600;
+/** The first backup of a large volume takes hours. The visualizer's alarm waits as long. */
+const RUN_SECONDS = 12 * 3600;
+
+export function unknownBackup(node: string, reason: string): BackupHealth {
+  return { node, state: 'unknown', problems: [reason] };
+}
+
+/** Compares only times of the machine's own clock. @param output of state.sh */
+export function backupHealthOf(node: string, output: string): BackupHealth {
+  const [, now, due, timer, activity, program, stored = ''] =
+    /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n(.*)\n([^]*)$/.exec(output) ?? [];
+  const result = parseResult(stored);
+  if (now === undefined || (stored !== '' && !result)) return unknownBackup(node, "its result can't be read");
+  const isRunning = activity === 'running';
+  const health = (state: BackupHealth['state'], ...problems: string[]): BackupHealth => ({
+    node,
+    state,
+    ...(result && {
+      finished: formatTime(result.finished),
+      ageSeconds: Math.max(0, Number(now) - result.finished.getTime() / 1000),
+    }),
+    isRunning,
+    problems,
+  });
+  if (activity === 'interrupted') return health('failed', 'it was interrupted');
+  if (result && !result.succeeded) return health('failed', ...failuresOf(result));
+  if (timer !== 'active') return health('stopped', 'swarm-backup.timer does not run');
+  if (!due) return health('unknown', 'the time of the next backup is unknown');
+  if (Number(now) - Number(due) > (isRunning ? RUN_SECONDS : START_SECONDS)) {
+    return health('overdue', `it was due at ${formatTime(new Date(Number(due) * 1000))}`);
+  }
+  if (program !== 'current') {
+    return health(
+      'outdated',
+      'the program of an earlier release keeps only one backup a day, and can miss data silently',
+    );
+  }
+  return health(result ? 'complete' : 'scheduled');
+}
+
+function failuresOf({ lines }: BackupResult): string[] {
+  const failures = lines.filter((line) => line.includes(': failed: '));
+  return failures.length > 0 ? failures : ['`journalctl -u swarm-backup` has the reason'];
+}
+
+/** Formats a table, followed by each problem with its fix. */
+export function backupHealthText(environment: string, backups: readonly BackupHealth[]): string {
+  const rows = backups.map(({ node, state, ageSeconds, isRunning }) => {
+    const withoutAge = state === 'unknown' ? 'unknown' : 'none yet';
+    return [
+      node,
+      ageSeconds === undefined ? withoutAge : formatAge(ageSeconds),
+      isRunning ? `${state}, running now` : state,
+    ];
+  });
+  const problems = backups
+    .filter((backup) => backup.problems.length > 0)
+    .map(({ node, state, problems: lines }) => {
+      const fix =
+        state === 'stopped' || state === 'outdated'
+          ? commandLine('up', environment, '--refresh')
+          : `correct that, then run: ${commandLine('backup', environment)}`;
+      return withFix([`${node}: backup ${state}`, ...lines], fix);
+    });
+  return [align([['NODE', 'LAST BACKUP', 'RESULT'], ...rows]), ...problems].join('\n\n');
+}
+
+export function formatAge(seconds: number): string {
+  const minutes = Math.max(0, Math.floor(seconds / 60));
+  if (minutes < 120) return `${minutes} min ago`;
+  const hours = Math.floor(minutes / 60);
+  return hours < 48 ? `${hours} h ago` : `${Math.floor(hours / 24)} days ago`;
+}

@@ -1,0 +1,51 @@
+/** Says who may reach the ports that a running swarm publishes. */
+import { align } from '../../core/columns';
+import {
+  describeSources,
+  type Exposure,
+  inRanges,
+  portName,
+  type ServicePort,
+  sourcesOf,
+} from '../../core/hosts/published-ports';
+
+/** A published port or a range of them, as `status --json` shows it. */
+export interface PortStatus {
+  /** `8080/tcp` or `8000-8010/udp`. */
+  port: string;
+  service: string;
+  mode: ServicePort['mode'];
+  /** In words: `anybody`, `no other machine`, or addresses, networks and `members`. */
+  reachedBy: string;
+}
+
+/**
+ * Says who may reach each port, also those of services that the environment doesn't declare.
+ * @param declared the stacks of the environment, which all have the same rules or none
+ */
+export function portStatuses(running: readonly ServicePort[], declared: readonly Exposure[]): PortStatus[] {
+  const rules = declared.find((stack) => stack.rules)?.rules;
+  const known = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
+  const reachedBy = (port: ServicePort): string => {
+    const own = known.get(portName(port));
+    const sources = describeSources({ ...port, loopback: own?.loopback }, rules);
+    const isOpenForIPv6 = port.mode === 'host' && own?.mode !== 'host' && sourcesOf(port, rules) !== 'anybody';
+    return isOpenForIPv6 ? `${sources}; over IPv6 maybe anybody` : sources;
+  };
+  return inRanges(running, (port) => `${port.service} ${port.mode} ${reachedBy(port)}`).map(({ first, numbers }) => ({
+    port: `${numbers}/${first.protocol}`,
+    service: first.service,
+    mode: first.mode,
+    reachedBy: reachedBy(first),
+  }));
+}
+
+export function portsText(ports: readonly PortStatus[]): string {
+  const rows = ports.map(({ port, service, mode, reachedBy }) => [
+    port,
+    service,
+    mode === 'host' ? 'nodes with a task' : 'all nodes',
+    reachedBy,
+  ]);
+  return align([['PORT', 'SERVICE', 'PUBLISHED ON', 'OPEN TO'], ...rows]);
+}

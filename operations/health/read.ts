@@ -1,0 +1,71 @@
+/** Asks the machines for what the other files here judge. The certificates have read-certificates.ts. */
+import { type ApiService } from '../../core/docker/types';
+import { messageOf } from '../../core/errors';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { compareNames } from '../../core/swarm/membership/nodes';
+import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type ConnectedMachine, type SwarmAccess } from '../access/access';
+import { runScheduler } from '../schedules/program';
+import stateScript from './backup-state.sh';
+import { type BackupHealth, backupHealthOf, unknownBackup } from './backups';
+import { type JobHealth, jobHealthOf } from './jobs';
+
+export function readJobHealth(
+  manager: ConnectedMachine,
+  look: SwarmSnapshot,
+  signal: AbortSignal,
+): Promise<JobHealth[]> {
+  const jobs = look.services
+    .filter(({ Spec }) => isScheduled(Spec))
+    .sort((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
+  return Promise.all(
+    jobs.map(async (job) => jobHealthOf(job, look.tasks, await dueOf(manager, job, signal), Date.now() / 1000)),
+  );
+}
+
+/** Returns the next time of a job. Until a timer has stored it, asks the program that will. */
+async function dueOf(
+  { ssh }: ConnectedMachine,
+  { Spec, UpdatedAt }: ApiService,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const { due, times, timeZone, isSuspended } = jobStateOf(Spec);
+  if (due !== undefined || isSuspended) return due;
+  const deployed = Math.floor(Date.parse(UpdatedAt) / 1000);
+  return runScheduler(ssh, 'finding the next time of a job', ['next', deployed, times, timeZone], signal).then(
+    Number,
+    () => undefined,
+  );
+}
+
+const STATE_SECONDS = 20;
+
+/** Asks a node about its last backup. The state is `unknown` if it doesn't answer. */
+export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }: SwarmAccess): Promise<BackupHealth> {
+  try {
+    const ssh = await logIn(node);
+    const options = { stdin: stateScript, timeoutSeconds: STATE_SECONDS, signal };
+    return backupHealthOf(node.name, await ssh.run('reading the result of its backup', 'bash --norc -s', options));
+  } catch (error) {
+    return unknownBackup(node.name, messageOf(error).split('\n')[0] ?? '');
+  }
+}
+
+/** Lines of a failed task's log: enough for the reason, few enough to keep the table visible. */
+const LOG_LINES = 5;
+/** Timeout for the log, as its node may be unreachable. */
+const LOG_SECONDS = 10;
+
+/** Returns the last log lines of the failed tasks, by the names of their services. */
+export async function failureLogs(
+  { api }: ConnectedMachine,
+  services: readonly { name: string; failedTask?: string }[],
+): Promise<Map<string, string>> {
+  const failed = services.flatMap(({ name, failedTask }) => (failedTask === undefined ? [] : [{ name, failedTask }]));
+  const logs = failed.map(async ({ name, failedTask }): Promise<[string, string]> => {
+    const log = api.taskLogs(failedTask, { tail: LOG_LINES, timeoutSeconds: LOG_SECONDS });
+    return [name, await log.catch((error: unknown) => `its log can't be read: ${messageOf(error)}`)];
+  });
+  return new Map(await Promise.all(logs));
+}

@@ -1,0 +1,27 @@
+/** The program on each manager that starts scheduled jobs and records their results. */
+import { type SshConnection } from '../../core/ssh/session';
+import { quote } from '../../core/ssh/shell';
+import calendar from './program/calendar.sh';
+import main from './program/main.sh';
+import runs from './program/runs.sh';
+import service from './program/service.sh';
+
+export const PROGRAM_TEXT = ['#!/bin/bash\n# Written by Pulumi.', calendar, service, runs, main].join('\n').trimEnd();
+
+/** A step asks the engine up to four times, and waits 30 s for each answer. */
+const STEP_SECONDS = 130;
+
+/**
+ * Runs a command of scripts/program/main.sh. Sends the program along, so that it works on a manager without a timer.
+ * @returns its output
+ * @throws StepError if it fails
+ */
+export async function runScheduler(
+  ssh: Pick<SshConnection, 'run'>,
+  step: string,
+  words: readonly ['start' | 'follow' | 'next', ...(string | number)[]],
+  signal: AbortSignal,
+): Promise<string> {
+  const options = { stdin: `{\n${PROGRAM_TEXT}\n} </dev/null\n`, timeoutSeconds: STEP_SECONDS, signal };
+  return (await ssh.run(step, `bash --norc -s ${words.map((word) => quote(String(word))).join(' ')}`, options)).trim();
+}

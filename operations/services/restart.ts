@@ -1,0 +1,53 @@
+/** Replaces the tasks of a service in a rolling update. */
+import { STACK_LABEL } from '../../core/compose/objects';
+import { type ApiService } from '../../core/docker/types';
+import { type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { forceUpdateOf } from '../../core/swarm/services/rebalance';
+import { volumesText } from '../../core/swarm/volumes/local';
+import { nodesText } from '../../core/swarm/volumes/location';
+import { type RunOnManager } from '../access/access';
+import { changeService, readSwarm } from '../access/services';
+import { type StepContext } from '../context';
+import { hold, release, type Selection, servicesToHold } from '../volumes/holds';
+import { waitForServices } from './wait';
+
+/**
+ * Raises the service's ForceUpdate, which is neither drift nor a change in a preview. Swarm then follows its update_config.
+ * @param limitSeconds longest time without another running task
+ * @returns the final state, in which it has converged or failed; undefined if it was removed meanwhile
+ */
+export async function restartService(
+  { ID: id, Spec: { Name: name, Labels } }: ApiService,
+  limitSeconds: number,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<ServiceConvergence | undefined> {
+  const look = await readSwarm(onManager, context);
+  const isThisOne: Selection = ({ service }) => service.ID === id;
+  // Swarm chooses a node for each new task, and would leave local volumes behind.
+  const stateful = servicesToHold(look).filter(isThisOne);
+  for (const { nodes, volumes } of stateful)
+    context.info(`stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+  if (stateful.length > 0) await hold(onManager, stateful, context);
+  const service = await onManager(({ api }) => api.service(id, context));
+  const ForceUpdate = forceUpdateOf(service) + 1;
+  await changeService(onManager, id, context, (spec) => ({
+    ...spec,
+    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate },
+  }));
+  const { services } = await waitForServices(
+    {
+      stack: Labels?.[STACK_LABEL],
+      services: new Set([name]),
+      touched: new Map([[id, service.Version.Index]]),
+      before: new Set(look.tasks.map(({ ID }) => ID)),
+      limitSeconds,
+      lasting: true,
+    },
+    onManager,
+    context,
+  );
+  // After a failure the hold stays, as the next tasks would start elsewhere.
+  if (stateful.length > 0 && services[0]?.failed === false) await release(onManager, isThisOne, context);
+  return services[0];
+}

@@ -1,0 +1,81 @@
+/** Validates, writes and applies the daemon.json of a machine. */
+import { StepError } from '../../core/errors';
+import { type SshConnection } from '../../core/ssh/session';
+import { type StepContext } from '../context';
+import daemonScript from './daemon.sh';
+
+/** Timeout in seconds for validating a file, on a slow machine. */
+const VALIDATE_SECONDS = 60;
+
+/**
+ * Lets dockerd validate a file before anything changes. Uses the dockerd that will be installed next, or else the
+ * current one.
+ * @param step what the validation is for, in messages
+ * @throws StepError with the error of dockerd, which names the key
+ */
+export async function validateDaemonFile(
+  ssh: SshConnection,
+  daemon: DaemonConfiguration,
+  context: StepContext,
+  step = 'checking daemon.json (nothing was changed)',
+): Promise<void> {
+  context.status('checking daemon.json');
+  const { code, stderr } = await ssh.exec(command('validate'), {
+    stdin: render(daemon),
+    timeoutSeconds: VALIDATE_SECONDS,
+    signal: context.signal,
+  });
+  if (code === 0) return;
+  throw new StepError({
+    machine: ssh.machine,
+    step,
+    cause: dockerdComplaint(stderr),
+    fix: 'correct engine.daemon in the environment file; see the reference of dockerd for this version of Docker',
+  });
+}
+
+/** Writes daemon.json if one is wanted, and reloads or restarts the engine as planned. */
+export async function applyDaemonFile(
+  ssh: SshConnection,
+  action: 'write' | 'reload' | 'restart',
+  daemon: DaemonConfiguration | undefined,
+  limitSeconds: number,
+  context: StepContext,
+): Promise<void> {
+  context.status(
+    { write: 'writing daemon.json', reload: 'reloading daemon.json', restart: 'restarting Docker' }[action],
+  );
+  const { code, stderr } = await ssh.exec(command(action), {
+    stdin: daemon === undefined ? '' : render(daemon),
+    timeoutSeconds: limitSeconds,
+    signal: context.signal,
+  });
+  if (code === 0) return;
+  throw new StepError({
+    machine: ssh.machine,
+    step: action === 'restart' ? 'restarting Docker' : 'changing daemon.json',
+    cause: stderr,
+    fix: 'check its log on the machine: journalctl -u docker --no-pager -n 50; then run it again',
+  });
+}
+
+/**
+ * Returns the error of dockerd for an invalid file, without the temporary file name and the values of conflicting keys.
+ */
+export function dockerdComplaint(stderr: string): string {
+  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
+  const complaint = lines.find((line) => line.includes('unable to configure the Docker daemon')) ?? lines.join('; ');
+  return complaint
+    .replace(/^.*unable to configure the Docker daemon with file \S+: /, 'dockerd rejects the file: ')
+    .replace(/: \(from flag: [^)]*, from file: [^)]*\)/g, '');
+}
+
+function command(action: string): string {
+  return `ACTION=${action} sh -c '${daemonScript.replaceAll("'", `'\\''`)}'`;
+}
+
+function render(daemon: DaemonConfiguration): string {
+  return `${JSON.stringify(daemon, undefined, 2)}\n`;
+}
+
+export type DaemonConfiguration = Record<string, unknown>;

@@ -1,0 +1,167 @@
+/** Drains a node before a change and restores its availability afterwards. */
+import { type ApiNode } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../core/swarm/membership/labels';
+import { managersOf } from '../../core/swarm/membership/plan';
+import { afterStep } from '../../core/swarm/membership/quorum';
+import {
+  judgeDrained,
+  judgeRestored,
+  fullyReplicatedServices as fullyReplicatedIn,
+  servicesOnlyOn,
+  type ReplicaVerdict,
+  type SwarmSnapshot,
+} from '../../core/swarm/services/replicas';
+import { type RunOnManager } from '../access/access';
+import { type Limits } from '../access/limits';
+import { changeNode, waitReady } from '../access/nodes';
+import { readSwarm } from '../access/services';
+import { waitUntil, type Observation } from '../access/wait';
+import { type StepContext } from '../context';
+import { holdOnNode, release, withDataOn, servicesToHold } from '../volumes/holds';
+
+/** Milliseconds between two checks of all services and tasks. */
+const LOOK_INTERVAL_MS = 500;
+
+/** Returns true if a rolling update has drained the node and has not restored its availability yet. */
+export function isDrainedByProvider({ Spec }: ApiNode): boolean {
+  return Spec.Labels?.[AVAILABILITY_LABEL] !== undefined;
+}
+
+/** Returns the ids of the services that have all their replicas. */
+export async function fullyReplicatedServices(
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<ReadonlySet<string>> {
+  return fullyReplicatedIn(await readSwarm(onManager, context));
+}
+
+/**
+ * Drains a node and waits until its tasks run elsewhere; those with local volumes wait for it. A label on the node
+ * stores the previous availability.
+ * @throws StepError before anything changes if the remaining managers would have no quorum, or such tasks can't return
+ */
+export async function drain(
+  onManager: RunOnManager,
+  nodeId: string,
+  machine: string,
+  fullyReplicated: ReadonlySet<string>,
+  limits: Limits,
+  context: StepContext,
+): Promise<void> {
+  const before = await readSwarm(onManager, context);
+  assertQuorumWithout(before.nodes, nodeId, machine, context);
+  assertServicesCanReturn(before, nodeId, machine, fullyReplicated);
+  const held = await holdOnNode(onManager, before, nodeId, context);
+  const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !held.includes(name));
+  if (pausing.length > 0) {
+    context.warn(
+      `${machine}: all replicas of ${pausing.join(', ')} run on this node; they are down until other nodes start them`,
+    );
+  }
+  context.status('draining');
+  await changeNode(onManager, nodeId, context, (spec) => ({
+    ...spec,
+    Labels: { ...spec.Labels, [AVAILABILITY_LABEL]: previousAvailability(spec) },
+    Availability: 'drain',
+  }));
+  const wait = {
+    machine,
+    step: 'its tasks to run on other nodes',
+    limitSeconds: limits.drainSeconds,
+    fix:
+      'find the cause with `docker service ps`, such as a long stop_grace_period or no free resources on other nodes; ' +
+      'then run it again',
+  };
+  await waitForReplicas(wait, onManager, context, (seen) => judgeDrained(seen, nodeId, fullyReplicated));
+}
+
+/**
+ * Waits until a node is Ready, restores its availability, and waits until all services have their replicas again.
+ * @throws StepError also if a service that had all its replicas before does not get them again
+ */
+export async function restoreAvailability(
+  onManager: RunOnManager,
+  nodeId: string,
+  machine: string,
+  fullyReplicated: ReadonlySet<string>,
+  limits: Limits,
+  context: StepContext,
+): Promise<void> {
+  const node = await waitReady(onManager, nodeId, machine, context, limits.readySeconds);
+  if (isDrainedByProvider(node)) {
+    await changeNode(onManager, nodeId, context, (spec) => ({
+      ...spec,
+      Labels: { ...userLabels(spec.Labels), ...volumeLabels(spec.Labels) },
+      Availability: previousAvailability(spec),
+    }));
+  }
+  const wait = {
+    machine,
+    step: 'services to have as many replicas as before',
+    limitSeconds: limits.readySeconds,
+    fix: 'find the cause with `docker service ps`, fix it and run it again',
+  };
+  await waitForReplicas(wait, onManager, context, (seen) => judgeRestored(seen, fullyReplicated));
+  await release(onManager, withDataOn(nodeId), context, limits.readySeconds);
+}
+
+/**
+ * The label of an earlier run only counts while the node is still drained. Otherwise somebody has changed the
+ * availability.
+ */
+function previousAvailability(spec: ApiNode['Spec']): ApiNode['Spec']['Availability'] {
+  const marked = spec.Labels?.[AVAILABILITY_LABEL] as typeof spec.Availability | undefined;
+  return spec.Availability === 'drain' && marked !== undefined ? marked : spec.Availability;
+}
+
+async function waitForReplicas(
+  wait: { machine: string; step: string; limitSeconds: number; fix: string },
+  onManager: RunOnManager,
+  context: StepContext,
+  judge: (seen: SwarmSnapshot) => ReplicaVerdict,
+): Promise<void> {
+  await waitUntil({ ...wait, intervalMs: LOOK_INTERVAL_MS }, context, async (): Promise<Observation<true>> => {
+    const verdict = judge(await readSwarm(onManager, context));
+    return verdict.done ? { done: true } : { pending: verdict.missing };
+  });
+}
+
+/** A paused node keeps its tasks, but starts none. */
+function assertServicesCanReturn(
+  look: SwarmSnapshot,
+  nodeId: string,
+  machine: string,
+  running: ReadonlySet<string>,
+): void {
+  if (look.nodes.find(({ ID }) => ID === nodeId)?.Spec.Availability !== 'pause') return;
+  const stranded = servicesToHold(look)
+    .filter(withDataOn(nodeId))
+    .filter(({ service }) => running.has(service.ID));
+  if (stranded.length === 0) return;
+  throw new StepError({
+    machine,
+    step: 'draining it',
+    cause: `it is paused, so ${stranded.map(({ service }) => service.Spec.Name).join(', ')} could not return to the volumes there`,
+    fix: 'give it `availability: active` in a run of its own, or move the volumes',
+  });
+}
+
+function assertQuorumWithout(nodes: readonly ApiNode[], nodeId: string, machine: string, context: StepContext): void {
+  const members = managersOf(nodes);
+  if (!members.some(({ id }) => id === nodeId)) return;
+  if (members.length === 1) {
+    context.warn(
+      `${machine} is the only manager: while its engine restarts, the swarm can’t be changed or replace failed tasks`,
+    );
+    return;
+  }
+  const verdict = afterStep(members, { kind: 'stop', id: nodeId });
+  if (verdict.allowed) return;
+  throw new StepError({
+    machine,
+    step: 'stopping its engine for a change',
+    cause: `this would lose quorum: ${verdict.reason}`,
+    fix: 'restore the other managers first, or replace the lost ones in a separate run that changes no engine',
+  });
+}

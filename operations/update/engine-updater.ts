@@ -1,0 +1,299 @@
+/** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
+import { commandLine } from '../../core/command-line';
+import { type ApiInfo, type ApiNode } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { hostnameOf, isManager, nameOf } from '../../core/swarm/membership/nodes';
+import { nodesToPromote } from '../../core/swarm/membership/plan';
+import { type UpdateRank } from '../../core/swarm/membership/rolling-update';
+import { type Access, type LiveManager, type RunOnManager, type ConnectedMachine } from '../access/access';
+import { type Limits } from '../access/limits';
+import { isServerError, NoManager } from '../access/no-manager';
+import { waitReady, changeManagersAlone, setRole } from '../access/nodes';
+import { readUnlockKey, unlockIfLocked } from '../access/unlock';
+import { type StepContext } from '../context';
+import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
+import { type RollingUpdate } from './rolling-update';
+import { isStuck, restartStuckEngine } from './stuck';
+import { waitForEngine } from './wait-for-engine';
+
+/** A machine's node in the swarm. */
+interface Membership {
+  nodeId: string;
+  rank: UpdateRank;
+  /** True if the node was only found by its name: the engine can't report its node id, so it may be another node. */
+  isFoundByName?: boolean;
+}
+
+/** Updates the engines of a swarm one at a time; all resources of a run share it. */
+export class EngineUpdater {
+  constructor(
+    private readonly access: Access,
+    private readonly rollingUpdate: RollingUpdate,
+  ) {}
+
+  /**
+   * Makes a change that stops the machine's containers. A member of a swarm waits for the rolling update, is drained,
+   * and gets its availability back when it is Ready again and services have their replicas. Nothing starts if it would
+   * lose quorum. A stopped engine is started immediately, whatever others do, as the managers may only have quorum
+   * together.
+   * @throws StepError; after a failure the node stays drained and marked, and the remaining nodes are not changed
+   */
+  async change(change: EngineChange, context: StepContext): Promise<void> {
+    if (!change.isRunning) {
+      await this.rollingUpdate.runImmediately(change.machine.name, () => this.start(change, context));
+      await this.completeInterrupted(change, context);
+      return;
+    }
+    const membership = await this.membershipOf(change, context);
+    if (!membership) {
+      await change.prepare();
+      await change.change();
+      return;
+    }
+    const prepare = async (): Promise<Membership> => {
+      await change.prepare();
+      return membership;
+    };
+    await this.runInOrder(change, membership.rank, prepare, context, () =>
+      this.changeMember(change, membership, context),
+    );
+  }
+
+  /** Restores the availability of a node that an interrupted change has left drained. */
+  async completeInterrupted(change: Omit<EngineChange, 'prepare' | 'change'>, context: StepContext): Promise<void> {
+    const { machine, managers, limits } = change;
+    const { info } = await waitForEngine(this.access, machine, limits.engineSeconds, context);
+    if (info.Swarm.LocalNodeState !== 'active' || managers.length === 0) return;
+    // If no manager knows the node, or the machine is in another swarm, this environment has not drained it.
+    const node = await this.findNode(managers, context, ({ ID }) => ID === info.Swarm.NodeID);
+    if (!node || !isDrainedByProvider(node)) return;
+    const membership: Membership = { nodeId: node.ID, rank: 'unfinished' };
+    await this.runInOrder(
+      change,
+      membership.rank,
+      () => Promise.resolve(membership),
+      context,
+      async () => {
+        const onManager = this.onOtherManagers(change, context);
+        await restoreAvailability(
+          onManager,
+          node.ID,
+          machine.name,
+          await fullyReplicatedServices(onManager, context),
+          limits,
+          context,
+        );
+      },
+    );
+  }
+
+  private async runInOrder(
+    change: Pick<EngineChange, 'machine' | 'managers' | 'limits' | 'step'>,
+    rank: UpdateRank,
+    prepare: () => Promise<Membership>,
+    context: StepContext,
+    work: () => Promise<void>,
+  ): Promise<void> {
+    const { machine, managers, limits, step = 'changing its engine' } = change;
+    const findLeader = async (): Promise<string | undefined> =>
+      (await this.findNode(managers, context, ({ ManagerStatus }) => ManagerStatus?.Leader === true))?.ID;
+    const update = { machine: machine.name, rank, step, limitSeconds: limits.turnSeconds };
+    await this.rollingUpdate.run({ ...update, prepare, work, findLeader }, context);
+  }
+
+  /** While the engine of a manager is stopped, its vote is missing: no manager may join or leave until it is back. */
+  private async changeMember(change: EngineChange, membership: Membership, context: StepContext): Promise<void> {
+    const { signal } = context;
+    const onManager = this.onOtherManagers(change, context);
+    const [{ ID: clusterId }, node] = await onManager(({ api }) =>
+      Promise.all([api.swarmInspect({ signal }), api.node(membership.nodeId, { signal })]),
+    );
+    if (!isManager(node)) return this.changeDrained(change, membership, context);
+    await changeManagersAlone(this.access, { clusterId }, context, async () => {
+      await restoreManagers(this.access, change, membership.nodeId, context);
+      await this.changeDrained(change, membership, context);
+    });
+  }
+
+  private async changeDrained(
+    change: EngineChange,
+    { nodeId, isFoundByName }: Membership,
+    context: StepContext,
+  ): Promise<void> {
+    const { machine, limits } = change;
+    const onManager = this.onOtherManagers(change, context);
+    const fullyReplicated = await fullyReplicatedServices(onManager, context);
+    await drain(onManager, nodeId, machine.name, fullyReplicated, limits, context);
+    const key = await onManager(async ({ api }) => {
+      const swarm = await api.swarmInspect({ signal: context.signal });
+      return readUnlockKey({ api, swarm }, context);
+    });
+    await change.change();
+    let isBack = await this.isBack(change, nodeId, key, context);
+    if (isBack && (await isStuck(onManager, nodeId, machine.name, limits.readySeconds, context))) {
+      await restartStuckEngine(await this.access.connect(machine, context), limits.engineSeconds, context);
+      isBack = await this.isBack(change, nodeId, key, context);
+    }
+    if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
+    if (isBack) await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
+  }
+
+  /**
+   * Starts a stopped engine. If no manager answers, its node id is unknown, and a manager may only return together with
+   * others.
+   */
+  private async start(change: EngineChange, context: StepContext): Promise<void> {
+    const { machine, managers, limits } = change;
+    await change.prepare();
+    const key = await this.ask(managers, context, (manager) => readUnlockKey(manager, context));
+    const node = await this.findNode(managers, context, (one) => hostnameOf(one) === machine.name);
+    await change.change();
+    if (!node) {
+      const isSettled = ({ Swarm: swarm }: ApiInfo): Promise<boolean> =>
+        Promise.resolve(swarm.LocalNodeState !== 'pending');
+      await waitForEngine(this.access, machine, limits.engineSeconds, context, isSettled);
+      return;
+    }
+    if (!(await this.isBack(change, node.ID, key, context))) return;
+    await waitReady(this.onOtherManagers(change, context), node.ID, machine.name, context, limits.readySeconds);
+  }
+
+  /**
+   * Returns true if a machine is still the same node after its engine has restarted. A node that was removed from the
+   * swarm in the meantime joins again with its Node resource.
+   */
+  private async isBack(
+    { machine, limits }: EngineChange,
+    nodeId: string,
+    key: string | undefined,
+    context: StepContext,
+  ): Promise<boolean> {
+    context.status('waiting for the engine to be in the swarm again');
+    const isSettled = async (info: ApiInfo, engine: ConnectedMachine): Promise<boolean> => {
+      if (key !== undefined) await unlockIfLocked(engine, key, limits.readySeconds, context);
+      return ['active', 'inactive'].includes(info.Swarm.LocalNodeState);
+    };
+    const { info } = await waitForEngine(this.access, machine, limits.engineSeconds, context, isSettled);
+    return info.Swarm.LocalNodeState === 'active' && info.Swarm.NodeID === nodeId;
+  }
+
+  /** Returns the machine's node in the swarm; undefined if it is in none. */
+  private async membershipOf(change: EngineChange, context: StepContext): Promise<Membership | undefined> {
+    const { machine, managers } = change;
+    const swarm = await this.localSwarm(machine, context);
+    if (swarm.LocalNodeState === 'inactive' || swarm.LocalNodeState === '') return undefined;
+    if (!swarm.NodeID || swarm.LocalNodeState === 'locked') {
+      // A stopped or locked engine can't report its node id.
+      const namesake = await this.findNode(managers, context, (node) => hostnameOf(node) === machine.name);
+      return namesake && { nodeId: namesake.ID, rank: 'unfinished', isFoundByName: true };
+    }
+    const onManager = this.onOtherManagers(change, context);
+    const nodes = await onManager(({ api }) => api.nodes({}, { signal: context.signal }));
+    const node = nodes.find(({ ID }) => ID === swarm.NodeID);
+    if (!node) throw foreignMemberError(machine.name);
+    if (isDrainedByProvider(node) || swarm.LocalNodeState !== 'active') return { nodeId: node.ID, rank: 'unfinished' };
+    return { nodeId: node.ID, rank: node.ManagerStatus ? 'manager' : 'worker' };
+  }
+
+  private async localSwarm(machine: MachineEndpoint, context: StepContext): Promise<ApiInfo['Swarm']> {
+    const { api } = await this.access.connect(machine, context);
+    return (await api.info({ signal: context.signal })).Swarm;
+  }
+
+  private onOtherManagers(
+    { machine, managers, limits }: Pick<EngineChange, 'machine' | 'managers' | 'limits'>,
+    context: StepContext,
+  ): RunOnManager {
+    return (work) => this.access.onManager({ managers, limits }, context, work, machine.name);
+  }
+
+  /** Returns the first matching node; undefined if there is none or no manager answers. */
+  private async findNode(
+    managers: ManagerEndpoint[],
+    context: StepContext,
+    isWanted: (node: ApiNode) => boolean,
+  ): Promise<ApiNode | undefined> {
+    const nodes = await this.ask(managers, context, ({ api }) => api.nodes({}, { signal: context.signal }));
+    return nodes?.find(isWanted);
+  }
+
+  /** Asks any manager. Returns undefined if none answers, or if the swarm loses its leader before the answer. */
+  private async ask<T>(
+    managers: ManagerEndpoint[],
+    context: StepContext,
+    question: (manager: LiveManager) => Promise<T>,
+  ): Promise<T | undefined> {
+    if (managers.length === 0) return undefined;
+    try {
+      return await question(await this.access.liveManager({ managers }, context));
+    } catch (error) {
+      context.signal.throwIfAborted();
+      if (error instanceof NoManager || isServerError(error)) return undefined;
+      throw error;
+    }
+  }
+}
+
+/** A change that stops or starts an engine. */
+export interface EngineChange {
+  machine: MachineEndpoint;
+  /** All managers of the environment. */
+  managers: ManagerEndpoint[];
+  limits: Limits;
+  isRunning: boolean;
+  /** Name of the change for messages. Default: `changing its engine`. */
+  step?: string;
+  /** Does everything that is possible, and checks everything that can be checked, before containers stop. */
+  prepare: () => Promise<void>;
+  change: () => Promise<void>;
+}
+
+export function foreignMemberError(machine: string): StepError {
+  return new StepError({
+    machine,
+    step: 'changing its engine',
+    cause: 'it is a member of a swarm, but not of the swarm of this environment',
+    fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${machine}`,
+  });
+}
+
+/**
+ * Returns the error for a node that is no longer in the swarm after its restart. The next nodes would be lost in the
+ * same way.
+ */
+export function lostMemberError(machine: string): StepError {
+  return new StepError({
+    machine,
+    step: 'changing its engine',
+    cause: 'since the restart of Docker it is no longer a node of the swarm',
+    fix:
+      'correct the data folder of Docker (`docker info`), or let the machine join again: ' +
+      commandLine('up', undefined, '--refresh'),
+  });
+}
+
+/**
+ * Promotes managers that somebody has demoted, if quorum requires them before this engine can stop. Their own Node
+ * resources are updated only after the engines of all managers, so without this the run could never succeed.
+ */
+export async function restoreManagers(
+  access: Access,
+  { machine, managers, limits }: Pick<EngineChange, 'machine' | 'managers' | 'limits'>,
+  nodeId: string,
+  context: StepContext,
+): Promise<void> {
+  const observed = await access.onManager(
+    { managers, limits },
+    context,
+    ({ api }) => api.nodes({}, { signal: context.signal }),
+    machine.name,
+  );
+  for (const node of nodesToPromote(observed, nodeId, managers)) {
+    const name = nameOf(node);
+    context.info(`promoting ${name} to manager again: without it, stopping ${machine.name} would lose quorum`);
+    context.status('promoting to manager');
+    const onOthers: RunOnManager = (work) => access.onManager({ managers, limits }, context, work, name);
+    await setRole(onOthers, node.ID, 'manager', { name, limits }, context);
+  }
+}

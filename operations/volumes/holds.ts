@@ -1,0 +1,121 @@
+/** Holds services on the nodes with their volumes during a drain or a stop, whether or not a setting pins them. */
+import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
+import { nameOf, takesTasks } from '../../core/swarm/membership/nodes';
+import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { replicasOf } from '../../core/swarm/volumes/choose-nodes';
+import { volumesText } from '../../core/swarm/volumes/local';
+import { mayBeRescheduled, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
+import {
+  hasReplicaLimit,
+  pinLabel,
+  pinOf,
+  withoutPin,
+  withoutReplicaLimit,
+  withPin,
+  withReplicaLimit,
+} from '../../core/swarm/volumes/marks';
+import { type RunOnManager } from '../access/access';
+import { changeService, readSwarm } from '../access/services';
+import { pollUntilDone, type Observation } from '../access/wait';
+import { type StepContext } from '../context';
+import { labelNodes, type LabelledNodes } from './labels';
+
+type Context = Pick<StepContext, 'signal' | 'status'>;
+
+/** Chooses among the services with data. */
+export type Selection = (stateful: StatefulService) => boolean;
+
+export function withDataOn(nodeId: string): Selection {
+  return ({ nodes }) => nodes.some(({ ID }) => ID === nodeId);
+}
+
+/** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned or held. */
+export function servicesToHold(look: SwarmSnapshot): StatefulService[] {
+  return statefulServices(look).filter(({ service, nodes }) => mayBeRescheduled(service.Spec) && nodes.length > 0);
+}
+
+/** Returns the announcement for a service whose node is about to be drained. */
+export function pauseNotice({ service, volumes, nodes }: StatefulService): string {
+  const subject = `${nodes.length > 1 ? 'a replica of ' : ''}${service.Spec.Name}`;
+  return `${subject} pauses until this node is back: it stays with its ${volumesText(volumes)}`;
+}
+
+/** Announces and holds the services with data on a node that is about to be drained. @returns their names */
+export async function holdOnNode(
+  onManager: RunOnManager,
+  look: SwarmSnapshot,
+  nodeId: string,
+  context: Context & Pick<StepContext, 'warn'>,
+): Promise<string[]> {
+  const services = servicesToHold(look).filter(withDataOn(nodeId));
+  for (const stateful of services) context.warn(pauseNotice(stateful));
+  await hold(onManager, services, context);
+  return services.map(({ service }) => service.Spec.Name);
+}
+
+/** Lets services run only on their `nodes`. Restarts no task that runs there. */
+export async function hold(
+  onManager: RunOnManager,
+  services: readonly StatefulService[],
+  context: Context,
+): Promise<void> {
+  await labelNodes(onManager, pinLabelsOf(services), context);
+  for (const { service, volumes, nodes } of services) {
+    // A change would run a job again. A pinned one follows its labels.
+    if (!mayBeRescheduled(service.Spec)) continue;
+    await changeService(onManager, service.ID, context, (spec) => held(spec, volumes, nodes));
+  }
+}
+
+function held(spec: ServiceSpec, volumes: readonly string[], nodes: readonly ApiNode[]): ServiceSpec {
+  const pinned = withPin(spec, { kind: pinOf(spec)?.kind ?? 'held', hostnames: nodes.map(nameOf) }, volumes);
+  if (nodes.length === 1) return withoutReplicaLimit(pinned);
+  return withReplicaLimit(pinned, Math.ceil(replicasOf(spec) / nodes.length));
+}
+
+export function pinLabelsOf(services: readonly StatefulService[]): LabelledNodes {
+  return new Map(
+    services.flatMap(({ service, volumes, nodes }) =>
+      volumes.map((volume) => [pinLabel(service.Spec.Name, volume), nodes] as const),
+    ),
+  );
+}
+
+/**
+ * Ends the hold of the services that run on their nodes again. The others stay held, which loses nothing: their next
+ * deployment releases them.
+ * @param waitSeconds time for services to start. Default: none
+ */
+export async function release(
+  onManager: RunOnManager,
+  isSelected: Selection,
+  context: Context,
+  waitSeconds = 0,
+): Promise<void> {
+  const deadline = Date.now() + waitSeconds * 1000;
+  const wait = { step: 'services to run with their volumes', intervalMs: 500 };
+  const running = await pollUntilDone(wait, context, async (): Promise<Observation<StatefulService[]>> => {
+    const look = await readSwarm(onManager, context);
+    const due = servicesToHold(look).filter(isSelected).filter(mayBeReleased);
+    const starting = due.filter(({ service }) => !judgeConvergence([service], look.tasks, look.nodes).converged);
+    if (starting.length === 0 || Date.now() >= deadline) return { done: due.filter((one) => !starting.includes(one)) };
+    return { pending: starting.map(({ service }) => service.Spec.Name).join(', ') };
+  });
+  for (const { service } of running) {
+    await changeService(onManager, service.ID, context, (spec) =>
+      withoutReplicaLimit(isHeld(spec) ? withoutPin(spec) : spec),
+    );
+  }
+  const free = running.filter(({ service }) => isHeld(service.Spec)).map((stateful) => ({ ...stateful, nodes: [] }));
+  await labelNodes(onManager, pinLabelsOf(free), context);
+}
+
+function isHeld(spec: ServiceSpec): boolean {
+  return pinOf(spec)?.kind === 'held';
+}
+
+/** A service without replicas has no tasks, so only its hold tells where its data is. */
+function mayBeReleased({ service: { Spec }, nodes }: StatefulService): boolean {
+  return (isHeld(Spec) || hasReplicaLimit(Spec)) && Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks);
+}

@@ -1,0 +1,74 @@
+/** Runs commands on other machines over SSH. */
+import { StepError } from '../../core/errors';
+import { type ExecResult } from '../../core/ssh/channel';
+import { type Connection } from '../../core/ssh/connection';
+import { type ConnectionPool } from '../../core/ssh/pool';
+import { type SshConnection } from '../../core/ssh/session';
+import { type CheckFailure, type CheckResult, type PreviewInputs } from '../protocol/resource';
+import { COMMON_INPUTS, type CommandInputs, type Run, type RunResult, type Shell } from './command';
+import { connectionProblems, keptConnection, withAgent } from './connection';
+import { OUTPUT_LIMIT } from './local';
+
+export interface RemoteInputs extends CommandInputs {
+  connection: Connection;
+}
+
+/**
+ * Uses one connection per machine for the whole run, whereas the official plugin opens one for each command.
+ * `environment` works regardless of the machine's AcceptEnv setting.
+ */
+export class RemoteShell implements Shell<RemoteInputs> {
+  readonly token = 'command:remote:Command';
+  readonly inputs = [...COMMON_INPUTS, 'connection'];
+
+  constructor(private readonly pool: ConnectionPool) {}
+
+  check({ connection }: PreviewInputs<RemoteInputs>): CheckFailure[] {
+    return connectionProblems(connection);
+  }
+
+  kept({ connection }: PreviewInputs<RemoteInputs>): Pick<CheckResult, 'derived' | 'derivedSecretPaths'> {
+    return keptConnection(connection);
+  }
+
+  place({ connection }: RemoteInputs): string {
+    return `on ${connection.host}`;
+  }
+
+  async run(run: Run<RemoteInputs>): Promise<RunResult> {
+    const { inputs, context } = run;
+    const connection = await withAgent(inputs.connection);
+    const connect = (): Promise<SshConnection> =>
+      this.pool.get(connection.host, connection, {
+        signal: context.signal,
+        onRetry: (message) => {
+          context.status(message);
+        },
+      });
+    const { code, signal, stdout, stderr } = await execute(run, connect);
+    const failure = code === 0 ? undefined : signal ? `ended by ${signal}` : `exit status ${code}`;
+    return { failure, stdout, stderr };
+  }
+}
+
+/** Reconnects if the machine was restarted since the last command. A command that has started is never repeated. */
+async function execute(run: Run<RemoteInputs>, connect: () => Promise<SshConnection>): Promise<ExecResult> {
+  const options = {
+    step: 'running a command',
+    stdin: run.inputs.stdin,
+    env: run.environment,
+    loginShell: true,
+    signal: run.context.signal,
+    timeoutSeconds: Infinity,
+    onStdout: run.onStdout,
+    onStderr: run.onStderr,
+    outputLimit: OUTPUT_LIMIT,
+  };
+  const machine = await connect();
+  try {
+    return await machine.exec(run.command, options);
+  } catch (error) {
+    if (!(error instanceof StepError) || error.kind !== 'unreachable') throw error;
+    return (await connect()).exec(run.command, options);
+  }
+}

@@ -1,0 +1,195 @@
+/** `swarm:index:Backup`: backups of one machine on a schedule. */
+import { checkBackup } from '../../../core/hosts/backup-rules';
+import { joinScripts, shellWithin } from '../../../core/hosts/script';
+import { restoreRequest } from '../../../core/restore-request';
+import { type BackupInputs } from '../../../core/settings/values';
+import { environmentOf } from '../../../core/state/urn';
+import { type PropertyPath } from '../../../core/state/values';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import { Mutex } from '../../../operations/access/mutex';
+import {
+  type CheckResult,
+  type Diff,
+  type DiffContext,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import {
+  assertNotImported,
+  connectionFailures,
+  deepDiff,
+  getResolved,
+  identityDiff,
+  machineOf,
+  toCheckFailure,
+  valueDiff,
+  limitFailures,
+} from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
+import { connectIfReachable } from '../../run/unreachable';
+import { readSettings } from '../host/read-settings';
+import { runScripts, setUp } from '../host/set-up';
+import { restoreMachine } from './restore';
+import { backupPackages, backupPart, noBackup, trySettings } from './settings';
+
+export interface BackupOutputs extends Checked {
+  name: string;
+  /** True if a refresh has found that files of the schedule were changed by hand. */
+  hasChanged?: boolean;
+  /** The last restore of the machine. */
+  restored?: string;
+}
+
+/** Inputs whose values are compared as a whole. */
+const VALUES = [
+  'environment',
+  'repository',
+  'password',
+  'privateKey',
+  'hostKey',
+  'schedule',
+  'pauseSeconds',
+  'hookSeconds',
+  'onFailure',
+  'onSuccess',
+];
+/** Inputs of which each key is compared. */
+const GROUPS = ['credentials', 'keep', 'volumes', 'folders'];
+
+/** Time for restic to find or create its repository, in seconds. Storage in a cloud answers within a few. */
+const REPOSITORY_SECONDS = 120;
+
+export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
+  readonly token = 'swarm:index:Backup';
+  readonly readsOwnMachine = true;
+
+  /** Two machines that create the same repository at once would leave one that can't be read. */
+  private readonly preparing = new Mutex();
+
+  /** The machines that have backups in this run's program; none in a destroy. */
+  private readonly declared = new Set<string>();
+
+  constructor(private readonly run: Run) {}
+
+  check({ connection, limits, ...inputs }: PreviewInputs<BackupInputs>): CheckResult {
+    this.declared.add(machineOf(getResolved(connection)));
+    const known = Object.entries(inputs).filter(([, value]) => getResolved(value) !== undefined);
+    const problems = checkBackup(Object.fromEntries(known) as Partial<BackupInputs>, '');
+    return {
+      failures: [
+        ...connectionFailures(connection, 'connection'),
+        ...limitFailures(limits),
+        ...problems.map(toCheckFailure),
+      ],
+    };
+  }
+
+  diff(
+    { inputs, outputs }: Existing<BackupInputs, BackupOutputs>,
+    news: PreviewInputs<BackupInputs>,
+    { urn }: Pick<DiffContext, 'urn'>,
+  ): Diff {
+    const request = restoreRequest(environmentOf(urn));
+    const old: Record<string, unknown> = { ...inputs };
+    const wanted: Record<string, unknown> = { ...news };
+    const changes = [
+      valueDiff('name', outputs.name, news.name, { replace: true }),
+      identityDiff(inputs.connection, news.connection),
+      ...VALUES.map((key) => valueDiff(key, old[key], wanted[key])),
+      ...GROUPS.map((key) => deepDiff(key, old[key], wanted[key])),
+      valueDiff('hasChanged', outputs.hasChanged, undefined, { input: false }),
+      uncheckedDiff(outputs),
+      request && valueDiff('restored', outputs.restored, request.id, { input: false }),
+    ];
+    return { changes: Object.assign({}, ...changes) as Diff['changes'] };
+  }
+
+  preview({ name }: PreviewInputs<BackupInputs>): WithUnknowns<BackupOutputs> {
+    return { name };
+  }
+
+  async create(inputs: BackupInputs, context: OperationContext): Promise<{ id: string; outputs: BackupOutputs }> {
+    return { id: inputs.name, outputs: await this.converge(inputs, context) };
+  }
+
+  async update(
+    old: Existing<BackupInputs, BackupOutputs>,
+    inputs: BackupInputs,
+    context: OperationContext,
+  ): Promise<BackupOutputs> {
+    const canWait = isOnlyUnchecked(this.diff(old, inputs, context));
+    if (canWait && !(await connectIfReachable(this.run, inputs, 'its backups were not checked', context)))
+      return old.outputs;
+    return this.converge(inputs, context, old.outputs.restored);
+  }
+
+  async read(
+    old: Found<BackupInputs, Partial<BackupOutputs>>,
+    context: OperationContext,
+  ): Promise<Found<BackupInputs, BackupOutputs>> {
+    assertNotImported(this.token, old.inputs);
+    const inputs = old.inputs as BackupInputs;
+    const { name } = inputs;
+    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    if (!ssh) return { ...old, outputs: { ...(old.outputs as BackupOutputs), isUnchecked: true } };
+    const { found, wanted } = await readSettings(ssh, [backupPart(inputs)], context.signal);
+    const { restored } = old.outputs;
+    const hasChanged = found.backup !== wanted.backup;
+    return {
+      ...old,
+      outputs: { name, ...(restored !== undefined && { restored }), ...(hasChanged && { hasChanged }) },
+    };
+  }
+
+  outputsWhenUnreachable({ outputs }: Existing<BackupInputs, BackupOutputs>): BackupOutputs {
+    return { ...outputs, isUnchecked: true };
+  }
+
+  /** The backups stay in their repository. */
+  async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
+    // After a replacement, another resource has set up the same files. The script recognizes a rename by itself.
+    if (this.declared.has(machineOf(inputs.connection))) return;
+    const ssh = await connectIfReachable(this.run, inputs, 'its schedule of backups stays', context);
+    if (!ssh) return;
+    const { installSeconds } = withDefaultLimits(inputs.limits);
+    await ssh.run('ending its schedule of backups', shellWithin(installSeconds), {
+      stdin: joinScripts(inputs.name, [noBackup]),
+      timeoutSeconds: installSeconds,
+      signal: context.signal,
+    });
+  }
+
+  secretOutputs(): ReadonlySet<PropertyPath> {
+    return new Set();
+  }
+
+  /** A storage that can't be reached keeps no other resource from its work. */
+  isRequiredByOthers(): boolean {
+    return false;
+  }
+
+  /** @param restored the last restore of the machine */
+  private async converge(inputs: BackupInputs, context: OperationContext, restored?: string): Promise<BackupOutputs> {
+    const { name, limits } = inputs;
+    const ssh = await this.run.access.ssh(inputs, context);
+    const { installSeconds } = withDefaultLimits(limits);
+    await runScripts(ssh, [backupPackages(inputs)], installSeconds, context);
+    context.status('looking for the repository of the backups');
+    // First, so that a wrong password or key doesn't replace one that works.
+    await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));
+    await setUp(ssh, [backupPart(inputs)], installSeconds, context);
+    const request = restoreRequest(environmentOf(context.urn));
+    if (request && request.id !== restored) {
+      const { members } = this.run;
+      const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;
+      await restoreMachine(ssh, inputs, request, machines, context);
+    }
+    const last = request?.id ?? restored;
+    return { name, ...(last !== undefined && { restored: last }) };
+  }
+}

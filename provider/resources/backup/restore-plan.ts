@@ -1,0 +1,92 @@
+/** Decides what the restore of a whole environment puts on which machine. */
+import { liveBackupsOf } from '../../../operations/backup/live-copies';
+import { formatTime, type Restoration, restorationsOf, type Snapshot } from '../../../operations/backup/snapshots';
+
+/** The volumes and folders that a machine backs up, by kind and name. */
+export type Declared = Record<Restoration['kind'], object>;
+
+/**
+ * Returns why a restore would leave data behind without notice; undefined if it wouldn't. Backups are found by the names of
+ * their machines, so those of another swarm, or of a renamed node, would be restored nowhere.
+ * @param machines names of all machines of the environment
+ */
+export function mismatchOf(
+  snapshots: readonly Snapshot[],
+  machines: ReadonlySet<string>,
+  declared: Declared,
+): { cause: string; fix: string } | undefined {
+  const strangers = (names: readonly string[]): string =>
+    names.some((name) => machines.has(name)) ? '' : [...new Set(names)].sort().join(', ');
+  const ownersOf = (kind: string, name: string): string[] =>
+    kind === 'volume'
+      ? liveBackupsOf(snapshots, name).map(({ machine }) => machine)
+      : snapshots.filter(({ tags }) => tags.includes(`folder:${name}`)).map(({ hostname }) => hostname);
+  const others = strangers(snapshots.filter(({ tags }) => !tags.includes('project')).map(({ hostname }) => hostname));
+  if (others) {
+    return {
+      cause: `the backups are of another swarm, with the nodes ${others}`,
+      fix: 'correct backup.repository, or give the nodes these names',
+    };
+  }
+  for (const [kind, items] of Object.entries(declared)) {
+    for (const name of Object.keys(items)) {
+      const owners = strangers(ownersOf(kind, name));
+      if (!owners) continue;
+      return {
+        cause: `the ${kind} ${name} was backed up on ${owners}, but the environment has no such node`,
+        fix: `give a node that name, or take the ${kind} out of backup.${kind}s`,
+      };
+    }
+  }
+  return undefined;
+}
+
+export interface RestorePlan {
+  restorations: Restoration[];
+  /** What is left out or uncertain, for the user. */
+  warnings: string[];
+}
+
+/**
+ * Returns what a machine gets: its folders, and the volumes of which it had a live copy.
+ * @param machines names of all machines. The first also warns of volumes that no machine gets
+ */
+export function planRestore(
+  machine: string,
+  snapshots: readonly Snapshot[],
+  machines: ReadonlySet<string> | undefined,
+  declared: Declared,
+): RestorePlan {
+  const own = restorationsOf(machine, snapshots);
+  const isFirst = !machines || [...machines].sort()[0] === machine;
+  const { restorations, warnings }: RestorePlan = { restorations: [], warnings: [] };
+  // Parents first, and folders before the volumes that may be inside them: each replaces all that is below it.
+  for (const name of Object.keys(declared.folder).sort()) {
+    const backup = own.find((one) => one.kind === 'folder' && one.name === name);
+    if (backup) restorations.push(backup);
+    else warnings.push(`folder ${name}: not restored, as it has no backup from ${machine}`);
+  }
+  for (const name of Object.keys(declared.volume)) {
+    const warn = (text: string): number => warnings.push(`volume ${name}: ${text}`);
+    const live = liveBackupsOf(snapshots, name);
+    const owners = live.map((one) => one.machine).join(', ');
+    const backup = live.find((one) => one.machine === machine);
+    const unused = backup ? undefined : own.find((one) => one.kind === 'volume' && one.name === name);
+    if (backup) restorations.push(backup);
+    if (unused) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
+    if (backup?.usage === 'unknown') {
+      const copies = live.length > 1 ? `, nor which of the copies on ${owners} was live` : '';
+      warn(`its backup is of an earlier release, which didn't record its driver and options${copies}`);
+    }
+    if (!isFirst) continue;
+    if (live.length === 0) warn('not restored, as it has no backup');
+    for (const lost of live.filter((one) => machines?.has(one.machine) === false)) {
+      warn(`left out ${describeCopy(lost)}, as the environment has no such node`);
+    }
+  }
+  return { restorations, warnings };
+}
+
+function describeCopy({ machine, time, snapshot }: Restoration): string {
+  return `the copy of ${machine} (${formatTime(time)}, snapshot ${snapshot.slice(0, 8)})`;
+}

@@ -1,0 +1,49 @@
+/** Restores the volumes and folders of a machine, before it joins a swarm. */
+import { StepError } from '../../../core/errors';
+import { type RestoreRequest } from '../../../core/restore-request';
+import { type BackupInputs } from '../../../core/settings/values';
+import { type BackupMachine, listSnapshots, restoreStep } from '../../../operations/backup/program';
+import { formatTime, snapshotsUntil } from '../../../operations/backup/snapshots';
+import { type OperationContext } from '../../protocol/resource';
+import { mismatchOf, planRestore } from './restore-plan';
+
+/**
+ * Restores what is declared, from the last backup of the machine with this name. Leaves out unused copies of volumes.
+ * @param machines names of all machines of the environment; undefined if they aren't known
+ * @throws StepError if something can't be restored, the repository has no backups of this swarm, or the machine is in a
+ * swarm already
+ */
+export async function restoreMachine(
+  ssh: BackupMachine,
+  { environment, volumes = {}, folders = {} }: Pick<BackupInputs, 'environment' | 'volumes' | 'folders'>,
+  { id, before }: RestoreRequest,
+  machines: ReadonlySet<string> | undefined,
+  { signal, status, info, warn }: Pick<OperationContext, 'signal' | 'status' | 'info' | 'warn'>,
+): Promise<void> {
+  const step = 'looking for its backups';
+  status(step);
+  const snapshots = snapshotsUntil(await listSnapshots(ssh, signal), before);
+  if (snapshots.length === 0) {
+    const cause = `the repository has no backups of ${environment}${before ? ` until ${before.toISOString()}` : ''}`;
+    throw new StepError({
+      machine: ssh.machine,
+      step,
+      cause,
+      fix: 'correct backup.repository, or choose a later time',
+    });
+  }
+  const declared = { volume: volumes, folder: folders };
+  const mismatch = machines && mismatchOf(snapshots, machines, declared);
+  if (mismatch) throw new StepError({ machine: ssh.machine, step, ...mismatch });
+  const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, declared);
+  for (const warning of warnings) warn(warning);
+  for (const restoration of restorations) {
+    const { kind, name, time } = restoration;
+    status(`restoring the ${kind} ${name}`);
+    await restoreStep(ssh, 'require_no_swarm', id, restoration, signal);
+    const kept = await restoreStep(ssh, `place_${kind}`, id, restoration, signal);
+    info(
+      `${kind} ${name}: restored from the backup of ${formatTime(time)}${kept && `; the replaced files are in ${kept}`}`,
+    );
+  }
+}

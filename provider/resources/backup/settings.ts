@@ -1,0 +1,120 @@
+/** The files that make a machine back itself up. */
+import { type HostScript } from '../../../core/hosts/script';
+import { backup, keep as retention } from '../../../core/settings/backup';
+import { defaultsOf } from '../../../core/settings/definition';
+import { type BackupInputs } from '../../../core/settings/values';
+import { quote } from '../../../core/ssh/shell';
+import { BACKUP_PROGRAM, PROGRAM_TEXT } from '../../../operations/backup/program';
+import { packages } from '../host/packages';
+import { type Part } from '../host/parts';
+import inspectScript from './scripts/inspect.sh';
+import installScript from './scripts/install.sh';
+import paths from './scripts/paths.sh';
+import removeScript from './scripts/remove.sh';
+import trySettingsScript from './scripts/try-settings.sh';
+import writeSettings from './scripts/write-settings.sh';
+
+const HOUR_SECONDS = 3600;
+
+/** Has a time limit, as the timer starts no backup while an earlier one hangs. */
+const SERVICE = `# Written by Pulumi.
+[Unit]
+Description=Back up volumes and folders
+Wants=network-online.target
+After=network-online.target docker.service
+
+[Service]
+Type=oneshot
+ExecStart=${BACKUP_PROGRAM} run
+ExecStopPost=${BACKUP_PROGRAM} resume
+TimeoutStartSec=23h
+Nice=10
+IOSchedulingClass=idle`;
+
+const timer = (schedule: string): string => `# Written by Pulumi.
+[Unit]
+Description=Back up volumes and folders
+
+[Timer]
+OnCalendar=${schedule}
+Persistent=true
+
+[Install]
+WantedBy=timers.target`;
+
+/** Installs the programs that backups need. restic runs `ssh` for SFTP, which Debian 14's SSH server no longer brings. */
+export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>): HostScript {
+  return packages(['restic', 'curl', ...(repository.startsWith('sftp:') ? ['openssh-client openssh-clients'] : [])]);
+}
+
+/** Returns the script that opens or creates the repository with these settings, without installing them. */
+export function trySettings(inputs: BackupInputs): HostScript {
+  return { script: paths + writeSettings + trySettingsScript, variables: filesOf(inputs) };
+}
+
+/** Returns the set-up of a machine's backups. */
+export function backupPart(inputs: BackupInputs): Part {
+  return {
+    name: 'backup',
+    inspectScript: paths + inspectScript,
+    setupScripts: [{ script: paths + writeSettings + installScript, variables: filesOf(inputs) }],
+  };
+}
+
+function filesOf(inputs: BackupInputs): Record<string, string> {
+  const { schedule = backup.inputs.schedule.default } = inputs;
+  return {
+    PROGRAM: PROGRAM_TEXT,
+    SETTINGS: settingsFile(inputs, schedule),
+    SERVICE,
+    TIMER: timer(schedule),
+    SSH_KEY: (inputs.privateKey ?? '').trimEnd(),
+    SSH_HOST_KEY: inputs.hostKey ?? '',
+  };
+}
+
+/** Returns the time after which a schedule repeats. */
+function intervalSeconds(schedule: string): number {
+  if (schedule === 'hourly') return HOUR_SECONDS;
+  return (schedule.includes(' ') ? 7 : 1) * 24 * HOUR_SECONDS;
+}
+
+/** Ends the schedule. */
+export const noBackup: HostScript = { script: paths + removeScript };
+
+/** Returns the settings as assignments in bash. */
+function settingsFile({ name, environment, repository, password, ...inputs }: BackupInputs, schedule: string): string {
+  const { credentials = {}, volumes = {}, folders = {}, onFailure = '', onSuccess = '' } = inputs;
+  const exported = { ...credentials, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
+  const volumeWords = sorted(volumes).flatMap(([volume, { before = '', after = '', pause = true }]) => {
+    return [volume, before, after, pause ? 'yes' : 'no'];
+  });
+  const folderWords = sorted(folders).flatMap(([path, { before = '', after = '' }]) => [path, before, after]);
+  return [
+    '# Written by Pulumi.',
+    `MACHINE=${quote(name)}`,
+    `ENVIRONMENT=${quote(environment)}`,
+    `SCHEDULE=${quote(schedule)}`,
+    ...sorted(exported).map(([variable, value]) => `export ${variable}=${quote(value)}`),
+    `INTERVAL_SECONDS=${intervalSeconds(schedule)}`,
+    `PAUSE_SECONDS=${inputs.pauseSeconds ?? backup.inputs.pauseSeconds.default}`,
+    `HOOK_SECONDS=${inputs.hookSeconds ?? backup.inputs.hookSeconds.default}`,
+    `KEEP=(${keepOptions(inputs.keep)})`,
+    `VOLUMES=(${volumeWords.map(quote).join(' ')})`,
+    `FOLDERS=(${folderWords.map(quote).join(' ')})`,
+    `ON_FAILURE=${quote(onFailure)}`,
+    `ON_SUCCESS=${quote(onSuccess)}`,
+  ].join('\n');
+}
+
+/** Returns the options of `restic forget`. As in restic, nothing is deleted if all counts are 0. */
+function keepOptions(keep: BackupInputs['keep']): string {
+  const { daily, weekly, monthly } = { ...defaultsOf(retention), ...keep };
+  if (daily + weekly + monthly === 0) return '';
+  return `--keep-within 48h --keep-daily ${daily} --keep-weekly ${weekly} --keep-monthly ${monthly}`;
+}
+
+/** Returns the entries in the order of their names, so that the order in the file has no effect. */
+function sorted<Value>(values: Readonly<Record<string, Value>>): [string, Value][] {
+  return Object.entries(values).sort(([one], [other]) => (one < other ? -1 : 1));
+}

@@ -1,0 +1,115 @@
+/** `swarm:index:Claim`: an exclusive resource, such as a published port, which only one stack at a time can use. */
+import { StepError } from '../../../core/errors';
+import { type StackOutlines } from '../../../core/swarm/volumes/outline';
+import { pollUntilDone, type Observation } from '../../../operations/access/wait';
+import {
+  type CheckResult,
+  type Diff,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import { getResolved, isResolved, isPresent, valueDiff } from '../../run/inputs';
+import { type Run } from '../../run/run';
+
+/** Milliseconds for Pulumi to begin the deletion of a stack. It never does after a failure in another provider. */
+const START_MS = 30_000;
+
+export interface ClaimOutputs {
+  /** Name of the exclusive resource, such as `port 8080/tcp`. */
+  name: string;
+  /** Name of the stack that uses it. */
+  stack: string;
+}
+
+export interface ClaimInputs extends ClaimOutputs {
+  /** All declared stacks, each with the names of the stacks that it depends on. */
+  stacks: Record<string, string[]>;
+  /** Only in `check`. */
+  outlines?: StackOutlines;
+}
+
+/**
+ * Records in the state which stack uses an exclusive resource. Pulumi deletes resources at the end of a run, so a new
+ * stack could never get the port of a stack that it replaces. When a port moves away from a removed stack, its Claim is
+ * replaced, and before that Pulumi deletes the stack that depends on it. When it moves away from a stack that stays,
+ * that stack releases the port in its own update, and the new one waits for it.
+ */
+export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
+  readonly token = 'swarm:index:Claim';
+
+  constructor(private readonly run: Run) {}
+
+  check({ name, stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
+    if (isResolved(name)) this.run.claims.add(name);
+    if (isPresent(stacks)) this.run.declareStacks(stacks);
+    // The old stack is deleted before its successor is checked.
+    this.run.declareOutlines(getResolved(outlines) ?? {});
+    return { failures: [], derived: { outlines: undefined } };
+  }
+
+  diff({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { stack, stacks }: PreviewInputs<ClaimInputs>): Diff {
+    const isHolderGone = isResolved(stacks) && !Object.hasOwn(stacks, outputs.stack);
+    if (isHolderGone && isResolved(stack)) this.run.handOver(outputs.stack, stack);
+    return { changes: valueDiff('stack', outputs.stack, stack, { replace: isHolderGone }), deleteBeforeReplace: true };
+  }
+
+  preview(
+    { name, stack }: PreviewInputs<ClaimInputs>,
+    old?: Existing<ClaimInputs, ClaimOutputs>,
+  ): WithUnknowns<ClaimOutputs> {
+    if (old && isResolved(stack)) this.assertPasses(old.outputs, stack);
+    return { name, stack };
+  }
+
+  async create({ name, stack }: ClaimInputs): Promise<{ id: string; outputs: ClaimOutputs }> {
+    return Promise.resolve({ id: name, outputs: { name, stack } });
+  }
+
+  async update({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { name, stack }: ClaimInputs): Promise<ClaimOutputs> {
+    this.assertPasses(outputs, stack);
+    return Promise.resolve({ name, stack });
+  }
+
+  /** A Claim exists in the state only. */
+  async read(old: Found<ClaimInputs, ClaimOutputs>): Promise<Found<ClaimInputs, ClaimOutputs>> {
+    return Promise.resolve(old);
+  }
+
+  /**
+   * Of several claims of a stack, Pulumi lets only the first wait for its deletion. If that is refused, the others must stay
+   * with it, too.
+   */
+  async delete(
+    { outputs: { name, stack } }: Existing<ClaimInputs, ClaimOutputs>,
+    context: OperationContext,
+  ): Promise<void> {
+    const { run } = this;
+    if (!run.hasSuccessor(stack)) return;
+    const wait = { machine: name, step: `the removal of the stack ${stack}` };
+    const deadline = Date.now() + START_MS;
+    await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
+      const isPending = run.leavingStacks.has(stack);
+      const isLate = isPending && !run.isOpen(stack) && (run.failures.isRunEnding || Date.now() > deadline);
+      if (isLate || run.failures.names('stack').includes(stack)) {
+        run.failures.isRunEnding = true;
+        run.failures.abandonWaitIfEnding(wait, context);
+      }
+      return Promise.resolve(isPending ? { pending: 'not removed yet' } : { done: true });
+    });
+  }
+
+  /** @throws StepError if the stack that uses it is updated after the new one, which would wait forever */
+  private assertPasses({ name, stack: holder }: ClaimOutputs, stack: string): void {
+    if (!this.run.dependsOn(holder, stack)) return;
+    throw new StepError({
+      machine: `stack ${stack}`,
+      step: `taking over ${name}`,
+      cause: `the stack ${holder} still uses it, but depends on ${stack} and is only updated after it`,
+      fix: `remove it from ${holder} in a separate run first`,
+    });
+  }
+}

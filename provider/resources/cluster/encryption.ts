@@ -1,0 +1,208 @@
+/** Turns the encryption of a swarm's networks on and off, and finds networks that differ from the setting. */
+import { type ApiNetwork, type SwarmSpec } from '../../../core/docker/types';
+import { messageOf, StepError } from '../../../core/errors';
+import {
+  differsFromSetting,
+  encryptsNetworks,
+  externalNetworkWarning,
+  isUnencrypted,
+  PAUSE,
+  replacementOf,
+  withEncryptionSetting,
+} from '../../../core/swarm/encryption';
+import { isOfStacks, networksToReplace, obstaclesTo, recordOf, servicesOn } from '../../../core/swarm/network-change';
+import { stackOf } from '../../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { assertNoPause } from '../../../core/swarm/takeover/encryption';
+import { type RunOnManager } from '../../../operations/access/access';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import { readSwarm } from '../../../operations/access/services';
+import {
+  type Diff,
+  type Existing,
+  IncompleteError,
+  type OperationContext,
+  type PreviewInputs,
+} from '../../protocol/resource';
+import { valueDiff } from '../../run/inputs';
+import { Run } from '../../run/run';
+import { StoredStacks } from '../stack/stored-stacks';
+import { type ClusterInputs, type ClusterOutputs } from './properties';
+import { NetworkReplacement } from './replace-networks';
+
+type ExistingCluster = Existing<ClusterInputs, ClusterOutputs>;
+type Wanted = PreviewInputs<ClusterInputs>['encryptNetworks'];
+
+/** Returns the setting to apply. As with the spec, a key that was never declared leaves the swarm as it is. */
+function settingOf<Given extends Wanted>(declared: Given, { inputs, outputs }: ExistingCluster): Given | boolean {
+  return declared ?? (inputs.encryptNetworks === undefined && outputs.encryptNetworks === true);
+}
+
+/** Returns the output `encryptNetworks` for a preview. */
+export function expectedEncryption(declared: Wanted, old: ExistingCluster | undefined): Exclude<Wanted, false> {
+  const wanted = old ? settingOf(declared, old) : declared;
+  return wanted === false ? undefined : wanted;
+}
+
+export function encryptionDiff(old: ExistingCluster, declared: Wanted): Diff['changes'] {
+  const { encryptNetworks = false, networksToReplace: differing } = old.outputs;
+  return {
+    ...valueDiff('encryptNetworks', encryptNetworks, settingOf(declared, old)),
+    ...(differing && { networksToReplace: { kind: 'delete', input: false } }),
+  };
+}
+
+/** Describes the changes of {@link encryptionDiff}. */
+export function encryptionLines(old: ExistingCluster, declared: Wanted): string[] {
+  const { encryptNetworks: found = false, networksToReplace: differing } = old.outputs;
+  const wanted = settingOf(declared, old);
+  if (wanted !== found) {
+    return [`encryptNetworks: ${found} => ${typeof wanted === 'boolean' ? wanted : '[unknown]'}; ${PAUSE}`];
+  }
+  if (!differing) return [];
+  const names = differing.join(', ');
+  return [`networks to ${found ? 'encrypt' : 'decrypt'}: ${names}; their services pause, and their jobs run again`];
+}
+
+export class Encryption {
+  constructor(
+    private readonly run: Run,
+    private readonly stored = new StoredStacks(),
+  ) {}
+
+  /** Names the stacks that a change of the setting pauses. */
+  async announce(old: ExistingCluster, declared: Wanted, context: OperationContext): Promise<void> {
+    if (!('encryptNetworks' in encryptionDiff(old, declared))) return;
+    // Without the state, the line of the change still says that all stacks pause.
+    const stacks = await this.stored.namesIn(context.urn, old.outputs.clusterId).catch((): string[] => []);
+    if (stacks.length > 0)
+      context.warn(`stacks that pause while their networks are replaced: ${stacks.sort().join(', ')}`);
+  }
+
+  /**
+   * Applies the setting to a swarm that is new to the environment.
+   * @throws StepError if that would pause a service
+   */
+  async create(inputs: ClusterInputs, context: OperationContext): Promise<void> {
+    const { encryptNetworks: wanted } = inputs;
+    const { onManager, replacement } = this.workOn(inputs, context);
+    const { spec, networks } = await readNetworks(onManager, context);
+    await replacement.finishInterrupted(spec);
+    if (wanted === undefined) return;
+    const look = await readSwarm(onManager, context);
+    const stacks = Object.keys(this.run.firstContact.intent?.stacks ?? {});
+    assertNoPause({ ...look, networks }, wanted, stacks, inputs.name);
+    const change = await this.plan(inputs, wanted, stacks, context);
+    await change.apply();
+  }
+
+  /** @throws StepError before any change if the networks can't be replaced now */
+  async update(old: ExistingCluster, inputs: ClusterInputs, context: OperationContext): Promise<void> {
+    const { clusterId } = old.outputs;
+    const swarm = { ...inputs, clusterId };
+    const { onManager, replacement } = this.workOn(swarm, context);
+    const { Spec } = await onManager(({ api }) => api.swarmInspect({ signal: context.signal }));
+    await replacement.finishInterrupted(Spec);
+    if (Object.keys(encryptionDiff(old, inputs.encryptNetworks)).length === 0) return;
+    const wanted = settingOf(inputs.encryptNetworks, old) === true;
+    const change = await this.plan(swarm, wanted, await this.stored.namesIn(context.urn, clusterId), context);
+    await change.apply().catch((error: unknown) => {
+      // The next run has to look at the networks, even if the file is changed back.
+      const outputs = { ...old.outputs, encryptNetworks: wanted || undefined, networksToReplace: change.networks };
+      throw new IncompleteError(clusterId, outputs, error as Error);
+    });
+  }
+
+  /** Returns the setting of a swarm, and the networks that differ from it or whose replacement was interrupted. */
+  async observe(
+    { ID, Spec }: { ID: string; Spec: SwarmSpec },
+    networks: readonly ApiNetwork[],
+    context: OperationContext,
+  ): Promise<Pick<ClusterOutputs, 'encryptNetworks' | 'networksToReplace'>> {
+    const isOn = encryptsNetworks(Spec);
+    // Reading the state takes time, so it is only asked if a network of a stack differs.
+    const isOpen = networks.some((network) => stackOf(network) !== undefined && differsFromSetting(network, isOn));
+    const stacks = !isOpen
+      ? []
+      : await this.stored.namesIn(context.urn, ID).catch((error: unknown) => {
+          context.warn(`it is unknown whether the networks of stacks follow encryptNetworks: ${messageOf(error)}`);
+          return [];
+        });
+    const differing = [...networksToReplace(networks, isOn, stacks), ...(recordOf(Spec)?.networks ?? [])];
+    const names = [...new Set(differing.map(({ Name }) => Name))].sort();
+    return { encryptNetworks: isOn || undefined, networksToReplace: names.length > 0 ? names : undefined };
+  }
+
+  /**
+   * @param stacks names of the environment's stacks
+   * @returns the change, and the names of the networks that it replaces
+   */
+  private async plan(
+    swarm: ClusterInputs,
+    isOn: boolean,
+    stacks: readonly string[],
+    context: OperationContext,
+  ): Promise<{ networks: string[]; apply: () => Promise<void> }> {
+    const { onManager, replacement } = this.workOn(swarm, context);
+    const [{ spec, networks }, look] = await Promise.all([
+      readNetworks(onManager, context),
+      readSwarm(onManager, context),
+    ]);
+    const old = networksToReplace(networks, isOn, stacks);
+    const withSetting = (current: SwarmSpec): SwarmSpec => withEncryptionSetting(current, isOn);
+    if (old.length > 0) await assertReplaceable(swarm.name, old, { look, stacks }, onManager, context);
+    const own = look.services.filter(({ Spec }) => isOfStacks(Spec, stacks));
+    const external = networks.filter(
+      (one) => !old.includes(one) && isUnencrypted(one) && servicesOn([one], own).length > 0,
+    );
+    for (const network of isOn ? external : []) context.warn(externalNetworkWarning(network));
+    const apply = async (): Promise<void> => {
+      const successors = old.map((network) => replacementOf(network, isOn));
+      if (old.length > 0) await replacement.replace(old, successors, look, withSetting);
+      else if (encryptsNetworks(spec) !== isOn) await replacement.changeSwarm(withSetting);
+    };
+    return { networks: old.map(({ Name }) => Name).sort(), apply };
+  }
+
+  private workOn(
+    swarm: ClusterInputs,
+    context: OperationContext,
+  ): { onManager: RunOnManager; replacement: NetworkReplacement } {
+    const onManager: RunOnManager = (work) => this.run.access.onManager(swarm, context, work);
+    const limitSeconds = withDefaultLimits(swarm.limits).readySeconds;
+    return { onManager, replacement: new NetworkReplacement(onManager, { name: swarm.name, limitSeconds }, context) };
+  }
+}
+
+function readNetworks(
+  onManager: RunOnManager,
+  { signal }: OperationContext,
+): Promise<{ spec: SwarmSpec; networks: ApiNetwork[] }> {
+  return onManager(async ({ api }) => {
+    const [{ Spec }, networks] = await Promise.all([
+      api.swarmInspect({ signal }),
+      api.networks({ scope: ['swarm'] }, { signal }),
+    ]);
+    return { spec: Spec, networks };
+  });
+}
+
+async function assertReplaceable(
+  swarm: string,
+  networks: readonly ApiNetwork[],
+  { look, stacks }: { look: SwarmSnapshot; stacks: readonly string[] },
+  onManager: RunOnManager,
+  { signal }: OperationContext,
+): Promise<void> {
+  const attachments = networks.some(({ Attachable }) => Attachable)
+    ? await onManager(({ api }) => api.tasks({ runtime: ['attachment'] }, { signal }))
+    : [];
+  const obstacles = obstaclesTo(networks, look, stacks, attachments);
+  if (obstacles.length === 0) return;
+  throw new StepError({
+    machine: swarm,
+    step: 'replacing networks for encryptNetworks (none was changed)',
+    cause: obstacles.map(({ cause }) => cause).join('\n'),
+    fix: [...obstacles.map(({ fix }) => fix), 'then run it again'].join('\n'),
+  });
+}

@@ -1,0 +1,59 @@
+import { StepError } from '../../../core/errors';
+import { ownerOf } from '../../../core/state/urn';
+import { decideFormation } from '../../../core/swarm/membership/formation';
+import { ETHERNET_MTU } from '../../../core/swarm/mtu';
+import { withMark } from '../../../core/swarm/owner';
+import { type Access } from '../../../operations/access/access';
+import { lockedAmong, survey } from '../../../operations/access/survey';
+import { unlockManagers } from '../../../operations/access/unlock';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { assertAdoptable, fixedOf, poolsOf } from './fixed-settings';
+import { fitNewSwarm, readMtu } from './mtu';
+import { type ClusterInputs } from './properties';
+
+/**
+ * Adopts the swarm that the managers are in, or creates one if they are in none.
+ * @throws StepError if they are in different swarms, or one that can't be reached may be in one
+ */
+export async function formSwarm(run: Run, inputs: ClusterInputs, context: OperationContext): Promise<void> {
+  context.status(`checking whether the ${inputs.managers.length} managers are already in a swarm`);
+  const candidates = await survey(run.access, inputs.managers, context);
+  const formation = decideFormation(candidates);
+  if (formation.kind === 'refuse') {
+    const { cause, fix } = formation;
+    throw new StepError({ machine: inputs.name, step: 'forming the swarm', cause, fix });
+  }
+  if (formation.kind === 'adopt') await adopt(run, inputs, formation.clusterId, lockedAmong(candidates), context);
+  else await init(run.access, inputs, formation.on, context);
+}
+
+async function adopt(
+  run: Run,
+  inputs: ClusterInputs,
+  clusterId: string,
+  locked: string[],
+  context: OperationContext,
+): Promise<void> {
+  const target = { ...inputs, clusterId };
+  const manager = await run.access.liveManager(target, context);
+  const { name, swarm } = manager;
+  run.firstContact.noteSwarm(swarm, context.urn);
+  assertAdoptable(inputs.name, swarm.ID, fixedOf(swarm), inputs);
+  await fitNewSwarm(manager, inputs, context);
+  const mtu = (await readMtu(manager, context.signal)) ?? ETHERNET_MTU;
+  assertAdoptable(inputs.name, swarm.ID, { mtu }, inputs);
+  context.info(`takes over the swarm ${clusterId} (found on ${name})`);
+  if (locked.length > 0) await unlockManagers(run.access, target, [], context);
+}
+
+async function init(access: Access, inputs: ClusterInputs, on: string, context: OperationContext): Promise<void> {
+  const manager = inputs.managers.find(({ name }) => name === on);
+  if (!manager) throw new Error(`${on} is not among the managers`);
+  context.status(`initialising the swarm on ${on}`);
+  const machine = await access.connect(manager, context);
+  const spec = withMark({}, ownerOf(context.urn));
+  const options = { advertiseAddress: manager.address, ...poolsOf(inputs), dataPathPort: inputs.dataPathPort, spec };
+  await machine.api.swarmInit(options, { signal: context.signal });
+  await fitNewSwarm(machine, inputs, context);
+}

@@ -1,0 +1,44 @@
+/** Checks a change of the managers as a whole before its first step. */
+import { StepError } from '../../../core/errors';
+import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
+import { planTransition } from '../../../core/swarm/membership/transition';
+import { type Existing, type OperationContext } from '../../protocol/resource';
+import { allowsQuorumLoss, overrideHint } from '../../run/override';
+import { type Run } from '../../run/run';
+import { listNodes } from '../node/observe';
+import { type ClusterInputs, type ClusterOutputs } from './properties';
+
+/**
+ * Refuses a change of the managers that would lose quorum on the way. If no manager is removed, there is nothing to
+ * check, as a new manager adds its own vote. If the user gives up the unreachable managers, the plan of each node
+ * demotes them first.
+ * @throws StepError with the calculation; in that case no node leaves in this run
+ */
+export async function assertTransition(
+  run: Run,
+  { inputs: old, outputs: { clusterId } }: Existing<ClusterInputs, ClusterOutputs>,
+  { name, managers }: ClusterInputs,
+  context: OperationContext,
+): Promise<void> {
+  const removed = old.managers.filter(({ address }) => !managers.some((manager) => manager.address === address));
+  if (removed.length === 0) return;
+  const observed = await listNodes(run, { managers, clusterId }, context);
+  const wanted = managers.map((manager) => ({ ...manager, isReplaced: isReinstalled(manager, old.managers) }));
+  const transition = planTransition(observed, wanted, removed);
+  if (transition.allowed) return;
+  const { node, reason, missing } = transition;
+  const cause = `removing ${node} would lose quorum: ${reason}`;
+  // At least one manager has to remain.
+  const canGiveUp = missing.length > 0 && missing.length < wanted.length;
+  if (canGiveUp && allowsQuorumLoss(cause, context)) return;
+  const back = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';
+  const parts = { machine: node, step: `changing the managers of ${name}`, cause };
+  run.refuseManagerChange(clusterId, cause);
+  throw new StepError({ ...parts, fix: canGiveUp ? back + overrideHint(context.urn) : back });
+}
+
+/** Returns true if the machine has a new host key: then it was reinstalled and is no longer in the swarm. */
+function isReinstalled({ address, connection }: ManagerEndpoint, before: readonly ManagerEndpoint[]): boolean {
+  const same = before.find((manager) => manager.address === address);
+  return same !== undefined && same.connection.hostKey !== connection.hostKey;
+}

@@ -1,0 +1,44 @@
+/** Inputs and outputs of the resource Cluster. */
+import { type ClusterInputs as ClusterSettings, type ClusterSpec } from '../../../core/settings/values';
+import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
+
+export interface ClusterInputs extends ClusterSettings {
+  /** Computed by `check`: the advertise address of each manager by name, so that a diff can show who comes and goes. */
+  managerAddresses?: Record<string, string>;
+  /** Computed by `check`: the mark that the swarm gets. */
+  owner?: string;
+}
+
+/** Settings that a swarm keeps for as long as it exists. Without `mtu`, it has Docker's default. */
+export type FixedSettings = Required<Pick<ClusterInputs, 'defaultAddressPools' | 'subnetSize' | 'dataPathPort'>> &
+  Pick<ClusterInputs, 'mtu'>;
+
+export interface ClusterOutputs extends FixedSettings {
+  name: string;
+  clusterId: string;
+  /** The environment whose mark the swarm has, as `project/environment`. Absent in a swarm of an earlier release. */
+  owner?: string;
+  /** Time when the swarm was created, RFC 3339. */
+  createdAt: string;
+  spec: Required<ClusterSpec>;
+  /** Absent if it is off. */
+  encryptNetworks?: true;
+  /** Names of the networks that differ from `encryptNetworks`, or whose replacement isn't finished. Absent if there are none. */
+  networksToReplace?: string[];
+  rotateJoinTokens?: string;
+  rotateUnlockKey?: string;
+  /** Names of the managers that need the unlock key, now or when their engines start. Absent if there are none. */
+  locked?: string[];
+  /**
+   * Secret. Managers that are being replaced all at once: until one of the new managers has joined, the swarm can only be
+   * reached through them. Absent if there are none.
+   */
+  formerManagers?: ManagerEndpoint[];
+  /** Secret. Only with autolock. */
+  unlockKey?: string;
+  /**
+   * Secret. Replaced unlock keys, the newest first: a manager that was down when the key changed still needs its old one. Kept
+   * until an update finds every manager unlocked. Absent if there are none.
+   */
+  formerUnlockKeys?: string[];
+}

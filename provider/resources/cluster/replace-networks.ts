@@ -1,0 +1,184 @@
+/** Replaces networks of a running swarm, and pauses their services meanwhile. */
+import { commandLine, inspectCommand } from '../../../core/command-line';
+import { ApiError } from '../../../core/docker/engine-api';
+import { type NetworkRequest } from '../../../core/docker/requests';
+import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } from '../../../core/docker/types';
+import { environmentOf } from '../../../core/state/urn';
+import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../core/swarm/network-change';
+import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/convergence';
+import { isStoppedJob } from '../../../core/swarm/services/jobs';
+import { isJob } from '../../../core/swarm/services/mode';
+import { isPaused, paused, unpaused } from '../../../core/swarm/services/pause';
+import { fullyReplicatedServices, judgeRestored, type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type RunOnManager } from '../../../operations/access/access';
+import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { changeService, readSwarm, changeVersioned } from '../../../operations/access/services';
+import { type Observation, pollUntilDone, type Wait, waitUntil } from '../../../operations/access/wait';
+import { stopServices } from '../../../operations/services/stop';
+import { hold, release, servicesToHold } from '../../../operations/volumes/holds';
+import { type OperationContext } from '../../protocol/resource';
+import { removeIfFree } from '../stack/networks';
+
+export class NetworkReplacement {
+  /** @param swarm its name, and the seconds for a network to be removed or created */
+  constructor(
+    private readonly onManager: RunOnManager,
+    private readonly swarm: { name: string; limitSeconds: number },
+    private readonly context: OperationContext,
+  ) {}
+
+  /**
+   * Replaces networks by others of the same names. If that fails, the services are resumed on the networks as they are.
+   * @param change of the swarm's spec, which is stored together with the record of this work
+   */
+  async replace(
+    old: readonly ApiNetwork[],
+    networks: NetworkRequest[],
+    look: SwarmSnapshot,
+    change: (spec: SwarmSpec) => SwarmSpec,
+  ): Promise<void> {
+    const services = servicesOn(old, look.services);
+    const record = { networks, replicated: [...fullyReplicatedServices({ ...look, services })] };
+    await this.changeSwarm((spec) => withRecord(change(spec), record));
+    try {
+      await this.pause(services, look);
+      await this.remove(old);
+    } finally {
+      await this.finish(record);
+    }
+  }
+
+  /** Finishes the work of an interrupted run, if there is any. */
+  async finishInterrupted(spec: SwarmSpec): Promise<void> {
+    const record = recordOf(spec);
+    if (!record) return;
+    this.context.info('finishing the replacement of networks that was interrupted');
+    await this.finish(record);
+  }
+
+  changeSwarm(change: (spec: SwarmSpec) => SwarmSpec): Promise<void> {
+    const { signal } = this.context;
+    return this.onManager(({ api }) =>
+      changeVersioned(async () => {
+        const { Version, Spec } = await api.swarmInspect({ signal });
+        await api.swarmUpdate(Version.Index, change(Spec), undefined, { signal });
+      }),
+    );
+  }
+
+  private async pause(services: readonly ApiService[], look: SwarmSnapshot): Promise<void> {
+    if (services.length === 0) return;
+    const { onManager, context } = this;
+    const names = services.map(({ Spec }) => Spec.Name).sort();
+    context.info(`pausing ${names.join(', ')}`);
+    await hold(onManager, servicesToHold({ ...look, services }), context);
+    const networkNames = Object.fromEntries((await this.networks()).map(({ Id, Name }) => [Id, Name]));
+    const pause = (spec: ServiceSpec): ServiceSpec => paused(spec, networkNames);
+    for (const { ID } of services.filter(({ Spec }) => isJob(Spec.Mode))) {
+      await changeService(onManager, ID, context, pause);
+    }
+    // Swarm would let the ingress network go earlier, but a node with a container on it then never gets the new one.
+    await stopServices(onManager, names, context, pause);
+  }
+
+  private async remove(old: readonly ApiNetwork[]): Promise<void> {
+    await waitUntil(this.waitFor('the old networks to be removed'), this.context, async () => {
+      const left = (await this.networks()).filter(({ Id }) => old.some((network) => network.Id === Id));
+      for (const { Id } of left) await this.onManager(({ api }) => removeIfFree(api, Id, this.context.signal));
+      return left.length === 0 ? { done: true } : { pending: left.map(({ Name }) => Name).join(', ') };
+    });
+  }
+
+  private async finish({ networks, replicated }: ChangeRecord): Promise<void> {
+    for (const network of networks) await this.create(network);
+    if (networks.some(({ Ingress }) => Ingress)) await this.attachNodes();
+    const services = await this.onManager(({ api }) => api.services({}, { signal: this.context.signal }));
+    const waiting = services.filter(({ Spec }) => isPaused(Spec));
+    const jobs = waiting.filter(({ Spec }) => isJob(Spec.Mode));
+    await this.resume(waiting.filter((service) => !jobs.includes(service)));
+    try {
+      await this.waitUntilRestored(new Set(replicated));
+    } finally {
+      // Jobs come last, as they run at once and may need a database. A service that fails must not keep the record:
+      // every later run would wait for it here, before its stack could be fixed.
+      await this.resume(jobs);
+      await release(this.onManager, ({ service }) => replicated.includes(service.ID), this.context);
+      await this.changeSwarm((spec) => withRecord(spec, undefined));
+    }
+    await this.waitForJobs(jobs.filter(({ Spec }) => !isStoppedJob(Spec)));
+  }
+
+  private async create(network: NetworkRequest): Promise<void> {
+    const { signal } = this.context;
+    await waitUntil(this.waitFor(`the network ${network.Name}`), this.context, async (): Promise<Observation<true>> => {
+      if ((await this.networks()).some(({ Name }) => Name === network.Name)) return { done: true };
+      try {
+        await this.onManager(({ api }) => api.networkCreate(network, { signal }));
+        return { done: true };
+      } catch (error) {
+        if (error instanceof ApiError && error.status === 409) return { pending: error.parts.cause };
+        throw error;
+      }
+    });
+  }
+
+  /**
+   * Updates each node without a change. Swarm connects a node to a new ingress network only then, or with its next task,
+   * and until then it refuses connections to published ports (swarmkit, manager/allocator/network.go).
+   */
+  private async attachNodes(): Promise<void> {
+    const { signal } = this.context;
+    for (const { ID } of await this.onManager(({ api }) => api.nodes({}, { signal }))) {
+      await this.onManager(({ api }) =>
+        changeVersioned(async () => {
+          const { Version, Spec } = await api.node(ID, { signal });
+          await api.nodeUpdate(ID, Version.Index, Spec, { signal });
+        }),
+      );
+    }
+  }
+
+  private async resume(services: readonly ApiService[]): Promise<void> {
+    for (const { ID } of services) await changeService(this.onManager, ID, this.context, unpaused);
+  }
+
+  private async waitUntilRestored(replicated: ReadonlySet<string>): Promise<void> {
+    const wait = {
+      machine: this.swarm.name,
+      step: 'the paused services to run again',
+      limitSeconds: DEFAULT_CONVERGE_SECONDS,
+      fix: `fix the cause, then: ${commandLine('up', environmentOf(this.context.urn), '--refresh')}`,
+      intervalMs: 500,
+    };
+    await waitUntil(wait, this.context, async (): Promise<Observation<true>> => {
+      const verdict = judgeRestored(await readSwarm(this.onManager, this.context), replicated);
+      return verdict.done ? { done: true } : { pending: verdict.missing };
+    });
+  }
+
+  /** A deployment that follows must not stop a job halfway. It also decides what becomes of one that fails. */
+  private async waitForJobs(jobs: readonly ApiService[]): Promise<void> {
+    const deadline = Date.now() + DEFAULT_CONVERGE_SECONDS * 1000;
+    const wait = { step: 'the jobs to end', intervalMs: 500 };
+    const incomplete = await pollUntilDone(wait, this.context, async (): Promise<Observation<ServiceConvergence[]>> => {
+      const { services, tasks, nodes } = await readSwarm(this.onManager, this.context);
+      const current = services.filter(({ ID }) => jobs.some((job) => job.ID === ID));
+      const open = judgeConvergence(current, tasks, nodes).services.filter(({ converged }) => !converged);
+      const running = open.filter(({ failed }) => !failed).map(({ name }) => name);
+      return running.length === 0 || Date.now() > deadline ? { done: open } : { pending: running.join(', ') };
+    });
+    for (const { name, line, errors } of incomplete) {
+      const fix = `see its log: ${inspectCommand('logs', environmentOf(this.context.urn), name)}`;
+      this.context.warn(`a job has not completed its new run: ${[line, ...errors].join('; ')}\n  fix: ${fix}`);
+    }
+  }
+
+  private networks(): Promise<ApiNetwork[]> {
+    return this.onManager(({ api }) => api.networks({ scope: ['swarm'] }, { signal: this.context.signal }));
+  }
+
+  private waitFor(step: string): Wait {
+    const { name: machine, limitSeconds } = this.swarm;
+    return { machine, step, limitSeconds, fix: 'check what uses it with `docker network inspect`, then run it again' };
+  }
+}

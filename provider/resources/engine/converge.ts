@@ -1,0 +1,145 @@
+/** Installs, configures and updates the engine of a machine. */
+import { type Software } from '../../../core/engine/software';
+import { type SshConnection } from '../../../core/ssh/session';
+import { type Harm } from '../../../core/swarm/takeover/harm';
+import { withDefaultLimits, type Limits } from '../../../operations/access/limits';
+import { applyDaemonFile, validateDaemonFile, type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type EngineUpdater } from '../../../operations/update/engine-updater';
+import { waitForEngine } from '../../../operations/update/wait-for-engine';
+import { type OperationContext } from '../../protocol/resource';
+import { allowsTakeover, assertHarmless } from '../../run/override';
+import { type Run } from '../../run/run';
+import { assertDataStays } from './data-root';
+import { assertInstallable, collectFacts, type MachineFacts } from './facts';
+import { carryImages, mayChangeStore } from './image-store';
+import { changePackages } from './install';
+import { changedDaemonKeys, planFor, type EnginePlan } from './plan';
+import { outputsOf, type EngineInputs, type EngineOutputs } from './properties';
+import { removeRepository, writeRepository } from './repository';
+import { engineHarms } from './takeover';
+
+/** The update of one engine. */
+interface EngineWork {
+  ssh: SshConnection;
+  inputs: EngineInputs;
+  /** The wanted daemon.json; undefined: it is not changed. */
+  daemon?: DaemonConfiguration;
+  limits: Limits;
+  facts: MachineFacts;
+  software?: Software;
+  plan: EnginePlan;
+  /** The running engine may have another image store afterwards. */
+  changesStore: boolean;
+  context: OperationContext;
+}
+
+/**
+ * Checks a machine and makes the necessary changes to its engine. A change that stops containers is part of the rolling
+ * update of the swarm.
+ * @param before outputs of the previous run, if any
+ * @throws StepError; everything that can be checked in advance is checked before containers stop
+ */
+export async function convergeEngine(
+  run: Run,
+  updater: EngineUpdater,
+  inputs: EngineInputs,
+  context: OperationContext,
+  before?: EngineOutputs,
+): Promise<EngineOutputs> {
+  const { name, connection, packages = [], managers = [] } = inputs;
+  const limits = withDefaultLimits(inputs.limits);
+  const ssh = await run.access.ssh(inputs, context);
+  context.status('checking its engine');
+  const formerlyPinned = before?.version === undefined ? [] : before.packages;
+  const facts = await collectFacts(ssh, [...packages, ...formerlyPinned], context.signal);
+  const planned = planFor(inputs, facts, formerlyPinned);
+  const { software, daemon, plan } = planned;
+  await assertDataStays(ssh, daemon, facts, context);
+  if (!before && facts.isRunning) await assertCareful(run, inputs, engineHarms(name, planned, facts), context);
+  const { version } = inputs;
+  const found = { version: before?.installedVersion, daemon: facts.daemonFile };
+  const next = { version: plan.install ? version : found.version, daemon: daemon ?? found.daemon };
+  const changesStore = plan.disruptive && mayChangeStore(found, next);
+  const work: EngineWork = { ssh, inputs, daemon, limits, facts, software, plan, changesStore, context };
+  const { isRunning, hasDocker } = facts;
+  const engineChange = { machine: { name, connection }, managers, limits, isRunning };
+  if (plan.disruptive || (hasDocker && !isRunning)) {
+    await updater.change({ ...engineChange, prepare: () => prepare(work), change: () => change(work) }, context);
+  } else {
+    await prepare(work);
+    await change(work);
+    if (hasDocker) await updater.completeInterrupted(engineChange, context);
+  }
+  const { info, engine } = await waitForEngine(run.access, inputs, limits.engineSeconds, context);
+  const answer = { ...info, ApiVersion: engine.api.apiVersion };
+  return outputsOf(inputs, await collectFacts(ssh, packages, context.signal), answer);
+}
+
+/** Preflight has compared the engine too, unless the program didn't tell it the settings, or the file has changed since. */
+async function assertCareful(
+  run: Run,
+  inputs: EngineInputs,
+  harms: readonly Harm[],
+  context: OperationContext,
+): Promise<void> {
+  const { urn, signal } = context;
+  if (harms.length === 0 || allowsTakeover(urn) || !run.firstContact.mayBeInUse(inputs.name, urn)) return;
+  const { ContainersRunning, Swarm } = await (await run.access.connect(inputs, context)).api.info({ signal });
+  const isInUse = ContainersRunning > 0 || Swarm.LocalNodeState !== 'inactive';
+  if (isInUse) assertHarmless(harms, `Docker on ${inputs.name} was not changed`, context);
+}
+
+/** Does everything that is possible, and checks everything that can be checked, while the engine keeps running. */
+async function prepare(work: EngineWork): Promise<void> {
+  const { ssh, inputs, daemon, limits, facts, software, plan, changesStore, context } = work;
+  const { name, version } = inputs;
+  if (plan.install) assertInstallable(name, facts);
+  if (plan.repository === 'write' && software?.repository) {
+    const target = { ssh, manager: software.manager, limitSeconds: limits.installSeconds };
+    await writeRepository(target, software.repository, context);
+  }
+  // While an installation is incomplete, apt downloads nothing. The installation itself completes it first.
+  if (software && facts.hasDocker && plan.install && facts.unfinishedPackages.length === 0) {
+    await changePackages(ssh, 'download', { software, version, limitSeconds: limits.installSeconds }, context);
+  }
+  // A new version of Docker may reject a file that the old one accepts.
+  const isNew = plan.install || changedDaemonKeys(daemon, facts.daemonFile).length > 0;
+  const file = daemon ?? facts.daemonFile;
+  if (facts.hasDocker && isNew && typeof file === 'object') await validateDaemonFile(ssh, file, context);
+  if (changesStore) await carryImages(ssh, 'save', limits.installSeconds, context);
+}
+
+async function change(work: EngineWork): Promise<void> {
+  const { ssh, limits, facts, changesStore, context } = work;
+  await changeEngine(work);
+  if (facts.hasSavedImages || changesStore) await carryImages(ssh, 'load', limits.installSeconds, context);
+}
+
+async function changeEngine(work: EngineWork): Promise<void> {
+  const { ssh, inputs, daemon, limits, software, plan, context } = work;
+  const { version } = inputs;
+  // Containers may take long to stop, and the engine may take long to answer again.
+  const restartSeconds = limits.drainSeconds + limits.engineSeconds;
+  if (plan.daemon !== 'keep') await applyDaemonFile(ssh, plan.daemon, daemon, restartSeconds, context);
+  if (!software) return;
+  const installation = { software, version, limitSeconds: limits.installSeconds };
+  if (plan.install) await changePackages(ssh, 'install', installation, context).catch(explainFirstStart(work));
+  if (plan.hold) await changePackages(ssh, 'hold', installation, context);
+  if (plan.unhold.length > 0) {
+    const former = { ...software, packages: plan.unhold };
+    await changePackages(ssh, 'unhold', { ...installation, software: former }, context);
+  }
+  if (plan.repository === 'remove') {
+    await removeRepository({ ssh, manager: software.manager, limitSeconds: limits.installSeconds }, context);
+  }
+}
+
+/** After a failed first installation, checks daemon.json: before it, there was no dockerd that could check the file. */
+function explainFirstStart({ ssh, facts, daemon, context }: EngineWork): (error: unknown) => Promise<never> {
+  return async (error) => {
+    context.signal.throwIfAborted();
+    if (!facts.hasDocker && daemon)
+      await validateDaemonFile(ssh, daemon, context, 'starting Docker for the first time');
+    throw error;
+  };
+}

@@ -1,0 +1,68 @@
+/** Describes the changes of an engine for the preview. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Existing, type PreviewInputs } from '../../protocol/resource';
+import { changedBy } from '../../run/drift';
+import { describeIdentity, isResolved } from '../../run/inputs';
+import { engineChanges, expectedRank } from './diff';
+import { changedDaemonKeys, matchesPin } from './plan';
+import { type EngineInputs, type EngineOutputs } from './properties';
+
+/**
+ * Returns the lines for an update of an engine, such as `Docker 26.1.5 => 28.5.2, one drained node at a time`.
+ */
+export function describeEngine(
+  news: PreviewInputs<EngineInputs>,
+  old: Existing<EngineInputs, EngineOutputs>,
+): string[] {
+  const { inputs, outputs } = old;
+  const lines = [...versionLines(news, old), ...sourceLines(news, inputs), ...daemonLines(news, old)];
+  const rank = expectedRank(outputs, news, engineChanges(old, news));
+  const hasManagers = !isResolved(news.managers) || (news.managers ?? []).length > 0;
+  const effect = hasManagers ? 'one drained node at a time' : 'its containers stop during the update';
+  return [
+    ...lines.map((line, index) => (rank !== undefined && index === lines.length - 1 ? `${line}, ${effect}` : line)),
+    ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
+    // States of older versions don't have this output.
+    ...((outputs.answers as boolean | undefined) === false
+      ? ['Docker did not answer in the last run: it is started if it is stopped']
+      : []),
+  ];
+}
+
+function versionLines(
+  { version }: PreviewInputs<EngineInputs>,
+  { outputs }: Existing<EngineInputs, EngineOutputs>,
+): string[] {
+  const { installedVersion, version: before, held } = outputs;
+  if (!isResolved(version)) return ['Docker: version [unknown]'];
+  if (!matchesPin(installedVersion, version)) {
+    const drift = before === version ? ` (was changed ${changedBy()})` : '';
+    return [`Docker ${shortVersion(installedVersion)} => ${version ?? ''}${drift}`];
+  }
+  if (before === version && held !== false) return [];
+  return [
+    `Docker ${shortVersion(installedVersion)} ${version === undefined ? 'is no longer held' : 'is held'} at this version`,
+  ];
+}
+
+/** Returns the Docker release of a package version: 28.5.2 for `5:28.5.2-1~debian.12~bookworm`. */
+function shortVersion(version: string): string {
+  return /^(?:\d+:)?(\d+(?:\.\d+)*)/.exec(version)?.[1] ?? version;
+}
+
+function sourceLines({ source, packages }: PreviewInputs<EngineInputs>, before: EngineInputs): string[] {
+  const isSame = isDeepStrictEqual(source, before.source) && isDeepStrictEqual(packages, before.packages);
+  return isSame ? [] : ['Docker is installed from another source or from other packages'];
+}
+
+/** Shows only the keys, as the address of a proxy may contain a password. */
+function daemonLines(
+  { daemon }: PreviewInputs<EngineInputs>,
+  { outputs }: Existing<EngineInputs, EngineOutputs>,
+): string[] {
+  if (!isResolved(daemon)) return ['daemon.json: [unknown]'];
+  const keys = changedDaemonKeys(daemon, outputs.daemonFile);
+  if (keys.length === 0) return [];
+  const hasDrifted = isDeepStrictEqual(daemon, outputs.daemon);
+  return [`daemon.json: ${keys.join(', ')} ${hasDrifted ? `changed ${changedBy()}, restored` : 'changes'}`];
+}

@@ -1,0 +1,62 @@
+/** Compares an engine in the state with the wanted one, without connecting to the machine. */
+import { type UpdateRank } from '../../../core/swarm/membership/rolling-update';
+import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
+import { deepDiff, identityDiff, getResolved, isResolved, valueDiff } from '../../run/inputs';
+import { changedDaemonKeys, matchesPin, needsRestart } from './plan';
+import { type EngineInputs, type EngineOutputs } from './properties';
+
+type Changes = Diff['changes'];
+
+/** Returns the changes of an engine, drift included. */
+export function engineChanges(
+  { inputs, outputs }: Existing<EngineInputs, EngineOutputs>,
+  news: PreviewInputs<EngineInputs>,
+): Changes {
+  const { version } = news;
+  const drifted = isResolved(version) && !matchesPin(outputs.installedVersion, version);
+  return {
+    ...valueDiff('name', outputs.name, news.name, { replace: true }),
+    ...identityDiff(inputs.connection, news.connection),
+    ...deepDiff('source', inputs.source, news.source),
+    ...deepDiff('packages', inputs.packages, news.packages),
+    ...valueDiff('version', outputs.version, version),
+    ...(drifted ? { version: { kind: 'update', input: false } as const } : {}),
+    // Somebody has released the packages. `held` is undefined if they were never pinned.
+    ...(version !== undefined && outputs.held === false ? valueDiff('held', false, true, { input: false }) : {}),
+    ...daemonChanges(outputs, news),
+    // States of older versions don't have this output.
+    ...((outputs.answers as boolean | undefined) === false ? valueDiff('answers', false, true, { input: false }) : {}),
+  };
+}
+
+/** Returns true if the same packages are wanted from the same source. */
+export function isSameSource(old: EngineInputs, news: PreviewInputs<EngineInputs>): boolean {
+  const changes = {
+    ...deepDiff('source', old.source, news.source),
+    ...deepDiff('packages', old.packages, news.packages),
+  };
+  return Object.keys(changes).length === 0;
+}
+
+/** Returns the position in the rolling update that the changes require; undefined if they stop no containers. */
+export function expectedRank(
+  outputs: EngineOutputs,
+  { name, version, daemon, managers }: PreviewInputs<EngineInputs>,
+  changes: Changes,
+): UpdateRank | undefined {
+  const restarts = !isResolved(daemon) || needsRestart(daemon, outputs.daemonFile);
+  const reinstalls = !isResolved(version) || !matchesPin(outputs.installedVersion, version);
+  const moves = Object.keys(changes).some((path) => /^(source|packages)\b/.test(path));
+  const disturbs = restarts || reinstalls || moves || 'answers' in changes;
+  if (!disturbs || 'name' in changes) return undefined;
+  return getResolved(managers)?.some((manager) => manager.name === name) ? 'manager' : 'worker';
+}
+
+function daemonChanges(outputs: EngineOutputs, { daemon }: PreviewInputs<EngineInputs>): Changes {
+  if (!isResolved(daemon)) return { daemon: { kind: 'update' } };
+  if (daemon === undefined) return {};
+  const declared = deepDiff('daemon', outputs.daemon, daemon);
+  if (Object.keys(declared).length > 0) return declared;
+  const edited = changedDaemonKeys(daemon, outputs.daemonFile);
+  return Object.fromEntries(edited.map((key) => [`daemonFile["${key}"]`, { kind: 'update', input: false } as const]));
+}

@@ -1,0 +1,79 @@
+/**
+ * Carries the images that a machine has built over a change of its image store. Docker only sees the images of the store
+ * in use. It pulls the others again, but no registry has these: their services would stop with the last node's change.
+ */
+import { releaseOf } from '../../../core/engine/release';
+import { StepError } from '../../../core/errors';
+import { type SshConnection } from '../../../core/ssh/session';
+import { quote } from '../../../core/ssh/shell';
+import { type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type OperationContext } from '../../protocol/resource';
+import { BUILT_LABEL } from '../node-image/docker';
+
+/** Exists until the images are loaded. facts.sh reports it, so that the next run completes an interrupted change. */
+const SAVED_IMAGES = '/var/lib/pulumi-swarm/built-images.tar';
+
+/** The first version that keeps images in containerd unless it finds an older store. */
+const CONTAINERD_SINCE = 29;
+
+export interface StoreSettings {
+  /** Of the engine's package, complete or only its beginning; undefined if unknown. */
+  version?: string;
+  daemon?: DaemonConfiguration | string;
+}
+
+/**
+ * Returns true if the engine may use another image store after a change. An upgrade alone keeps the store. Source: moby
+ * 29, daemon/image_store_choice.go.
+ */
+export function mayChangeStore(before: StoreSettings, after: StoreSettings): boolean {
+  const majorOf = ({ version = '' }: StoreSettings): number => releaseOf(version)?.major ?? 0;
+  return (
+    choiceOf(before) !== choiceOf(after) || (majorOf(before) >= CONTAINERD_SINCE && majorOf(after) < CONTAINERD_SINCE)
+  );
+}
+
+function choiceOf({ daemon }: StoreSettings): string {
+  const file = typeof daemon === 'object' ? daemon : {};
+  const features = file.features as Record<string, unknown> | undefined;
+  return JSON.stringify([file['storage-driver'], features?.['containerd-snapshotter']]);
+}
+
+/** Without such images, nothing is written: after an interrupted change, the file has the only copy. */
+const SAVE = `set -e
+images=$(docker image ls --filter label=${BUILT_LABEL} --filter dangling=false --format '{{.Repository}}:{{.Tag}}')
+[ -n "$images" ] || exit 0
+trap 'rm -f ${SAVED_IMAGES}.part' EXIT
+umask 077
+mkdir -p "$(dirname ${SAVED_IMAGES})"
+docker save $images >${SAVED_IMAGES}.part
+sync ${SAVED_IMAGES}.part
+mv ${SAVED_IMAGES}.part ${SAVED_IMAGES}`;
+
+const LOAD = `[ ! -e ${SAVED_IMAGES} ] || { docker load --quiet --input ${SAVED_IMAGES} && rm ${SAVED_IMAGES}; }`;
+
+const ACTIONS = {
+  save: {
+    script: SAVE,
+    step: 'saving the images that it has built, for another image store (nothing was changed)',
+    fix: `make room for ${SAVED_IMAGES}, or remove old versions with \`docker image rm\``,
+  },
+  load: {
+    script: LOAD,
+    step: 'loading the images that it has built into its new image store',
+    fix: `make room for them and run it again; or remove ${SAVED_IMAGES} and run \`up\` with --refresh, which builds them`,
+  },
+};
+
+/** Saves the built images to a file, or loads and removes that file if there is one. Needs a running engine. */
+export async function carryImages(
+  ssh: SshConnection,
+  action: keyof typeof ACTIONS,
+  timeoutSeconds: number,
+  context: OperationContext,
+): Promise<void> {
+  const { script, step, fix } = ACTIONS[action];
+  context.status(`${action === 'save' ? 'saving' : 'loading'} the images that it has built`);
+  const { code, stderr } = await ssh.exec(`sh -c ${quote(script)}`, { step, timeoutSeconds, signal: context.signal });
+  if (code !== 0) throw new StepError({ machine: ssh.machine, step, cause: stderr, fix });
+}

@@ -1,0 +1,73 @@
+/** Installs Docker's packages on a machine and reports the progress. */
+import { type Software } from '../../../core/engine/software';
+import { StepError } from '../../../core/errors';
+import { packageManagerScript, reportWaiting } from '../../../core/hosts/package-manager';
+import { type SshConnection } from '../../../core/ssh/session';
+import { quote, RUN_STDIN } from '../../../core/ssh/shell';
+import { type OperationContext } from '../../protocol/resource';
+import aptScript from './install-apt.sh';
+import dnfScript from './install-dnf.sh';
+import { aptFailure, dnfFailure, installProgress } from './install-output';
+import wantedScript from './install-wanted.sh';
+
+export interface Installation {
+  software: Software;
+  /** Pinned version. Default: the newest. */
+  version?: string;
+  /** Timeout in seconds for the whole action. */
+  limitSeconds: number;
+}
+
+/** Installation scripts by package manager; they need variables before them. */
+export const INSTALL_SCRIPTS: Readonly<Record<Software['manager'], string>> = {
+  apt: packageManagerScript + wantedScript + aptScript,
+  dnf: packageManagerScript + wantedScript + dnfScript,
+};
+
+type Action = 'download' | 'install' | 'hold' | 'unhold';
+
+const STEPS: Record<Action, { status: string; step: string }> = {
+  download: { status: 'downloading', step: 'downloading Docker (nothing was changed)' },
+  install: { status: 'installing', step: 'installing Docker' },
+  hold: { status: 'holding', step: 'holding Docker at its version' },
+  unhold: { status: 'releasing', step: 'allowing updates of Docker again' },
+};
+
+/**
+ * Runs an action on the packages:
+ * - `download` makes the installation itself faster. It changes no installed package.
+ * - `install` installs the packages and removes conflicting ones, whose data is kept. Pinned packages are held at their
+ *   version. Does nothing if everything is installed, and completes an interrupted installation. Restarts a running
+ *   engine.
+ * - `hold` excludes the packages from updates, `unhold` reverts that.
+ * @throws StepError with the error of the package manager and, for known causes, a fix
+ */
+export async function changePackages(
+  ssh: SshConnection,
+  action: Action,
+  { software: { manager, packages, conflicts }, version = '', limitSeconds }: Installation,
+  context: OperationContext,
+): Promise<void> {
+  const { status, step } = STEPS[action];
+  context.status(`${status} ${packages.join(', ')}`);
+  const variables = { PACKAGES: packages.join(' '), CONFLICTS: conflicts.join(' '), VERSION: version, ACTION: action };
+  const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, {
+    stdin: withVariables(variables, INSTALL_SCRIPTS[manager]),
+    timeoutSeconds: limitSeconds,
+    signal: context.signal,
+    onStderr: reportWaiting(context),
+    onStdout: (line) => {
+      const progress = installProgress(line);
+      if (progress) context.status(progress);
+    },
+  });
+  if (code === 0) return;
+  const failure = manager === 'apt' ? aptFailure : dnfFailure;
+  throw new StepError({ machine: ssh.machine, step, ...failure(stdout, stderr) });
+}
+
+/** Returns a script that starts with assignments of variables. */
+export function withVariables(variables: Record<string, string>, script: string): string {
+  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}`);
+  return `${assignments.join(' ')}\n${script}`;
+}

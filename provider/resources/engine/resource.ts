@@ -1,0 +1,221 @@
+/** `swarm:index:Engine`: the Docker engine of a machine, its version and its daemon.json. */
+import { checkDaemonFile } from '../../../core/engine/daemon-file';
+import { faultOf } from '../../../core/engine/known-faults';
+import { checkSource } from '../../../core/engine/source';
+import { isConnectionFailure, messageOf } from '../../../core/errors';
+import { UNKNOWN, type PropertyPath } from '../../../core/state/values';
+import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
+import { EngineUpdater } from '../../../operations/update/engine-updater';
+import { RollingUpdate } from '../../../operations/update/rolling-update';
+import {
+  type CheckFailure,
+  type CheckResult,
+  type Diff,
+  type DiffContext,
+  type Existing,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import {
+  assertNotImported,
+  connectionFailures,
+  toCheckFailure,
+  identityDiff,
+  getResolved,
+  isResolved,
+  withLogins,
+  limitFailures,
+} from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { isUnreachable } from '../../run/unreachable';
+import { convergeEngine } from './converge';
+import { describeEngine } from './describe';
+import { engineChanges, expectedRank, isSameSource } from './diff';
+import { collectFacts } from './facts';
+import { mayChangeStore } from './image-store';
+import { matchesPin } from './plan';
+import { outputsOf, lastKnownOutputsOf, type EngineAnswer, type EngineInputs, type EngineOutputs } from './properties';
+
+const NOT_CHANGED =
+  'its engine is not changed; the next run tries again, as long as the machine is in the environment file';
+
+/** A Docker engine. The id of the resource is the name of the machine. */
+export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
+  readonly token = 'swarm:index:Engine';
+  readonly readsOwnMachine = true;
+
+  private readonly rollingUpdate: RollingUpdate;
+  private readonly updater: EngineUpdater;
+
+  constructor(private readonly run: Run) {
+    this.rollingUpdate = new RollingUpdate(run.failures);
+    this.updater = new EngineUpdater(run.access, this.rollingUpdate);
+  }
+
+  check(inputs: PreviewInputs<EngineInputs>): CheckResult {
+    const failures: CheckFailure[] = connectionFailures(inputs.connection, 'connection');
+    const [packages, version, source] = [
+      getResolved(inputs.packages),
+      getResolved(inputs.version),
+      getResolved(inputs.source),
+    ];
+    if (packages) {
+      const bad = packages.filter((name) => !/^[a-z0-9][a-z0-9+.-]+$/.test(name));
+      failures.push(...bad.map((name) => ({ property: 'packages', reason: `${name} is not a valid package name` })));
+      if (packages.length === 0) failures.push({ property: 'packages', reason: 'at least one package is required' });
+    }
+    if (version && !/^[0-9A-Za-z.+:~-]+$/.test(version)) {
+      failures.push({ property: 'version', reason: `${version} is not a valid package version` });
+    }
+    const problems = source ? checkSource(source, 'source') : [];
+    const daemon = getResolved(inputs.daemon);
+    if (daemon) problems.push(...checkDaemonFile(daemon, 'daemon'));
+    failures.push(...problems.map(toCheckFailure));
+    failures.push(...limitFailures(inputs.limits));
+    return { failures, warnings: version ? this.newFaultsOf(version) : [] };
+  }
+
+  diff(old: Existing<EngineInputs, EngineOutputs>, news: PreviewInputs<EngineInputs>, context: DiffContext): Diff {
+    // `check` only knows the pin, and 29.2 is also the pin of an installed 29.2.0.
+    const { installedVersion } = old.outputs;
+    if (isResolved(news.version) && matchesPin(installedVersion, news.version))
+      for (const fault of this.newFaultsOf(installedVersion)) context.warn(fault);
+    const changes = engineChanges(old, news);
+    if (Object.keys(changes).length > 0) this.run.busyMachines.add(old.outputs.name);
+    const rank = expectedRank(old.outputs, news, changes);
+    if (rank && isResolved(news.name)) this.rollingUpdate.announce(news.name, rank);
+    return { changes };
+  }
+
+  describe(news: PreviewInputs<EngineInputs>, old?: Existing<EngineInputs, EngineOutputs>): string[] {
+    return old ? describeEngine(news, old) : [];
+  }
+
+  preview(news: PreviewInputs<EngineInputs>, old?: Existing<EngineInputs, EngineOutputs>): WithUnknowns<EngineOutputs> {
+    const { name, source, version, daemon } = news;
+    const isOther = old !== undefined && Object.keys(identityDiff(old.inputs.connection, news.connection)).length > 0;
+    const found = isOther ? undefined : old?.outputs;
+    // Only the machine knows which packages another source provides.
+    const known = old && found && isSameSource(old.inputs, news) ? found : undefined;
+    const reinstalled = known === undefined || !isResolved(version) || !matchesPin(known.installedVersion, version);
+    const keepsStore =
+      found !== undefined &&
+      isResolved(version) &&
+      isResolved(daemon) &&
+      !mayChangeStore(
+        { version: found.installedVersion, daemon: found.daemonFile },
+        { version: reinstalled ? version : found.installedVersion, daemon: daemon ?? found.daemonFile },
+      );
+    return {
+      name,
+      source,
+      packages: news.packages ?? known?.packages ?? UNKNOWN,
+      version,
+      daemon,
+      held: version === undefined ? undefined : true,
+      installedVersion: reinstalled ? UNKNOWN : known.installedVersion,
+      apiVersion: reinstalled ? UNKNOWN : known.apiVersion,
+      storageDriver: keepsStore ? found.storageDriver : UNKNOWN,
+      architecture: found?.architecture ?? UNKNOWN,
+      operatingSystem: found?.operatingSystem ?? UNKNOWN,
+      kernelVersion: found?.kernelVersion ?? UNKNOWN,
+      daemonFile: daemon ?? found?.daemonFile ?? UNKNOWN,
+      answers: true,
+    };
+  }
+
+  async create(inputs: EngineInputs, context: OperationContext): Promise<{ id: string; outputs: EngineOutputs }> {
+    return { id: inputs.name, outputs: await this.converge(inputs, context) };
+  }
+
+  /**
+   * If the only change is that an unreachable engine may answer again, the update succeeds even if the machine is still
+   * off.
+   */
+  async update(
+    old: Existing<EngineInputs, EngineOutputs>,
+    inputs: EngineInputs,
+    context: OperationContext,
+  ): Promise<EngineOutputs> {
+    const isAsWanted = Object.keys(engineChanges(old, inputs)).every((path) => path === 'answers');
+    if (isAsWanted && (await isUnreachable(this.run, inputs, NOT_CHANGED, context))) {
+      this.rollingUpdate.withdraw(inputs.name);
+      return old.outputs;
+    }
+    return this.converge(inputs, context, old.outputs);
+  }
+
+  async read(
+    { id, inputs, outputs }: { id: string; inputs: Partial<EngineInputs>; outputs: Partial<EngineOutputs> },
+    context: OperationContext,
+  ): Promise<{ id: string; inputs: Partial<EngineInputs>; outputs: EngineOutputs } | undefined> {
+    assertNotImported(this.token, inputs);
+    const known = { ...inputs, connection: { ...inputs.connection, ...SHORT_TIMEOUTS } } as EngineInputs;
+    const before = outputs as EngineOutputs;
+    try {
+      const ssh = await this.run.access.ssh(known, context);
+      const facts = await collectFacts(ssh, known.packages ?? [], context.signal);
+      if (!facts.hasDocker) return undefined;
+      // A request to a stopped engine could start it through its systemd socket.
+      const answer = facts.isRunning ? await this.ask(known, context) : undefined;
+      if (answer) return { id, inputs, outputs: outputsOf(known, facts, answer) };
+      context.warn(`${known.name}: Docker is installed but does not answer; showing the last known state`);
+      return { id, inputs, outputs: lastKnownOutputsOf(known, before, facts) };
+    } catch (error) {
+      if (context.signal.aborted || !isConnectionFailure(error)) throw error;
+      context.warn(`${error.message}\n  showing the last known state of its engine`);
+      return { id, inputs, outputs: lastKnownOutputsOf(known, before) };
+    }
+  }
+
+  /** Marks the engine as unreachable, so that the next update starts it or waits for its machine. */
+  outputsWhenUnreachable({ outputs }: Existing<EngineInputs, EngineOutputs>): EngineOutputs {
+    return { ...outputs, answers: false };
+  }
+
+  /** daemon.json on the machine may contain the password of a proxy, even if the environment declares none. */
+  secretOutputs(secretInputs: ReadonlySet<PropertyPath>): ReadonlySet<PropertyPath> {
+    return new Set([...secretInputs, 'daemonFile']);
+  }
+
+  /** Docker stays installed, with its images and volumes: removing a machine does not undo its setup. */
+  async delete(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** Returns known problems of a Docker version, once in a run instead of for every machine. */
+  private newFaultsOf(version: string): string[] {
+    const { run } = this;
+    const fault = faultOf(version, run.machineCount);
+    return fault !== undefined && run.isFirstTime(fault) ? [fault] : [];
+  }
+
+  private async converge(
+    inputs: EngineInputs,
+    context: OperationContext,
+    before?: EngineOutputs,
+  ): Promise<EngineOutputs> {
+    try {
+      const outputs = await convergeEngine(this.run, this.updater, withLogins(inputs), context, before);
+      for (const fault of this.newFaultsOf(outputs.installedVersion)) context.warn(fault);
+      return outputs;
+    } finally {
+      this.rollingUpdate.withdraw(inputs.name);
+    }
+  }
+
+  /** Returns the answer of the engine, or undefined if it does not answer. */
+  private async ask(inputs: EngineInputs, context: OperationContext): Promise<EngineAnswer | undefined> {
+    try {
+      const { api } = await this.run.access.connect(inputs, context);
+      const info = await api.info({ signal: context.signal });
+      return { ...info, ApiVersion: api.apiVersion };
+    } catch (error) {
+      context.signal.throwIfAborted();
+      context.status(messageOf(error));
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/** Describes the changes of a host for the preview. */
+import { DATA_PATH_PORT } from '../../../core/settings/cluster';
+import { UNKNOWN, type Unknown } from '../../../core/state/values';
+import { type Existing, type PreviewInputs } from '../../protocol/resource';
+import { changeLine } from '../../run/drift';
+import { describeIdentity, getResolved } from '../../run/inputs';
+import { UNCHECKED } from '../../run/unchecked';
+import { driftedPaths, OTHER_HOSTS } from './diff';
+import { digestOf } from './member';
+import {
+  PART_NAMES,
+  partOf,
+  type HostInputs,
+  type HostOutputs,
+  type HostParts,
+  type SettingsByPath,
+} from './properties';
+
+/** What remains on a host of a setting that was removed from the environment. */
+const LEFT: Partial<Record<string, string>> = {
+  packages: 'left installed',
+  kernelModules: 'loaded until the next boot',
+  sysctl: 'kept until the next boot',
+};
+
+/**
+ * Returns the lines for an update of a host, such as `sysctl.vm.max_map_count: 65530 => 262144`.
+ * @param changes paths of the changed properties
+ */
+export function describeHost(
+  news: PreviewInputs<HostInputs>,
+  { inputs, outputs }: Existing<HostInputs, HostOutputs>,
+  changes: readonly string[],
+): string[] {
+  const given = PART_NAMES.filter((name) => news[name] !== undefined);
+  const parts = given.flatMap((name) => partLines(name, inputs[name], news[name]));
+  const { found, expected = {} } = outputs;
+  const drift = driftedPaths(outputs, news).filter((path) => !parts.some((line) => line.startsWith(`${path}: `)));
+  return [
+    ...parts,
+    ...drift.map((path) => changeLine(path, found[path], expected[path] === '' ? undefined : expected[path], true)),
+    ...(changes.includes(OTHER_HOSTS) && outputs.told !== undefined
+      ? ['updating the names, addresses and keys of the other hosts']
+      : []),
+    ...(changes.includes(UNCHECKED) ? ['the machine could not be reached before: checking its host'] : []),
+    ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
+  ];
+}
+
+function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[Name], next: unknown): string[] {
+  const known = getResolved(next) as HostParts[Name] | Unknown | undefined;
+  if (known === undefined || known === UNKNOWN) return [`${name}: [unknown]`];
+  const [old, wanted] = [settingsOf({ [name]: before }), settingsOf({ [name]: known })];
+  const paths = [...new Set([...Object.keys(old), ...Object.keys(wanted)])].filter((key) => old[key] !== wanted[key]);
+  // An empty part, whose settings another resource or an earlier version has made.
+  if (paths.length === 0 && before === undefined) return [`${name}: removing the existing settings`];
+  return paths.map((path) => changeLine(path, old[path], wanted[path] ?? LEFT[partOf(path)], false));
+}
+
+/** Returns the settings of a host by path, each as a text that changes whenever the setting does. */
+export function settingsOf({ nfs, firewall, ...parts }: HostParts): SettingsByPath {
+  const { hostname, packages = [], kernelModules = [], sysctl = {}, registryAuthorities = {}, ...others } = parts;
+  const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = others;
+  return {
+    ...(hostname !== undefined && { hostname }),
+    ...Object.fromEntries(packages.map((name) => [`packages.${name.replace(/ .*/, '')}`, 'installed'])),
+    ...Object.fromEntries(kernelModules.map((name) => [`kernelModules.${name}`, 'loaded'])),
+    ...under('sysctl', sysctl),
+    ...under('registryAuthorities', registryAuthorities, (pem) => `certificate ${digestOf(pem)}`),
+    ...(dockerDisk && {
+      dockerDisk: `${dockerDisk.device} with ${dockerDisk.filesystem} at ${dockerDisk.dataRoot}`,
+    }),
+    ...(entries && { entries: 'names and addresses of all hosts' }),
+    ...Object.fromEntries(sshKeys.map(({ user, publicKey }) => [`sshKeys.${user}`, publicKey])),
+    ...(firewall && firewall.policy !== 'none' && under('firewall', { ...firewall }, formatTraffic)),
+    ...(openSwarmPorts && {
+      openSwarmPorts: `open to the other nodes, with data path port ${openSwarmPorts.dataPathPort ?? DATA_PATH_PORT}`,
+    }),
+    ...(nfs && nfsSettings(nfs)),
+  };
+}
+
+function nfsSettings({ server, exports, mounts, service }: NonNullable<HostParts['nfs']>): SettingsByPath {
+  const exported = exports.map(({ path, clients, options }): [string, string] => {
+    return [`nfs.exports.${path}`, `${clients.join(' ')} (${options.join(',')})`];
+  });
+  const mounted = mounts.map((mount): [string, string] => {
+    const from = mount.server ?? server ?? service?.server ?? '';
+    const options = mount.options.length > 0 ? mount.options : (service?.options ?? []);
+    return [
+      `nfs.mounts.${mount.target}`,
+      [`${from}:${mount.source}`, options.join(','), ...(mount.folders ?? [])].join(' ').trim(),
+    ];
+  });
+  return Object.fromEntries([...exported, ...mounted]);
+}
+
+function under<Value>(
+  part: string,
+  values: Readonly<Record<string, Value>>,
+  format: (value: Value) => string = String,
+): SettingsByPath {
+  const declared = Object.entries(values).filter(([, value]) => !Array.isArray(value) || value.length > 0);
+  return Object.fromEntries(declared.map(([name, value]) => [`${part}.${name}`, format(value)]));
+}
+
+/** Formats a list of allowed traffic: `80 udp from members, 443`. */
+export function formatTraffic(value: unknown): string {
+  if (!Array.isArray(value)) return String(value);
+  const descriptions = value.map((one: unknown) => {
+    if (typeof one !== 'object' || one === null) return String(one);
+    const { port, protocol, from } = one as { port?: number | string; protocol?: string; from?: readonly string[] };
+    return [port, protocol, from && `from ${from.join(' ')}`].filter((word) => word !== undefined).join(' ');
+  });
+  return descriptions.join(', ');
+}

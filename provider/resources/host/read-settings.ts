@@ -1,0 +1,64 @@
+/** Reads the current settings of a host. */
+import { joinScripts, shellWithin } from '../../../core/hosts/script';
+import { type SshConnection } from '../../../core/ssh/session';
+import begin from './inspect/begin.sh';
+import { type Part } from './parts';
+import { partOf, type SettingsByPath } from './properties';
+
+/** The result of reading the settings. */
+export interface HostState {
+  found: SettingsByPath;
+  /** The wanted settings. Not valid if the other hosts are unknown. */
+  wanted: SettingsByPath;
+}
+
+/** Timeout in seconds: on a busy small board each process is slow, and so may be network folders. */
+const LOOK_SECONDS = 120;
+
+/** Reads the settings with one command, which changes nothing. @throws StepError if that fails */
+export async function readSettings(
+  ssh: Pick<SshConnection, 'run' | 'machine'>,
+  parts: readonly Part[],
+  signal: AbortSignal,
+): Promise<HostState> {
+  const output = await ssh.run('checking the host', shellWithin(LOOK_SECONDS), {
+    stdin: settingsScript(ssh.machine, parts),
+    timeoutSeconds: LOOK_SECONDS + 60,
+    signal,
+  });
+  return parseSettings(output);
+}
+
+/** Returns the bash script that reads the settings. */
+export function settingsScript(machine: string, parts: readonly Part[]): string {
+  const scripts = parts.map(({ inspectScript: script, setupScripts }) => {
+    return {
+      script,
+      variables: Object.assign({}, ...setupScripts.map(({ variables }) => variables)) as SettingsByPath,
+    };
+  });
+  return joinScripts(machine, [{ script: begin }, ...scripts]);
+}
+
+/** Parses lines with a path, the current setting and the wanted one, separated by tabs. */
+export function parseSettings(output: string): HostState {
+  const shown: HostState = { found: {}, wanted: {} };
+  for (const line of output.split('\n')) {
+    const [path = '', found = '', wanted = ''] = line.split('\t');
+    if (found !== '') shown.found[path] = found;
+    if (wanted !== '') shown.wanted[path] = wanted;
+  }
+  return shown;
+}
+
+/** Returns the sorted paths of the settings that differ. */
+export function differingPaths(one: SettingsByPath, other: SettingsByPath): string[] {
+  const paths = [...new Set([...Object.keys(one), ...Object.keys(other)])];
+  return paths.filter((path) => one[path] !== other[path]).sort();
+}
+
+/** Returns the parts that have to be set up. */
+export function unfinishedParts(parts: readonly Part[], { found, wanted }: HostState): Part[] {
+  const names = new Set(differingPaths(found, wanted).map(partOf));
+  return parts.filter(({ name }) => names.has(name));
+}

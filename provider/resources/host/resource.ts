@@ -1,0 +1,183 @@
+/** `swarm:index:Host`: prepares the operating system of a machine for the swarm, part by part. */
+import { StepError } from '../../../core/errors';
+import { type SshConnection } from '../../../core/ssh/session';
+import { UNKNOWN, type PropertyPath, type Unknown } from '../../../core/state/values';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import {
+  type CheckResult,
+  type Diff,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import { assertNotImported, getResolved } from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { connectForRefresh, UNCHECKED } from '../../run/unchecked';
+import { isUnreachable } from '../../run/unreachable';
+import { hostFailures } from './check';
+import { describeHost } from './describe';
+import { hostChanges, OTHER_HOSTS } from './diff';
+import { MTU_PROBING } from './kernel';
+import { otherHostsDigest } from './member';
+import { partsOf, type Part } from './parts';
+import { partOf, type HostInputs, type HostOutputs, type SettingsByPath } from './properties';
+import { differingPaths, readSettings } from './read-settings';
+import { setUp } from './set-up';
+
+const HOSTS_NOT_UPDATED =
+  'the next run updates its data about the other hosts, as long as the machine is in the environment file';
+
+const HOST_NOT_CHECKED = 'the next run checks its host, as long as the machine is in the environment file';
+
+/**
+ * A host. The id of the resource is the name of the machine. Several resources can manage different parts of one
+ * machine.
+ */
+export class HostResource implements Resource<HostInputs, HostOutputs> {
+  readonly token = 'swarm:index:Host';
+
+  constructor(private readonly run: Run) {}
+
+  check(inputs: PreviewInputs<HostInputs>): CheckResult {
+    const [name = '', sysctl] = [getResolved(inputs.name), getResolved(inputs.sysctl)];
+    const probesMtu = sysctl && this.run.sendingTooLarge.has(name);
+    return { failures: hostFailures(inputs), ...(probesMtu && { derived: { sysctl: { ...MTU_PROBING, ...sysctl } } }) };
+  }
+
+  diff(old: Existing<HostInputs, HostOutputs>, news: PreviewInputs<HostInputs>): Diff {
+    return { changes: hostChanges(old, news, this.digestOfOthers(news)) };
+  }
+
+  describe(news: PreviewInputs<HostInputs>, old?: Existing<HostInputs, HostOutputs>): string[] {
+    return old ? describeHost(news, old, Object.keys(this.diff(old, news).changes)) : [];
+  }
+
+  /** Changed parts are unknown in a preview, as the machine reports its settings in its own format. */
+  preview(news: PreviewInputs<HostInputs>, old?: Existing<HostInputs, HostOutputs>): WithUnknowns<HostOutputs> {
+    const { name } = news;
+    const membersDigest = this.digestOfOthers(news);
+    if (!old || old.outputs.isUnchecked) return { name, found: UNKNOWN, told: membersDigest };
+    const changed = new Set(Object.keys(this.diff(old, news).changes).map((path) => partOf(path).replace(/\[.*/, '')));
+    const before = { ...old.outputs.found, ...old.outputs.expected };
+    const settings = Object.entries(before).map(([path, text]): [string, WithUnknowns<string>] => {
+      return [path, changed.has(partOf(path)) ? UNKNOWN : text];
+    });
+    return { name, found: Object.fromEntries(settings), told: membersDigest };
+  }
+
+  /**
+   * Succeeds for an unreachable machine that passed preflight in an earlier run: an earlier version of this program,
+   * which had no Host resources, has set it up with a command. If the machine is in no swarm yet, its engine resource
+   * fails.
+   */
+  async create(inputs: HostInputs, context: OperationContext): Promise<{ id: string; outputs: HostOutputs }> {
+    const { name: id } = inputs;
+    const mayBeUnreachable = this.run.foundBefore.has(id);
+    if (mayBeUnreachable && (await isUnreachable(this.run, inputs, HOST_NOT_CHECKED, context))) {
+      return { id, outputs: { name: id, found: {}, isUnchecked: true } };
+    }
+    return { id, outputs: await this.converge(inputs, context) };
+  }
+
+  /**
+   * Succeeds for an unreachable machine if only its data about other hosts is outdated, so that hosts can be added and
+   * removed.
+   */
+  async update(
+    old: Existing<HostInputs, HostOutputs>,
+    inputs: HostInputs,
+    context: OperationContext,
+  ): Promise<HostOutputs> {
+    const changes = Object.keys(this.diff(old, inputs).changes);
+    const canWait = changes.every((path) => path === OTHER_HOSTS || path === UNCHECKED);
+    const consequence = changes.includes(UNCHECKED) ? HOST_NOT_CHECKED : HOSTS_NOT_UPDATED;
+    if (canWait && (await isUnreachable(this.run, inputs, consequence, context))) return old.outputs;
+    return this.converge(inputs, context);
+  }
+
+  async read(
+    old: Found<HostInputs, Partial<HostOutputs>>,
+    context: OperationContext,
+  ): Promise<Found<HostInputs, HostOutputs>> {
+    assertNotImported(this.token, old.inputs);
+    const inputs = old.inputs as HostInputs;
+    const outputs = old.outputs as HostOutputs;
+    // There is nothing to compare with before the first check.
+    if (outputs.isUnchecked && Object.keys(outputs.found).length === 0) return { ...old, outputs };
+    const unchecked = { ...old, outputs: { ...outputs, isUnchecked: true as const } };
+    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    if (!ssh) return unchecked;
+    try {
+      // The other hosts are not known during a refresh, so this only detects changes since the setup.
+      const { found } = await readSettings(ssh, partsOf(inputs, []), context.signal);
+      return { ...old, outputs: outputsAfterRefresh(outputs, found) };
+    } catch (error) {
+      if (context.signal.aborted || !(error instanceof StepError)) throw error;
+      context.warn(`${error.message}\n  showing the last known state`);
+      return unchecked;
+    }
+  }
+
+  /** The settings stay on the machine: removing it from the environment does not undo its setup. */
+  async delete(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** The current settings of the machine may contain secrets from the inputs. */
+  secretOutputs(secretInputs: ReadonlySet<PropertyPath>): ReadonlySet<PropertyPath> {
+    const parts = [...secretInputs].filter((path) => !/^(connection|sshKeys)\b/.test(path));
+    return new Set(parts.length > 0 ? ['found', 'expected'] : []);
+  }
+
+  /** Returns false for a resource that only updates data about other hosts, as nothing on the machine depends on it. */
+  isRequiredByOthers({ hostname }: PreviewInputs<HostInputs>): boolean {
+    return hostname !== undefined;
+  }
+
+  /** A machine that is off, and can't be told that a node leaves, mustn't keep that node from leaving. */
+  blocksDeletions(inputs: PreviewInputs<HostInputs>): boolean {
+    return this.isRequiredByOthers(inputs);
+  }
+
+  private digestOfOthers(inputs: PreviewInputs<HostInputs>): string | Unknown | undefined {
+    return otherHostsDigest(inputs, inputs.members ?? this.run.members);
+  }
+
+  private async converge(inputs: HostInputs, context: OperationContext): Promise<HostOutputs> {
+    const { name, limits } = inputs;
+    const parts = this.partsOf(inputs);
+    const ssh: SshConnection = await this.run.access.ssh(inputs, context);
+    const found = await setUp(ssh, parts, withDefaultLimits(limits).installSeconds, context);
+    const membersDigest = this.digestOfOthers(inputs);
+    return { name, found, ...(typeof membersDigest === 'string' && { told: membersDigest }) };
+  }
+
+  /** @throws StepError if the host needs data about other hosts and these are unknown */
+  private partsOf(inputs: HostInputs): Part[] {
+    const members = inputs.members ?? this.run.members;
+    if (members !== undefined && members !== UNKNOWN) return partsOf(inputs, members);
+    if (otherHostsDigest(inputs, []) === undefined) return partsOf(inputs, []);
+    throw new StepError({
+      machine: inputs.name,
+      step: 'updating its data about the other hosts',
+      cause: 'this run does not know the other hosts',
+      fix: 'run it without --target, or set `members` of the resource',
+    });
+  }
+}
+
+/**
+ * Returns the outputs of a refresh: the current settings and, if they have changed since the setup, the previous ones.
+ */
+function outputsAfterRefresh(
+  { expected: before = {}, isUnchecked: _isUnchecked, ...outputs }: HostOutputs,
+  found: SettingsByPath,
+): HostOutputs {
+  const all = Object.entries({ ...outputs.found, ...before });
+  const set = Object.fromEntries(all.filter(([, text]) => text !== ''));
+  const changed = differingPaths(set, found).map((path): [string, string] => [path, set[path] ?? '']);
+  return { ...outputs, found, ...(changed.length > 0 && { expected: Object.fromEntries(changed) }) };
+}

@@ -1,0 +1,85 @@
+/** Sets up the missing parts of a host. */
+import { StepError } from '../../../core/errors';
+import { type HostScript, joinScripts, shellWithin } from '../../../core/hosts/script';
+import { type SshConnection } from '../../../core/ssh/session';
+import { type OperationContext } from '../../protocol/resource';
+import { type Part } from './parts';
+import { type SettingsByPath } from './properties';
+import { readSettings, unfinishedParts } from './read-settings';
+
+/** Additional seconds for the script to end after its timeout, and then for the connection. */
+const GRACE_SECONDS = 60;
+
+/** Number of output lines to show after an unexpected failure. */
+const SHOWN_LINES = 10;
+
+/** Linux keeps new files in memory for 30 s, so a power cut would undo a finished setup. A plain `sync` may hang on NFS. */
+const FLUSH: HostScript = { script: 'sync --file-system /etc /usr\n' };
+
+/**
+ * Checks the parts of a host and sets up those that differ. If all are correct, runs no setup script.
+ * @param limitSeconds timeout for the setup
+ * @returns the settings after the setup
+ * @throws StepError with the machine, the part, the cause and a fix
+ */
+export async function setUp(
+  ssh: SshConnection,
+  parts: readonly Part[],
+  limitSeconds: number,
+  context: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<SettingsByPath> {
+  context.status('checking the host');
+  const before = await readSettings(ssh, parts, context.signal);
+  const unfinished = unfinishedParts(parts, before);
+  if (unfinished.length === 0) return before.found;
+  context.status(`setting up ${unfinished.map(({ name }) => name).join(', ')}`);
+  const scripts = unfinished.flatMap((part) => part.setupScripts);
+  await runScripts(ssh, [...scripts, FLUSH], limitSeconds, context);
+  return (await readSettings(ssh, parts, context.signal)).found;
+}
+
+/** Runs set-up scripts, with their output as the status. @throws StepError with the machine, the step, the cause and a fix */
+export async function runScripts(
+  ssh: SshConnection,
+  scripts: readonly HostScript[],
+  limitSeconds: number,
+  context: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<void> {
+  await runScript(ssh, joinScripts(ssh.machine, scripts), limitSeconds, context);
+}
+
+/** Like {@link runScripts}, for scripts that are joined already. @returns the standard output */
+export async function runScript(
+  ssh: SshConnection,
+  script: string,
+  limitSeconds: number,
+  context: Pick<OperationContext, 'signal' | 'status'>,
+): Promise<string> {
+  const { code, stdout, stderr } = await ssh.exec(shellWithin(limitSeconds), {
+    step: 'setting up the host',
+    // Sent through standard input, as it contains private keys, which must not appear in the process list.
+    stdin: script,
+    timeoutSeconds: limitSeconds + GRACE_SECONDS,
+    signal: context.signal,
+    onStdout: context.status,
+    onStderr: context.status,
+  });
+  if (code !== 0) throw failureIn(ssh.machine, stderr, code);
+  return stdout;
+}
+
+/** Parses the last output of a script: see `stop` and `failed` in core/hosts/common.sh. */
+export function failureIn(machine: string, stderr: string, code: number | null): StepError {
+  const lines = stderr.trimEnd().split('\n');
+  const at = lines.findLastIndex((line) => line.startsWith('  fix: '));
+  const [, step, cause] = /^[^:]*: (.*?):? failed:? (.*)$/.exec(lines[at - 1] ?? '') ?? [];
+  if (step === undefined || cause === undefined) {
+    const output = lines.slice(-SHOWN_LINES).join('\n') || `the script ended with exit status ${String(code)}`;
+    return new StepError({ machine, step: 'setting up the host', cause: output, fix: 'run it again' });
+  }
+  // After an unexpected failure, the output of the program before it helps most.
+  const isForeseen = !cause.startsWith('with exit status');
+  const outputBefore = isForeseen ? [] : lines.slice(Math.max(0, at - SHOWN_LINES), at - 1);
+  const fix = isForeseen ? (lines[at] ?? '').replace('  fix: ', '') : 'fix this error, then run it again';
+  return new StepError({ machine, step, cause: [...outputBefore, cause].join('\n'), fix });
+}

@@ -1,0 +1,139 @@
+/** Updates a node: labels, role, availability, or its membership after the machine was down or replaced. */
+import { type ApiNode } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import { isReady } from '../../../core/swarm/membership/nodes';
+import { missingManagers, planUpdate } from '../../../core/swarm/membership/plan';
+import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import { waitReady, changeManagersAlone } from '../../../operations/access/nodes';
+import { readSwarm } from '../../../operations/access/services';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations/update/stuck';
+import { waitForEngine } from '../../../operations/update/wait-for-engine';
+import { holdOnNode, release, withDataOn } from '../../../operations/volumes/holds';
+import { type Existing, type OperationContext } from '../../protocol/resource';
+import { identityDiff } from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { isUnreachable } from '../../run/unreachable';
+import { allowedSteps, isLost, wantedNode } from './decide';
+import { executeSteps } from './execute';
+import { hasFailedToJoin, joinSwarm } from './join';
+import { listManagersAndNode, listNodes } from './observe';
+import { type NodeInputs, type NodeOutputs } from './properties';
+import { cleanUpAfterFailedJoin } from './stale-entries';
+
+/** Updates a node. @returns its id; a new one if the machine had to join again */
+export async function changeMember(
+  run: Run,
+  old: Existing<NodeInputs, NodeOutputs>,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<string> {
+  const { nodeId } = old.outputs;
+  const formerly = Object.keys(old.inputs.labels ?? {});
+  const before = await listManagersAndNode(run, nodeId, inputs, context);
+  const found = before.find(({ ID }) => ID === nodeId);
+  if (!(await isStillMember(run, old, inputs, found, context))) {
+    return joinSwarm(run, inputs, context, formerly);
+  }
+  if (old.outputs.role === 'manager' && inputs.role === 'worker') await waitForManagers(run, inputs, context);
+  const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);
+  const [wasDrained, isDrained] = [found?.Spec.Availability === 'drain', inputs.availability === 'drain'];
+  if (isDrained && !wasDrained) await holdOnNode(onManager, await readSwarm(onManager, context), nodeId, context);
+  const change = async (known?: ApiNode[]): Promise<void> => {
+    const observed = known ?? (await listManagersAndNode(run, nodeId, inputs, context));
+    const entry = observed.find(({ ID }) => ID === nodeId);
+    const plan = planUpdate(observed, nodeId, wantedNode(inputs, entry, formerly));
+    const steps = allowedSteps(plan, inputs.name, 'changing the node', context);
+    await executeSteps(run.access, steps, { ...inputs, nodeId, entry }, context);
+  };
+  // The list was read before the wait, so it is outdated if there was one.
+  const known = found && isReady(found) ? before : undefined;
+  await (inputs.role === old.outputs.role ? change(known) : changeManagersAlone(run.access, inputs, context, change));
+  if (wasDrained && !isDrained) {
+    await release(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
+  }
+  if (hasFailedToJoin(old.outputs)) await cleanUpAfterFailedJoin(run, inputs, context);
+  return nodeId;
+}
+
+/**
+ * Returns true if the machine is still the same node. It is only asked if there is a reason for doubt: it was not Ready
+ * in the last run, has a new host key or id, or is missing in the node list. A machine that can't be reached counts as the
+ * same node; as it is still Down, the next run asks it again. If the node is the same, waits until it is Ready. If it
+ * stays Down although its engine answers, restarts the engine once.
+ */
+async function isStillMember(
+  run: Run,
+  old: Existing<NodeInputs, NodeOutputs>,
+  inputs: NodeInputs,
+  entry: ApiNode | undefined,
+  context: OperationContext,
+): Promise<boolean> {
+  const { nodeId } = old.outputs;
+  const isSameMachine = Object.keys(identityDiff(old.inputs.connection, inputs.connection)).length === 0;
+  if (entry && isSameMachine) {
+    if (!isLost(old.outputs) || isReady(entry)) return true;
+    if (
+      await isUnreachable(
+        run,
+        inputs,
+        `the swarm reports it as ${entry.Status.State}; the next run tries again`,
+        context,
+      )
+    )
+      return true;
+  }
+  const machine = await run.access.connect(inputs, context);
+  const local = (await machine.api.info({ signal: context.signal })).Swarm;
+  if (!entry || local.NodeID !== nodeId) return false;
+  context.status('waiting until it is Ready again');
+  const { readySeconds } = withDefaultLimits(inputs.limits);
+  const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);
+  const isReadyWithin = (seconds: number): Promise<unknown> =>
+    waitReady(onManager, nodeId, inputs.name, context, seconds);
+  await isReadyWithin(readySeconds * STUCK_AFTER).catch(async () => {
+    context.signal.throwIfAborted();
+    await restartIfStuck(run, machine, nodeId, inputs, context);
+    await isReadyWithin(readySeconds);
+  });
+  return true;
+}
+
+/** Restarts the engine of a node that answers but is Down in the swarm. Managers are restarted one at a time. */
+async function restartIfStuck(
+  run: Run,
+  machine: ConnectedMachine,
+  nodeId: string,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<void> {
+  const { engineSeconds } = withDefaultLimits(inputs.limits);
+  const restart = async (): Promise<void> => {
+    if (!mayRestart(await listManagersAndNode(run, nodeId, inputs, context), nodeId)) return;
+    await restartStuckEngine(machine, engineSeconds, context);
+    await waitForEngine(run.access, inputs, engineSeconds, context);
+  };
+  await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, restart) : restart());
+}
+
+/** Waits before a demotion until the new managers have joined, so that the number of managers never gets too small. */
+async function waitForManagers(run: Run, inputs: NodeInputs, context: OperationContext): Promise<void> {
+  const wait = {
+    machine: inputs.name,
+    step: 'the managers that replace it',
+    limitSeconds: withDefaultLimits(inputs.limits).managersSeconds,
+    fix: 'find out why they could not join, then run it again',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const missing = missingManagers(await listNodes(run, inputs, context), inputs.managers);
+    const failed = missing.find((name) => run.failures.ofMachine(name) !== undefined);
+    if (failed) {
+      const cause = `the new manager ${failed} has failed`;
+      throw new StepError({ machine: inputs.name, step: 'demoting to worker', cause, fix: wait.fix });
+    }
+    if (missing.length === 0) return { done: true };
+    run.failures.abandonWaitIfEnding(wait, context);
+    return { pending: `${missing.join(', ')} not joined yet` };
+  });
+}

@@ -1,0 +1,200 @@
+/** Executes the steps of a membership plan (core/swarm/membership/plan.ts). */
+import { type ApiNode, type NodeSpec } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../../core/swarm/membership/labels';
+import { type MembershipStep } from '../../../core/swarm/membership/steps';
+import {
+  type Access,
+  type RunOnManager,
+  type ConnectedMachine,
+  type SwarmTarget,
+} from '../../../operations/access/access';
+import { withDefaultLimits, type Limits } from '../../../operations/access/limits';
+import { changeNode, removeEntry, waitDown, waitEmpty, waitReady, setRole } from '../../../operations/access/nodes';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { type OperationContext } from '../../protocol/resource';
+import { readMtu } from '../cluster/mtu';
+import { fitGateway } from './gateway';
+
+export interface StepTarget extends SwarmTarget {
+  name: string;
+  /** Advertise address. */
+  address: string;
+  /** The machine itself; absent if it can't be reached. Then the plan has no step that needs it. */
+  machine?: ConnectedMachine;
+  /** Absent until the machine has joined. */
+  nodeId?: string;
+  /** The node as it was just read; saves reading it again for the first step. */
+  entry?: ApiNode;
+  /** Addresses of the managers that it can join through; only needed for a join. */
+  remotes?: readonly string[];
+  limits?: Partial<Limits>;
+}
+
+/** Describes a step for the status line. */
+export function describeStep(step: MembershipStep): string {
+  switch (step.kind) {
+    case 'join':
+      return `joining as ${step.role}`;
+    case 'leave':
+      return 'leaving the swarm';
+    case 'endSwarm':
+      return 'removing the swarm: this is its last manager';
+    case 'setRole':
+      return step.role === 'manager' ? 'promoting to manager' : 'demoting to worker';
+    case 'setSpec':
+      if (step.availability === undefined) return 'setting labels';
+      return step.availability === 'drain' ? 'draining' : `setting availability to ${step.availability}`;
+    case 'waitEmpty':
+      return 'waiting for its tasks to end';
+    case 'waitLeader':
+      return 'waiting for a leader';
+    case 'waitDown':
+      return 'waiting until the swarm reports it as Down';
+    case 'removeEntry':
+      return 'removing it from the node list';
+  }
+}
+
+/** Executes steps in order. @returns the node id, which is new after a join */
+export async function executeSteps(
+  access: Access,
+  steps: MembershipStep[],
+  target: StepTarget,
+  context: OperationContext,
+): Promise<string | undefined> {
+  let { nodeId, entry } = target;
+  for (const step of steps) {
+    context.signal.throwIfAborted();
+    context.status(describeStep(step));
+    if (step.kind === 'join') {
+      entry = await join(access, step.role, target, context);
+      nodeId = entry.ID;
+      continue;
+    }
+    if (step.kind === 'leave') await leave(target, step.force, context);
+    else if (step.kind === 'endSwarm') await machineOf(target).api.swarmLeave(true, { signal: context.signal });
+    else await executeByManager(access, step, { ...target, nodeId, entry }, context);
+    entry = undefined;
+  }
+  return nodeId;
+}
+
+/** Steps that a manager executes for a node. */
+type ManagerStep = Exclude<MembershipStep, { kind: 'join' | 'leave' | 'endSwarm' }>;
+
+async function executeByManager(
+  access: Access,
+  step: ManagerStep,
+  target: StepTarget,
+  context: OperationContext,
+): Promise<void> {
+  const onManager = onOtherManager(access, target, context);
+  const limits = withDefaultLimits(target.limits);
+  const nodeId = ('nodeId' in step ? step.nodeId : undefined) ?? target.nodeId ?? '';
+  switch (step.kind) {
+    case 'setRole':
+      await setRole(onManager, nodeId, step.role, target, context);
+      break;
+    case 'setSpec':
+      await changeNode(onManager, nodeId, context, (spec) => specAfter(spec, step), target.entry);
+      break;
+    case 'waitEmpty':
+      await waitEmpty(onManager, nodeId, target.name, context, limits.drainSeconds);
+      break;
+    case 'waitLeader':
+      await onManager(({ api }) => api.swarmInspect({ signal: context.signal })); // fails until there is a leader
+      break;
+    case 'waitDown':
+      await waitDown(onManager, nodeId, target.name, context, limits.downSeconds);
+      break;
+    case 'removeEntry':
+      await onManager(({ api }) => removeEntry(api, nodeId, step.force, context));
+      break;
+  }
+}
+
+/** Returns the spec after a step. The label of a rolling update is kept until the step that sets the availability. */
+function specAfter(spec: NodeSpec, { labels, availability }: Extract<MembershipStep, { kind: 'setSpec' }>): NodeSpec {
+  const own = { ...(labels ?? userLabels(spec.Labels)), ...volumeLabels(spec.Labels) };
+  if (availability !== undefined) return { ...spec, Labels: own, Availability: availability };
+  const mark = spec.Labels?.[AVAILABILITY_LABEL];
+  return { ...spec, Labels: mark === undefined ? own : { ...own, [AVAILABILITY_LABEL]: mark } };
+}
+
+/** Uses any manager, but this node itself only as the last choice, as it may be about to leave. */
+function onOtherManager(access: Access, target: StepTarget, context: OperationContext): RunOnManager {
+  return (work) => access.onManager(target, context, work, target.name);
+}
+
+async function join(
+  access: Access,
+  role: 'manager' | 'worker',
+  target: StepTarget,
+  context: OperationContext,
+): Promise<ApiNode> {
+  const machine = machineOf(target);
+  const onManager = onOtherManager(access, target, context);
+  const [{ JoinTokens: tokens }, mtu] = await onManager((manager) =>
+    Promise.all([manager.api.swarmInspect({ signal: context.signal }), readMtu(manager, context.signal)]),
+  );
+  if (mtu !== undefined) await fitGateway(machine, mtu, context);
+  await machine.api.swarmJoin(
+    {
+      token: role === 'manager' ? tokens.Manager : tokens.Worker,
+      managers: [...(target.remotes ?? [])],
+      advertiseAddress: target.address,
+      availability: 'drain',
+    },
+    { signal: context.signal, timeoutSeconds: 90 },
+  );
+  const nodeId = await ownNodeId(machine, target, context);
+  const { readySeconds } = withDefaultLimits(target.limits);
+  return waitReady(onManager, nodeId, target.name, context, readySeconds);
+}
+
+/** Returns the node id of the machine. A slow join continues in the engine after the call has returned. */
+async function ownNodeId(
+  machine: ConnectedMachine,
+  { limits }: StepTarget,
+  context: OperationContext,
+): Promise<string> {
+  const wait = {
+    machine: machine.name,
+    step: 'the engine to join the swarm',
+    limitSeconds: withDefaultLimits(limits).readySeconds,
+    fix: 'check that this machine can reach port 2377/tcp of the managers',
+  };
+  return waitUntil(wait, context, async (): Promise<Observation<string>> => {
+    const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
+    if (swarm.LocalNodeState === 'active' && swarm.NodeID) return { done: swarm.NodeID };
+    return { pending: swarm.Error || swarm.LocalNodeState };
+  });
+}
+
+/** Leaves the swarm. After a demotion, the engine takes a moment to notice it, and can't leave before without force. */
+async function leave(target: StepTarget, force: boolean, context: OperationContext): Promise<void> {
+  const machine = machineOf(target);
+  const wait = {
+    machine: machine.name,
+    step: 'the engine to notice its demotion',
+    limitSeconds: withDefaultLimits(target.limits).readySeconds,
+    fix: 'check `docker info` on the machine',
+  };
+  const state = await waitUntil(wait, context, async (): Promise<Observation<string>> => {
+    const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
+    const ready = force || !swarm.ControlAvailable || swarm.LocalNodeState === 'inactive';
+    return ready ? { done: swarm.LocalNodeState } : { pending: 'still a manager' };
+  });
+  if (state !== 'inactive') await machine.api.swarmLeave(force, { signal: context.signal });
+}
+
+function machineOf(target: StepTarget): ConnectedMachine {
+  if (target.machine) return target.machine;
+  throw new StepError({
+    machine: target.name,
+    step: 'changing its membership',
+    cause: 'the machine can’t be reached',
+    fix: 'start the machine, or switch it off so that the swarm reports it as Down',
+  });
+}

@@ -1,0 +1,157 @@
+/** Makes a machine a node of the swarm, or adopts the node that it already is. */
+import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import { isNameless } from '../../../core/swarm/membership/nodes';
+import { planJoin } from '../../../core/swarm/membership/plan';
+import { memberHarms } from '../../../core/swarm/takeover/nodes';
+import { type Access, type ConnectedMachine } from '../../../operations/access/access';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import { changeManagersAlone } from '../../../operations/access/nodes';
+import { readSwarm } from '../../../operations/access/services';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { IncompleteError, type OperationContext } from '../../protocol/resource';
+import { allowsTakeover, assertHarmless } from '../../run/override';
+import { type Run } from '../../run/run';
+import { swarmIdOf } from './certificate';
+import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode, withDefaults } from './decide';
+import { executeSteps } from './execute';
+import { listBeforeJoin, listNodes } from './observe';
+import { type NodeInputs, type NodeOutputs } from './properties';
+import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
+import { prepareDeparture, restorePins } from './volumes';
+
+/** Makes a machine a node with the wanted settings. Managers join one at a time. @returns the node id */
+export async function joinSwarm(
+  run: Run,
+  inputs: NodeInputs,
+  context: OperationContext,
+  formerly: readonly string[] = [],
+): Promise<string> {
+  const machine = await run.access.connect(inputs, context);
+  const { readySeconds } = withDefaultLimits(inputs.limits);
+  const volumes = new Set((await machine.api.volumes({ signal: context.signal })).map(({ Name }) => Name));
+  const join = async (): Promise<string> => {
+    const local = await waitForMembership(machine, readySeconds / 3, context);
+    const isOutside = ['inactive', ''].includes(local.LocalNodeState);
+    const observed = await (isOutside ? listBeforeJoin : listNodes)(run, inputs, context);
+    const own = observed.find(({ ID }) => ID === local.NodeID);
+    if (!isOutside && !own) {
+      const swarm = await swarmIdOf(machine, context);
+      // A machine that was off while the swarm was replaced is still in the old one.
+      if (!run.isBeingReplaced(swarm ?? '')) refuseOtherSwarm(inputs, swarm);
+    }
+    if (own && run.firstContact.mayBeInUse(inputs.name, context.urn))
+      await assertCareful(run.access, own, inputs, context);
+    const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
+    const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
+    const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
+    const returns = (volume: string): boolean => volumes.has(volume);
+    await prepareDeparture(run, inputs, { nodeIds, step: 'replacing the node by a new machine', returns }, context);
+    const target = { ...inputs, machine, nodeId: own?.ID, entry: own, remotes: reachableManagers(observed) };
+    const execute = (): Promise<string | undefined> => executeSteps(run.access, steps, target, context);
+    const joined = await (steps.some(({ kind }) => kind === 'join')
+      ? joinAndCleanUp(run, inputs, context, execute).catch(async (error: unknown) => {
+          throw error instanceof Error ? await errorAfterJoin(error, run.access, inputs, context) : error;
+        })
+      : execute());
+    if (observed.some(isNameless)) await cleanUpAfterFailedJoin(run, inputs, context);
+    if (joined === undefined) throw new Error(`${inputs.name}: the plan to join had no join in it`);
+    return joined;
+  };
+  const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, join) : join());
+  await restorePins(run.access, inputs, nodeId, volumes, context);
+  return nodeId;
+}
+
+/** Preflight has compared the node too, unless the program didn't tell it the labels, or the file has changed since. */
+async function assertCareful(
+  access: Access,
+  node: ApiNode,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<void> {
+  if (allowsTakeover(context.urn)) return;
+  const swarm = await readSwarm((work) => access.onManager(inputs, context, work), context);
+  assertHarmless(memberHarms(node, withDefaults(inputs), swarm), `the node ${inputs.name} was not changed`, context);
+}
+
+/** Timeout in milliseconds for checking a machine after a failed join. */
+const CHECK_TIMEOUT_MS = 5000;
+
+/**
+ * Returns the error for a failed join. The engine may continue to join by itself: if the machine has become a member,
+ * the error keeps the resource in the state, so that the next run can complete or remove it.
+ */
+async function errorAfterJoin(
+  error: Error,
+  access: Access,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<Error> {
+  const { clusterId, name, address, role, availability = 'active' } = inputs;
+  const look = { ...context, signal: AbortSignal.timeout(CHECK_TIMEOUT_MS) };
+  try {
+    const machine = await access.connect(inputs, look);
+    const { NodeID: nodeId } = (await machine.api.info(look)).Swarm;
+    if (!nodeId || (await swarmIdOf(machine, look)) !== clusterId) return error;
+    const outputs: NodeOutputs = {
+      clusterId,
+      name,
+      address,
+      role,
+      availability,
+      labels: {},
+      nodeId,
+      state: 'disconnected',
+      hostname: '',
+      engineVersion: '',
+    };
+    return new IncompleteError(nodeId, outputs, error);
+  } catch {
+    return error;
+  }
+}
+
+/** Returns true if the last run ended with such an error: the node had no name yet. */
+export function hasFailedToJoin({ hostname }: NodeOutputs): boolean {
+  return hostname === '';
+}
+
+/**
+ * Returns the state of a machine's engine in the swarm. After an interrupted join, the engine keeps trying by itself
+ * and can't tell which swarm it joins, so this waits for the result. The engine only knows one manager, which may no
+ * longer exist: if the machine has never been in any swarm, the attempt is then cancelled.
+ * @param limitSeconds the engine repeats a failed attempt after at most 30 s (moby, daemon/cluster)
+ */
+export async function waitForMembership(
+  machine: ConnectedMachine,
+  limitSeconds: number,
+  context: OperationContext,
+): Promise<ApiInfo['Swarm']> {
+  const { name, api } = machine;
+  const { signal } = context;
+  const wait = {
+    machine: name,
+    step: 'the end of an earlier attempt to join a swarm',
+    limitSeconds,
+    fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${name}, then run this again`,
+  };
+  const look = async (): Promise<Observation<ApiInfo['Swarm']>> => {
+    const { Swarm: swarm } = await api.info({ signal });
+    const knowsManagers = Boolean(swarm.Cluster) || (swarm.RemoteManagers ?? []).length > 0;
+    const isTrying = ['pending', 'error'].includes(swarm.LocalNodeState) && !knowsManagers;
+    return isTrying ? { pending: swarm.Error || swarm.LocalNodeState } : { done: swarm };
+  };
+  try {
+    return await waitUntil(wait, context, look);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof StepError) || (await swarmIdOf(machine, context)) !== undefined) throw error;
+    // If a single question has failed, there may be no attempt, and an engine in no swarm refuses to leave.
+    const { Swarm: swarm } = await api.info({ signal });
+    if (swarm.LocalNodeState === 'inactive') return swarm;
+    context.status('cancelling an earlier attempt to join a swarm');
+    await api.swarmLeave(true, { signal });
+    return (await api.info({ signal })).Swarm;
+  }
+}

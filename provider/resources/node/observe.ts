@@ -1,0 +1,114 @@
+/** Reads nodes of the swarm. */
+import { ApiError } from '../../../core/docker/engine-api';
+import { type ApiNode } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import { isAt, isNamed, isNameless } from '../../../core/swarm/membership/nodes';
+import { managersOf } from '../../../core/swarm/membership/plan';
+import { hasQuorum } from '../../../core/swarm/membership/quorum';
+import { type Access, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
+import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
+import { findNode } from '../../../operations/access/nodes';
+import { type OperationContext } from '../../protocol/resource';
+import { warnAboutDownNodes } from '../../run/down-nodes';
+import { type Run } from '../../run/run';
+import { outputsOf } from './decide';
+import { type NodeInputs, type NodeOutputs } from './properties';
+
+/** Lists all nodes. */
+export async function listNodes(run: Run, swarm: SwarmTarget, context: OperationContext): Promise<ApiNode[]> {
+  const nodes = await run.access.onManager(swarm, context, (manager) => listFrom(manager, {}, context));
+  warnAboutDownNodes(run, nodes, context);
+  return nodes;
+}
+
+/**
+ * Lists all managers and one other node, which is enough to change it. With many nodes, a list of all would be slow.
+ */
+export async function listManagersAndNode(
+  run: Run,
+  nodeId: string,
+  swarm: SwarmTarget,
+  context: OperationContext,
+): Promise<ApiNode[]> {
+  return run.access.onManager(swarm, context, async (manager) => {
+    const [managers, own] = await Promise.all([
+      listFrom(manager, MANAGERS, context),
+      findNode(manager.api, nodeId, context),
+    ]);
+    warnAboutDownNodes(run, managers, context);
+    return own ? [...managers.filter(({ ID }) => ID !== nodeId), own] : managers;
+  });
+}
+
+/**
+ * Lists all managers and, if there are any, the nodes that conflict with a new machine: with its name or address, or
+ * from a join that never finished. Checks for conflicts in a node list that is read once for all joins of a run, as
+ * nothing else creates such nodes.
+ */
+export async function listBeforeJoin(run: Run, inputs: NodeInputs, context: OperationContext): Promise<ApiNode[]> {
+  const all = await run.firstList(inputs.clusterId, () => listNodes(run, inputs, context));
+  const isInItsWay = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isNameless(node);
+  if (all.some(isInItsWay)) return listNodes(run, inputs, context);
+  return run.access.onManager(inputs, context, (manager) => listFrom(manager, MANAGERS, context));
+}
+
+const MANAGERS = { role: ['manager'] };
+
+/**
+ * Lists the nodes that a manager returns, which must include all managers. A leader that has lost quorum still answers
+ * for some 10 s (swarmkit's election timeout) but can't change anything, so it counts as an error.
+ */
+async function listFrom(
+  { name, api }: ConnectedMachine,
+  filters: Record<string, string[]>,
+  { signal }: Pick<OperationContext, 'signal'>,
+): Promise<ApiNode[]> {
+  const nodes = await api.nodes(filters, { signal });
+  const { allowed, reason } = hasQuorum(managersOf(nodes));
+  if (!allowed) throw new ApiError(name, 'listing the nodes', 503, `it has lost quorum: ${reason}`);
+  return nodes;
+}
+
+/** Returns a node, or undefined if it does not exist. */
+export async function readNode(
+  access: Access,
+  nodeId: string,
+  swarm: SwarmTarget,
+  context: OperationContext,
+): Promise<ApiNode | undefined> {
+  return access.onManager(swarm, context, ({ api }) => findNode(api, nodeId, context));
+}
+
+/** Returns true if the machine reports that it is this node; false if it can't be reached. */
+export async function isMember(
+  access: Access,
+  nodeId: string,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<boolean> {
+  const check = async (): Promise<boolean> => {
+    const { api } = await access.connect(
+      { ...inputs, connection: { ...inputs.connection, ...SHORT_TIMEOUTS } },
+      context,
+    );
+    return (await api.info({ signal: context.signal })).Swarm.NodeID === nodeId;
+  };
+  return check().catch(() => false);
+}
+
+/** Returns the outputs of a node after a change. @throws StepError if somebody has removed it in the meantime */
+export async function readOutputs(
+  access: Access,
+  nodeId: string,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<NodeOutputs> {
+  const node = await readNode(access, nodeId, inputs, context);
+  if (node) return outputsOf(node, inputs);
+  throw new StepError({
+    machine: inputs.name,
+    step: 'reading the node after the change',
+    cause: `node ${nodeId} is no longer in the swarm`,
+    fix: 'run it again: the machine joins again',
+  });
+}

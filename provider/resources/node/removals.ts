@@ -1,0 +1,193 @@
+/** Removes nodes from the swarm; the last one removes the swarm. */
+import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
+import { environmentOf } from '../../../core/state/urn';
+import { planRemoval } from '../../../core/swarm/membership/plan';
+import { type MembershipStep } from '../../../core/swarm/membership/steps';
+import { stackOf } from '../../../core/swarm/services/refusals';
+import { foreignContents } from '../../../core/swarm/takeover/stacks';
+import {
+  type RunOnManager,
+  type ConnectedMachine,
+  type Access,
+  type SwarmTarget,
+} from '../../../operations/access/access';
+import { SHORT_TIMEOUTS, withDefaultLimits } from '../../../operations/access/limits';
+import { waitDown, changeManagersAlone } from '../../../operations/access/nodes';
+import { allowsServiceLoss, serviceLossError } from '../../../operations/access/ownership';
+import { readContents } from '../../../operations/access/services';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { type Existing, type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { StoredStacks } from '../stack/stored-stacks';
+import { swarmIdOf } from './certificate';
+import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersFirst } from './decide';
+import { executeSteps } from './execute';
+import { listNodes } from './observe';
+import { type NodeInputs, type NodeOutputs } from './properties';
+import { prepareRemoval } from './volumes';
+
+/** Drains, demotes and removes nodes. An unreachable machine is removed once the swarm reports it as Down. */
+export class Removals {
+  /** Ids of the nodes that are being removed now. */
+  private readonly leaving = new Set<string>();
+  /** Removals by advertise address. */
+  private readonly underWay = new Map<string, Promise<void>>();
+  /** Shared by all removals, as the last ones find no swarm to ask. */
+  private foreignCheck: Promise<void> | undefined;
+
+  constructor(private readonly run: Run) {}
+
+  async leave(old: Existing<NodeInputs, NodeOutputs>, context: OperationContext): Promise<void> {
+    const { nodeId, address } = old.outputs;
+    this.leaving.add(nodeId);
+    const departure = this.remove(old, context);
+    this.underWay.set(address, departure);
+    try {
+      await departure;
+    } finally {
+      this.leaving.delete(nodeId);
+    }
+  }
+
+  /** Waits for the removal of a node at this address: two machines may swap their names in one run. */
+  async waitForRemovalAt(address: string): Promise<void> {
+    await this.underWay.get(address)?.catch(() => undefined);
+  }
+
+  private async remove(
+    { inputs, outputs: { nodeId, role } }: Existing<NodeInputs, NodeOutputs>,
+    context: OperationContext,
+  ): Promise<void> {
+    // The remaining nodes may only know the new managers, which have not joined yet.
+    this.run.access.knownManagers.addFormer(inputs.clusterId, inputs.managers);
+    const refusal = this.run.refusalOf(inputs.clusterId);
+    if (refusal) throw refusedChangeError(inputs.name, refusal);
+    const { machine, ended } = await this.checkMachine(inputs, nodeId, context);
+    if (ended) return;
+    const { run } = this;
+    if (!inputs.isMade && (!run.isUpdate || this.run.firstContact.isRepairingSwarm)) {
+      await (this.foreignCheck ??= assertNothingForeign(
+        this.run.access,
+        inputs,
+        run.isUpdate ? 'up' : 'down',
+        context,
+      ));
+    }
+    const target = { ...inputs, machine, nodeId };
+    if (this.run.isBeingReplaced(inputs.clusterId)) {
+      if (machine) await executeSteps(this.run.access, [{ kind: 'leave', force: true }], target, context);
+      return;
+    }
+    await prepareRemoval(this.run, inputs, [...this.leaving], context);
+    const { downSeconds, drainSeconds } = withDefaultLimits(inputs.limits);
+    // If the machine was just switched off, the swarm takes a moment to notice it.
+    const onManager: RunOnManager = (work) => this.run.access.onManager(inputs, context, work);
+    if (!machine) await waitDown(onManager, nodeId, inputs.name, context, downSeconds);
+    const wait = {
+      machine: inputs.name,
+      step: 'other nodes to leave first',
+      limitSeconds: drainSeconds,
+      fix: 'remove the other nodes first, or promote one of them',
+    };
+    const removal = (): Promise<Observation<MembershipStep[]>> => this.changeManagers(target, context);
+    const rest = await waitUntil(wait, context, () =>
+      role === 'manager' ? changeManagersAlone(this.run.access, inputs, context, removal) : removal(),
+    );
+    await executeSteps(this.run.access, rest, target, context);
+  }
+
+  /**
+   * Executes the steps that change the managers, which needs the mutex. @returns the remaining steps, which are slow
+   * and run at the same time as other removals
+   */
+  private async changeManagers(
+    target: NodeInputs & { machine?: ConnectedMachine; nodeId: string },
+    context: OperationContext,
+  ): Promise<Observation<MembershipStep[]>> {
+    const { name, nodeId, machine } = target;
+    const observed = await listNodes(this.run, target, context);
+    if (isLastManager(observed, nodeId)) {
+      const successors = this.run.access.knownManagers
+        .declared(target.clusterId)
+        .filter((manager) => manager.name !== name);
+      if (successors.length > 0) throw lastManagerError(name, successors.map((manager) => manager.name).join(', '));
+      // Other removals need a manager until their last step.
+      const left = hasOtherRunningNodes(observed, nodeId) || this.leaving.size > 1;
+      if (left) return { pending: `this is the last manager; other nodes left: ${observed.length - 1}` };
+    }
+    const first = unreachableManagersFirst(observed, nodeId, this.leaving);
+    if (first.length > 0) return { pending: `needed for quorum until ${first.join(', ')} is removed` };
+    const plan = planRemoval(observed, nodeId, { reachable: machine !== undefined });
+    const steps = allowedSteps(plan, name, 'removing the node', context);
+    const turn = 1 + steps.findLastIndex(({ kind }) => kind === 'setRole' || kind === 'endSwarm');
+    await executeSteps(this.run.access, steps.slice(0, turn), target, context);
+    return { done: steps.slice(turn) };
+  }
+
+  /**
+   * Checks the machine before its removal. @returns `machine`: undefined if its engine does not answer or if it is in
+   * another swarm by now; `ended`: true if the swarm no longer exists
+   */
+  private async checkMachine(
+    inputs: NodeInputs,
+    nodeId: string,
+    context: OperationContext,
+  ): Promise<{ machine?: ConnectedMachine; ended: boolean }> {
+    try {
+      const connection = { ...inputs.connection, ...SHORT_TIMEOUTS };
+      const machine = await this.run.access.connect({ ...inputs, connection }, context);
+      const local = (await machine.api.info({ signal: context.signal })).Swarm;
+      const outside = local.LocalNodeState === 'inactive';
+      const swarm = outside || local.NodeID === nodeId ? undefined : await swarmIdOf(machine, context);
+      const isElsewhere = swarm !== undefined && swarm !== inputs.clusterId;
+      if (isElsewhere) context.warn(`${inputs.name} has joined another swarm (${swarm}) and stays in it`);
+      const ended = (outside || isElsewhere) && (await this.run.access.hasEnded(inputs, context));
+      return isElsewhere ? { ended } : { machine, ended };
+    } catch (error) {
+      context.signal.throwIfAborted();
+      if (!isConnectionFailure(error) && !(error instanceof StepError)) throw error;
+      context.warn(
+        `${inputs.name} can’t leave by itself and is removed once the swarm reports it as Down: ${messageOf(error)}`,
+      );
+      return { ended: false };
+    }
+  }
+}
+
+function lastManagerError(machine: string, successors: string): StepError {
+  return new StepError({
+    machine,
+    step: 'removing the node',
+    cause: `it is the last manager, and without it the swarm would be lost: ${successors} not joined yet`,
+    fix: 'find out why no other manager could join, then run it again',
+  });
+}
+
+/**
+ * Returns the error for a removal after the cluster has refused the change of the managers; Pulumi still tries the
+ * removals.
+ */
+function refusedChangeError(machine: string, cause: string): StepError {
+  const fix = 'see the error of the cluster; no node was removed';
+  return new StepError({ machine, step: 'removing the node', cause, fix });
+}
+
+/**
+ * @param action the command that ends the swarm
+ * @throws Error with all that belongs to somebody else
+ */
+async function assertNothingForeign(
+  access: Access,
+  swarm: SwarmTarget & { clusterId: string },
+  action: 'up' | 'down',
+  context: OperationContext,
+): Promise<void> {
+  const environment = environmentOf(context.urn);
+  if (allowsServiceLoss(environment)) return;
+  const contents = await access.onManager(swarm, context, (manager) => readContents(manager, context));
+  // The environment's stacks are usually gone by now. Those that a program doesn't order after the nodes may not be.
+  const hasStacks = contents.services.some(({ Spec }) => stackOf(Spec) !== undefined);
+  const own = hasStacks ? await new StoredStacks().namesIn(context.urn, swarm.clusterId).catch(() => []) : [];
+  const foreign = foreignContents(contents, own);
+  if (foreign.length > 0) throw serviceLossError(environment, foreign, action);
+}

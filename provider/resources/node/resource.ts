@@ -1,0 +1,205 @@
+/** `swarm:index:Node`: a machine as a member of the swarm, with its role, labels and availability. */
+import { canonicalAddress } from '../../../core/ip-addresses';
+import { UNKNOWN } from '../../../core/state/values';
+import { checkLabels } from '../../../core/swarm/membership/labels';
+import { checkAddress, checkNodeName } from '../../../core/swarm/rules';
+import {
+  type CheckContext,
+  type CheckFailure,
+  type CheckResult,
+  type Diff,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import { type Importer } from '../../run/importer';
+import {
+  connectionFailures,
+  deepDiff,
+  toCheckFailure,
+  identityDiff,
+  isComplete,
+  isResolved,
+  isPresent,
+  valueDiff,
+  withLogins,
+  limitFailures,
+} from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { changeMember } from './change';
+import { isLost, outputsOf, addressChangeError, withDefaults } from './decide';
+import { describeNode } from './describe';
+import { type Duplicates } from './duplicates';
+import { importNode } from './import';
+import { joinSwarm } from './join';
+import { readNode, isMember, readOutputs } from './observe';
+import { type NodeInputs, type NodeOutputs } from './properties';
+import { Removals } from './removals';
+
+/** A node of the swarm. The id of the resource is the node id. */
+export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
+  readonly token = 'swarm:index:Node';
+  private readonly removals: Removals;
+
+  constructor(
+    private readonly run: Run,
+    private readonly duplicates: Duplicates,
+    private readonly importer: Importer,
+  ) {
+    this.removals = new Removals(run);
+  }
+
+  check(given: PreviewInputs<NodeInputs>, { urn }: CheckContext): CheckResult {
+    const inputs = withLogins(given);
+    const { name, address, labels = {}, role, availability, clusterId, managers, connection } = inputs;
+    this.run.isUpdate = true;
+    if (isPresent(address) && isPresent(name) && isPresent(connection)) {
+      this.run.nodesByAddress.set(canonicalAddress(address), { name, connection });
+    }
+    if (isPresent(clusterId) && isPresent(managers)) this.run.access.knownManagers.declare(clusterId, managers);
+    if (isPresent(address)) this.run.registerResource(nodeAt(address), urn);
+    const problems = [
+      ...(isResolved(name) ? [...checkNodeName(name, 'name'), ...this.duplicates.check(urn, 'name', name)] : []),
+      ...(isPresent(address)
+        ? [...checkAddress(address, 'address'), ...this.duplicates.check(urn, 'address', address)]
+        : []),
+      ...(isResolved(labels) ? checkLabels(labels, 'labels') : []),
+    ];
+    const failures: CheckFailure[] = [
+      ...problems.map(toCheckFailure),
+      ...oneOf('role', role, ['manager', 'worker']),
+      ...oneOf('availability', availability, ['active', 'pause', 'drain', undefined]),
+      ...limitFailures(inputs.limits),
+      ...oneOf('otherLabels', inputs.otherLabels, ['remove', 'keep', undefined]),
+      ...connectionFailures(connection, 'connection'),
+    ];
+    return { failures };
+  }
+
+  /** @throws StepError for a new address of a running manager */
+  diff({ inputs, outputs }: Existing<NodeInputs, NodeOutputs>, news: PreviewInputs<NodeInputs>): Diff {
+    this.run.isUpdate = true;
+    const wanted = withDefaults(news);
+    const identity = {
+      ...valueDiff('clusterId', outputs.clusterId, news.clusterId, { replace: true }),
+      ...valueDiff('address', outputs.address, news.address, { replace: true }),
+    };
+    const living = outputs.role === 'manager' && outputs.state !== 'down' && !('clusterId' in identity);
+    // A machine that this environment creates is replaced for a new address; an interrupted run may already have done
+    // so.
+    if ('address' in identity && living && isResolved(news.address) && news.isMade !== true) {
+      throw addressChangeError(outputs.name, outputs.address, news.address);
+    }
+    this.run.access.knownManagers.addFormer(outputs.clusterId, formerManagers({ inputs, outputs }));
+    if (isLost(outputs)) this.run.busyMachines.add(outputs.name);
+    // The node was not reachable when the swarm was replaced.
+    if ('clusterId' in identity && isPresent(news.clusterId)) this.run.markAsReplaced(outputs.clusterId);
+    const changes = {
+      ...identity,
+      ...valueDiff('name', outputs.name, news.name),
+      ...valueDiff('role', outputs.role, wanted.role),
+      ...valueDiff('availability', outputs.availability, wanted.availability),
+      ...deepDiff('labels', outputs.labels, wanted.labels),
+      ...identityDiff(inputs.connection, news.connection),
+      ...(isLost(outputs) ? { state: { kind: 'update', input: false } as const } : {}),
+    };
+    return { changes, deleteBeforeReplace: true };
+  }
+
+  describe(news: PreviewInputs<NodeInputs>, old?: Existing<NodeInputs, NodeOutputs>): string[] {
+    return old ? describeNode(news, old) : [];
+  }
+
+  preview(news: PreviewInputs<NodeInputs>, old?: Existing<NodeInputs, NodeOutputs>): WithUnknowns<NodeOutputs> {
+    const { clusterId, name, address, role, labels, availability } = withDefaults(news);
+    const found = old?.outputs;
+    return {
+      clusterId,
+      name,
+      address,
+      role,
+      labels,
+      availability,
+      nodeId: found && !isLost(found) ? found.nodeId : UNKNOWN,
+      state: found ? 'ready' : UNKNOWN,
+      hostname: found?.hostname ?? UNKNOWN,
+      engineVersion: found?.engineVersion ?? UNKNOWN,
+    };
+  }
+
+  async create(given: NodeInputs, context: OperationContext): Promise<{ id: string; outputs: NodeOutputs }> {
+    const inputs = withLogins(given);
+    await this.removals.waitForRemovalAt(inputs.address);
+    const nodeId = await joinSwarm(this.run, inputs, context);
+    return { id: nodeId, outputs: await readOutputs(this.run.access, nodeId, inputs, context) };
+  }
+
+  async update(
+    old: Existing<NodeInputs, NodeOutputs>,
+    given: NodeInputs,
+    context: OperationContext,
+  ): Promise<NodeOutputs> {
+    const inputs = withLogins(given);
+    const nodeId = await changeMember(this.run, old, inputs, context);
+    return readOutputs(this.run.access, nodeId, inputs, context);
+  }
+
+  /** Reads the node by its latest id, which differs from that of the resource if the machine had to join again. */
+  async read(
+    { id, inputs: old, outputs }: { id: string; inputs: Partial<NodeInputs>; outputs: Partial<NodeOutputs> },
+    context: OperationContext,
+  ): Promise<Found<NodeInputs, NodeOutputs> | undefined> {
+    const found = isComplete(old) ? { inputs: old } : await importNode(id, this.run.access, this.importer, context);
+    const inputs = withLogins(found.inputs);
+    const nodeId = outputs.nodeId ?? id;
+    // The managers in the inputs may be new ones that have never been in the swarm.
+    const isGone =
+      (await this.run.access.hasEnded(inputs, context)) && !(await isMember(this.run.access, nodeId, inputs, context));
+    if (isGone) return undefined;
+    const node = await readNode(this.run.access, nodeId, inputs, context);
+    return node && { id: nodeId, ...found, outputs: outputsOf(node, inputs) };
+  }
+
+  /** Marks the node as disconnected, so that the next update waits until it is Ready again. */
+  outputsWhenUnreachable({ outputs }: Existing<NodeInputs, NodeOutputs>): NodeOutputs {
+    return { ...outputs, state: 'disconnected' };
+  }
+
+  async delete({ inputs, ...old }: Existing<NodeInputs, NodeOutputs>, context: OperationContext): Promise<void> {
+    if (this.isRenamed(old.outputs, context.urn)) {
+      context.info(`${inputs.name} stays in the swarm: the machine was renamed`);
+      return;
+    }
+    await this.removals.leave({ ...old, inputs: withLogins(inputs) }, context);
+  }
+
+  /**
+   * Returns true if the machine stays a node under another name. If two machines swap their names, Pulumi replaces one
+   * node before the provider has seen the other, so this also compares the names from Preflight, which knows all
+   * machines.
+   */
+  private isRenamed({ address, name }: NodeOutputs, urn: string): boolean {
+    const { run } = this;
+    return run.belongsToOtherResource(nodeAt(address), urn) || (run.machineAt(address) ?? name) !== name;
+  }
+}
+
+/** Returns the managers that a stored node knows of. In state format 2 (old-formats/), that is at most itself. */
+function formerManagers({ inputs, outputs }: Omit<Existing<NodeInputs, NodeOutputs>, 'id'>): NodeInputs['managers'] {
+  const { name, address, connection } = inputs;
+  const { managers } = withLogins<Partial<NodeInputs>>(inputs);
+  return managers ?? (outputs.role === 'manager' ? [{ name, address, connection }] : []);
+}
+
+/** Returns the id by which the resources of a run recognise a node. */
+function nodeAt(address: string): string {
+  return `node at ${address}`;
+}
+
+function oneOf(property: string, value: unknown, choices: unknown[]): CheckFailure[] {
+  if (!isResolved(value) || choices.includes(value)) return [];
+  return [{ property, reason: `${String(value)} is invalid; choose one of ${choices.filter(Boolean).join(', ')}` }];
+}

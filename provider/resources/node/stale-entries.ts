@@ -1,0 +1,62 @@
+/** Removes stale node entries that a join leaves behind if its manager fails. */
+import { type ApiNode } from '../../../core/docker/types';
+import { messageOf } from '../../../core/errors';
+import { isNameless, isStaleJoin } from '../../../core/swarm/membership/nodes';
+import { type Access } from '../../../operations/access/access';
+import { removeEntry } from '../../../operations/access/nodes';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { type NodeInputs } from './properties';
+
+/** Longest time in milliseconds of a join without a failed manager: an election takes longer than this. */
+const LONGEST_UNDISTURBED_JOIN = 10_000;
+
+/**
+ * Runs the join of a machine and removes stale node entries. A manager adds an entry to the node list before it sends
+ * the certificate. If the manager fails in between, the next one adds another entry, and the first one stays: Down and
+ * without a name. After a failed join, the plan of the next join removes it.
+ */
+export async function joinAndCleanUp<T>(
+  run: Run,
+  inputs: NodeInputs,
+  context: OperationContext,
+  join: () => Promise<T>,
+): Promise<T> {
+  const begun = Date.now();
+  const joined = await run.trackJoin(inputs.clusterId, join);
+  // Machines that are still joining have no name either. The last of them removes the stale entries.
+  if (Date.now() - begun > LONGEST_UNDISTURBED_JOIN && !run.isJoining(inputs.clusterId)) {
+    await removeStaleEntries(run.access, inputs, context, isNameless);
+  }
+  return joined;
+}
+
+/**
+ * Removes the stale entries of a failed join that no plan has removed: the machine's engine has completed the join by
+ * itself, or they weren't Down yet when the next join was planned.
+ */
+export async function cleanUpAfterFailedJoin(run: Run, inputs: NodeInputs, context: OperationContext): Promise<void> {
+  const isStale = (node: ApiNode): boolean =>
+    isStaleJoin(node) || (isNameless(node) && isOld(node) && !run.isJoining(inputs.clusterId));
+  await removeStaleEntries(run.access, inputs, context, isStale);
+}
+
+const isOld = ({ CreatedAt: created }: ApiNode): boolean => Date.now() - Date.parse(created) > LONGEST_UNDISTURBED_JOIN;
+
+/** Prints a warning if that fails, as the node itself has joined. */
+async function removeStaleEntries(
+  access: Access,
+  inputs: NodeInputs,
+  context: OperationContext,
+  isStale: (node: ApiNode) => boolean,
+): Promise<void> {
+  const remove = async (): Promise<void> => {
+    await access.onManager(inputs, context, async ({ api }) => {
+      const stale = (await api.nodes({}, { signal: context.signal })).filter(isStale);
+      for (const { ID } of stale) await removeEntry(api, ID, true, context);
+    });
+  };
+  await remove().catch((error: unknown) => {
+    context.warn(`${inputs.name}: can’t remove stale node entries of its join: ${messageOf(error)}`);
+  });
+}

@@ -1,0 +1,82 @@
+/** Keeps services with their volumes when a node leaves the swarm, or joins it again. */
+import { type ApiNode } from '../../../core/docker/types';
+import { isNamed } from '../../../core/swarm/membership/nodes';
+import { writesTo } from '../../../core/swarm/volumes/local';
+import { statefulServices } from '../../../core/swarm/volumes/location';
+import { liveLabel, pinOf } from '../../../core/swarm/volumes/marks';
+import { type Access, type RunOnManager } from '../../../operations/access/access';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import { readSwarm } from '../../../operations/access/services';
+import { hold, pinLabelsOf, release, withDataOn } from '../../../operations/volumes/holds';
+import { labelNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { assertNoVolumeLeaves, type Departure } from '../../run/volume-guard';
+import { type NodeInputs } from './properties';
+
+/**
+ * Prepares the removal of a node, unless the whole environment is destroyed.
+ * @param nodeIds of all nodes that are being removed
+ */
+export async function prepareRemoval(
+  run: Run,
+  inputs: NodeInputs,
+  nodeIds: readonly string[],
+  context: OperationContext,
+): Promise<void> {
+  if (!run.isUpdate) return;
+  // An existing machine that gets another address leaves and joins again.
+  const joinsAgain =
+    !inputs.isMade &&
+    [...run.nodesByAddress.values()].some(
+      ({ name, connection }) => name === inputs.name && connection.hostKey === inputs.connection.hostKey,
+    );
+  await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', returns: () => joinsAgain }, context);
+}
+
+/** Holds the services with data on leaving nodes. @throws StepError if the only copy of a volume would leave */
+export async function prepareDeparture(
+  run: Run,
+  inputs: NodeInputs,
+  departure: Omit<Departure, 'policies'>,
+  context: OperationContext,
+): Promise<void> {
+  if (departure.nodeIds.length === 0) return;
+  const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work, inputs.name);
+  const look = await readSwarm(onManager, context);
+  const services = assertNoVolumeLeaves(look, { ...departure, policies: run.volumePolicies }, context);
+  await hold(onManager, services, context);
+}
+
+/**
+ * Labels a machine that has joined again for the services that were pinned to it, if it still has their volumes.
+ * @param found names of the volumes on the machine
+ */
+export async function restorePins(
+  access: Access,
+  inputs: NodeInputs,
+  nodeId: string,
+  found: ReadonlySet<string>,
+  context: OperationContext,
+): Promise<void> {
+  if (found.size === 0) return;
+  const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
+  const wait = withDefaultLimits(inputs.limits).readySeconds;
+  await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
+    const look = await readSwarm(onManager, context);
+    const joined = look.nodes.filter(({ ID }) => ID === nodeId);
+    const isJoined = (name: string): boolean => joined.some((node) => isNamed(node, { name }));
+    const returning = statefulServices(look)
+      .filter(({ service }) => pinOf(service.Spec)?.hostnames.some(isJoined))
+      .filter(({ volumes }) => volumes.every((volume) => found.has(volume)))
+      .filter(({ service, nodes }) => nodes.length < (pinOf(service.Spec)?.hostnames.length ?? 0))
+      .map((stateful) => ({ ...stateful, nodes: [...stateful.nodes, ...joined] }));
+    const live = returning.flatMap(({ service: { Spec }, volumes, nodes }) =>
+      volumes
+        .filter((volume) => pinOf(Spec)?.kind === 'pinned' && writesTo(Spec, volume))
+        .map((volume): [string, ApiNode[]] => [liveLabel(volume), nodes]),
+    );
+    await labelNodes(onManager, new Map([...pinLabelsOf(returning), ...live]), context);
+  });
+  await release(onManager, withDataOn(nodeId), context, wait);
+}

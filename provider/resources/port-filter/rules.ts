@@ -1,0 +1,159 @@
+/**
+ * Generates the rules for published ports, in a table (nftables) or chains (iptables) of their own. They only drop, and
+ * come before the table `filter`, so neither Docker's rules nor those of ufw or firewalld can let a packet past them.
+ *
+ * A packet reaches a service in two ways. Docker translates its address and forwards it to `docker_gwbridge`, which only
+ * the swarm uses: that finds every published port without a list, and no program of the machine. Or docker-proxy takes
+ * the connection, as for IPv6 in host mode: only the number tells such a port from one of the machine's own.
+ */
+import { inRanges, namesPort, type PortRule, type PortRules } from '../../../core/hosts/published-ports';
+import { type FilteredPort } from '../../../core/settings/values';
+import { type Family, ofFamily, SSH_PORT } from '../host/firewall-rules';
+
+export interface Filter {
+  /** Ends the names of its table and chains, so that a filter and its successor can both be in force. */
+  id: string;
+  rules: PortRules;
+  ports: readonly FilteredPort[];
+  /** Addresses of all nodes. */
+  members: readonly string[];
+}
+
+const GATEWAY = 'docker_gwbridge';
+/** Containers behind these bridges count as the node itself. */
+const OWN_BRIDGES = [GATEWAY, 'docker0'];
+
+const CHAINS = ['input', 'forward', 'check'] as const;
+
+/** A rule for either tool. All of its conditions have to match. */
+interface Rule {
+  chain: (typeof CHAINS)[number];
+  verdict: 'return' | 'drop' | 'check';
+  connection?: keyof typeof CONNECTIONS;
+  inInterface?: string;
+  outInterface?: string;
+  source?: string;
+  protocol?: string;
+  /** The port or range that the client has asked for, before any translation. */
+  port?: number | string;
+}
+
+const CONNECTIONS = {
+  reply: { nftables: 'ct direction reply', iptables: '--ctdir REPLY' },
+  related: { nftables: 'ct state related', iptables: '--ctstate RELATED' },
+  translated: { nftables: 'ct status dnat', iptables: '--ctstate DNAT' },
+  untranslated: { nftables: 'ct status & dnat == 0', iptables: '! --ctstate DNAT' },
+};
+
+function rulesOf({ rules: { policy, allow }, ports, members }: Filter): Rule[] {
+  const matches = (some: readonly FilteredPort[]): Pick<Rule, 'protocol' | 'port'>[] =>
+    inRanges(some).map(({ first, numbers }) => ({ protocol: first.protocol, port: numbers }));
+  const permits = allow.flatMap((traffic) => {
+    const sources = traffic.from?.flatMap((source) => (source === 'members' ? members : source)) ?? [undefined];
+    return sources.map((source) => ({ ...matchOf(traffic), source }));
+  });
+  const denied = policy === 'closed' ? [{}] : allow.filter(isRestriction).map(matchOf);
+  const each = (chain: Rule['chain'], verdict: Rule['verdict'], conditions: readonly Partial<Rule>[]): Rule[] =>
+    conditions.map((condition) => ({ ...condition, chain, verdict }));
+  return [
+    ...each('input', 'return', [{ inInterface: 'lo' }, { protocol: 'tcp', port: SSH_PORT }]),
+    ...each('input', 'check', matches(ports)),
+    ...each('forward', 'check', [
+      { outInterface: GATEWAY },
+      // A service whose network is a bridge has its ports there.
+      ...matches(ports).map((match) => ({ ...match, connection: 'translated' as const })),
+    ]),
+    // Established connections get no exception: closing a port also ends those that strangers have open.
+    ...each('check', 'return', [{ connection: 'reply' }, { connection: 'related' }]),
+    ...each('check', 'drop', matches(ports.filter(({ loopback }) => loopback))),
+    ...each(
+      'check',
+      'return',
+      OWN_BRIDGES.map((inInterface) => ({ inInterface })),
+    ),
+    // Before Docker 28, a neighbour can route packets straight to the address of a container (moby issue 45610).
+    ...each('check', 'drop', [{ outInterface: GATEWAY, connection: 'untranslated' }]),
+    ...each('check', 'return', permits),
+    ...each('check', 'drop', denied),
+  ];
+}
+
+function isRestriction({ port, from }: PortRule): boolean {
+  return port !== undefined && from !== undefined;
+}
+
+function matchOf({ port, protocol }: PortRule): Pick<Rule, 'protocol' | 'port'> {
+  return { port, protocol: protocol ?? (port === undefined ? undefined : 'tcp') };
+}
+
+/**
+ * Returns what a filter keeps closed only because it lists it. Services publish their old ports until they are updated,
+ * so a filter in which this changes has to stay beside its successor until the end of the run.
+ */
+export function listedClosures({ rules: { policy, allow }, ports }: Pick<Filter, 'rules' | 'ports'>): string[] {
+  const mayBeOpened = (port: FilteredPort): boolean =>
+    allow.some((rule) => rule.port === undefined || namesPort(rule, port));
+  const listed = ports.filter(
+    (port) => port.mode === 'host' || (port.loopback === true && (policy === 'open' || mayBeOpened(port))),
+  );
+  const named = policy === 'open' ? allow.filter(isRestriction).map(matchOf) : [];
+  const closures = [...listed.map(({ published, protocol }) => ({ port: published, protocol })), ...named];
+  return [policy, ...new Set(closures.map(({ port, protocol }) => `${port}/${protocol}`).sort())];
+}
+
+/** Returns a table for IPv4 and IPv6. Loading it replaces the old table of this filter in one step. */
+export function nftablesFilter(filter: Filter): string {
+  const table = `table inet pulumi_swarm_ports_${filter.id}`;
+  const rules = rulesOf(filter);
+  // A chain has to exist before a rule can name it. -150 is the priority of the table mangle.
+  const chains = [...CHAINS]
+    .reverse()
+    .flatMap((chain) => [
+      `  chain ${chain} {`,
+      ...(chain === 'check' ? [] : [`    type filter hook ${chain} priority -150; policy accept;`]),
+      ...rules.filter((rule) => rule.chain === chain).map((rule) => `    ${nftablesRule(rule)}`),
+      '  }',
+    ]);
+  // Deleting a missing table is an error, so it is created first.
+  return [table, `delete ${table}`, `${table} {`, ...chains, '}', ''].join('\n');
+}
+
+function nftablesRule({ chain, verdict, connection, inInterface, outInterface, source, protocol, port }: Rule): string {
+  const [inIPv4, inIPv6] = ([4, 6] as const).map((family) => ofFamily(source ? [source] : [], family)[0]);
+  return words(
+    inInterface && `iifname "${inInterface}"`,
+    outInterface && `oifname "${outInterface}"`,
+    inIPv4 && `ip saddr ${inIPv4}`,
+    inIPv6 && `ip6 saddr ${inIPv6}`,
+    protocol && `meta l4proto ${protocol}`,
+    port && (chain === 'input' ? `${protocol} dport ${port}` : `ct original proto-dst ${port}`),
+    connection && CONNECTIONS[connection].nftables,
+    verdict === 'check' ? 'goto check' : verdict,
+  );
+}
+
+/** Returns three chains for iptables-restore (ip6tables-restore), which replaces them in one step. */
+export function iptablesFilter(filter: Filter, family: Family): string {
+  const nameOf = (chain: string): string => `SWARM-${filter.id}-${chain.toUpperCase()}`;
+  const lines = rulesOf(filter).flatMap((rule) => {
+    const { chain, verdict, connection, inInterface, outInterface, protocol } = rule;
+    const [source] = ofFamily(rule.source ? [rule.source] : [], family);
+    if (rule.source && !source) return [];
+    const port = rule.port && String(rule.port).replace('-', ':');
+    return words(
+      `-A ${nameOf(chain)}`,
+      inInterface && `-i ${inInterface}`,
+      outInterface && `-o ${outInterface}`,
+      source && `-s ${source}`,
+      protocol && `-p ${protocol}`,
+      port && (chain === 'input' ? `--dport ${port}` : `-m conntrack --ctorigdstport ${port}`),
+      connection && `-m conntrack ${CONNECTIONS[connection].iptables}`,
+      verdict === 'check' ? `-g ${nameOf('check')}` : `-j ${verdict.toUpperCase()}`,
+    );
+  });
+  return ['*mangle', ...CHAINS.map((chain) => `:${nameOf(chain)} - [0:0]`), ...lines, 'COMMIT', ''].join('\n');
+}
+
+function words(...all: (string | number | undefined)[]): string {
+  return all.filter(Boolean).join(' ');
+}

@@ -1,0 +1,35 @@
+/** Checks the machines that have left the environment before anything changes, as firewalls would soon shut them out. */
+import { isAt } from '../../../core/swarm/membership/nodes';
+import { type Access, type RunOnManager } from '../../../operations/access/access';
+import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
+import { readSwarm } from '../../../operations/access/services';
+import { type Existing, type OperationContext } from '../../protocol/resource';
+import { assertNoVolumeLeaves } from '../../run/volume-guard';
+import { type PreflightInputs, type PreflightOutputs } from './properties';
+
+type Machines = Pick<Existing<PreflightInputs, PreflightOutputs>, 'inputs' | 'outputs'>;
+
+/** @throws StepError if a removed or replaced machine has the only copy of a volume in use */
+export async function checkDepartures(
+  access: Access,
+  before: Machines,
+  { inputs, outputs: { found } }: Machines,
+  context: OperationContext,
+): Promise<void> {
+  const addresses = new Set(Object.values(found).map(({ address }) => address));
+  // A machine with a new name keeps its address; one with a new address keeps its name and host key.
+  const leaving = Object.entries(before.outputs.found).filter(
+    ([name, { address, hostKey }]) => !addresses.has(address) && found[name]?.hostKey !== hostKey,
+  );
+  if (leaving.length === 0) return;
+  const managers = before.inputs.machines
+    .filter(({ role }) => role === 'manager')
+    .map((old) => inputs.machines.find(({ name }) => name === old.name) ?? old)
+    .map(({ name, address = '', connection }) => ({ name, address, connection: { ...connection, ...SHORT_TIMEOUTS } }));
+  const onManager: RunOnManager = async (work) => work(await access.liveManager({ managers }, context));
+  // This run may be the one that restores quorum. Each node checks again before it leaves.
+  const look = await readSwarm(onManager, context).catch(() => undefined);
+  if (!look) return;
+  const nodeIds = look.nodes.filter((node) => leaving.some(([, machine]) => isAt(node, machine))).map(({ ID }) => ID);
+  assertNoVolumeLeaves(look, { nodeIds, step: 'removing the node', policies: inputs.volumes }, context);
+}

@@ -1,0 +1,106 @@
+/** Collects the state of a machine. */
+import { activeFirewallsScript, FIREWALLS } from '../../../core/hosts/firewalls';
+import { megabytesOf, wholeNumber } from '../../../core/hosts/numbers';
+import ownConnection from '../../../core/ssh/own-connection.sh';
+import { type SshConnection } from '../../../core/ssh/session';
+import { quote, RUN_STDIN } from '../../../core/ssh/shell';
+import { parseAddresses } from '../../../core/swarm/preflight/advertise-address';
+import { neededFeatures } from '../../../core/swarm/preflight/kernel';
+import {
+  swarmPorts,
+  type FeatureState,
+  type MachineState,
+  type Plans,
+  type PreflightSettings,
+} from '../../../core/swarm/preflight/machine';
+import script from './machine-state.sh';
+
+/** Collects the state with one command, which changes nothing. */
+export async function readState(
+  ssh: Pick<SshConnection, 'run'>,
+  questions: PreflightSettings & Plans,
+  signal: AbortSignal,
+): Promise<MachineState> {
+  const sentAt = Date.now() / 1000;
+  const output = await ssh.run('checking the machine', RUN_STDIN, {
+    stdin: `${variables(questions)}\n${ownConnection}${activeFirewallsScript}${script}`,
+    timeoutSeconds: 60,
+    signal,
+  });
+  return parseLook(output, { sentAt, answeredAt: Date.now() / 1000 });
+}
+
+function variables({
+  names = [],
+  publishedPorts = [],
+  dataRoot = '/var/lib',
+  ...settings
+}: PreflightSettings & Plans): string {
+  const features = neededFeatures(settings).map(({ module = '', option }) => `${module}:${option}`);
+  const ports = swarmPorts('manager', settings).filter((port) => port.includes('/'));
+  const sockets = [...new Set([...ports, ...publishedPorts])].map((name) => {
+    const [protocol = '', port = ''] = name.split('/');
+    return `${protocol}:${port}:${Number(port).toString(16).toUpperCase().padStart(4, '0')}`;
+  });
+  const lists = { FEATURES: features, SOCKETS: sockets, NAMES: names, DATA_ROOT: [dataRoot] };
+  return Object.entries(lists)
+    .map(([name, values]) => `${name}=${quote(values.join(' '))}`)
+    .join(' ');
+}
+
+/**
+ * Parses the `key=value` lines of the script.
+ * @param times when the command was sent and answered, in seconds since the epoch by the clock of this computer
+ */
+export function parseLook(output: string, times: { sentAt: number; answeredAt: number }): MachineState {
+  const lines = output.split('\n').map((line) => /^([^=]*)=(.*)$/.exec(line)?.slice(1) ?? ['', '']);
+  const values = new Map(lines.map(([key = '', value = '']) => [key, value.trim()]));
+  const get = (key: string): string => values.get(key) ?? '';
+  const under = (prefix: string): [string, string][] =>
+    [...values].filter(([key]) => key.startsWith(prefix)).map(([key, value]) => [key.slice(prefix.length), value]);
+  const portOwners = new Map(under('port.').map(([port, owner]) => [port.replace(':', '/'), owner]));
+  const isKnown = (probe: string): boolean => !values.has(`unknown.${probe}`);
+  // If Docker keeps its certificate in another folder, its port shows the role.
+  const managesSwarm = values.has('managesSwarm') || portOwners.get('tcp/2377') === 'dockerd';
+  const [user, clock] = [wholeNumber(get('user')), wholeNumber(get('clock'))];
+  return {
+    kernel: get('kernel'),
+    architecture: get('architecture') || undefined,
+    distribution: get('distribution'),
+    isRoot: user === undefined ? undefined : user === 0,
+    programs: new Set(splitWords(get('programs')).map((program) => program.split('/').pop() ?? '')),
+    clockAheadSeconds: clock === undefined ? undefined : clockAhead(clock, times),
+    diskFreeMegabytes: megabytesOf(get('diskFreeKilobytes')),
+    dataRootFreeMegabytes: megabytesOf(get('dataRootFreeKilobytes')),
+    sshPort: wholeNumber(get('sshPort')),
+    addresses: isKnown('addresses') ? parseAddresses(output) : undefined,
+    firewalls: FIREWALLS.filter((name) => splitWords(get('firewalls')).includes(name)),
+    mtus: new Map(under('mtu.').map(([name, mtu]) => [name, Number(mtu)])),
+    controlGroups: controlGroups(under('cgroups.')),
+    hasNameServer: values.has('nameServer'),
+    namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,
+    portOwners: isKnown('ports') ? portOwners : undefined,
+    ...(values.has('isMember') && { isMember: true }),
+    managesSwarm: managesSwarm || (isKnown('role') ? false : undefined),
+    features: isKnown('features') ? (new Map(under('feature.')) as Map<string, FeatureState>) : undefined,
+  };
+}
+
+function controlGroups([found]: [string, string][]): MachineState['controlGroups'] {
+  if (!found) return undefined;
+  const [version, controllers] = found;
+  return { version: version === '1' ? 1 : 2, controllers: new Set(splitWords(controllers)) };
+}
+
+/**
+ * Returns by how many seconds the clock of the machine certainly differs: it was read at an unknown time during the
+ * command.
+ */
+function clockAhead(clock: number, { sentAt, answeredAt }: { sentAt: number; answeredAt: number }): number {
+  if (clock > answeredAt) return clock - answeredAt;
+  return Math.min(0, clock + 1 - sentAt);
+}
+
+function splitWords(text: string): string[] {
+  return text.split(' ').filter(Boolean);
+}

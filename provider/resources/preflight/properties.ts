@@ -1,0 +1,60 @@
+/** Inputs and outputs of the resource Preflight. */
+import { DATA_PATH_PORT } from '../../../core/settings/cluster';
+import { type PreflightInputs } from '../../../core/settings/values';
+import { ETHERNET_MTU } from '../../../core/swarm/mtu';
+import { type PreflightSettings } from '../../../core/swarm/preflight/machine';
+import { type MeasuredMtu } from '../../../core/swarm/preflight/path-mtu';
+import { type PreviewInputs } from '../../protocol/resource';
+import { getResolved } from '../../run/inputs';
+
+export type { PreflightInputs, PreflightMachine } from '../../../core/settings/values';
+
+/** What was found on a machine. */
+export interface LookedAt {
+  /** Advertise address, declared or chosen. */
+  address: string;
+  /** Port of its SSH server inside the network of the machines. Default 22. */
+  sshPort?: number;
+  role: 'manager' | 'worker';
+  hostKey?: string;
+  kernelVersion: string;
+  architecture: string;
+  /** Such as `debian 13`. */
+  distribution: string;
+  /** Largest IP packet between it and other machines, if that is less than 1500 bytes. */
+  mtu?: number;
+  /** Set if its interface has a larger MTU than that. */
+  sendsTooLarge?: true;
+}
+
+export interface PreflightOutputs {
+  /** What was found on each machine when it passed, by name. */
+  found: Record<string, LookedAt>;
+  /** Settings that the machines were checked for. */
+  settings: PreflightSettings;
+  /** Set if a refresh found all managers off. The next update checks this first. */
+  areOff?: true;
+}
+
+/** Records a measured MTU, but not the usual one. Without a measurement, the last known one stays. */
+export function withMeasuredMtu(machine: LookedAt, measured: MeasuredMtu | undefined): LookedAt {
+  if (!measured) return machine;
+  const { mtu, ofInterface } = measured;
+  return {
+    ...machine,
+    mtu: mtu < ETHERNET_MTU ? mtu : undefined,
+    sendsTooLarge: mtu < ofInterface ? true : undefined,
+  };
+}
+
+export function settingsOf(inputs: Omit<PreflightInputs, 'machines' | 'setupOpensPorts'>): PreflightSettings {
+  const { dataPathPort = DATA_PATH_PORT, encryptedNetworks = false, architecture } = inputs;
+  return { dataPathPort, encryptedNetworks, ...(architecture === undefined ? {} : { architecture }) };
+}
+
+/** Returns the settings to check for; undefined while one of them is unknown. */
+export function knownSettings(news: PreviewInputs<PreflightInputs>): PreflightSettings | undefined {
+  const { dataPathPort, encryptedNetworks, architecture } = news;
+  const known = getResolved({ dataPathPort, encryptedNetworks, architecture } as Omit<PreflightInputs, 'machines'>);
+  return known && settingsOf(known);
+}

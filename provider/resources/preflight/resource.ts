@@ -1,0 +1,248 @@
+/**
+ * `swarm:index:Preflight`: checks that the machines of an environment can form a swarm, before anything else happens on
+ * them. Changes nothing on them.
+ */
+import { isConnectionFailure, withFix } from '../../../core/errors';
+import { UNKNOWN } from '../../../core/state/values';
+import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
+import { dockerArchitecture } from '../../../core/swarm/preflight/findings';
+import { type Finding, type MachineState } from '../../../core/swarm/preflight/machine';
+import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
+import { checkAddress } from '../../../core/swarm/rules';
+import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
+import {
+  type CheckFailure,
+  type CheckResult,
+  type Diff,
+  type Existing,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import { assertNotImported, machineFailures, getResolved, toCheckFailure } from '../../run/inputs';
+import { PowerCheck } from '../../run/power-check';
+import { type Run } from '../../run/run';
+import { membersAmong } from '../host/member';
+import { checkConnections, type Candidate } from './connection-check';
+import { checkDepartures } from './departures';
+import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
+import { examine, withPreviousAddress } from './examine';
+import { readState } from './machine-state';
+import {
+  knownSettings,
+  settingsOf,
+  withMeasuredMtu,
+  type LookedAt,
+  type PreflightInputs,
+  type PreflightMachine,
+  type PreflightOutputs,
+} from './properties';
+import { machineEncoding } from './state-encoding';
+import { assertCarefulTakeover, meetMachines } from './takeover';
+
+/** Machines that have passed preflight. The id of the resource is fixed, as an environment has only one. */
+export class PreflightResource implements Resource<PreflightInputs, PreflightOutputs> {
+  readonly token = 'swarm:index:Preflight';
+  readonly stateEncoding = machineEncoding;
+
+  constructor(
+    private readonly run: Run,
+    private readonly power = new PowerCheck(run.access),
+  ) {}
+
+  check({ machines, volumes }: PreviewInputs<PreflightInputs>): CheckResult {
+    this.run.isUpdate = true;
+    this.run.volumePolicies = getResolved(volumes);
+    if (Array.isArray(machines)) this.run.machineCount = machines.length;
+    this.run.firstContact.managers = managersAmong(getResolved(machines) ?? []);
+    return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
+  }
+
+  diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
+    this.run.isUpdate = true;
+    for (const name of Object.keys(old.outputs.found)) this.run.foundBefore.add(name);
+    const changes = preflightChanges(old, news);
+    if (Object.keys(changes).length === 0) this.declare(news.machines, old.outputs.found);
+    return { changes };
+  }
+
+  preview(
+    news: PreviewInputs<PreflightInputs>,
+    old?: Existing<PreflightInputs, PreflightOutputs>,
+  ): WithUnknowns<PreflightOutputs> {
+    const isSame = old !== undefined && Object.keys(preflightChanges(old, news)).length === 0;
+    if (isSame) return old.outputs;
+    const found = expectedToFind(news.machines, old?.outputs);
+    this.run.members = membersAmong(news.machines, found);
+    this.run.declareMtus(old?.outputs.found ?? {});
+    return { found, settings: knownSettings(news) ?? UNKNOWN };
+  }
+
+  async create(inputs: PreflightInputs, context: OperationContext): Promise<{ id: string; outputs: PreflightOutputs }> {
+    return { id: 'preflight', outputs: await this.checkMachines(inputs, undefined, context) };
+  }
+
+  async update(
+    old: Existing<PreflightInputs, PreflightOutputs>,
+    inputs: PreflightInputs,
+    context: OperationContext,
+  ): Promise<PreflightOutputs> {
+    if (old.outputs.areOff)
+      await this.power.assertSomeOn(managersAmong(inputs.machines), context, inputs.unreachableHint);
+    const outputs = await this.checkMachines(inputs, old, context);
+    await checkDepartures(this.run.access, old, { inputs, outputs }, context);
+    return outputs;
+  }
+
+  /** Machines that can't be reached keep their result; their engines and nodes report them. */
+  async read(
+    old: { id: string; inputs: Partial<PreflightInputs>; outputs: Partial<PreflightOutputs> },
+    context: OperationContext,
+  ): Promise<{ id: string; inputs: Partial<PreflightInputs>; outputs: PreflightOutputs }> {
+    const { inputs } = old;
+    assertNotImported(this.token, inputs);
+    const { found, settings } = old.outputs as PreflightOutputs;
+    // After a run that refused to change the managers, the inputs name only the new ones.
+    const managers = inputs.machines.filter(({ name, role }) => [role, found[name]?.role].includes('manager'));
+    if (await this.power.areAllOff(managers, context)) {
+      return { ...old, outputs: { found, settings, areOff: true } };
+    }
+    const answering: Candidate[] = [];
+    const checks = Object.entries(found).map(async ([name, before]): Promise<[string, LookedAt]> => {
+      const machine = inputs.machines.find((one) => one.name === name);
+      if (!machine) return [name, before];
+      const connection = { ...machine.connection, ...SHORT_TIMEOUTS };
+      try {
+        const ssh = await this.run.access.ssh({ name, connection }, context);
+        const state = await readState(ssh, settings, context.signal);
+        const address = addressNow(machine, before, state, context);
+        answering.push({ machine, isNew: false, ssh, choice: { address }, reachableAt: address, state });
+        return [name, { ...before, ...describeState(state), address }];
+      } catch (error) {
+        if (context.signal.aborted || !isConnectionFailure(error)) throw error;
+        return [name, before];
+      }
+    });
+    const looks = await Promise.all(checks);
+    const { mtus } = await checkConnections(answering, { ...settings, setupOpensPorts: false }, context);
+    const measured = looks.map(([name, look]): [string, LookedAt] => [name, withMeasuredMtu(look, mtus.get(name))]);
+    return { ...old, outputs: { found: Object.fromEntries(measured), settings } };
+  }
+
+  async delete(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** @throws PreflightRefusal if a machine that has not passed before does not pass */
+  private async checkMachines(
+    inputs: PreflightInputs,
+    old: Existing<PreflightInputs, PreflightOutputs> | undefined,
+    context: OperationContext,
+  ): Promise<PreflightOutputs> {
+    const { machines, setupOpensPorts = false } = inputs;
+    const before = old?.outputs;
+    const settings = settingsOf(inputs);
+    const newOnes = machinesToCheck(inputs, old);
+    const found = new Map(Object.entries(before?.found ?? {}));
+    if (newOnes.size > 0) {
+      const { examined, findings, states, addresses, mtus } = await examine(
+        this.run.access,
+        machines.map((machine) => withPreviousAddress(machine, before)),
+        newOnes,
+        { ...inputs, ...settings, setupOpensPorts },
+        context,
+      );
+      // The owner comes first: the fix of a finding must not lead anybody to change another environment's machine.
+      const encounter = await meetMachines(this.run, examined, old, context);
+      this.judge(machines, findings, context);
+      await assertCarefulTakeover(this.run, encounter, machines, context);
+      for (const { name, role, connection } of machines) {
+        const [state, address] = [states.get(name), addresses.get(name)];
+        if (!newOnes.has(name) || !state || !address) continue;
+        found.set(name, { address, role, hostKey: connection.hostKey, ...describeState(state) });
+      }
+      // Older machines were measured with a part of the others only, so their MTU can't rise here.
+      for (const [name, measured] of mtus) {
+        const machine = found.get(name);
+        if (machine && measured.mtu <= (machine.mtu ?? Infinity)) found.set(name, withMeasuredMtu(machine, measured));
+      }
+    }
+    const there = new Set(machines.map(({ name }) => name));
+    const outputs = { found: Object.fromEntries([...found].filter(([name]) => there.has(name))), settings };
+    this.declare(machines, outputs.found);
+    return outputs;
+  }
+
+  /** Tells the other resources of this run about the machines. */
+  private declare(machines: PreviewInputs<PreflightInputs>['machines'], found: PreflightOutputs['found']): void {
+    this.run.declareMachines(found);
+    this.run.declareMtus(found);
+    this.run.members = membersAmong(machines, found);
+  }
+
+  private judge(machines: readonly PreflightMachine[], findings: readonly Finding[], context: OperationContext): void {
+    if (findings.some(({ severity }) => severity === 'error')) {
+      const refusal = new PreflightRefusal(findings);
+      // Other resources don't have to wait for any of these machines.
+      for (const { name } of machines) this.run.failures.record('machine', name, refusal.message);
+      throw refusal;
+    }
+    if (findings.length === 0) return;
+    const table = `results of preflight:\n\n${findingsTable(findings)}`;
+    if (findings.some(({ severity }) => severity === 'warning')) context.warn(table);
+    else context.info(table);
+  }
+}
+
+/** Thrown if a machine can't join the swarm. */
+export class PreflightRefusal extends Error {
+  constructor(findings: readonly Finding[]) {
+    super(`preflight found ${countOf(findings, 'error')}; no machine was changed\n\n${findingsTable(findings)}`);
+    this.name = 'PreflightRefusal';
+  }
+}
+
+/**
+ * Returns the advertise address. It stays the same while the machine has it. A new one is only chosen if none is
+ * declared and the choice is clear.
+ */
+function addressNow(
+  { name, address, connection }: PreflightMachine,
+  before: LookedAt,
+  { addresses }: MachineState,
+  context: OperationContext,
+): string {
+  if (address !== undefined) return before.address;
+  const choice = chooseAdvertiseAddress(addresses, connection.host, before.address);
+  if ('address' in choice) return choice.address;
+  context.warn(
+    withFix(`${name} no longer has its advertise address ${before.address}, and ${choice.cause}`, choice.fix),
+  );
+  return before.address;
+}
+
+function describeState(
+  state: MachineState,
+): Pick<LookedAt, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution'> {
+  const { sshPort, kernel: kernelVersion, distribution } = state;
+  return {
+    ...(sshPort !== undefined && { sshPort }),
+    kernelVersion,
+    architecture: dockerArchitecture(state),
+    distribution,
+  };
+}
+
+/** Checks addresses that were outputs of other resources in the program, before any machine is changed. */
+function addressFailures(machines: PreviewInputs<PreflightInputs>['machines']): CheckFailure[] {
+  if (machines === UNKNOWN) return [];
+  return machines.flatMap((machine, index) => {
+    const address = machine === UNKNOWN ? undefined : getResolved(machine.address);
+    return address === undefined ? [] : checkAddress(address, `machines[${index}].address`).map(toCheckFailure);
+  });
+}
+
+function managersAmong(machines: readonly PreflightMachine[]): PreflightMachine[] {
+  return machines.filter(({ role }) => role === 'manager');
+}

@@ -1,0 +1,226 @@
+/** Looks at what runs on machines that are new to the environment, before anything on them is changed. */
+import { EngineApi } from '../../../core/docker/engine-api';
+import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import { Slots } from '../../../core/ssh/slots';
+import { ownerOf } from '../../../core/state/urn';
+import { type Candidate as FormationCandidate, decideFormation } from '../../../core/swarm/membership/formation';
+import { isAt } from '../../../core/swarm/membership/nodes';
+import { assertNoPause } from '../../../core/swarm/takeover/encryption';
+import { type Harm } from '../../../core/swarm/takeover/harm';
+import { firewallHarms, memberHarms, renameHarms } from '../../../core/swarm/takeover/nodes';
+import { portHarms } from '../../../core/swarm/takeover/ports';
+import { type RunningSwarm, stackHarms } from '../../../core/swarm/takeover/stacks';
+import { type ConnectedMachine, type LiveManager } from '../../../operations/access/access';
+import { assertOwnedBy } from '../../../operations/access/ownership';
+import { readRunningSwarm } from '../../../operations/access/services';
+import { type Existing, type OperationContext } from '../../protocol/resource';
+import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/override';
+import { type Run } from '../../run/run';
+import { collectFacts } from '../engine/facts';
+import { planFor } from '../engine/plan';
+import { engineHarms, engineLabelsOf } from '../engine/takeover';
+import { swarmIdOf } from '../node/certificate';
+import { otherSwarmError } from '../node/decide';
+import { AT_ONCE, type Examined } from './examine';
+import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } from './properties';
+
+type Before = Existing<PreflightInputs, PreflightOutputs> | undefined;
+
+/** A machine that is new to the environment. */
+interface Newcomer extends Examined, ConnectedMachine {
+  /** Id of the swarm that its running engine belongs to. */
+  swarmId?: string;
+}
+
+export interface Encounter {
+  newcomers: Newcomer[];
+  /** Undefined if there is no swarm yet, or none of its managers answers. */
+  manager?: LiveManager;
+  /** True if the environment has had no manager in a swarm so far. */
+  isFirst: boolean;
+  /** True if the environment has had machines before, and so may have a swarm although no manager answers. */
+  mayHaveSwarm: boolean;
+}
+
+/**
+ * Finds the swarms of the new machines.
+ * @throws ForeignSwarm if one of them manages the swarm of another environment
+ */
+export async function meetMachines(
+  run: Run,
+  examined: readonly Examined[],
+  before: Before,
+  context: OperationContext,
+): Promise<Encounter> {
+  const { firstContact } = run;
+  const newcomers = await eachOf(
+    examined.filter(({ machine }) => !isKnown(machine, before)),
+    context,
+    async (one): Promise<Newcomer> => {
+      const connected = { ...one, name: one.machine.name, api: new EngineApi(one.ssh) };
+      const isInSwarm = one.info !== undefined && !['inactive', ''].includes(one.info.Swarm.LocalNodeState);
+      return { ...connected, swarmId: isInSwarm ? await swarmIdOf(connected, context) : undefined };
+    },
+  );
+  for (const { name } of newcomers) firstContact.newMachines.add(name);
+  const leading = await eachOf(
+    newcomers.filter(({ info }) => info?.Swarm.Cluster?.ID),
+    context,
+    async (one) => ({ ...one, swarm: await one.api.swarmInspect({ signal: context.signal }) }),
+  );
+  for (const { name, swarm } of leading) assertOwnedBy(ownerOf(context.urn), name, swarm);
+  const known = newcomers.some(isInUse)
+    ? await run.access.checkOwner(knownManagers(examined, before), context)
+    : undefined;
+  const manager = known ?? leading.find(({ machine }) => machine.role === 'manager');
+  if (manager) firstContact.noteSwarm(manager.swarm, context.urn);
+  if (manager ?? !before) firstContact.ownerCheck ??= Promise.resolve();
+  return { newcomers, manager, isFirst: known === undefined, mayHaveSwarm: before !== undefined };
+}
+
+/**
+ * Compares the new machines, and a swarm that is taken over, with what the run is going to do.
+ * @param machines all that the environment declares
+ * @throws Error if the run would harm what is there, or if that can't be found out
+ */
+export async function assertCarefulTakeover(
+  run: Run,
+  encounter: Encounter,
+  machines: readonly PreflightMachine[],
+  context: OperationContext,
+): Promise<void> {
+  const { firstContact } = run;
+  const { newcomers, manager, isFirst } = encounter;
+  const inUse = newcomers.filter(isInUse);
+  if (inUse.length === 0 || firstContact.isContinued(context.urn)) return;
+  const managers = newcomers.filter(({ machine }) => machine.role === 'manager');
+  if (managers.length === machines.filter(({ role }) => role === 'manager').length && isFirst) assertOneSwarm(managers);
+  for (const newcomer of inUse) assertComparable(newcomer, encounter, context);
+  const swarm = manager && (await readRunningSwarm(manager, context));
+  const harms = (await eachOf(inUse, context, (one) => machineHarms(run, one, swarm, context))).flat();
+  const { intent, isOwnSwarm: isOwn } = firstContact;
+  if (swarm && isFirst && intent) {
+    if (intent.encryptNetworks !== undefined) {
+      assertNoPause(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
+    }
+    const others = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
+    harms.push(
+      ...(intent.hasFirewall ? firewallHarms(others) : []),
+      ...(intent.hasFirewall && !isOwn ? portHarms(swarm.services, intent.portRules) : []),
+      ...Object.entries(intent.stacks).flatMap(([name, model]) =>
+        stackHarms({ name, model, built: intent.built, isOwn }, swarm),
+      ),
+    );
+  }
+  assertHarmless(harms, 'no machine was changed', context);
+}
+
+/** A machine keeps its host key and address when it is renamed, and its host key and name at a new address. */
+function isKnown({ name, address, connection }: PreflightMachine, before: Before): boolean {
+  if (!before) return false;
+  const isSame = (old: PreflightMachine): boolean =>
+    old.name === name ||
+    (old.connection.host === connection.host && old.connection.port === connection.port) ||
+    (address !== undefined && before.outputs.found[old.name]?.address === address);
+  return before.inputs.machines.some(
+    (old) => before.outputs.found[old.name]?.hostKey === connection.hostKey && isSame(old),
+  );
+}
+
+/** Returns the managers of earlier runs, with their current connections where they have any. */
+function knownManagers(examined: readonly Examined[], before: Before): PreflightMachine[] {
+  const current = examined.map(({ machine }) => machine).filter((machine) => isKnown(machine, before));
+  const former = (before?.inputs.machines ?? []).filter(({ role }) => role === 'manager');
+  return former.map((old) => current.find(({ name }) => name === old.name) ?? old);
+}
+
+function isInUse({ info, state, swarmId }: Newcomer): boolean {
+  return info ? swarmId !== undefined || info.ContainersRunning > 0 : state.isMember === true;
+}
+
+function isEntryOf(node: ApiNode, { info, choice, swarmId }: Newcomer): boolean {
+  const id = info?.Swarm.NodeID ?? '';
+  // A locked engine doesn't know its id.
+  return id === '' ? swarmId !== undefined && 'address' in choice && isAt(node, choice) : node.ID === id;
+}
+
+const OUTSIDE: ApiInfo['Swarm'] = {
+  NodeID: '',
+  NodeAddr: '',
+  LocalNodeState: 'inactive',
+  ControlAvailable: false,
+  Error: '',
+  RemoteManagers: null,
+};
+
+/** @throws StepError as the Cluster would, which is only asked after the hosts are set up */
+function assertOneSwarm(managers: readonly Newcomer[]): void {
+  const candidates = managers.map(({ name, info }): FormationCandidate => ({ name, swarm: info?.Swarm ?? OUTSIDE }));
+  const formation = decideFormation(candidates);
+  if (formation.kind !== 'refuse') return;
+  const { cause, fix } = formation;
+  throw new StepError({ machine: 'preflight', step: 'finding the swarm (no machine was changed)', cause, fix });
+}
+
+/** @throws StepError if the machine is in another swarm, or in one that can't be looked at */
+function assertComparable(
+  { name, info, swarmId }: Newcomer,
+  { manager, mayHaveSwarm }: Encounter,
+  { urn }: OperationContext,
+): void {
+  if (info && (swarmId === undefined || swarmId === manager?.swarm.ID)) return;
+  if (info && swarmId !== undefined && (manager !== undefined || !mayHaveSwarm)) {
+    throw otherSwarmError(
+      name,
+      swarmId,
+      info.Swarm.RemoteManagers?.map(({ Addr }) => Addr),
+    );
+  }
+  if (allowsTakeover(urn)) return;
+  const [reason, fix] = info
+    ? [
+        'no manager of this environment says that it is theirs',
+        'start the managers that are down, or take the machine out of that swarm',
+      ]
+    : ['its Docker is stopped', 'start Docker there: systemctl start docker'];
+  throw new StepError({
+    machine: name,
+    step: 'looking at what runs there (no machine was changed)',
+    cause: `it belongs to a swarm, but ${reason}`,
+    fix: `${fix}; or go on without a look: ${takeoverHint(urn)}`,
+  });
+}
+
+async function machineHarms(
+  { firstContact: { intent } }: Run,
+  newcomer: Newcomer,
+  swarm: RunningSwarm | undefined,
+  { signal }: OperationContext,
+): Promise<Harm[]> {
+  const { name, machine, info, ssh } = newcomer;
+  if (!info) return [];
+  const node = swarm?.nodes.find((one) => isEntryOf(one, newcomer));
+  const declared = intent?.nodes.find((one) => one.name === name) ?? { name, role: machine.role };
+  const engine = intent?.engine;
+  const facts = engine && (await collectFacts(ssh, engine.packages ?? [], signal));
+  return [
+    ...renameHarms(name, info.Name),
+    ...(node && swarm ? memberHarms(node, declared, swarm, engineLabelsOf(engine?.daemon)) : []),
+    ...(engine && facts ? engineHarms(name, planFor({ ...engine, name }, facts), facts) : []),
+  ];
+}
+
+async function eachOf<Item, Result>(
+  items: readonly Item[],
+  { signal }: OperationContext,
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const slots = new Slots(AT_ONCE);
+  return Promise.all(
+    items.map(async (item) => {
+      const release = await slots.acquire(signal);
+      return work(item).finally(release);
+    }),
+  );
+}

@@ -1,0 +1,138 @@
+/** `swarm:index:Scheduler`: the timer on one manager that starts the scheduled jobs of one stack. */
+import { createHash } from 'node:crypto';
+import { type SchedulerInputs } from '../../../core/settings/values';
+import { type PropertyPath } from '../../../core/state/values';
+import { timeZoneProblem } from '../../../core/swarm/schedules/cron';
+import { withDefaultLimits } from '../../../operations/access/limits';
+import {
+  type CheckResult,
+  type Diff,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import {
+  assertNotImported,
+  connectionFailures,
+  getResolved,
+  identityDiff,
+  isResolved,
+  machineOf,
+  stackNameFailures,
+  valueDiff,
+  limitFailures,
+} from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
+import { connectIfReachable } from '../../run/unreachable';
+import { readSettings } from '../host/read-settings';
+import { runScripts, setUp } from '../host/set-up';
+import { noTimer, timerPart } from './timer';
+
+export interface SchedulerOutputs extends Checked {
+  name: string;
+  /** Hash of the installed files. Absent if a refresh has found them changed, or the timer stopped. */
+  installed?: string;
+}
+
+export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOutputs> {
+  readonly token = 'swarm:index:Scheduler';
+
+  /** The timers in this run's program; none in a destroy. */
+  private readonly declared = new Set<string>();
+
+  constructor(private readonly run: Run) {}
+
+  check({ connection, limits, stack, timeZones }: PreviewInputs<SchedulerInputs>): CheckResult {
+    this.declared.add(placeOf({ connection: getResolved(connection), stack: getResolved(stack) }));
+    const zones = (getResolved(timeZones) ?? []).flatMap((zone) => timeZoneProblem(zone) ?? []);
+    return {
+      failures: [
+        ...connectionFailures(connection, 'connection'),
+        ...limitFailures(limits),
+        ...stackNameFailures(stack, 'stack'),
+        ...zones.map((reason) => ({ property: 'timeZones', reason })),
+      ],
+    };
+  }
+
+  diff({ inputs, outputs }: Existing<SchedulerInputs, SchedulerOutputs>, news: PreviewInputs<SchedulerInputs>): Diff {
+    const changes = {
+      ...valueDiff('name', outputs.name, news.name, { replace: true }),
+      ...valueDiff('stack', inputs.stack, news.stack, { replace: true }),
+      ...identityDiff(inputs.connection, news.connection),
+      ...valueDiff('timeZones', inputs.timeZones, news.timeZones),
+      // A new release may have another program.
+      ...valueDiff('installed', outputs.installed, hashOf(inputs.stack), { input: false }),
+      ...uncheckedDiff(outputs),
+    };
+    return { changes };
+  }
+
+  preview({ name, stack }: PreviewInputs<SchedulerInputs>): WithUnknowns<SchedulerOutputs> {
+    return { name, installed: isResolved(stack) ? hashOf(stack) : stack };
+  }
+
+  async create(inputs: SchedulerInputs, context: OperationContext): Promise<{ id: string; outputs: SchedulerOutputs }> {
+    return { id: `${inputs.name}/${inputs.stack}`, outputs: await this.converge(inputs, context) };
+  }
+
+  async update(
+    old: Existing<SchedulerInputs, SchedulerOutputs>,
+    inputs: SchedulerInputs,
+    context: OperationContext,
+  ): Promise<SchedulerOutputs> {
+    const canWait = isOnlyUnchecked(this.diff(old, inputs));
+    const consequence = 'its timer of schedules was not checked';
+    if (canWait && !(await connectIfReachable(this.run, inputs, consequence, context))) return old.outputs;
+    return this.converge(inputs, context);
+  }
+
+  async read(
+    old: Found<SchedulerInputs, Partial<SchedulerOutputs>>,
+    context: OperationContext,
+  ): Promise<Found<SchedulerInputs, SchedulerOutputs>> {
+    assertNotImported(this.token, old.inputs);
+    const inputs = old.inputs as SchedulerInputs;
+    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    if (!ssh) return { ...old, outputs: { ...(old.outputs as SchedulerOutputs), isUnchecked: true } };
+    const { found, wanted } = await readSettings(ssh, [timerPart(inputs)], context.signal);
+    const isInstalled = found.schedules === wanted.schedules;
+    return { ...old, outputs: { name: inputs.name, ...(isInstalled && { installed: hashOf(inputs.stack) }) } };
+  }
+
+  async delete({ inputs }: Existing<SchedulerInputs, SchedulerOutputs>, context: OperationContext): Promise<void> {
+    // After a rename, another resource has set up the same files.
+    if (this.declared.has(placeOf(inputs))) return;
+    const consequence = 'its timer of schedules stays; it only acts on a manager';
+    const ssh = await connectIfReachable(this.run, inputs, consequence, context);
+    if (ssh) await runScripts(ssh, [noTimer(inputs.stack)], withDefaultLimits(inputs.limits).installSeconds, context);
+  }
+
+  secretOutputs(): ReadonlySet<PropertyPath> {
+    return new Set();
+  }
+
+  /** The other managers start the jobs meanwhile. */
+  isRequiredByOthers(): boolean {
+    return false;
+  }
+
+  private async converge(inputs: SchedulerInputs, context: OperationContext): Promise<SchedulerOutputs> {
+    const ssh = await this.run.access.ssh(inputs, context);
+    await setUp(ssh, [timerPart(inputs)], withDefaultLimits(inputs.limits).installSeconds, context);
+    return { name: inputs.name, installed: hashOf(inputs.stack) };
+  }
+}
+
+function placeOf({ connection, stack }: Partial<SchedulerInputs>): string {
+  return JSON.stringify([machineOf(connection), stack]);
+}
+
+function hashOf(stack: string): string {
+  const files = timerPart({ stack }).setupScripts.map(({ variables }) => variables);
+  return createHash('sha256').update(JSON.stringify(files)).digest('hex').slice(0, 12);
+}

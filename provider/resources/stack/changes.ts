@@ -1,0 +1,199 @@
+/** Compares stacks: as property changes for the Pulumi engine, and as lines for the preview. */
+import { asWhole, diffStacks, diffTrees, type StackChange } from '../../../core/compose/diff';
+import {
+  changeLines,
+  contentLine,
+  creationLine,
+  driftLines,
+  limited,
+  type ChangeContext,
+} from '../../../core/compose/diff/describe';
+import { networkName } from '../../../core/compose/swarm-spec';
+import { overlap, startsWith } from '../../../core/compose/yaml/paths';
+import { newRouteLines } from '../../../core/https/route-labels';
+import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
+import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
+import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
+import { declaredMounts, localNames, policyOf } from '../../../core/swarm/volumes/local';
+import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
+import { changedBy } from '../../run/drift';
+import { deepDiff, isResolved } from '../../run/inputs';
+import { isForeignKey, networkOf } from './observe';
+import { type StackInputs, type StackOutputs } from './properties';
+import { rebalanceLines } from './rebalance';
+
+type ExistingStack = Existing<StackInputs, StackOutputs>;
+
+/** Returns the changes of the model, contents and logins, and drift, which a deployment reverts. */
+export function stackChanges(
+  { inputs, outputs }: ExistingStack,
+  news: PreviewInputs<StackInputs>,
+  secretPaths: ReadonlySet<PropertyPath>,
+): Record<PropertyPath, PropertyChange> {
+  const { model = UNKNOWN } = news;
+  const secret = secretPlaces(secretPaths);
+  const declared =
+    model === UNKNOWN
+      ? [{ keys: [], kind: 'update' as const }]
+      : asWhole(diffStacks(inputs.model ?? {}, model), secret);
+  const drift = diffTrees(outputs.observed ?? outputs.deployed, outputs.deployed, (keys) => keys.length === 1);
+  const propertiesOf = (property: string, changes: readonly { keys: readonly string[] }[], more: object) =>
+    Object.fromEntries(
+      changes.map(({ keys, ...change }) => [keys.reduce(childPath, property), { ...change, ...more }]),
+    );
+  return {
+    ...propertiesOf('model', declared.map(atPlaceInState), {}),
+    ...deepDiff('configs', inputs.configs, news.configs),
+    ...deepDiff('secrets', inputs.secrets, news.secrets),
+    ...deepDiff('registries', inputs.registries, news.registries),
+    ...propertiesOf(
+      'observed',
+      drift.map(({ keys, kind }) => ({ keys, kind })),
+      { input: false },
+    ),
+  } as Record<PropertyPath, PropertyChange>;
+}
+
+/** Returns a change at the path of the value in the state that contains it. */
+function atPlaceInState({ keys, kind }: Pick<StackChange, 'keys' | 'kind'>): Pick<StackChange, 'keys' | 'kind'> {
+  const place = placeInState(keys);
+  return place.length < keys.length ? { keys: place, kind: 'update' } : { keys, kind };
+}
+
+/**
+ * Returns the changes of a stack as lines, without secrets.
+ * @param secretPaths paths of the secrets in the old and new inputs
+ */
+export function describeStack(
+  news: PreviewInputs<StackInputs>,
+  old: ExistingStack | undefined,
+  secretPaths: ReadonlySet<PropertyPath>,
+): string[] {
+  const { model = UNKNOWN } = news;
+  if (model === UNKNOWN) return old ? ['compose file: [unknown]'] : [];
+  const secret = secretPlaces(secretPaths);
+  if (!old) {
+    const hasSecretNames = (section: string): boolean => secret.some((place) => startsWith([section], place));
+    const routes = secret.length === 0 ? newRouteLines(model.services) : [];
+    return limited([creationLine({ ...model }, hasSecretNames), ...routes].filter((line) => line !== undefined));
+  }
+  const { inputs, outputs } = old;
+  const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
+  const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
+  const changes = asWhole(diffStacks(inputs.model ?? {}, model), secret);
+  const hasFailed = Object.keys(outputs.deployed).length === 0;
+  const lines = [
+    ...(hasFailed ? ['retrying the last deployment, which failed or was interrupted'] : []),
+    ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
+    ...changeLines(changes, telling),
+    ...(hasFailed
+      ? []
+      : driftLines(
+          inComposeFile(outputs.deployed, inputs),
+          inComposeFile(outputs.observed ?? outputs.deployed, inputs),
+          changes,
+          secret,
+          changedBy(),
+        )),
+    ...contentLines('configs', inputs, news, telling),
+    ...contentLines('secrets', inputs, news, telling),
+    ...loginLines(inputs.registries, news.registries),
+    ...rebalanceLines(old, news),
+    ...pullLines(old, news),
+    ...volumeLines(inputs, news),
+  ];
+  return limited([...new Set(lines)]);
+}
+
+/**
+ * Returns the current services and networks in the structure of the compose file, with its network names. Services that
+ * have the label of the stack but can't belong to it are kept at the top level.
+ */
+function inComposeFile(seen: Readonly<Record<string, Fingerprint>>, { name: stack, model }: StackInputs): object {
+  const networks = Object.entries(model?.networks ?? {});
+  const keys = new Map(networks.map(([key, network]) => [networkName(stack, key, network), key]));
+  const keyOf = (network: string): string => keys.get(network) ?? network;
+  const file: Record<string, Record<string, unknown>> = { services: {}, networks: {} };
+  for (const [name, print] of Object.entries(seen)) {
+    const { networks: on, ...rest } = print;
+    const joined = Object.entries(on ?? {}).map(([network, aliases]) => [keyOf(network), aliases]);
+    const service = { ...rest, ...(on !== undefined && { networks: Object.fromEntries(joined) as object }) };
+    const network = networkOf(name);
+    if (network !== undefined) Object.assign(file.networks ?? {}, { [keyOf(network)]: print });
+    else if (isForeignKey(name)) file[name] = service;
+    else Object.assign(file.services ?? {}, { [name]: service });
+  }
+  return file;
+}
+
+/** Returns lines for configs and secrets whose content changes. */
+export function contentLines(
+  section: 'configs' | 'secrets',
+  old: Pick<StackInputs, 'configs' | 'secrets'>,
+  news: Pick<PreviewInputs<StackInputs>, 'configs' | 'secrets'>,
+  telling: ChangeContext,
+): string[] {
+  const before = old[section] ?? {};
+  const after = news[section] ?? {};
+  if (after === UNKNOWN) return [`${section}: contents [unknown]`];
+  return Object.keys(before)
+    .filter((key) => Object.hasOwn(after, key) && before[key] !== after[key])
+    .sort()
+    .map((key) => contentLine(section, key, after[key] !== UNKNOWN, telling));
+}
+
+export function loginLines(
+  before: StackInputs['registries'],
+  after: PreviewInputs<StackInputs>['registries'],
+): string[] {
+  if (after === UNKNOWN) return [];
+  const descriptions = { add: 'login added', delete: 'login removed', update: 'login changes' };
+  const changes = diffTrees(before ?? {}, after ?? {}, (keys) => keys.length === 1);
+  const hosts = new Map(
+    changes.map(({ keys: [host = '', ...inside], kind }) => [host, inside.length > 0 ? 'update' : kind]),
+  );
+  return [...hosts].map(([host, kind]) => `registries.${host}: ${descriptions[kind]}`);
+}
+
+type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
+type News = Pick<PreviewInputs<StackInputs>, 'pull'>;
+
+/** Returns true also after a failed deployment, as a newly pushed image may fix it. */
+export function looksUpTags(before: Before, news: News): boolean {
+  return isPullAsked(before, news) || Object.keys(before.outputs.deployed).length === 0;
+}
+
+export function pullChanges(before: Before, news: News): Diff['changes'] {
+  return isPullAsked(before, news) ? { pull: { kind: 'update' } } : {};
+}
+
+function pullLines(before: Before, news: News): string[] {
+  if (!isPullAsked(before, news)) return [];
+  return ['images: looking up all tags again (tasks are replaced if a tag has a newer image)'];
+}
+
+function isPullAsked({ inputs }: Before, { pull }: News): boolean {
+  return pull !== undefined && pull !== inputs.pull;
+}
+
+/** Compares the policies of a stack's volumes. */
+export function volumeChanges(old: StackInputs, news: PreviewInputs<StackInputs>): Diff['changes'] {
+  if (volumeLines(old, news).length === 0) return {};
+  return { volumes: { kind: old.volumes ? (news.volumes ? 'update' : 'delete') : 'add' } };
+}
+
+/**
+ * Returns a line for each service with a volume whose policy changes. Policies of other stacks' volumes change nothing.
+ * The lines have no names of volumes, which may come from secret variables.
+ */
+function volumeLines({ name, model, volumes: old }: StackInputs, news: PreviewInputs<StackInputs>): string[] {
+  const { volumes: wanted } = news;
+  if (!isResolved(wanted)) return ['volumes: [unknown]'];
+  if (!model) return [];
+  return Object.entries(model.services).flatMap(([key, service]) =>
+    localNames(declaredMounts(name, model, service)).flatMap((volume) => {
+      const [before = 'not pinned', after = 'not pinned'] = [policyOf(volume, old), policyOf(volume, wanted)];
+      return before === after ? [] : [`services.${key}.volumes: ${before} => ${after} (restarts no task)`];
+    }),
+  );
+}

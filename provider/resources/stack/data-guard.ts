@@ -1,0 +1,236 @@
+/** Keeps a service that has data from starting on an empty volume after a rename, or a change of its mount. */
+import { commandLine } from '../../../core/command-line';
+import { type ApiService } from '../../../core/docker/types';
+import { messageOf, StepError, withFix } from '../../../core/errors';
+import { ownValue } from '../../../core/records';
+import { environmentOf } from '../../../core/state/urn';
+import { stackOf } from '../../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { localNames, mounts, volumeMounts, writesTo } from '../../../core/swarm/volumes/local';
+import { liveNodes, nodesText } from '../../../core/swarm/volumes/location';
+import { liveLabel } from '../../../core/swarm/volumes/marks';
+import { outlineOf, runningOutlines, type StackOutlines, volumesIn } from '../../../core/swarm/volumes/outline';
+import {
+  describeSwitch,
+  findSwitches,
+  keepingLine,
+  serviceNameOf,
+  switchesToNewVolumes,
+  type VolumeSwitch,
+} from '../../../core/swarm/volumes/switches';
+import { type RunOnManager } from '../../../operations/access/access';
+import { readSwarm } from '../../../operations/access/services';
+import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
+import { type OperationContext, type PreviewInputs } from '../../protocol/resource';
+import { getResolved, isResolved } from '../../run/inputs';
+import { allowsEmptyVolumes, EMPTY_VOLUMES_OVERRIDE } from '../../run/override';
+import { type Run } from '../../run/run';
+import { nameInStack } from './observe';
+import { type StackInputs } from './properties';
+import { StoredStacks } from './stored-stacks';
+import { findData } from './volume-data';
+
+/** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
+export class DataGuard {
+  constructor(
+    private readonly run: Run,
+    private readonly stored = new StoredStacks(),
+  ) {}
+
+  /** Warns of new volumes in place of old ones. Only the machines know whether these have data. */
+  async warn(news: PreviewInputs<StackInputs>, old: StackInputs | undefined, context: OperationContext): Promise<void> {
+    const { name, clusterId } = news;
+    if (!isResolved(name) || !isResolved(clusterId)) return;
+    const own: StackOutlines = old ? { [name]: outlineOf(name, old.model) } : {};
+    const known = volumesIn(own[name]);
+    if (volumesIn(this.declared[name]).every((volume) => known.includes(volume))) return;
+    const others = await this.storedBeside(clusterId, context).catch((error: unknown) => {
+      context.warn(`it is unknown whether new volumes replace those of another stack: ${messageOf(error)}`);
+      return {};
+    });
+    const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
+    for (const one of switches.filter(({ to }) => to.stack === name)) {
+      revealNames([one], context);
+      const result = allowsEmptyVolumes(context.urn)
+        ? 'that is allowed in this run'
+        : `\`up\` refuses that, unless ${one.to.volume} has data already`;
+      context.warn(withFix(`${describeSwitch(one)}; ${result}`, fixOf([one], context)));
+    }
+  }
+
+  /**
+   * @returns the names of other stacks' services that have to make room, as this stack gets their volumes
+   * @throws StepError if a service of this stack, or its successor in another one, would start on an empty volume
+   */
+  async beforeDeployment(
+    inputs: StackInputs,
+    old: StackInputs | undefined,
+    context: OperationContext,
+  ): Promise<string[]> {
+    const { name, clusterId } = inputs;
+    const wanted = volumesIn(outlineOf(name, inputs.model));
+    if (wanted.length + volumesIn(outlineOf(name, old?.model)).length === 0) return [];
+    const look = await readSwarm(this.managerOf(inputs, context), context);
+    const running = outlinesBefore(look, name, old);
+    const own = look.services.filter(({ Spec }) => stackOf(Spec) === name);
+    const added = wanted.filter((volume) => !own.some(({ Spec }) => mounts(Spec, volume)));
+    const writers = look.services.filter(
+      (service) =>
+        stackOf(service.Spec) !== name &&
+        !this.isDeclared(service) &&
+        added.some((volume) => writesTo(service.Spec, volume)),
+    );
+    // Reading the state takes time, so it is only asked about stacks that would matter.
+    const suspects = [
+      ...this.switchesOf(inputs, running).map(({ from }) => from.stack),
+      ...writers.flatMap(({ Spec }) => stackOf(Spec) ?? []),
+    ];
+    const isOpen = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
+    const stored = isOpen ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
+    const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
+    const switches = this.switchesOf(inputs, only(running, isOwn));
+    const found = await this.assertFilled(
+      switches,
+      { stack: name, step: 'deploying it (nothing was changed)' },
+      look,
+      context,
+    );
+    await this.labelLiveCopies(inputs, found, look, context);
+    return writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name);
+  }
+
+  /** @throws StepError if the successor of one of the stack's services would start on an empty volume */
+  async beforeRemoval(inputs: StackInputs, context: OperationContext): Promise<void> {
+    const { name, model } = inputs;
+    const volumes = [volumesIn(outlineOf(name, model)), Object.values(this.declared).flatMap(volumesIn)];
+    if (volumes.some(({ length }) => length === 0)) return;
+    const look = await readSwarm(this.managerOf(inputs, context), context);
+    const running = outlinesBefore(look, name, inputs);
+    const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
+    const switches = this.switchesOf({ name, volumes: this.run.volumePolicies ?? inputs.volumes }, before);
+    const found = await this.assertFilled(
+      switches,
+      { stack: name, step: 'removing it (it keeps running)' },
+      look,
+      context,
+    );
+    await this.labelLiveCopies(inputs, found, look, context);
+  }
+
+  private get declared(): StackOutlines {
+    return Object.fromEntries(this.run.outlines);
+  }
+
+  /** True unless the program is known not to have this service. */
+  private isDeclared({ Spec }: ApiService): boolean {
+    const stack = stackOf(Spec) ?? '';
+    const outline = ownValue(this.declared, stack);
+    return outline === null || Object.hasOwn(outline ?? {}, nameInStack(stack, Spec));
+  }
+
+  private managerOf(swarm: StackInputs, context: OperationContext): RunOnManager {
+    return (work) => this.run.access.onManager(swarm, context, work);
+  }
+
+  /** Without a list of all stacks, one that hasn't been checked yet may still be declared. */
+  private async storedBeside(clusterId: string, { urn }: OperationContext): Promise<StackOutlines> {
+    return this.run.listedStacks.has(urn) ? this.stored.beside(urn, clusterId) : {};
+  }
+
+  private switchesOf({ name, volumes }: Pick<StackInputs, 'name' | 'volumes'>, before: StackOutlines): VolumeSwitch[] {
+    return findSwitches(before, this.declared, volumes).filter(({ from, to }) => [from.stack, to.stack].includes(name));
+  }
+
+  /** @returns the nodes on which the new volumes have data */
+  private async assertFilled(
+    switches: readonly VolumeSwitch[],
+    { stack, step }: { stack: string; step: string },
+    { nodes }: SwarmSnapshot,
+    context: OperationContext,
+  ): Promise<LabelledNodes> {
+    if (switches.length === 0) return new Map();
+    const volumes = switches.flatMap(({ from, to }) => [from.volume, to.volume]);
+    const { filled, unknown } = await findData(volumes, nodes, this.run, context);
+    const losses = switches.filter(
+      ({ from, to }) => (filled.has(from.volume) || unknown.length > 0) && !filled.has(to.volume),
+    );
+    const found = new Map([...filled].filter(([volume]) => switches.some(({ to }) => to.volume === volume)));
+    if (losses.length === 0) return found;
+    revealNames(losses, context);
+    const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} are unknown`] : [];
+    const cause = [...losses.map(describeSwitch), ...doubt].join('; ');
+    if (!allowsEmptyVolumes(context.urn))
+      throw new StepError({ machine: `stack ${stack}`, step, cause, fix: fixOf(losses, context) });
+    context.warn(`continuing as requested: ${cause}`);
+    return found;
+  }
+
+  /**
+   * Labels the nodes of the volumes that services are about to get, so that they start there, pinned or not.
+   * @param found the nodes of volumes that no service may have had yet
+   */
+  private async labelLiveCopies(
+    inputs: StackInputs,
+    found: LabelledNodes,
+    look: SwarmSnapshot,
+    context: OperationContext,
+  ): Promise<void> {
+    const isOwn = ({ Spec }: ApiService): boolean => stackOf(Spec) === inputs.name;
+    const wanted = Object.entries(this.declared).flatMap(([stack, outline]) =>
+      stack === inputs.name ? [] : volumesIn(outline),
+    );
+    const going = look.services.filter((service) => isOwn(service) && !this.isDeclared(service));
+    const volumes = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
+      (volume) =>
+        wanted.includes(volume) && !look.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
+    );
+    const labels = new Map([
+      ...[...found].flatMap(([volume, nodes]) =>
+        liveNodes(volume, look).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
+      ),
+      ...volumes.map((volume) => [liveLabel(volume), liveNodes(volume, look)] as const),
+    ]);
+    if (labels.size === 0) return;
+    await this.run.access.mutexes
+      .get(VOLUME_LABELS)
+      .run(context.signal, () => labelNodes(this.managerOf(inputs, context), labels, context));
+  }
+}
+
+/** Returns the running stacks. A service that is missing, as after a failed deployment, may have data all the same. */
+function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: StackInputs | undefined): StackOutlines {
+  const running = runningOutlines(services.map(({ Spec }) => Spec));
+  return stored ? { ...running, [stack]: { ...outlineOf(stack, stored.model), ...ownValue(running, stack) } } : running;
+}
+
+function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): StackOutlines {
+  return Object.fromEntries(Object.entries(stacks).filter(([stack]) => isWanted(stack)));
+}
+
+function overrideCommand({ urn }: OperationContext): string {
+  const environment = environmentOf(urn);
+  return `${EMPTY_VOLUMES_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
+}
+
+function fixOf(switches: readonly VolumeSwitch[], context: OperationContext): string {
+  return `to keep the data, ${switches.map(keepingLine).join(', and ')}; to start empty: ${overrideCommand(context)}`;
+}
+
+/** The fix has to be copied, also if a `.env` file has a value such as `DB_NAME=shop`. A volume's `name` may be secret. */
+function revealNames(switches: readonly VolumeSwitch[], context: OperationContext): void {
+  const names = switches.flatMap(({ from, to }) => [serviceNameOf(from), serviceNameOf(to), to.key]);
+  context.reveal?.([environmentOf(context.urn), ...names]);
+}
+
+/** Returns the handler for a state that can't be read. */
+function unlessAllowed(stack: string, context: OperationContext): (error: unknown) => StackOutlines {
+  return (error) => {
+    if (allowsEmptyVolumes(context.urn)) return {};
+    throw new StepError({
+      machine: `stack ${stack}`,
+      step: 'reading from the state whether it replaces a stack with data (nothing was changed)',
+      cause: messageOf(error),
+      fix: `run it where \`pulumi stack export --stack ${environmentOf(context.urn)}\` works; or skip this check: ${overrideCommand(context)}`,
+    });
+  };
+}

@@ -1,0 +1,35 @@
+import { type StackModel } from '../../../core/compose/model';
+import { type Contents } from '../../../core/compose/objects';
+import { type Cursor } from '../../../core/compose/yaml/cursor';
+import { type RegistryLogin } from '../../../core/registries';
+import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
+import { type VolumePolicies } from '../../../core/swarm/volumes/local';
+
+/** A stack and everything that its deployment needs. */
+export interface Deployment {
+  name: string;
+  model: StackModel;
+  /** The compose file, to find line numbers for messages. */
+  root: Cursor;
+  /** The previous model, if any. */
+  previous?: StackModel;
+  /** Services and networks as they were after the last deployment; unknown ones are missing. */
+  deployed: Readonly<Record<string, Fingerprint>>;
+  /**
+   * True if the tags of all images are looked up again. Default: an image is only looked up if its name or tag changes.
+   */
+  looksUpTags?: boolean;
+  /** True if running tasks are redistributed over the nodes. */
+  rebalance: boolean;
+  /** Default: none. */
+  volumes?: VolumePolicies;
+  /** Names of other stacks' services that are no longer declared, and write to volumes that this one gets. Default: none. */
+  predecessors?: readonly string[];
+  contents: Contents;
+  /** Logins by registry host. If empty, those of the user on the manager are used. */
+  registries: Readonly<Record<string, RegistryLogin>>;
+  /** Key for the hashes in the names of secrets. */
+  nameKey: string;
+  /** Timeout in seconds; starts again with each task that begins to run. */
+  limitSeconds: number;
+}

@@ -1,0 +1,108 @@
+/** Explains why a stack fails, with the errors and last log lines of its tasks. */
+import { type Cursor } from '../../../core/compose/yaml/cursor';
+import { formatProblem } from '../../../core/compose/yaml/source';
+import { ApiError } from '../../../core/docker/engine-api';
+import { StepError } from '../../../core/errors';
+import { explainPullFailure, registryOf, type PullFailure } from '../../../core/registries';
+import { type Convergence } from '../../../core/swarm/services/convergence';
+import { type ConnectedMachine } from '../../../operations/access/access';
+import { type OperationContext } from '../../protocol/resource';
+import { askRegistry, type Logins } from './images';
+import { nameInStack } from './observe';
+
+/** Number of log lines to show. */
+const LOG_LINES = 5;
+
+/** Timeout in seconds for reading a log, which comes from the node of the task. */
+const LOG_SECONDS = 15;
+
+interface FailedStack {
+  stack: string;
+  logins: Logins;
+  /** The compose file, to find the line number of a service. */
+  root: Cursor;
+}
+
+/**
+ * Returns an error with each failing service, its place in the compose file, the errors of its tasks and their last log
+ * lines.
+ */
+export async function explainFailures(
+  { stack, logins, root }: FailedStack,
+  convergence: Convergence,
+  manager: ConnectedMachine,
+  context: OperationContext,
+): Promise<StepError> {
+  const failing = convergence.services.filter(({ failed }) => failed);
+  const causes = await Promise.all(
+    failing.map(async ({ name, line, errors, lastFailed }) => {
+      const log = lastFailed ? await lastLines(manager, lastFailed, context) : '';
+      const message = `${[line, ...errors].join('; ')}${log ? `; last log lines: ${log}` : ''}`;
+      const service = root.at('services').at(nameInStack(stack, { Name: name }));
+      return formatProblem(placeOf(service, errors).problem(message));
+    }),
+  );
+  const images = new Set(failing.flatMap(({ errors }) => errors.flatMap(missingImages)));
+  const pulls = await Promise.all([...images].map((image) => explainPull(image, logins, manager, context)));
+  const explained = pulls.filter((failure) => failure !== undefined);
+  const fixes = [...explained, ...failing].flatMap(({ fix }) => fix ?? []);
+  return new StepError({
+    machine: `stack ${stack}`,
+    step: 'waiting for its services',
+    cause: [...causes, ...explained.map(({ cause }) => cause)].join('; '),
+    fix:
+      fixes.length > 0
+        ? [...new Set(fixes)].join('; ')
+        : 'fix these errors and run it again; the other services keep running',
+  });
+}
+
+/**
+ * Returns the place of the service in the compose file; or that of its image if the image does not exist and is set in
+ * another file. An image with a digest was found in its registry, so its name is correct.
+ */
+function placeOf(service: Cursor, errors: readonly string[]): Cursor {
+  const image = service.at('image');
+  const isElsewhere = image.problem('').file !== service.problem('').file;
+  const isMissing = errors.flatMap(missingImages).some((name) => !name.includes('@'));
+  return isElsewhere && isMissing ? image : service;
+}
+
+/** Returns the missing images that an error names. Nodes don't report why they could not pull an image. */
+function missingImages(error: string): string[] {
+  return [...error.matchAll(/No such image: (\S+?)(?=[;,"]|$)/g)].flatMap(([, image]) => image ?? []);
+}
+
+/** Asks the registry for an image through the manager. Returns the error, or undefined if the image is available. */
+async function explainPull(
+  image: string,
+  logins: Logins,
+  { api }: ConnectedMachine,
+  { signal }: OperationContext,
+): Promise<PullFailure | undefined> {
+  try {
+    await askRegistry(api, image, logins, signal);
+    return undefined;
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof ApiError)) return undefined;
+    return explainPullFailure(image, error.parts.cause, logins[registryOf(image)] !== undefined);
+  }
+}
+
+/**
+ * Reads the log of the failed task, as the log of the service also contains tasks that were stopped. Some logs can't be
+ * read.
+ */
+async function lastLines(manager: ConnectedMachine, taskId: string, context: OperationContext): Promise<string> {
+  try {
+    const log = await manager.api.taskLogs(taskId, {
+      tail: LOG_LINES,
+      signal: context.signal,
+      timeoutSeconds: LOG_SECONDS,
+    });
+    return log.trim().split('\n').slice(-LOG_LINES).join(' | ');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,90 @@
+/** Creates and removes the configs and secrets of a stack. Swarm can't change them, so new contents get new names. */
+import { type StackModel } from '../../../core/compose/model';
+import { isVersionOf, type SwarmObject } from '../../../core/compose/objects';
+import { contentBytes } from '../../../core/compose/objects/content';
+import { type FileIds } from '../../../core/compose/swarm-spec/service';
+import { isNotFound, type EngineApi } from '../../../core/docker/engine-api';
+import { type ApiSwarmFile } from '../../../core/docker/types';
+import { type ConnectedMachine } from '../../../operations/access/access';
+import { stackFilter } from '../../../operations/access/services';
+import { type OperationContext } from '../../protocol/resource';
+import { ignoreConflict } from './networks';
+
+/** Creates the configs and secrets that don't exist yet. */
+export async function createObjects(
+  { api }: ConnectedMachine,
+  objects: readonly SwarmObject[],
+  context: OperationContext,
+): Promise<void> {
+  if (objects.length === 0) return;
+  const { signal } = context;
+  const there = await list(api, signal);
+  for (const { kind, name, labels, data, template } of objects) {
+    if (there[kind].has(name)) continue;
+    context.status(`creating the ${kind} ${name}`);
+    const bytes = contentBytes(data);
+    const made =
+      kind === 'config'
+        ? api.configCreate(name, bytes, labels, { signal, template })
+        : api.secretCreate(name, bytes, labels, { signal, template });
+    await made.catch(ignoreConflict);
+  }
+}
+
+/** Returns the ids of all configs and secrets that the services use, including external ones. */
+export async function findIds(
+  { api }: ConnectedMachine,
+  model: StackModel,
+  own: ReadonlyMap<string, SwarmObject>,
+  { signal }: OperationContext,
+): Promise<FileIds> {
+  const there = await list(api, signal);
+  const idsOf = (kind: 'config' | 'secret'): FileIds['configs'] =>
+    Object.fromEntries(
+      Object.entries(model[`${kind}s`]).map(([key, object]) => {
+        const name = own.get(`${kind}s.${key}`)?.name ?? object.name ?? key;
+        return [key, { name, id: there[kind].get(name) ?? '' }];
+      }),
+    );
+  return { configs: idsOf('config'), secrets: idsOf('secret') };
+}
+
+async function list(api: EngineApi, signal: AbortSignal): Promise<Record<'config' | 'secret', Map<string, string>>> {
+  const [configs, secrets] = await Promise.all([api.configs({}, { signal }), api.secrets({}, { signal })]);
+  const byName = (files: ApiSwarmFile[]) => new Map(files.map(({ ID, Spec }) => [Spec.Name, ID]));
+  return { config: byName(configs), secret: byName(secrets) };
+}
+
+/**
+ * Removes old versions of configs and secrets. Swarm refuses to remove those that a task still uses; they stay. So do
+ * external ones and those of `docker stack deploy`, although they have the stack's label: nothing could make them again.
+ */
+export async function removeUnused(
+  { api }: ConnectedMachine,
+  { name: stack, model }: { name: string; model?: StackModel },
+  objects: readonly SwarmObject[],
+  context: OperationContext,
+): Promise<void> {
+  const { signal } = context;
+  const externals = (['config', 'secret'] as const).flatMap((kind) =>
+    Object.entries(model?.[`${kind}s`] ?? {}).flatMap(([key, { external, name = key }]) =>
+      external ? { kind, name } : [],
+    ),
+  );
+  const wanted = new Set([...objects, ...externals].map(({ kind, name }) => `${kind} ${name}`));
+  const isOld = (kind: SwarmObject['kind'], name: string): boolean =>
+    isVersionOf(name) && !wanted.has(`${kind} ${name}`);
+  const [configs, secrets] = await Promise.all([
+    api.configs(stackFilter(stack), { signal }),
+    api.secrets(stackFilter(stack), { signal }),
+  ]);
+  const inUse = (error: unknown): void => {
+    if (!isNotFound(error) && !String(error).includes('is in use')) throw error;
+  };
+  for (const { ID, Spec } of configs) {
+    if (isOld('config', Spec.Name)) await api.configRemove(ID, { signal }).catch(inUse);
+  }
+  for (const { ID, Spec } of secrets) {
+    if (isOld('secret', Spec.Name)) await api.secretRemove(ID, { signal }).catch(inUse);
+  }
+}

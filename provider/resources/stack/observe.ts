@@ -1,0 +1,77 @@
+/** Reads the running services of a stack. */
+import { type StackModel } from '../../../core/compose/model';
+import { networksOf } from '../../../core/compose/swarm-spec';
+import { type EngineApi } from '../../../core/docker/engine-api';
+import { type ApiNetwork, type ApiService, type ServiceSpec } from '../../../core/docker/types';
+import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../core/swarm/services/fingerprint';
+import { pinOf, withoutMarks } from '../../../core/swarm/volumes/marks';
+import { stackFilter } from '../../../operations/access/services';
+
+const FOREIGN = 'service ';
+const NETWORK = 'network ';
+
+/**
+ * Returns the name of a service in the compose file. A service that was labelled by hand may have a name outside of the
+ * stack.
+ */
+export function nameInStack(stack: string, { Name }: Pick<ServiceSpec, 'Name'>): string {
+  return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN}${Name}`;
+}
+
+/** Returns true for the key of a service that has the label of the stack but not its name. */
+export function isForeignKey(name: string): boolean {
+  return name.startsWith(FOREIGN);
+}
+
+/** Returns the key of a network among those of the services. No service can have such a name. */
+export function networkKey({ Name }: Pick<ApiNetwork, 'Name'>): string {
+  return `${NETWORK}${Name}`;
+}
+
+/** Returns the network name of such a key; undefined for the key of a service. */
+export function networkOf(key: string): string | undefined {
+  return key.startsWith(NETWORK) ? key.slice(NETWORK.length) : undefined;
+}
+
+/** The services of the stack, all networks, and network names by id, as services refer to networks by id. */
+export interface ServicesView {
+  services: ApiService[];
+  networks: ApiNetwork[];
+  networkNames: Readonly<Record<string, string>>;
+}
+
+export async function viewServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
+  const [services, networks] = await Promise.all([
+    api.services(stackFilter(stack), { signal }),
+    api.networks({}, { signal }),
+  ]);
+  return { services, networks, networkNames: Object.fromEntries(networks.map(({ Id, Name }) => [Id, Name])) };
+}
+
+/**
+ * Returns fingerprints of the stack's services, by their names in the compose file, and of its own networks, by
+ * `network` and their names in the swarm. Empty if the stack has no services.
+ */
+export async function observeStack(
+  api: EngineApi,
+  { name, model }: { name: string; model?: StackModel },
+  signal: AbortSignal,
+): Promise<Record<string, Fingerprint>> {
+  const { services, networks, networkNames } = await viewServices(api, name, signal);
+  if (services.length === 0) return {};
+  const own = model ? networksOf(model, name).own : [];
+  const prints = [
+    ...services.map(({ Spec }) => [nameInStack(name, Spec), declaredPrint(Spec, networkNames)] as const),
+    ...own.flatMap(({ Name, IPAM }) => {
+      const network = networks.find((one) => one.Name === Name);
+      return network ? [[networkKey(network), fingerprintNetwork(network, IPAM !== undefined)] as const] : [];
+    }),
+  ];
+  return Object.fromEntries(prints.sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+/** A move or a drain changes a service's marks, which is no drift. The loss of its pin is. */
+function declaredPrint(spec: ServiceSpec, networkNames: ServicesView['networkNames']): Fingerprint {
+  const print = fingerprintService(withoutMarks(spec), networkNames);
+  return pinOf(spec)?.kind === 'pinned' ? { ...print, pinned: 'true' } : print;
+}

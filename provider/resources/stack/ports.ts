@@ -1,0 +1,123 @@
+/** Says when a stack's ports open or close, and keeps a port on loopback from being published unfiltered. */
+import { overlap } from '../../../core/compose/yaml/paths';
+import { type ApiNode } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import {
+  describePorts,
+  describeSources,
+  type Exposure,
+  identityOf,
+  isOpenToAll,
+  newlyOpen,
+  portName,
+  ruleFor,
+  type ServicePort,
+  sourcesOf,
+} from '../../../core/hosts/published-ports';
+import { grouped, isRecord } from '../../../core/records';
+import { secretPlaces } from '../../../core/state/stack-encoding';
+import { type PropertyPath } from '../../../core/state/values';
+import { hostnameOf } from '../../../core/swarm/membership/nodes';
+import { type PreviewInputs } from '../../protocol/resource';
+import { getResolved } from '../../run/inputs';
+import { type FilterState, type Run } from '../../run/run';
+import { type StackInputs } from './properties';
+
+type Inputs = Pick<PreviewInputs<StackInputs>, 'name' | 'model' | 'portRules'>;
+type Secrets = ReadonlySet<PropertyPath>;
+
+/** Returns the ports of a stack as far as they are known, with their rules. */
+export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secrets = new Set()): Exposure {
+  const services = isRecord(model) && isRecord(model.services) ? model.services : {};
+  const secrets = secretPlaces(secretPaths);
+  const ports = Object.entries(services).flatMap(([key, service]) => {
+    const known = isRecord(service) ? getResolved(service.ports) : undefined;
+    const isSecret = secrets.some((place) => overlap(['services', key, 'ports'], place));
+    return (known ?? []).map((port) => ({ ...port, service: `${getResolved(name) ?? ''}_${key}`, isSecret }));
+  });
+  return { ports, rules: getResolved(portRules) as Exposure['rules'] };
+}
+
+/** Returns a line for each port that becomes open to all, stops being so, or is new and of no use from outside. */
+export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths: Secrets): string[] {
+  const before: Exposure = old ? exposureOf(old) : { ports: [] };
+  const after = exposureOf(news, secretPaths);
+  const earlier = new Map(before.ports.map((port) => [identityOf(port), port]));
+  const guarded = after.ports.filter((port) => !isOpenToAll(port, after.rules));
+  const closing = guarded.filter((port) => {
+    const was = earlier.get(identityOf(port));
+    return was !== undefined && isOpenToAll(was, before.rules);
+  });
+  const unopened = guarded.filter(
+    (port) => !earlier.has(identityOf(port)) && !port.loopback && sourcesOf(port, after.rules).length === 0,
+  );
+  const [example] = unopened.filter(({ published, isSecret }) => published !== undefined && !isSecret);
+  return [
+    ...describePorts(newlyOpen([before], [after])).map((ports) => `becomes open to all: ${ports}`),
+    ...[...grouped(closing, (port) => describeSources(port, after.rules))].flatMap(([sources, ports]) =>
+      describePorts(ports).map((text) => `closed to strangers: ${text} is open to ${sources}`),
+    ),
+    ...describePorts(unopened).map((ports) => `stays closed: ${ports}`),
+    ...(example ? [`to open a port, add a rule such as ${ruleFor(example)} to hosts.firewall.allow`] : []),
+  ];
+}
+
+/** Lists the ports on loopback that the stack didn't have so before. */
+export function newLoopbackPorts(old: Inputs | undefined, news: Inputs): ServicePort[] {
+  const onLoopback = (inputs: Inputs): ServicePort[] => exposureOf(inputs).ports.filter(({ loopback }) => loopback);
+  const before = new Set(old ? onLoopback(old).map(portName) : []);
+  return onLoopback(news).filter((port) => !before.has(portName(port)));
+}
+
+/** @throws StepError if no port filter of this run closes one of the ports */
+export function assertFilterDeclared(stack: string, ports: readonly ServicePort[], { portFilters }: Run): void {
+  const open = ports.filter((port) => ![...portFilters.values()].some((filter) => mayClose(filter, port)));
+  if (open.length === 0) return;
+  throw refusal(
+    stack,
+    open,
+    'the rules of the nodes don’t know it',
+    'declare the stack under `stacks` of the environment, with a port that is no output of another resource, and run ' +
+      'without --target; or remove the port, as `tunnel` also reaches unpublished ones',
+  );
+}
+
+/** @throws StepError if a node of the swarm would let other machines reach one of the ports */
+export function assertFiltered(
+  stack: string,
+  ports: readonly ServicePort[],
+  nodes: readonly ApiNode[],
+  run: Run,
+): void {
+  assertFilterDeclared(stack, ports, run);
+  const filters = new Map([...run.portFilters].map(([name, filter]) => [name.toLowerCase(), filter]));
+  const unfiltered = nodes.map(hostnameOf).filter((name) => {
+    const filter = filters.get(name.toLowerCase());
+    return filter === undefined || filter === 'unreachable';
+  });
+  if (ports.length === 0 || unfiltered.length === 0) return;
+  throw refusal(
+    stack,
+    ports,
+    `${unfiltered.join(', ')} would not close it`,
+    'start nodes that are off; add other nodes to the environment, or let them leave the swarm in a run of their own',
+  );
+}
+
+function mayClose(filter: FilterState, port: ServicePort): boolean {
+  if (filter === 'unreachable') return true;
+  const isListed = filter.ports.some((one) => one.loopback && portName(one) === portName(port));
+  // Without its number, a port in host mode stays open for IPv6.
+  return (
+    isListed || (port.mode === 'ingress' && sourcesOf({ ...port, loopback: undefined }, filter.rules).length === 0)
+  );
+}
+
+function refusal(stack: string, ports: readonly ServicePort[], reason: string, fix: string): StepError {
+  return new StepError({
+    machine: `stack ${stack}`,
+    step: 'deploying it (nothing was changed)',
+    cause: `swarm would publish ${describePorts(ports).join(', ')} on all addresses instead of 127.0.0.1, and ${reason}`,
+    fix,
+  });
+}

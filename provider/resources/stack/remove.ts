@@ -1,0 +1,154 @@
+/** Removes a stack, completely enough to deploy it again right after. */
+import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
+import { messageOf } from '../../../core/errors';
+import { HTTPS_STACK } from '../../../core/https/sites';
+import { nameOf } from '../../../core/swarm/membership/nodes';
+import { stackOf } from '../../../core/swarm/services/refusals';
+import { unfinished } from '../../../core/swarm/services/tasks';
+import { type ConnectedMachine, type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
+import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { changeService, stackFilter, viewStack } from '../../../operations/access/services';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { isConnected, removeIfFree } from './networks';
+import { removeUnused } from './objects';
+import { type StackInputs } from './properties';
+import { pruneServices } from './services';
+
+/** Seconds to wait for a network that services of other stacks use: the same run may remove them too. */
+const SHARED_NETWORK_SECONDS = 20;
+
+/**
+ * Removes services, configs, secrets and networks, and waits until containers and networks are gone. If only the
+ * services could be removed, this is a warning: after an error, Pulumi would assume that the stack still runs.
+ */
+export async function removeStack(
+  run: Run,
+  stack: string,
+  swarm: SwarmTarget & Pick<StackInputs, 'convergeTimeoutSeconds' | 'model'>,
+  context: OperationContext,
+): Promise<void> {
+  const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
+  await onManager(async (manager) => {
+    await pruneServices(manager, stack, () => true, context);
+    await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
+  });
+  run.removedStacks.add(stack);
+  const wait = {
+    machine: `stack ${stack}`,
+    step: 'its networks and tasks to be gone',
+    limitSeconds: swarm.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS,
+    fix: 'the services are removed; list what is left with `docker stack ps` and `docker network ls`',
+  };
+  const begun = Date.now();
+  const check = async (): Promise<Observation<Held[]>> => {
+    const found = await onManager((manager) => removeNetworks(manager, stack, context));
+    // A stack that waits for this removal can't leave a network before it ends. Its own deployment removes the network.
+    const later = found.held.filter(({ holder }) => holder !== undefined && run.waitsForRemovalOf(holder, stack));
+    const held = found.held.filter((one) => !later.includes(one));
+    const needed = later.filter(({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.claims));
+    for (const one of needed) await disconnect(one, onManager, context);
+    const left = [...found.left, ...needed.map(({ network }) => network.Name)];
+    const isOpen = ({ holder }: Held): boolean => holder !== undefined && run.canWaitFor(holder, stack);
+    const isPatient =
+      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!run.failures.isRunEnding && held.some(isOpen));
+    if (left.length === 0 && (held.length === 0 || !isPatient)) return { done: held };
+    return { pending: [...left, ...held.map(({ network }) => network.Name)].join(', ') };
+  };
+  try {
+    for (const { network, service } of await waitUntil(wait, context, check)) {
+      context.warn(`the network ${network.Name} is not removed, as the service ${service.Spec.Name} uses it`);
+    }
+  } catch (error) {
+    context.warn(messageOf(error));
+  }
+}
+
+/** A network that a service outside of the stack uses. `holder`: the stack of that service. */
+interface Held {
+  network: ApiNetwork;
+  service: ApiService;
+  holder?: string;
+}
+
+/** True if another stack gets the name or a subnet of this network. */
+function isAmong({ Name, IPAM }: ApiNetwork, claims: ReadonlySet<string>): boolean {
+  const subnets = (IPAM?.Config ?? []).map(({ Subnet = '' }) => `subnet ${Subnet}`);
+  return [`network ${Name}`, ...subnets].some((claim) => claims.has(claim));
+}
+
+/** Takes the proxies off a network. Their routes change with the stack, so their deployment follows in this run. */
+function disconnect({ network, service }: Held, onManager: RunOnManager, context: OperationContext): Promise<void> {
+  return changeService(onManager, service.ID, context, (spec) => {
+    const Networks = spec.TaskTemplate.Networks?.filter(({ Target }) => Target !== network.Id);
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } };
+  });
+}
+
+/**
+ * Removes the networks of removed stacks that the services of a deployed stack were the last to use. The proxies are only
+ * on the networks of their sites, so for them the stack may also have gone in an earlier run.
+ * @param before the services of the stack before its deployment
+ */
+export async function removeAbandonedNetworks(
+  stack: string,
+  before: readonly ApiService[],
+  run: Run,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<void> {
+  if (before.length === 0 || (stack !== HTTPS_STACK && run.removedStacks.size === 0)) return;
+  const { signal } = context;
+  const wait = {
+    machine: `stack ${stack}`,
+    step: 'the networks of removed stacks to be gone',
+    limitSeconds: SHARED_NETWORK_SECONDS,
+    fix: 'remove them with `docker network rm`',
+  };
+  const check = async ({ api }: ConnectedMachine): Promise<Observation<true>> => {
+    const [networks, services] = await Promise.all([api.networks({}, { signal }), api.services({}, { signal })]);
+    const isGone = (owner: string): boolean =>
+      (run.removedStacks.has(owner) || stack === HTTPS_STACK) &&
+      !run.outlines.has(owner) &&
+      !services.some(({ Spec }) => stackOf(Spec) === owner);
+    const abandoned = networks.filter((network) => {
+      const owner = stackOf(network);
+      const isUsedBy = (service: ApiService): boolean => isConnected(service, network);
+      return owner !== undefined && isGone(owner) && before.some(isUsedBy) && !services.some(isUsedBy);
+    });
+    const left: string[] = [];
+    for (const { Id, Name } of abandoned) if (!(await removeIfFree(api, Id, signal))) left.push(Name);
+    return left.length === 0 ? { done: true } : { pending: left.join(', ') };
+  };
+  await waitUntil(wait, context, () => onManager(check)).catch((error: unknown) => {
+    signal.throwIfAborted();
+    context.warn(messageOf(error));
+  });
+}
+
+/** Removes the free networks. @returns `left`: what still exists; `held`: the networks that others use */
+async function removeNetworks(
+  { api }: ConnectedMachine,
+  stack: string,
+  { signal }: OperationContext,
+): Promise<{ left: string[]; held: Held[] }> {
+  const [{ services, tasks, nodes }, networks, all] = await Promise.all([
+    viewStack(api, stack, signal),
+    api.networks(stackFilter(stack), { signal }),
+    api.services({}, { signal }),
+  ]);
+  const containers = unfinished(tasks, nodes).map(({ ID, NodeID = '' }) => {
+    const node = nodes.find((one) => one.ID === NodeID);
+    return `task ${ID} on ${node ? nameOf(node) : NodeID}`;
+  });
+  const held = networks.flatMap((network): Held[] => {
+    const other = all.find((service) => stackOf(service.Spec) !== stack && isConnected(service, network));
+    return other ? [{ network, service: other, holder: stackOf(other.Spec) }] : [];
+  });
+  const own = networks.filter(({ Name }) => !held.some(({ network }) => network.Name === Name));
+  if (services.length + containers.length === 0) {
+    for (const { Id } of own) await removeIfFree(api, Id, signal);
+  }
+  return { left: [...services.map(({ Spec }) => Spec.Name), ...containers, ...own.map(({ Name }) => Name)], held };
+}

@@ -1,0 +1,283 @@
+/** `swarm:index:Stack`: a compose application on the swarm. */
+import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { type Contents, missingContents } from '../../../core/compose/objects';
+import { contentsWithProblems } from '../../../core/compose/objects/sizes';
+import { formatProblem } from '../../../core/compose/yaml/source';
+import { stackEncoding } from '../../../core/state/stack-encoding';
+import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
+import { changedTriggers } from '../../../core/swarm/services/rebalance';
+import { outlineOf } from '../../../core/swarm/volumes/outline';
+import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import {
+  IncompleteError,
+  type CheckContext,
+  type CheckFailure,
+  type CheckResult,
+  type Diff,
+  type DiffContext,
+  type Existing,
+  type Found,
+  type OperationContext,
+  type PreviewInputs,
+  type Resource,
+  type WithUnknowns,
+} from '../../protocol/resource';
+import { type Importer } from '../../run/importer';
+import {
+  getResolved,
+  isComplete,
+  isResolved,
+  machineFailures,
+  stackNameFailures,
+  valueDiff,
+  limitFailures,
+} from '../../run/inputs';
+import { type Run } from '../../run/run';
+import { uncheckedDiff } from '../../run/unchecked';
+import { describeStack, stackChanges, looksUpTags, pullChanges, volumeChanges } from './changes';
+import { DataGuard } from './data-guard';
+import { deploy } from './deploy';
+import { asFound, importStack } from './import';
+import { observeStack } from './observe';
+import { parseDeclared, parseResolved } from './parse';
+import { assertFilterDeclared, exposureLines, newLoopbackPorts } from './ports';
+import { type StackInputs, type StackOutputs } from './properties';
+import { appliedTriggers, rebalanceChanges } from './rebalance';
+import { removeStack } from './remove';
+import { secretOutputs } from './secrets';
+import { summarize } from './summary';
+import { assertDeployable } from './survey';
+import { takeOverStack } from './takeover';
+
+/** A stack. The id of the resource is the name of the stack. */
+export class StackResource implements Resource<StackInputs, StackOutputs> {
+  readonly token = 'swarm:index:Stack';
+  readonly derived = ['model', 'hiddenValues'];
+  readonly stateEncoding = stackEncoding;
+  readonly mayTakeOver = true;
+
+  constructor(
+    private readonly run: Run,
+    private readonly importer: Importer,
+    private readonly guard = new DataGuard(run),
+  ) {}
+
+  check(inputs: PreviewInputs<StackInputs>, { secretPaths, urn }: CheckContext): CheckResult {
+    if (isResolved(inputs.name)) this.run.registerResource(idOf(inputs.name), urn);
+    const { configs = {}, secrets = {}, managers } = inputs;
+    const failures = [
+      ...machineFailures(managers, 'managers'),
+      ...limitFailures(inputs.limits),
+      ...stackNameFailures(inputs.name, 'name'),
+    ];
+    const read = parseDeclared(inputs, secretPaths);
+    const { model, complete, hiddenValues = [] } = read;
+    this.declare(inputs, model, urn);
+    for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
+    const warnings = read.warnings.map(formatProblem);
+    if (model === undefined) return { failures, warnings };
+    if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
+      const missing = missingContents(complete.model, { configs, secrets } as Contents);
+      const certain = missing.filter(({ kind, key }) => !complete.isOpen(`${kind}s`, key));
+      failures.push(...certain.map(({ kind, key }) => missingContent(inputs.file as string, kind, key)));
+      const unfit = contentsWithProblems(complete.model, { configs, secrets });
+      failures.push(
+        ...unfit.map(({ kind, key, problem }) => contentFailure(inputs.file as string, kind, key, problem)),
+      );
+    }
+    const derived = {
+      model: model as unknown as PropertyMap,
+      outlines: undefined,
+      ...(hiddenValues.length > 0 && { hiddenValues }),
+    };
+    const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));
+    return { failures, warnings, derived, derivedSecretPaths: [...read.secretPaths, ...hiddenPaths] };
+  }
+
+  diff(
+    old: Existing<StackInputs, StackOutputs>,
+    news: PreviewInputs<StackInputs>,
+    { secretPaths = new Set(), warn }: DiffContext,
+  ): Diff {
+    // Here and not in `describe`, as rules may change while the stack doesn't.
+    const exposure = exposureLines(old.inputs, news, secretPaths);
+    if (exposure.length > 0) warn(exposure.join('\n'));
+    const changes = {
+      ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: true }),
+      ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
+      // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
+      ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
+      ...stackChanges(old, news, secretPaths),
+      ...rebalanceChanges(old, news),
+      ...pullChanges(old, news),
+      ...volumeChanges(old.inputs, news),
+      ...uncheckedDiff(old.outputs),
+      // A failed deployment is repeated even without any change.
+      ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
+    };
+    if (news.claims === UNKNOWN) this.run.leavingStacks.add(old.outputs.name);
+    // Unknown values may turn out to be changes.
+    if (isResolved(news) && Object.keys(changes).length === 0) this.run.markStackFinished(old.outputs.name);
+    return { changes, deleteBeforeReplace: true };
+  }
+
+  describe(
+    news: PreviewInputs<StackInputs>,
+    old: Existing<StackInputs, StackOutputs> | undefined,
+    secretPaths: ReadonlySet<PropertyPath>,
+  ): string[] {
+    const exposure = old ? [] : exposureLines(undefined, news, secretPaths);
+    return [...describeStack(news, old, secretPaths), ...exposure];
+  }
+
+  preview(news: PreviewInputs<StackInputs>, old?: Existing<StackInputs, StackOutputs>): WithUnknowns<StackOutputs> {
+    const { clusterId, name, file } = news;
+    const services = summarize(news.model ?? UNKNOWN);
+    const nameKey = old?.outputs.nameKey ?? UNKNOWN;
+    const rebalanced = news.rebalance ?? {};
+    return { clusterId, name, file, services, deployed: UNKNOWN, rebalanced, nameKey };
+  }
+
+  warnInPreview(
+    news: PreviewInputs<StackInputs>,
+    old: Existing<StackInputs, StackOutputs> | undefined,
+    context: OperationContext,
+  ): Promise<void> {
+    assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.run);
+    return this.guard.warn(news, old?.inputs, context);
+  }
+
+  async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
+    const outputs = await this.run.changeStack(inputs.name, async () => {
+      if (!(await takeOverStack(this.run, inputs, context))) await context.describe?.();
+      return this.converge(inputs, newNameKey(), context);
+    });
+    return { id: inputs.name, outputs };
+  }
+
+  async update(
+    old: Existing<StackInputs, StackOutputs>,
+    inputs: StackInputs,
+    context: OperationContext,
+  ): Promise<StackOutputs> {
+    return this.run.changeStack(inputs.name, () => this.converge(inputs, old.outputs.nameKey, context, old));
+  }
+
+  async read(
+    { id, inputs: old, outputs }: { id: string; inputs: Partial<StackInputs>; outputs: Partial<StackOutputs> },
+    context: OperationContext,
+  ): Promise<Found<StackInputs, StackOutputs> | undefined> {
+    const found = isComplete(old) ? { inputs: old } : await importStack(id, this.run.access, this.importer, context);
+    if (await this.run.access.hasEnded(found.inputs, context)) return undefined;
+    const manager = await this.run.access.liveManager(found.inputs, context);
+    const observed = await observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal);
+    if (Object.keys(observed).length === 0) return undefined;
+    const isImported = outputs.nameKey === undefined;
+    const before = isImported
+      ? { ...asFound(found.inputs, observed), nameKey: newNameKey() }
+      : (outputs as StackOutputs);
+    const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
+    return {
+      id,
+      ...found,
+      outputs: { ...before, observed: isAsDeployed ? undefined : observed, isUnchecked: undefined },
+    };
+  }
+
+  /** The update that brings the swarm back has to look at the services too: `off` has scaled them to 0. */
+  outputsWhenUnreachable({ outputs }: Existing<StackInputs, StackOutputs>): StackOutputs {
+    return { ...outputs, isUnchecked: true };
+  }
+
+  outputsWhenLocked(old: Existing<StackInputs, StackOutputs>): StackOutputs {
+    return this.outputsWhenUnreachable(old);
+  }
+
+  async delete({ id, inputs }: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {
+    // If the resource was renamed in the program, the new one manages the stack now.
+    if (this.run.belongsToOtherResource(idOf(id), context.urn)) return;
+    await this.run.changeStack(id, async () => {
+      await this.guard.beforeRemoval(inputs, context);
+      await removeStack(this.run, id, inputs, context);
+    });
+  }
+
+  secretOutputs(
+    secretInputs: ReadonlySet<PropertyPath>,
+    outputs: WithUnknowns<Partial<StackOutputs>> & object,
+  ): ReadonlySet<PropertyPath> {
+    return secretOutputs(secretInputs, outputs);
+  }
+
+  /** Tells the other stacks of this run about this one, and about those that the program lists. */
+  private declare({ name, outlines }: PreviewInputs<StackInputs>, model: unknown, urn: string): void {
+    const { run } = this;
+    if (isResolved(name)) run.outlines.set(name, outlineOf(name, model));
+    const listed = getResolved(outlines);
+    if (!listed) return;
+    run.declareOutlines(listed);
+    run.listedStacks.add(urn);
+  }
+
+  private async converge(
+    inputs: StackInputs,
+    nameKey: string,
+    context: OperationContext,
+    old?: Existing<StackInputs, StackOutputs>,
+  ): Promise<StackOutputs> {
+    const { clusterId, name, file, model, rebalance: reasons = {} } = inputs;
+    if (!model) throw new Error(`stack ${name}: the compose file has not been checked`);
+    const outputs = { clusterId, name, file, services: summarize(model) as StackOutputs['services'], nameKey };
+    const limitSeconds = inputs.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
+    const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
+    const target = { run: this.run, swarm: inputs };
+    const { root } = parseResolved(inputs);
+    const predecessors = await this.guard.beforeDeployment(inputs, old?.inputs, context);
+    const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
+    await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context);
+    try {
+      const deployed = await deploy(
+        {
+          name,
+          model,
+          root,
+          previous: old?.inputs.model,
+          deployed: old?.outputs.deployed ?? {},
+          volumes: inputs.volumes,
+          predecessors,
+          contents,
+          registries: inputs.registries ?? {},
+          nameKey,
+          limitSeconds,
+          looksUpTags: old !== undefined && looksUpTags(old, inputs),
+          rebalance: old !== undefined && changedTriggers(appliedTriggers(old), reasons).length > 0,
+        },
+        target,
+        context,
+      );
+      return { ...outputs, deployed, rebalanced: reasons };
+    } catch (error) {
+      const rebalanced = old ? appliedTriggers(old) : reasons;
+      // This resource keeps what is already running, so that the next run updates it and a delete removes it.
+      throw new IncompleteError(name, { ...outputs, deployed: {}, rebalanced }, error as Error);
+    }
+  }
+}
+
+/** Returns the id by which the resources of a run recognise a stack. */
+function idOf(name: string): string {
+  return `stack ${name}`;
+}
+
+function newNameKey(): string {
+  return randomBytes(16).toString('hex');
+}
+
+function missingContent(file: string, kind: 'config' | 'secret', key: string): CheckFailure {
+  return contentFailure(file, kind, key, `its content is missing; add it under ${kind}s of the stack`);
+}
+
+function contentFailure(file: string, kind: 'config' | 'secret', key: string, problem: string): CheckFailure {
+  return { property: '', reason: `${file === '' ? '' : `${file}: `}${kind}s.${key}: ${problem}` };
+}

@@ -1,0 +1,264 @@
+/** Creates, updates and removes the services of a stack. Each update is based on the version that was just read. */
+import { setTimeout } from 'node:timers/promises';
+import { ApiError, isNotFound } from '../../../core/docker/engine-api';
+import { type ApiService, type ServiceSpec } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
+import { isScheduled, jobStateOf } from '../../../core/swarm/schedules/marks';
+import { changeOf, excludes, storageOf, updateFor } from '../../../core/swarm/services/change';
+import { isJob } from '../../../core/swarm/services/mode';
+import { canonical, unfinished } from '../../../core/swarm/services/tasks';
+import { type ConnectedMachine } from '../../../operations/access/access';
+import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { readSwarm, isRace, stackFilter } from '../../../operations/access/services';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { type OperationContext } from '../../protocol/resource';
+import { changeBetweenRuns } from './between-runs';
+import { authenticationFor, type Logins } from './images';
+import { viewServices, type ServicesView } from './observe';
+
+/** Services that are deployed together. */
+export interface Wave {
+  stack: string;
+  specs: readonly ServiceSpec[];
+  logins: Logins;
+  /** Services that can't run until a node is back, by their names in the compose file. */
+  waiting: ReadonlySet<string>;
+  /** Time for the run of a scheduled job to end before the job is changed. */
+  limitSeconds: number;
+  /** New values of `ForceUpdate`, which restarts all tasks, by service name. */
+  forced: ReadonlyMap<string, number>;
+  /** Previous versions of updated services, by service id; extended during the deployment. */
+  previousVersions: Map<string, number>;
+  /** Names of created services; extended during the deployment. */
+  created: Set<string>;
+  /** Previous specs of removed services, by service name; extended during the deployment. */
+  removed: Map<string, ServiceSpec>;
+  /**
+   * Functions that check whether a service is still as this run has left it, by name; extended during the deployment.
+   */
+  unchangedChecks: Map<string, (now: ApiService) => boolean>;
+}
+
+/** Creates and updates services at the same time. Can be repeated on another manager, and then skips what is done. */
+export async function applyServices(manager: ConnectedMachine, wave: Wave, context: OperationContext): Promise<void> {
+  const readServices = (): Promise<ServicesView> => viewServices(manager.api, wave.stack, context.signal);
+  const seen = await readServices();
+  const done = await Promise.allSettled(wave.specs.map((spec) => applyService(manager, spec, wave, seen, context)));
+  for (const [index, result] of done.entries()) {
+    if (result.status === 'fulfilled') continue;
+    const spec = wave.specs[index];
+    if (!spec || !isPortTaken(result.reason)) throw result.reason;
+    // This service may already exist and use the port, created by another run: swarm checks ports before names.
+    await retryUntilPortsAreFree(async () => applyService(manager, spec, wave, await readServices(), context), context);
+  }
+}
+
+/** Milliseconds to wait until swarm releases the port of an updated or removed service; usually immediately. */
+const PORT_PATIENCE = 5000;
+
+/** Repeats work that needs a port which another service of the stack has just released. */
+export async function retryUntilPortsAreFree(
+  work: () => Promise<void>,
+  { signal }: Pick<OperationContext, 'signal'>,
+): Promise<void> {
+  const end = Date.now() + PORT_PATIENCE;
+  for (;;) {
+    try {
+      await work();
+      return;
+    } catch (error) {
+      if (!isPortTaken(error) || Date.now() > end) throw error;
+    }
+    await setTimeout(200, undefined, { signal });
+  }
+}
+
+function isPortTaken(error: unknown): boolean {
+  return error instanceof ApiError && /port .* is already in use by service/.test(error.parts.cause);
+}
+
+async function applyService(
+  manager: ConnectedMachine,
+  spec: ServiceSpec,
+  wave: Wave,
+  view: ServicesView,
+  context: OperationContext,
+): Promise<void> {
+  if (view.services.some(({ Spec }) => Spec.Name === spec.Name && isScheduled(Spec))) {
+    await changeBetweenRuns(manager.api, spec, wave, context, (now) => change(manager, spec, wave, now, context));
+    return;
+  }
+  try {
+    await change(manager, spec, wave, view, context);
+  } catch (error) {
+    if (!isRace(error)) throw error;
+    const again = await viewServices(manager.api, wave.stack, context.signal);
+    await change(manager, spec, wave, again, context).catch((repeated: unknown) => {
+      throw isRace(repeated) ? concurrentChangeError(wave.stack, spec.Name) : repeated;
+    });
+  }
+}
+
+async function change(
+  manager: ConnectedMachine,
+  spec: ServiceSpec,
+  { logins, forced, previousVersions, created, removed, unchangedChecks }: Wave,
+  { services, networkNames }: ServicesView,
+  context: OperationContext,
+): Promise<void> {
+  const running = services.find(({ Spec }) => Spec.Name === spec.Name);
+  const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
+  const times = forced.get(spec.Name);
+  const kind = changeOf(running, spec, networkNames, times);
+  // The login may have changed, which can't be read from a service. Sending it again restarts nothing, except for jobs.
+  // But it overwrites the previous spec, which a service that this run has updated may need for a rollback.
+  const isUntouched = running !== undefined && !previousVersions.has(running.ID);
+  const renewsLogin = kind === 'keep' && authentication !== undefined && !isJob(spec.Mode) && isUntouched;
+  if (renewsLogin && jobStateOf(running.Spec).isRunning) {
+    context.warn(`${spec.Name} is running, so it keeps its registry login until the stack is deployed again`);
+  } else if (running && (kind === 'update' || renewsLogin)) {
+    if (kind === 'update') context.status(`changing the service ${spec.Name}`);
+    previousVersions.set(running.ID, running.Version.Index);
+    unchangedChecks.set(spec.Name, ({ PreviousSpec }) => canonical(PreviousSpec) === canonical(running.Spec));
+    const update = { spec: updateFor(running, spec, networkNames, times), authentication };
+    await manager.api.serviceUpdate(running.ID, running.Version.Index, update, { signal: context.signal });
+    return;
+  }
+  if (running && kind === 'replace') {
+    // Swarm can't change the mode of a service.
+    removed.set(spec.Name, running.Spec);
+    await removeService(manager, running, context);
+  }
+  unchangedChecks.set(spec.Name, (now) => {
+    return kind === 'keep' ? canonical(now.Spec) === canonical(running?.Spec) : !now.PreviousSpec;
+  });
+  if (kind === 'keep') return;
+  created.add(spec.Name);
+  await createService(manager, spec, logins, context);
+}
+
+export async function createService(
+  manager: ConnectedMachine,
+  spec: ServiceSpec,
+  logins: Logins,
+  context: OperationContext,
+): Promise<void> {
+  await waitForStorage(manager, spec, context);
+  context.status(`creating the service ${spec.Name}`);
+  const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
+  await manager.api.serviceCreate(spec, authentication, { signal: context.signal });
+}
+
+/**
+ * Waits until tasks of removed services have stopped that write to the same volumes or folders, such as those of a
+ * database.
+ */
+async function waitForStorage(
+  manager: ConnectedMachine,
+  { Name, TaskTemplate }: ServiceSpec,
+  context: OperationContext,
+): Promise<void> {
+  const wanted = storageOf(TaskTemplate);
+  if (wanted.length === 0) return;
+  const wait = {
+    machine: `service ${Name}`,
+    step: 'other tasks to release its volumes or folders',
+    limitSeconds: DEFAULT_CONVERGE_SECONDS,
+    fix: 'find out why these tasks don’t stop (docker stack ps), then run it again',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const { services, tasks, nodes } = await readSwarm((work) => work(manager), context);
+    const left = unfinished(tasks, nodes).filter(
+      ({ ServiceID, Spec }) =>
+        !services.some(({ ID }) => ID === ServiceID) && storageOf(Spec).some((place) => wanted.includes(place)),
+    );
+    return left.length === 0
+      ? { done: true }
+      : { pending: left.map(({ ID }) => `task ${ID} is still running`).join(', ') };
+  });
+}
+
+export async function removeService(
+  { api }: ConnectedMachine,
+  { ID, Spec }: ApiService,
+  context: OperationContext,
+): Promise<void> {
+  context.status(`removing the service ${Spec.Name}`);
+  await api.serviceRemove(ID, { signal: context.signal }).catch(ignoreNotFound);
+}
+
+function concurrentChangeError(stack: string, service: string): StepError {
+  return new StepError({
+    machine: `stack ${stack}`,
+    step: `changing the service ${service}`,
+    cause: `somebody else is changing stack ${stack}`,
+    fix: 'run it again when they are done',
+  });
+}
+
+/** @throws StepError if somebody else has changed a service in the meantime, so that the result is wrong */
+export async function assertUnchanged(
+  { api }: ConnectedMachine,
+  { stack, specs, unchangedChecks }: Wave,
+  { signal }: OperationContext,
+): Promise<void> {
+  const { services, networkNames } = await viewServices(api, stack, signal);
+  for (const declared of specs) {
+    const now = services.find(({ Spec }) => Spec.Name === declared.Name);
+    // Swarm may return a spec in another form than it was sent, so a difference alone proves nothing.
+    const isSame = now && changeOf(now, declared, networkNames) === 'keep';
+    if (!isSame && !(now && unchangedChecks.get(declared.Name)?.(now)))
+      throw concurrentChangeError(stack, declared.Name);
+  }
+}
+
+/** Removes services of the stack that are no longer wanted. @param removed receives their specs, by name */
+export async function pruneServices(
+  manager: ConnectedMachine,
+  stack: string,
+  isUnwanted: (service: ApiService) => boolean,
+  context: OperationContext,
+  removed = new Map<string, ServiceSpec>(),
+): Promise<void> {
+  const services = await manager.api.services(stackFilter(stack), { signal: context.signal });
+  for (const service of services.filter(isUnwanted)) {
+    removed.set(service.Spec.Name, service.Spec);
+    await removeService(manager, service, context);
+  }
+}
+
+/**
+ * Removes services of other stacks that write to the volumes of a wave. Pulumi deletes their stack at the end of the run,
+ * and two databases must never run on the same files.
+ */
+export async function removePredecessors(
+  manager: ConnectedMachine,
+  names: readonly string[],
+  { specs, removed }: Wave,
+  context: OperationContext,
+): Promise<void> {
+  const services = await manager.api.services({}, { signal: context.signal });
+  for (const service of services.filter(({ Spec }) => names.includes(Spec.Name))) {
+    if (!specs.some((spec) => excludes(spec, service.Spec))) continue;
+    removed.set(service.Spec.Name, service.Spec);
+    await removeService(manager, service, context);
+  }
+}
+
+/** Lets swarm restore the previous spec of a service. */
+export async function rollBack(
+  { api }: ConnectedMachine,
+  service: ApiService,
+  { signal }: OperationContext,
+): Promise<void> {
+  await api
+    .serviceUpdate(service.ID, service.Version.Index, { spec: service.Spec, rollback: true }, { signal })
+    .catch((error: unknown) => {
+      // Somebody has changed the service since, or its rollback has already started.
+      if (!isRace(error)) throw error;
+    });
+}
+
+export function ignoreNotFound(error: unknown): void {
+  if (!isNotFound(error)) throw error;
+}

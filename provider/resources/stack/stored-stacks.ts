@@ -1,0 +1,53 @@
+/**
+ * Finds the stacks that an environment has deployed. Pulumi tells a provider of a removed stack only when it deletes it: at
+ * the end of a run, and never in a preview. On the swarm, it looks like one that was deployed by hand.
+ */
+import { stackEncoding } from '../../../core/state/stack-encoding';
+import { environmentOf } from '../../../core/state/urn';
+import { outlineOf, type StackOutlines } from '../../../core/swarm/volumes/outline';
+import { exportState, type ExportedResource } from '../../old-formats/stored-swarms';
+
+const EXPORT_MS = 60_000;
+/** A read can fail while Pulumi writes a checkpoint. */
+const ATTEMPTS = 3;
+
+/** Reads the state at most once in a run. */
+export class StoredStacks {
+  private resources?: Promise<ExportedResource[]>;
+
+  constructor(private readonly read = exportState) {}
+
+  /** Returns the stacks of a swarm that have the same kind of parent as this one. A program may have others of its own. */
+  async beside(urn: string, clusterId: string): Promise<StackOutlines> {
+    const resources = await (this.resources ??= this.readAll(environmentOf(urn)));
+    const stacks = resources.flatMap(({ urn: other = '', inputs = {} }) => {
+      const { name, clusterId: swarm } = inputs;
+      if (typesOf(other) !== typesOf(urn) || swarm !== clusterId || typeof name !== 'string') return [];
+      return [[name, outlineOf(name, stackEncoding.decode(inputs).model)] as const];
+    });
+    return Object.fromEntries(stacks);
+  }
+
+  /** Returns the names of all stacks of a swarm. */
+  async namesIn(urn: string, clusterId: string): Promise<string[]> {
+    const resources = await (this.resources ??= this.readAll(environmentOf(urn)));
+    return resources.flatMap(({ type, inputs: { name, clusterId: swarm } = {} }) =>
+      type === 'swarm:index:Stack' && swarm === clusterId && typeof name === 'string' ? name : [],
+    );
+  }
+
+  private async readAll(environment: string): Promise<ExportedResource[]> {
+    const signal = AbortSignal.timeout(EXPORT_MS);
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.read(environment, signal);
+      } catch (error) {
+        if (signal.aborted || attempt === ATTEMPTS) throw error;
+      }
+    }
+  }
+}
+
+function typesOf(urn: string): string | undefined {
+  return urn.split('::')[2];
+}

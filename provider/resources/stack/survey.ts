@@ -1,0 +1,56 @@
+/** Checks the whole swarm before a deployment, and refuses a stack that can't work. */
+import { type StackModel } from '../../../core/compose/model';
+import { type Cursor } from '../../../core/compose/yaml/cursor';
+import { formatProblem } from '../../../core/compose/yaml/source';
+import { StepError } from '../../../core/errors';
+import { type ServicePort } from '../../../core/hosts/published-ports';
+import { refusalsOf, type StackRefusal } from '../../../core/swarm/services/refusals';
+import { type SwarmTarget } from '../../../operations/access/access';
+import { readContents } from '../../../operations/access/services';
+import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { type OperationContext } from '../../protocol/resource';
+import { warnAboutDownNodes } from '../../run/down-nodes';
+import { type Run } from '../../run/run';
+import { assertFiltered } from './ports';
+
+export interface Surveyed {
+  name: string;
+  model: StackModel;
+  /** The compose file, to find line numbers for messages. */
+  root: Cursor;
+  /** Timeout in seconds for another stack to release a port or volume, if this run changes or removes that stack. */
+  limitSeconds: number;
+  /** The ports on loopback that it is to publish for the first time. Default: none. */
+  loopbackPorts?: readonly ServicePort[];
+}
+
+/** @throws StepError with all causes */
+export async function assertDeployable(
+  { name, model, root, limitSeconds, loopbackPorts = [] }: Surveyed,
+  { run, swarm }: { run: Run; swarm: SwarmTarget },
+  context: OperationContext,
+): Promise<void> {
+  const wait = {
+    machine: `stack ${name}`,
+    step: 'another stack to release what this one needs',
+    limitSeconds,
+    fix: 'run it again after changing that stack',
+    intervalMs: 1000,
+  };
+  const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
+    const contents = await run.access.onManager(swarm, context, (manager) => readContents(manager, context));
+    warnAboutDownNodes(run, contents.nodes, context);
+    assertFiltered(name, loopbackPorts, contents.nodes, run);
+    const found = refusalsOf(model, name, contents);
+    const passing = found.find(({ holder }) => holder !== undefined && run.canWaitFor(holder, name));
+    if (!passing) return { done: found };
+    run.failures.abandonWaitIfEnding(wait, context);
+    return { pending: passing.message };
+  });
+  if (refusals.length === 0) return;
+  throw new StepError({
+    machine: `stack ${name}`,
+    step: 'deploying it (nothing was changed)',
+    cause: refusals.map(({ path, message }) => formatProblem(root.source.problemAt(path, message))).join('\n'),
+  });
+}

@@ -1,0 +1,47 @@
+/** Checks a stack that runs already, but isn't in the state. */
+import { stackHarms } from '../../../core/swarm/takeover/stacks';
+import { readRunningSwarm, stackFilter } from '../../../operations/access/services';
+import { type OperationContext } from '../../protocol/resource';
+import { assertHarmless } from '../../run/override';
+import { type Run } from '../../run/run';
+import { nameInStack } from './observe';
+import { type StackInputs } from './properties';
+
+/**
+ * @returns true if the swarm has the stack; says what is taken over then
+ * @throws Error if the deployment would remove a service of it, or stop its tasks
+ */
+export async function takeOverStack(
+  run: Run,
+  { name, model, ...swarm }: StackInputs,
+  context: OperationContext,
+): Promise<boolean> {
+  const { firstContact } = run;
+  const services = await run.access.onManager(swarm, context, ({ api }) =>
+    api.services(stackFilter(name), { signal: context.signal }),
+  );
+  if (services.length === 0 || !model) return false;
+  if (!firstContact.isContinued(context.urn)) {
+    const running = await run.access.onManager(swarm, context, (manager) => readRunningSwarm(manager, context));
+    const harms = stackHarms({ name, model, isOwn: firstContact.isOwnSwarm }, running);
+    assertHarmless(harms, `the stack ${name} was not changed`, context);
+  }
+  const found = new Set(services.map(({ Spec }) => nameInStack(name, Spec)));
+  const declared = Object.keys(model.services).sort();
+  const parts = [
+    listed(
+      'takes over',
+      declared.filter((service) => found.has(service)),
+    ),
+    listed(
+      'creates',
+      declared.filter((service) => !found.has(service)),
+    ),
+  ];
+  context.info(parts.flat().join('; '));
+  return true;
+}
+
+function listed(verb: string, services: readonly string[]): string[] {
+  return services.length === 0 ? [] : [`${verb} service${services.length === 1 ? '' : 's'} ${services.join(', ')}`];
+}

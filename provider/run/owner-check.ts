@@ -1,0 +1,52 @@
+/** Asks whose swarm it is before the first change of a run, whichever resource makes it. */
+import { ownerOf } from '../../core/state/urn';
+import { type PropertyMap } from '../../core/state/values';
+import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { type AnyResource, type OperationContext } from '../protocol/resource';
+import { withLogins } from './inputs';
+import { type Run } from './run';
+
+const tokensOf = (...types: string[]): string[] => types.map((type) => `swarm:index:${type}`);
+
+/** These change no machine. Preflight asks for the owner itself, as its machines may still be booting. */
+const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight');
+
+/** What these have done stays when they are deleted. */
+const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];
+
+/** Wraps a resource, so that it leaves the machines of another environment's swarm alone. */
+export function withOwnerCheck(resource: AnyResource, run: Run): AnyResource {
+  const guarded = async <T>(
+    exempt: readonly string[],
+    inputs: PropertyMap,
+    context: OperationContext,
+    work: () => Promise<T>,
+  ): Promise<T> => {
+    run.access.owner = ownerOf(context.urn);
+    if (!exempt.includes(resource.token)) await checkOnce(run, inputs, context);
+    return work();
+  };
+  return Object.assign(Object.create(resource) as AnyResource, {
+    create: (inputs, context) => guarded(CHANGE_NOTHING, inputs, context, () => resource.create(inputs, context)),
+    update: (old, inputs, context) =>
+      guarded(CHANGE_NOTHING, inputs, context, () => resource.update(old, inputs, context)),
+    delete: (old, context) => guarded(DELETE_NOTHING, old.inputs, context, () => resource.delete(old, context)),
+    read: (old, context) => {
+      run.access.owner = ownerOf(context.urn);
+      return resource.read(old, context);
+    },
+  } satisfies Partial<AnyResource>);
+}
+
+/** @throws ForeignSwarm */
+async function checkOnce(run: Run, inputs: PropertyMap, context: OperationContext): Promise<void> {
+  const { firstContact } = run;
+  const ask = async (machines: readonly MachineEndpoint[]): Promise<void> => {
+    const manager = await run.access.checkOwner(machines, context);
+    if (manager) firstContact.noteSwarm(manager.swarm, context.urn);
+  };
+  const { managers = firstContact.managers } = withLogins(inputs as { managers?: ManagerEndpoint[] });
+  if (managers.length > 0) firstContact.ownerCheck ??= ask(managers);
+  // Without the managers, the answer of one machine says nothing about the others: it may be a worker.
+  await (firstContact.ownerCheck ?? ask([inputs as unknown as MachineEndpoint]));
+}

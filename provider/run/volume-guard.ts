@@ -1,0 +1,64 @@
+/** Keeps nodes in the swarm that have the only copy of a volume in use. */
+import { commandLine } from '../../core/command-line';
+import { type ApiNode } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { environmentOf } from '../../core/state/urn';
+import { isReady } from '../../core/swarm/membership/nodes';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { moveCommand, policyLine, restoreCommand } from '../../core/swarm/volumes/advice';
+import { policyOf, type VolumePolicies, volumesText } from '../../core/swarm/volumes/local';
+import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/volumes/location';
+import { type OperationContext } from '../protocol/resource';
+import { allowsVolumeLoss, VOLUME_OVERRIDE } from './override';
+
+/** Nodes that are about to leave the swarm. */
+export interface Departure {
+  nodeIds: readonly string[];
+  /** For the error, such as `removing the node`. */
+  step: string;
+  /** Policies of this run, which its stacks only get later. */
+  policies?: VolumePolicies;
+  /** True for a volume that comes back with the machine. Default: none does. */
+  returns?: (volume: string) => boolean;
+}
+
+/**
+ * @returns the services that have to be held, so that they don't start on empty volumes
+ * @throws StepError with the ways out if the only copy of a volume would leave, unless the user allows that
+ */
+export function assertNoVolumeLeaves(
+  look: SwarmSnapshot,
+  { nodeIds, step, policies, returns = () => false }: Departure,
+  { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
+): StatefulService[] {
+  const matters = (volume: string): boolean => policyOf(volume, policies) !== 'disposable';
+  const affected = servicesWithDataOnlyOn(nodeIds, look).filter(({ volumes }) => volumes.some(matters));
+  const losing = affected
+    .map((one) => ({
+      ...one,
+      nodes: one.nodes.filter(({ ID }) => nodeIds.includes(ID)),
+      volumes: one.volumes.filter((volume) => matters(volume) && !returns(volume)),
+    }))
+    .filter(({ volumes }) => volumes.length > 0);
+  const [first] = losing;
+  if (!first) return affected;
+  const cause = losing
+    .map(({ service, volumes, nodes }) => {
+      return `${nodesText(nodes)} has the only copy of the ${volumesText(volumes)}, which ${service.Spec.Name} uses`;
+    })
+    .join('; ');
+  if (allowsVolumeLoss(urn)) {
+    warn(`continuing as requested, and services wait for a restore: ${cause}`);
+    return affected;
+  }
+  const fix = waysOut(environmentOf(urn), first.volumes[0] ?? '', first.nodes);
+  throw new StepError({ machine: nodesText(first.nodes), step, cause, fix });
+}
+
+function waysOut(environment: string, volume: string, nodes: readonly ApiNode[]): string {
+  const save = nodes.every(isReady)
+    ? `move it first (${moveCommand(environment, volume)})`
+    : `start the machine and move it, or restore it on another node (${restoreCommand(environment, volume)})`;
+  const override = `${VOLUME_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
+  return `${save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
+}

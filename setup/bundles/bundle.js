@@ -1,0 +1,86 @@
+/**
+ * Bundles an entry point of the project into one JavaScript file under dist/, if its sources have changed.
+ * One file loads several times faster than many modules, and there is no separate build step: plain `pulumi up` always
+ * runs the current sources.
+ */
+'use strict';
+const fs = require('node:fs');
+const path = require('node:path');
+
+const root = path.resolve(__dirname, '../..');
+
+/** True to keep names and line numbers for debuggers and stack traces, which slows down the start. */
+const isDebugging = Boolean(process.env.SWARM_DEBUG);
+
+/** A program must share its instance of the SDK with the language host. AWS's package is loaded on demand. */
+const FROM_PROJECT = ['@pulumi/pulumi', '@pulumi/aws/*'];
+
+const entries = {
+  program: { source: 'index.ts', external: FROM_PROJECT },
+  library: { source: 'setup/bundles/library.js', external: FROM_PROJECT, minify: true },
+  'provider-swarm': { source: 'provider/main.ts', minify: true },
+  'provider-command': { source: 'provider/command-plugin/main.ts', minify: true },
+  command: { source: 'command/start.ts', external: ['@pulumi/pulumi'], minify: true },
+};
+
+/** Returns true if dist/<name>.js is newer than all its sources. */
+function isFresh(outfile, inputsFile) {
+  try {
+    const made = fs.statSync(outfile).mtimeMs;
+    const inputs = JSON.parse(fs.readFileSync(inputsFile, 'utf8'));
+    return inputs.every((input) => fs.statSync(path.join(root, input)).mtimeMs <= made);
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Builds dist/<name>.js if it is outdated (with SWARM_DEBUG: dist/<name>.debug.js), and returns its path. Several
+ * processes can do this at the same time.
+ */
+function bundle(name) {
+  const { source, external = [], minify = false } = entries[name];
+  const file = path.join(root, 'dist', isDebugging ? `${name}.debug` : name);
+  const [outfile, inputsFile] = [`${file}.js`, `${file}.inputs.json`];
+  if (isFresh(outfile, inputsFile)) return outfile;
+  const started = new Date();
+  const result = require('esbuild').buildSync({
+    absWorkingDir: root,
+    entryPoints: [source],
+    outfile,
+    bundle: true,
+    minify: minify && !isDebugging,
+    sourcemap: isDebugging && 'inline',
+    platform: 'node',
+    // Packages are recognized by their paths below, which must stay the same if node_modules is a link.
+    preserveSymlinks: true,
+    target: 'node20',
+    external: ['*.node', 'cpu-features', ...external],
+    loader: { '.sh': 'text', '.pl': 'text', '.py': 'text' },
+    metafile: true,
+    write: false,
+    logLevel: 'error',
+  });
+  const sources = Object.keys(result.metafile.inputs).filter((input) => !input.startsWith('node_modules/'));
+  // A different version of the SDK can be installed without a change of package-lock.json.
+  const inputs = [
+    ...sources,
+    'setup/bundles/bundle.js',
+    'package-lock.json',
+    'node_modules/@pulumi/pulumi/package.json',
+  ];
+  fs.mkdirSync(path.dirname(outfile), { recursive: true });
+  write(outfile, result.outputFiles[0].text, started);
+  write(inputsFile, JSON.stringify(inputs), started);
+  return outfile;
+}
+
+/** Writes a file with the time at which the build started, so that sources saved during the build count as newer. */
+function write(file, content, date) {
+  const temporary = `${file}.${process.pid}`;
+  fs.writeFileSync(temporary, content);
+  fs.utimesSync(temporary, date, date);
+  fs.renameSync(temporary, file);
+}
+
+module.exports = { bundle };

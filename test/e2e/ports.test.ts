@@ -1,0 +1,50 @@
+/** What a stranger reaches and reads of two machines with the settings of `init`. The long form: matrix/ports. */
+import { Environment, succeed } from '../support/environment';
+import { existingEnvironment, LabMachines } from '../support/existing';
+import { isMarkerSeen } from '../support/marker';
+import { PORT_STACKS, Stranger } from '../support/stranger';
+
+const machines = LabMachines.withDocker('closed', '10.164.0', '22');
+const stranger = new Stranger(machines, 2);
+let environment: Environment;
+
+beforeAll(async () => {
+  await machines.start();
+  await machines.boot(1, 2);
+  const allow = [{ port: 8081 }, { port: 8082, from: ['members'] }];
+  const settings = {
+    hosts: { firewall: { publishedPorts: 'closed', allow } },
+    cluster: { encryptNetworks: true },
+    stacks: PORT_STACKS,
+  };
+  const nodes = [machines.node(1, 'manager'), machines.node(2, 'worker')];
+  environment = await Environment.create('e2e-closed', existingEnvironment(nodes, settings));
+  succeed(await environment.up());
+});
+
+afterAll(async () => {
+  await machines.end();
+  environment.forget();
+});
+
+it('only SSH and the port with a rule answer a stranger', async () => {
+  await Promise.all([1, 2].map((number) => stranger.expectOnly(number, [22, 8081])));
+});
+
+it('another node also reaches the port for members, but not that on loopback', async () => {
+  const ask = (port: number): string => `timeout 2 bash -c '</dev/tcp/${machines.get(1).address}/${port}'; echo $?`;
+  expect(await machines.run(2, `${ask(8082)}; ${ask(6379)}`)).toEqual(['0', '124']);
+});
+
+it('what one task sends to another can’t be read on the network', async () => {
+  expect(await isMarkerSeen(machines, { node: 1, service: 'ports_web' }, { node: 2, service: 'ports_web' })).toBe(
+    false,
+  );
+});
+
+it('no port opens during a restart of Docker, even if the rules were gone', async () => {
+  await machines.run(2, 'systemctl stop docker.socket docker; iptables -t mangle -F; ip6tables -t mangle -F');
+  const start = (): Promise<void> =>
+    machines.run(2, 'systemctl start docker').then(() => stranger.expectOnly(2, [22, 8081]));
+  expect(await stranger.scanDuring(2, start)).toEqual(['22/tcp', '8081/tcp']);
+});

@@ -1,0 +1,179 @@
+/** The variables that services take from files, as docker reads such files. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import fc from 'fast-check';
+import { parseEnvFile } from '../../../../core/compose/env-files';
+import { parseWithFiles } from '../../../../core/compose/files';
+import type { Referenced } from '../../../../core/compose/load/reading';
+import { asRead, type ParsedCompose, parseCompose } from '../../../../core/compose/parse';
+import { formatProblem } from '../../../../core/compose/yaml/source';
+import { readSource } from '../../../../core/read-text';
+import { describeDocker, dockerMerges, dockerReads } from '../../../support/docker-cli';
+import { serviceWith } from './read';
+
+type Environment = Record<string, string> | undefined;
+
+const parsed = (text: string, files: Record<string, string>, variables: Record<string, string> = {}): ParsedCompose =>
+  parseCompose({ text, file: 'compose.yaml', variables, envFiles: asRead(files) });
+const environmentOf = (...given: Parameters<typeof parsed>): Environment =>
+  parsed(...given).model?.services.web?.environment;
+const problemsOf = (...given: Parameters<typeof parsed>): string[] => parsed(...given).problems.map(formatProblem);
+const warningsOf = (...given: Parameters<typeof parsed>): string[] => parsed(...given).warnings.map(formatProblem);
+
+describe('a service with env_file', () => {
+  const files = { 'a.env': 'A=1\nB=2', './b.env': 'B=3\nC=4' };
+
+  it.each([
+    ['one path', 'env_file: a.env', { A: '1', B: '2' }],
+    ['a list, the last on top', 'env_file: [a.env, ./b.env]', { A: '1', B: '3', C: '4' }],
+    ['the long form', 'env_file: [{ path: a.env }, { path: ./b.env, format: raw }]', { A: '1', B: '3', C: '4' }],
+    ['a path with a variable', 'env_file: ${X:-a}.env', { A: '1', B: '2' }],
+    ['nothing', 'env_file: []', {}],
+  ])('has the variables of %s', (_, line, expected) => {
+    expect(environmentOf(serviceWith(line), files)).toEqual(expected);
+  });
+
+  it.each([
+    ['a mapping', 'environment: { B: own, D: 5 }'],
+    ['a list', 'environment: [B=own, D=5]'],
+  ])('lets its own environment override the files: %s', (_, line) => {
+    const text = serviceWith('env_file: a.env', line);
+    expect(environmentOf(text, files)).toEqual({ A: '1', B: 'own', D: '5' });
+  });
+
+  it.each([
+    ['KEY="one\nc2Vjb25k\nlast"\nB=2', 'a.env:1: the value continues until line 3, but must be on one line'],
+    ["KEY='one\nc2Vjb25k='\nB=2", 'a.env:1: the value continues until line 2, but must be on one line'],
+    ['KEY=one\nc2Vjb25k\nB=2', 'a.env:2: no value; add one after =, or set a variable of that name'],
+  ])('reports only the first line of a multi-line secret, without its text', (text, problem) => {
+    expect(problemsOf(serviceWith('env_file: a.env'), { 'a.env': text })).toEqual([
+      `compose.yaml:4: services.web.env_file: ${problem}`,
+    ]);
+  });
+
+  it('may have values that begin with a quote', () => {
+    const text = 'A="\nB=it"\nC=3';
+    expect(environmentOf(serviceWith('env_file: a.env'), { 'a.env': text })).toEqual({ A: '"', B: 'it"', C: '3' });
+  });
+
+  it('takes a variable without a value, or with an empty one, from the variables of the stack', () => {
+    const file = { 'a.env': 'A\nB=\nC=' };
+    expect(environmentOf(serviceWith('env_file: a.env'), file, { A: 'a', B: 'b' })).toEqual({ A: 'a', B: 'b', C: '' });
+    expect(problemsOf(serviceWith('env_file: a.env'), file)).toEqual([
+      'compose.yaml:4: services.web.env_file: a.env:1: no value; add one after =, or set a variable of that name',
+    ]);
+  });
+
+  it('accepts a missing file that is not required', () => {
+    const text = serviceWith('env_file: [a.env, { path: none.env, required: false }]');
+    const envFiles: Referenced['envFiles'] = {
+      ...asRead(files),
+      'none.env': { failure: 'no such file', kind: 'missing' },
+    };
+    expect(parseCompose({ text, file: 'c', envFiles }).model?.services.web?.environment).toEqual({ A: '1', B: '2' });
+    const denied: Referenced['envFiles'] = { ...asRead(files), 'none.env': { failure: 'not readable by this user' } };
+    expect(parseCompose({ text, file: 'c', envFiles: denied }).problems.map(formatProblem)).toEqual([
+      'c:4: services.web.env_file[1]: none.env: not readable by this user',
+    ]);
+  });
+
+  it.each<[string, string, Record<string, string>, string]>([
+    ['a file without its text', 'none.env', {}, 'none.env: no such file, or not readable'],
+    ['an export', 'a.env', { 'a.env': '# x\nexport A=hunter2' }, 'a.env:2: a name must not contain spaces'],
+    ['a line without a name', 'a.env', { 'a.env': '=hunter2' }, 'a.env:1: the name before = is missing'],
+    ['another format', '[{ path: a.env, format: dotenv }]', files, '"dotenv" is not one of raw'],
+    ['no path', '[{ required: true }]', files, 'path is missing'],
+    ['another form', '{ path: a.env }', files, 'must be a path, or a list'],
+  ])('reports an invalid file without showing a value: %s', (_, line, given, message) => {
+    const problems = problemsOf(serviceWith(`env_file: ${line}`), given).join('\n');
+    expect(problems).toContain(message);
+    expect(problems).toMatch(/^compose\.yaml:4: services\.web\.env_file/);
+    expect(problems).not.toContain('hunter2');
+  });
+
+  it('warns of lines that docker compose would read differently, unless the format is raw', () => {
+    const file = { 'a.env': 'A="quoted"\nB=b # comment\nC=${X}\nD=p$5#word' };
+    const warnings = warningsOf(serviceWith('env_file: a.env'), file);
+    expect(warnings.map((line) => /a\.env:\d+/.exec(line)?.[0])).toEqual(['a.env:1', 'a.env:2', 'a.env:3']);
+    expect(warnings.join()).not.toContain('quoted');
+    const blanks = 'A= 1\nB=1 \nC=pa$word\nD=a$5\nE=1\n';
+    expect(warningsOf(serviceWith('env_file: a.env'), { 'a.env': blanks })).toHaveLength(3);
+    expect(warningsOf(serviceWith('env_file: [{ path: a.env, format: raw }]'), file)).toEqual([]);
+  });
+});
+
+describe('env files', () => {
+  let folder: string;
+  beforeAll(() => {
+    folder = mkdtempSync(path.join(tmpdir(), 'env-files-'));
+    writeFileSync(path.join(folder, 'web.env'), 'A=1');
+    writeFileSync(path.join(folder, 'latin.env'), Buffer.from([0x41, 0x3d, 0xff]));
+  });
+  afterAll(() => {
+    rmSync(folder, { recursive: true });
+  });
+
+  it('are found beside the first compose file, and a missing one is reported with name and place', () => {
+    const text = serviceWith('env_file: [web.env, none.env, latin.env]');
+    const compose = { text, file: path.join(folder, 'compose.yaml') };
+    const layers = [{ text: serviceWith('env_file: ./web.env'), file: '/elsewhere/more.yaml' }];
+    const { referenced, problems } = parseWithFiles({ ...compose, layers }, readSource);
+    expect(Object.keys(referenced.envFiles)).toEqual(['web.env', 'none.env', 'latin.env', './web.env']);
+    expect(problems.map(formatProblem)).toEqual([
+      `${compose.file}:4: services.web.env_file[1]: none.env: no such file`,
+      `${compose.file}:4: services.web.env_file[2]: latin.env: not UTF-8 text; save it with that encoding`,
+    ]);
+  });
+
+  describeDocker('compared with docker', () => {
+    const readByDocker = (text: string): unknown => {
+      writeFileSync(path.join(folder, 'any.env'), text);
+      const read = dockerReads(serviceWith('env_file: any.env'), { folder });
+      return (read as { services: { web: { environment: unknown } } }).services.web.environment;
+    };
+
+    it('with any content give the same variables as in docker', () => {
+      const name = fc.stringMatching(/^[A-Za-z0-9_.-]{1,3}$/);
+      const blank = fc.constantFrom('', '', ' ', '\t', '\u00a0', '\v\f', '\u2003', '\u0085');
+      const part = fc.constantFrom('a', ' ', '=', '#', '"', "'", '$', '${A}', '\\', '\\n', '\t', 'é', '😀', '\ufeff');
+      const value = fc.array(part, { maxLength: 6 }).map((parts) => parts.join(''));
+      const line = fc.oneof(
+        { weight: 9, arbitrary: fc.tuple(blank, name, value).map(([before, key, said]) => `${before}${key}=${said}`) },
+        fc.tuple(blank, value).map(([before, said]) => `${before}#${said}`),
+        fc.constant(''),
+      );
+      const ending = fc.constantFrom('\n', '\r\n');
+      const file = fc
+        .tuple(fc.constantFrom('', '\ufeff'), fc.array(fc.tuple(line, ending), { minLength: 60, maxLength: 60 }))
+        .map(([mark, lines]) => mark + lines.flat().join(''))
+        // A value that begins with a quote may go on in the next line, which docker takes for another variable.
+        .map((text) => text.replaceAll(/=(?=["'])/g, '=x'));
+      fc.assert(
+        fc.property(file, (text) => {
+          const lines = parseEnvFile(text).flatMap((one) => ('name' in one ? [[one.name, one.value]] : []));
+          expect(Object.fromEntries(lines)).toEqual(readByDocker(text));
+        }),
+        { numRuns: 8 },
+      );
+    });
+
+    it.each(['A B=1', 'export A=1', '=1', ' =1', 'A =1'])('are refused where docker refuses them: %j', (text) => {
+      expect(() => readByDocker(text)).toThrow('invalid env file');
+      expect(parseEnvFile(text)).toEqual([{ line: 1, problem: expect.any(String) as string }]);
+    });
+
+    it('are layered as in docker: each belongs to the compose file that names it', () => {
+      const [below, above] = [
+        serviceWith(`env_file: ${folder}/web.env`, 'environment: { A: below, B: below }'),
+        serviceWith(`env_file: ${folder}/above.env`, 'environment: { C: above }'),
+      ];
+      writeFileSync(path.join(folder, 'above.env'), 'A=above\nC=file');
+      const layers = [{ text: above, file: 'more.yaml' }];
+      const compose = { text: below, file: 'compose.yaml', layers };
+      const { model } = parseWithFiles(compose, readSource);
+      expect(model?.services.web?.environment).toEqual({ A: 'above', B: 'below', C: 'above' });
+      expect(dockerMerges([below, above])).toMatch(/A: above\n\s+B: below\n\s+C: above\n/);
+    });
+  });
+});

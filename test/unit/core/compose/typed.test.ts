@@ -1,0 +1,101 @@
+/** The types of a compose specification, against what is read of a compose file. */
+import { parseCompose } from '../../../../core/compose/parse';
+import type { ComposeSpecification, ServiceSpecification } from '../../../../core/compose/specification';
+import type { Support } from '../../../../core/compose/support';
+import { SERVICE_KEYS } from '../../../../core/compose/support/service';
+import { formatProblem } from '../../../../core/compose/yaml/source';
+
+/** Every key of a service that the types have, but for those that say the same as another. */
+const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
+  extends: { service: 'base', file: 'base.yaml' },
+  profiles: ['web'],
+  image: 'web:1',
+  command: 'run --fast',
+  entrypoint: ['/init'],
+  environment: { A: 1, B: true, C: 'c' },
+  env_file: ['web.env', { path: 'more.env', required: false, format: 'raw' }],
+  labels: ['a=b'],
+  depends_on: { other: { condition: 'service_healthy' }, later: { required: false } },
+  deploy: {
+    mode: 'replicated',
+    replicas: 2,
+    endpoint_mode: 'vip',
+    labels: { a: 'b' },
+    placement: {
+      constraints: ['node.role == worker'],
+      preferences: [{ spread: 'node.labels.a' }],
+      max_replicas_per_node: 2,
+    },
+    resources: {
+      limits: { cpus: 0.5, memory: '64m', pids: 9 },
+      reservations: {
+        cpus: '0.1',
+        memory: 8388608,
+        generic_resources: [{ discrete_resource_spec: { kind: 'a', value: 1 } }],
+      },
+    },
+    update_config: { parallelism: 1, delay: '1s', failure_action: 'rollback', monitor: '1s', max_failure_ratio: 0.1 },
+    rollback_config: { order: 'stop-first' },
+  },
+  ports: [80, '443:443', { target: 53, published: 53, protocol: 'udp', mode: 'host', name: 'dns' }],
+  networks: { front: { aliases: ['www'] }, back: null },
+  volumes: ['data:/data', { type: 'tmpfs', target: '/run', tmpfs: { size: '1m' } }],
+  configs: ['site', { source: 'site', target: '/x', uid: '1', gid: '1', mode: 0o440 }],
+  secrets: ['key'],
+  healthcheck: { test: ['CMD', 'true'], interval: '1s', retries: 3 },
+  logging: { driver: 'json-file', options: { 'max-file': 3 } },
+  hostname: 'web',
+  user: 1000,
+  working_dir: '/',
+  stop_grace_period: '1s',
+  stop_signal: 'SIGINT',
+  init: true,
+  read_only: true,
+  tty: false,
+  stdin_open: false,
+  dns: '10.0.0.1',
+  dns_search: ['lan'],
+  extra_hosts: { db: '10.0.0.9' },
+  cap_add: ['NET_ADMIN'],
+  cap_drop: ['ALL'],
+  sysctls: { 'net.core.somaxconn': 1024 },
+  ulimits: { nproc: 10, nofile: { soft: 1, hard: 2 } },
+  oom_score_adj: 100,
+  build: { context: '.', args: { A: 1 }, target: 'final', network: 'none', extra_hosts: ['db:10.0.0.9'] },
+  restart: 'always',
+  scale: 2,
+  tmpfs: '/t',
+};
+
+it('the reader accepts every key that the TypeScript types offer', () => {
+  const { scale, ...web } = service;
+  expect(scale).toBe(web.deploy.replicas);
+  const specification: ComposeSpecification = {
+    include: [{ path: 'base.yaml', project_directory: '.', env_file: 'web.env' }],
+    'x-note': 'anything',
+    services: { web, other: { image: 'o', scale } },
+    networks: { front: { attachable: true, ipam: { config: [{ subnet: '10.9.0.0/24' }] } }, back: null },
+    volumes: { data: { driver_opts: { type: 'nfs' } } },
+    configs: { site: { content: 'x' } },
+    secrets: { key: {} },
+  };
+  const envFiles = { 'web.env': { text: 'A=1' } };
+  const files = { 'base.yaml': { text: 'services: { base: { image: base } }' } };
+  const text = JSON.stringify(specification);
+  const { problems } = parseCompose({ text, file: '', files, envFiles, profiles: ['web'], builds: true });
+  expect(problems.map(formatProblem)).toEqual([]);
+});
+
+it('every key of a service that has a meaning in a file can be written in TypeScript', () => {
+  const hasMeaning = (support: Support): boolean =>
+    support === 'honoured' || 'honoured' in support || 'translated' in support;
+  const meaningful = Object.entries(SERVICE_KEYS).flatMap(([key, support]) => (hasMeaning(support) ? [key] : []));
+  expect(meaningful.filter((key) => !Object.hasOwn(service, key))).toEqual([]);
+});
+
+it('a problem of a stack that is given as an object has no file or line', () => {
+  const text = JSON.stringify({ services: { web: { image: 'x', container_name: 'x' } } });
+  expect(parseCompose({ text, file: '' }).problems.map(formatProblem)).toEqual([
+    'services.web.container_name: swarm chooses the names of containers; remove the key',
+  ]);
+});

@@ -1,0 +1,79 @@
+import { parseCompose } from '../../../../core/compose/parse';
+import { type PreviewRun, type StackFigures } from '../../../../tools/bench/figures';
+import { withStacks } from '../../../../tools/bench/lab';
+import { startedBy } from '../../../../tools/bench/progress';
+import { report } from '../../../../tools/bench/report';
+import { manyServices, SERVICES } from '../../../../tools/bench/stacks';
+import { devInLab } from '../../../support/e2e-config';
+import { origin } from './origin';
+
+const preview = (seconds: number): PreviewRun => {
+  const used = { cpuSeconds: seconds / 2, peakBytes: 1 };
+  return { seconds, used: { program: used, provider: used, command: used } };
+};
+
+const stacks = (more: Partial<StackFigures['deploy']> = {}): StackFigures => ({
+  origin,
+  deploy: {
+    script: [4, 5, 9].map((deploy) => ({ deploy, remove: 10 })),
+    pulumi: [7, 7.4, 20].map((deploy) => ({ deploy, remove: 13, resource: 5.1, again: 2 })),
+    ...more,
+  },
+  previews: {
+    none: [2, 2, 2].map(preview),
+    new: [2.5].map(preview),
+    same: [3].map(preview),
+    changed: [3.2].map(preview),
+  },
+});
+
+const lineOf = (text: string, beginning: string): string =>
+  text.split('\n').find((line) => line.startsWith(`| ${beginning}`)) ?? '';
+
+describe('the report about stacks', () => {
+  it('compares the whole deployment, without the time of an unchanged run, and only the resource', () => {
+    const text = report({ stacks: stacks() });
+    expect(lineOf(text, 'deployment: whole command |')).toBe('| deployment: whole command | 5.0 | 7.4 | 1.48 |');
+    expect(lineOf(text, 'deployment: whole command minus')).toContain('| 5.0 | 5.4 | 1.08 |');
+    expect(lineOf(text, 'deployment: only the stack resource')).toContain('| 5.0 | 5.1 | 1.02 |');
+    expect(lineOf(text, 'removal')).toContain('| 10.0 | 11.0 | 1.10 |');
+  });
+
+  it('compares the time that the stack adds with the target', () => {
+    expect(lineOf(report({ stacks: stacks() }), '`home` on a running swarm')).toMatch(/\| 1\.08 \| ≤ 1\.1 \| met \|$/);
+    const slow = stacks({ pulumi: [{ deploy: 8, remove: 9, resource: 5, again: 2 }] });
+    expect(lineOf(report({ stacks: slow }), '`home` on a running swarm')).toMatch(/1\.20 .*\*\*missed\*\*/);
+  });
+
+  it('subtracts the time of a preview without a stack', () => {
+    const text = report({ stacks: stacks() });
+    expect(lineOf(text, 'preview, 50 new services')).toMatch(/\| 0\.50 s \| ≤ 1 s \| met \|$/);
+    expect(lineOf(text, 'preview, 50 services with new images')).toMatch(/\| 1\.20 s \| ≤ 1 s \| \*\*missed\*\* \|$/);
+    expect(lineOf(text, '50 unchanged services')).toBe('| 50 unchanged services | 3.0 s | 3.0 s |');
+  });
+
+  it('marks figures that were not measured', () => {
+    expect(lineOf(report({}), '`home` on a running swarm')).toContain('not measured');
+  });
+});
+
+it('the large stack has 50 services and no settings that swarm ignores', () => {
+  const parsed = parseCompose({ text: manyServices(SERVICES), file: 'compose.yaml', variables: { TAG: '1' } });
+  expect([parsed.problems, parsed.warnings]).toEqual([[], []]);
+  expect(Object.keys(parsed.model?.services ?? {})).toHaveLength(50);
+});
+
+it('the stacks of the environment can be replaced', () => {
+  const config = devInLab('bench', '10.76.0');
+  expect(withStacks({})(config)).toEqual({ ...config, stacks: {} });
+});
+
+it('the creation of a resource starts with the event before it, except during a preview', () => {
+  const metadata = { op: 'create', type: 'swarm:index:Stack', urn: 'urn:pulumi:e2e-bench::swarm::a$b::home' };
+  const event = (planning: boolean) => ({ sequence: 1, timestamp: 1, resourcePreEvent: { metadata, planning } });
+  expect(startedBy(event(false) as unknown as Parameters<typeof startedBy>[0])).toEqual({
+    type: metadata.type,
+    name: 'home',
+  });
+  expect(startedBy(event(true) as unknown as Parameters<typeof startedBy>[0])).toBeUndefined();
+});

@@ -1,0 +1,188 @@
+/**
+ * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md, docs/scale.md and
+ * docs/ssh-clients.md. Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four),
+ * `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
+ * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
+ * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
+ * 5,200,1000).
+ */
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { format, resolveConfig } from 'prettier';
+import { Installation } from '../../test/support/installation';
+import { measureAgain } from './again';
+import { measureChanges } from './changes';
+import { measureClients } from './clients';
+import { orderOf, type ScaleFigures, type ServiceFigures, type SetupFigures, type StackFigures } from './figures';
+import { removeLab, withStacks } from './lab';
+import { originNow } from './origin';
+import { createPackageProject } from './projects';
+import { report } from './report';
+import { clientsReport } from './report-clients';
+import { scaleReport } from './report-scale';
+import { measureSize } from './scale';
+import { measureSetup } from './set-up';
+import { measureDeployments, measurePreviews } from './stacks';
+import { BenchEnvironment, byHand, type Context } from './ways';
+
+const root = path.resolve(__dirname, '../..');
+const figuresFolder = path.join(process.env.SWARM_CACHE ?? '', 'bench');
+const REPETITIONS = 5;
+
+async function measureService(context: Context, rounds: number): Promise<ServiceFigures> {
+  const figures: ServiceFigures = {
+    origin: originNow(),
+    order: orderOf(rounds),
+    script: [],
+    pulumi: [],
+    providerBytes: [],
+    again: { empty: [], idle: [], up: [], command: [], preview: [], upSkipPreview: [] },
+  };
+  if (figures.origin.load > 0.5) context.say(`this computer is busy (load ${figures.origin.load.toFixed(1)})`);
+  await removeLab(root);
+  for (const [index, way] of figures.order.entries()) {
+    context.say(`run ${index + 1} of ${figures.order.length}: ${way}`);
+    if (way === 'script') await measureScript(context, figures);
+    else await measurePulumi(context, figures);
+  }
+  return figures;
+}
+
+async function measureScript(context: Context, figures: ServiceFigures): Promise<void> {
+  try {
+    figures.script.push(await byHand(context));
+  } finally {
+    await removeLab(root);
+  }
+}
+
+async function measurePulumi(context: Context, figures: ServiceFigures): Promise<void> {
+  await withEnvironment(context, async (environment) => {
+    const { seconds, providerBytes } = await environment.up();
+    figures.pulumi.push(seconds);
+    figures.providerBytes.push(providerBytes);
+    if (figures.changes) return;
+    figures.again = await measureAgain(context, environment, REPETITIONS);
+    figures.changes = await measureChanges(environment, context.say);
+  });
+}
+
+/** Runs a measurement, and always cleans up afterwards. */
+async function withEnvironment(context: Context, use: (environment: BenchEnvironment) => Promise<void>): Promise<void> {
+  const environment = new BenchEnvironment(context);
+  try {
+    await environment.initialize();
+    await use(environment);
+  } finally {
+    await removeLab(root);
+    environment.forget();
+  }
+}
+
+async function measureStacks(context: Context, rounds: number): Promise<StackFigures> {
+  const origin = originNow();
+  let figures: StackFigures | undefined;
+  await removeLab(root);
+  await withEnvironment(context, async (environment) => {
+    await environment.change(withStacks({}));
+    const deploy = await measureDeployments(context, environment, rounds);
+    figures = { origin, deploy, previews: await measurePreviews(context, environment, REPETITIONS) };
+  });
+  if (!figures) throw new Error('no stack was measured');
+  return figures;
+}
+
+async function measureScale(context: Context, numbers: readonly number[]): Promise<ScaleFigures> {
+  const figures: ScaleFigures = { origin: originNow(), sizes: [] };
+  for (const nodes of numbers) figures.sizes.push(await measureSize(context, nodes));
+  return figures;
+}
+
+/** Returns the last results of a part on this computer. */
+function stored(part: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path.join(figuresFolder, `${part}.json`), 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+function store(part: string, figures: object): void {
+  mkdirSync(figuresFolder, { recursive: true });
+  writeFileSync(path.join(figuresFolder, `${part}.json`), JSON.stringify(figures, undefined, 2));
+}
+
+async function writeReport(): Promise<void> {
+  const service = stored('service') as ServiceFigures | undefined;
+  const setup = stored('setup') as SetupFigures | undefined;
+  const stacks = stored('stacks') as StackFigures | undefined;
+  await writePage('benchmarks.md', report({ service, setup, stacks }));
+}
+
+async function writePage(name: string, text: string): Promise<void> {
+  const file = path.join(root, 'docs', name);
+  const style = { ...(await resolveConfig(file)), parser: 'markdown' };
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, await format(text, style));
+  process.stdout.write(`${text}\nwritten to ${path.relative(root, file)}\n`);
+}
+
+const PARTS = ['service', 'setup', 'scale', 'stacks', 'clients'];
+
+async function main(parts: string[], rounds: number, nodes: number[]): Promise<void> {
+  const unknown = parts.find((part) => !PARTS.includes(part));
+  if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; available: ${PARTS.join(', ')}`);
+  if (!nodes.every((number) => Number.isInteger(number) && number > 0)) {
+    throw new Error('BENCH_NODES must be whole numbers above 0, separated by commas');
+  }
+  if (!(Number.isInteger(rounds) && rounds > 0)) throw new Error('BENCH_ROUNDS must be a whole number above 0');
+  const interrupt = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+    process.on(signal, () => {
+      if (!interrupt.signal.aborted) say('interrupted; cleaning up');
+      interrupt.abort(new Interruption('interrupted; everything created was removed'));
+    });
+  }
+  // Errors in timers and the like would end the process without cleaning up.
+  process.on('uncaughtException', (error) => {
+    say(error.stack ?? error.message);
+    interrupt.abort(error);
+  });
+  const installation = new Installation();
+  try {
+    say('installing the npm package');
+    await createPackageProject(installation);
+    cpSync(path.join(root, 'stacks/home'), path.join(installation.folder, 'stacks/home'), { recursive: true });
+    await measure({ root, project: installation.folder, signal: interrupt.signal, say }, parts, rounds, nodes);
+  } finally {
+    installation.remove();
+  }
+}
+
+async function measure(context: Context, parts: string[], rounds: number, nodes: number[]): Promise<void> {
+  if (parts.includes('service')) store('service', await measureService(context, rounds));
+  if (parts.includes('stacks')) store('stacks', await measureStacks(context, rounds));
+  if (parts.includes('setup')) store('setup', { origin: originNow(), ...(await measureSetup(context)) });
+  if (parts.some((part) => !['scale', 'clients'].includes(part))) await writeReport();
+  if (parts.includes('clients'))
+    await writePage('ssh-clients.md', clientsReport(await measureClients(context, rounds)));
+  if (parts.includes('scale')) await writePage('scale.md', scaleReport(await measureScale(context, nodes)));
+}
+
+class Interruption extends Error {}
+
+const begin = performance.now();
+function say(message: string): void {
+  const elapsed = ((performance.now() - begin) / 1000).toFixed(0);
+  process.stderr.write(`[${elapsed.padStart(4)} s] ${message}\n`);
+}
+
+const parts = process.argv.slice(2);
+const { BENCH_ROUNDS = '3', BENCH_NODES = '5,200,1000' } = process.env;
+const nodes = BENCH_NODES.split(',').map(Number);
+main(parts.length > 0 ? parts : ['service', 'stacks', 'clients', 'scale'], Number(BENCH_ROUNDS), nodes).catch(
+  (error: unknown) => {
+    process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.exitCode = error instanceof Interruption ? 130 : 1;
+  },
+);
