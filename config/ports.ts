@@ -1,5 +1,6 @@
 /** Turns the firewall's settings and the ports in compose files into rules for published ports, and checks them. */
 import type { OwnSettings } from '../components/hosts';
+import { swarmPorts } from '../core/hosts/firewalls';
 import {
   describePort,
   describePorts,
@@ -8,6 +9,7 @@ import {
   namesPort,
   NO_RULES,
   portName,
+  type PortRule,
   type PortRules,
   restrictsPorts,
   ruleFor,
@@ -15,6 +17,7 @@ import {
   sourcesOf,
 } from '../core/hosts/published-ports';
 import type { Problem } from '../core/problem';
+import { DATA_PATH_PORT } from '../core/settings/cluster';
 import type { FilteredPort } from '../core/settings/values';
 import type { HttpsSettings } from './https';
 import { type AwsPorts, awsPorts } from './machines/aws-ports';
@@ -63,7 +66,10 @@ export function declarePorts(
       ...(firewall?.policy === 'drop' && firewall.publishedPorts === undefined
         ? unnamedWarnings(ports, written, rules, https?.ports ?? [])
         : []),
-      ...loopbackRuleWarnings(ports, written),
+      ...written.allow.flatMap((rule, index) => {
+        const message = ruleWarning(rule, file, ports, written);
+        return message === undefined ? [] : [{ path: `${FIREWALL}.allow[${index}]`, message }];
+      }),
       ...registryWarnings(ports, rules),
     ],
   };
@@ -125,13 +131,37 @@ function unnamedWarnings(
   return [{ path: FIREWALL, message }];
 }
 
-function loopbackRuleWarnings(ports: readonly DeclaredPort[], { allow }: PortRules): Problem[] {
-  return allow.flatMap((rule, index) => {
-    const port = ports.find((one) => one.loopback && one.published === rule.port && namesPort(rule, one));
-    if (!port) return [];
-    const message = `doesn't open ${describePort(port)}, which is on 127.0.0.1; remove that address from the compose file, or this rule`;
-    return [{ path: `${FIREWALL}.allow[${index}]`, message }];
-  });
+/** Says what a rule does that is hardly meant, or that it doesn't do what it seems to. */
+function ruleWarning(
+  rule: PortRule,
+  { hosts, cluster }: EnvironmentFile,
+  ports: readonly DeclaredPort[],
+  rules: PortRules,
+): string | undefined {
+  const ofSwarm = Object.entries(swarmPorts(cluster.dataPathPort ?? DATA_PATH_PORT))
+    .flatMap(([protocol, numbers]) => numbers.map((published) => ({ published, protocol })))
+    .filter((port) => isOpenToAll(port, { policy: 'closed', allow: [rule] }));
+  if (ofSwarm.length > 0)
+    return `opens the swarm's own ${ofSwarm.map(portName).join(', ')} to everybody; leave that out of the rule, or add \`from\``;
+  const named = ports.filter((port) => namesPort(rule, port));
+  const onLoopback = named.find(({ loopback, published }) => loopback && published === rule.port);
+  if (onLoopback)
+    return `doesn't open ${describePort(onLoopback)}, which is on 127.0.0.1; remove that address from the compose file, or this rule`;
+  const [first] = named;
+  if (first && rule.from && rules.allow.some((other) => !other.from && namesPort(other, first)))
+    return `doesn't limit ${describePort(first)}, which another rule opens to everybody; remove one of them`;
+  if (first || rule.port === undefined) return undefined;
+  const meant = ports.find(
+    (port) =>
+      [port.published, port.target].includes(Number(rule.port)) &&
+      !port.loopback &&
+      !rules.allow.some((other) => namesPort(other, port)),
+  );
+  if (meant?.published !== undefined)
+    return `names no published port; for ${describePort(meant)}, write ${ruleFor(meant, rule.from?.join(', '))}`;
+  if (rule.from && hosts.firewall?.policy !== 'drop')
+    return "names no port of this file's stacks, and a program of the machine stays open to everybody without `policy: drop`";
+  return undefined;
 }
 
 function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | undefined): Problem[] {

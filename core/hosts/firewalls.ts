@@ -53,7 +53,8 @@ export function commandsFor(
 const familyOf = (address: string): string => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
 function rulesOfOne(firewall: Firewall, source: string, family: string, dataPathPort: number): string[] {
-  const ports = Object.entries({ tcp: [2377, 7946], udp: [7946, dataPathPort].sort((one, other) => one - other) });
+  const { tcp, udp } = swarmPorts(dataPathPort);
+  const ports = Object.entries({ tcp, udp: udp.sort((one, other) => one - other) });
   if (firewall === 'ufw') {
     const matches = [...ports.map(([protocol, own]) => `to any port ${own.join(',')} proto ${protocol}`), 'proto esp'];
     return matches.map((match) => `allow from ${source} ${match} ${UFW_COMMENT}`);
@@ -62,4 +63,9 @@ function rulesOfOne(firewall: Firewall, source: string, family: string, dataPath
   return [...matches, 'protocol value="esp"'].map(
     (match) => `rule ${FIREWALLD_PRIORITY} family="${family}" source address="${source}" ${match} accept`,
   );
+}
+
+/** Source: Docker documentation, "Getting started with Swarm mode", "Open protocols and ports between the hosts". */
+export function swarmPorts(dataPathPort: number): Record<'tcp' | 'udp', number[]> {
+  return { tcp: [2377, 7946], udp: [7946, dataPathPort] };
 }

@@ -1,5 +1,6 @@
 /** Generates the rules for the firewall's own table (nftables) or chains (iptables). */
 import { isIPv6 } from 'node:net';
+import { swarmPorts } from '../../../core/hosts/firewalls';
 import { type AllowedTraffic, type FirewallSettings } from '../../../core/hosts/settings';
 import { canonicalAddress } from '../../../core/ip-addresses';
 
@@ -24,18 +25,9 @@ interface Permit {
   from?: readonly string[];
 }
 
-/** Source: Docker documentation, "Getting started with Swarm mode", "Open protocols and ports between the hosts". */
-const MANAGER_PORT = 2377;
-const GOSSIP_PORT = 7946;
-
-const swarmPorts = ({ dataPathPort }: FirewallRules): Record<'tcp' | 'udp', number[]> => ({
-  tcp: [MANAGER_PORT, GOSSIP_PORT],
-  udp: [GOSSIP_PORT, dataPathPort],
-});
-
 /** Returns a table of the family inet, which covers IPv4 and IPv6. Loading it replaces the old table in one step. */
 export function nftablesRules(rules: FirewallRules): string {
-  const own = swarmPorts(rules);
+  const own = swarmPorts(rules.dataPathPort);
   const guarded = (['tcp', 'udp'] as const).map((protocol) => `${protocol} dport { ${own[protocol].join(', ')} }`);
   if (rules.policy === 'drop') guarded.push('meta l4proto esp');
   const lines = [
@@ -79,7 +71,7 @@ export function nftablesRules(rules: FirewallRules): string {
  * continue through the existing rules.
  */
 export function iptablesRules(rules: FirewallRules, family: Family): string {
-  const own = swarmPorts(rules);
+  const own = swarmPorts(rules.dataPathPort);
   const chain = '-A PULUMI-SWARM';
   const isMember = '-g PULUMI-SWARM-MEMBERS';
   return [

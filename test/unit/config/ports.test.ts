@@ -28,7 +28,8 @@ afterAll(() => {
   removeHome(home);
 });
 
-const NODES = '[{ name: node1, role: manager, address: 192.168.1.1 }, { name: node2, role: worker, address: 192.168.1.2 }]';
+const NODES =
+  '[{ name: node1, role: manager, address: 192.168.1.1 }, { name: node2, role: worker, address: 192.168.1.2 }]';
 const SITE = { https: "{ issuer: internal, sites: { shop.home.arpa: 'web_web:80' } }" };
 
 const keysOf = (files: string[], firewall?: string): Keys => ({
@@ -95,6 +96,24 @@ describe('a preview', () => {
     expect(warnings(fileWith(['loopback'], 'allow: [{ port: 3306 }]'))).toEqual([
       expect.stringMatching(/^hosts.firewall.allow\[0\]: doesn't open port 3306\/tcp of loopback_web/),
     ]);
+  });
+
+  it.each([
+    ["{ port: '2000-3000' }", /opens the swarm's own 2377\/tcp to everybody/],
+    ['{ protocol: udp }', /opens the swarm's own 7946\/udp, 4789\/udp to everybody/],
+    ['{ port: 80, from: [members] }', /for port 8080\/tcp of web_web, write \{ port: 8080, from: \[members\] \}$/],
+    ['{ port: 6379, protocol: udp }', /for port 6379\/tcp of web_web, write \{ port: 6379 \}$/],
+    ['{ port: 9100, from: [192.0.2.1] }', /stays open to everybody without `policy: drop`/],
+    ['{ port: 8080, from: [192.0.2.1] }, { port: 8080 }', /another rule opens to everybody/],
+  ])('warns of the rule %s', (rule, warning) => {
+    expect(warnings(fileWith(['web'], `publishedPorts: closed, allow: [${rule}]`))).toEqual([
+      expect.stringMatching(warning),
+    ]);
+  });
+
+  it('says nothing of rules for the swarm’s ports with sources, or for the machine’s own under `policy: drop`', () => {
+    const allow = '{ port: 2377, from: [192.0.2.1] }, { port: 9100, from: [members] }, { port: 25 }';
+    expect(warnings(fileWith(['web'], `policy: drop, publishedPorts: closed, allow: [${allow}]`))).toEqual([]);
   });
 
   it('refuses ports that rules can’t tell apart', () => {
