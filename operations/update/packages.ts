@@ -1,5 +1,6 @@
 /** The packages of a machine's operating system: which have newer versions, and whether the machine has to reboot for them. */
 import { StepError } from '../../core/errors';
+import { packageFailure } from '../../core/hosts/package-errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { type SshConnection } from '../../core/ssh/session';
 import { RUN_STDIN } from '../../core/ssh/shell';
@@ -28,14 +29,13 @@ const STEPS: Record<Action, string> = {
 
 /** Timeout in seconds: enough for all packages of a release on a slow board with a slow connection. */
 const LIMIT_SECONDS = 3600;
-/** Number of lines from the package manager's output in an error. */
-const LAST_LINES = 5;
+const FIXES = { otherwise: 'correct that on the machine, then run this again: it continues from there' };
 
 /**
  * Looks for updates, downloads them or installs them.
  * @returns the available updates for `look`; for `update`, held-back packages and the reasons to reboot; for
  * `download`, nothing
- * @throws StepError with the package manager's last lines
+ * @throws StepError with the package manager's errors, and a fix
  */
 export async function managePackages(
   ssh: SshConnection,
@@ -50,15 +50,8 @@ export async function managePackages(
     onStderr: reportWaiting(context),
   });
   if (code === 0) return parseUpdates(stdout);
-  const lines = stderr.trim().split('\n');
-  const errors = lines.filter((line) => line.startsWith('E: '));
-  const words = (action === 'look' && errors.length > 0 ? errors : lines).slice(-LAST_LINES).join('\n');
-  throw new StepError({
-    machine: ssh.machine,
-    step: STEPS[action],
-    cause: words || `exit status ${String(code)}`,
-    fix: 'correct that on the machine, then run this again: it continues from there',
-  });
+  const failure = packageFailure(stderr.trim() || `exit status ${String(code)}`, FIXES);
+  throw new StepError({ machine: ssh.machine, step: STEPS[action], ...failure });
 }
 
 /** @param output what packages.sh prints */

@@ -7,7 +7,7 @@ import { quote, RUN_STDIN } from '../../../core/ssh/shell';
 import { type OperationContext } from '../../protocol/resource';
 import aptScript from './install-apt.sh';
 import dnfScript from './install-dnf.sh';
-import { aptFailure, dnfFailure, installProgress } from './install-output';
+import { installFailure, installProgress } from './install-output';
 import wantedScript from './install-wanted.sh';
 
 export interface Installation {
@@ -62,8 +62,7 @@ export async function changePackages(
     },
   });
   if (code === 0) return;
-  const failure = manager === 'apt' ? aptFailure : dnfFailure;
-  throw new StepError({ machine: ssh.machine, step, ...failure(stdout, stderr) });
+  throw new StepError({ machine: ssh.machine, step, ...installFailure(manager, `${stdout}\n${stderr}`) });
 }
 
 /** Returns a script that starts with assignments of variables. */

@@ -8,7 +8,7 @@ import { type SshConnection } from '../../../core/ssh/session';
 import { RUN_STDIN } from '../../../core/ssh/shell';
 import { type OperationContext } from '../../protocol/resource';
 import { withVariables } from './install';
-import { aptFailure, dnfFailure } from './install-output';
+import { installFailure } from './install-output';
 import script from './repository.sh';
 
 /** It needs variables before it. */
@@ -76,5 +76,5 @@ async function run(
   };
   const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, options);
   if (code === 0) return stdout;
-  throw new StepError({ machine: ssh.machine, step, ...(manager === 'apt' ? aptFailure : dnfFailure)('', stderr) });
+  throw new StepError({ machine: ssh.machine, step, ...installFailure(manager, stderr) });
 }

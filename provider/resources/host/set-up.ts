@@ -1,5 +1,6 @@
 /** Sets up the missing parts of a host. */
 import { StepError } from '../../../core/errors';
+import { packageFailure } from '../../../core/hosts/package-errors';
 import { type HostScript, joinScripts, shellWithin } from '../../../core/hosts/script';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type OperationContext } from '../../protocol/resource';
@@ -12,6 +13,8 @@ const GRACE_SECONDS = 60;
 
 /** Number of output lines to show after an unexpected failure. */
 const SHOWN_LINES = 10;
+
+const PACKAGE_FIXES = { otherwise: 'check the names of the packages, and the network, DNS and repositories' };
 
 /** Linux keeps new files in memory for 30 s, so a power cut would undo a finished setup. A plain `sync` may hang on NFS. */
 const FLUSH: HostScript = { script: 'sync --file-system /etc /usr\n' };
@@ -77,6 +80,8 @@ export function failureIn(machine: string, stderr: string, code: number | null):
     const output = lines.slice(-SHOWN_LINES).join('\n') || `the script ended with exit status ${String(code)}`;
     return new StepError({ machine, step: 'setting up the host', cause: output, fix: 'run it again' });
   }
+  if (cause === 'the package manager has failed')
+    return new StepError({ machine, step, ...packageFailure(lines.slice(0, at - 1).join('\n'), PACKAGE_FIXES) });
   // After an unexpected failure, the output of the program before it helps most.
   const isForeseen = !cause.startsWith('with exit status');
   const outputBefore = isForeseen ? [] : lines.slice(Math.max(0, at - SHOWN_LINES), at - 1);

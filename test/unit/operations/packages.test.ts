@@ -1,7 +1,8 @@
 /** The scripts that refresh package lists, with the real apt and dnf in namespaces that have no network. */
 import { parseUpdates, UPDATE_SCRIPT } from '../../../operations/update/packages';
-import { aptFailure } from '../../../provider/resources/engine/install-output';
+import { installFailure } from '../../../provider/resources/engine/install-output';
 import { packages } from '../../../provider/resources/host/packages';
+import { failureIn } from '../../../provider/resources/host/set-up';
 import { MachineRoot, type RunResult } from '../../support/machine-root';
 
 const DEAD_MIRROR = 'http://127.0.0.1:1/packages';
@@ -74,9 +75,10 @@ describe('with apt', () => {
 
   it('names the unreachable mirror when a package of hosts or Docker is not found', () => {
     loseMirror();
-    expect(root.apply(packages(['absent'])).stderr).toContain(`Failed to fetch ${DEAD_MIRROR}`);
+    const ofHost = failureIn('node1', root.apply(packages(['absent'])).stderr, 1);
+    expect(ofHost.message).toContain(`Failed to fetch ${DEAD_MIRROR}`);
     const { stdout, stderr } = root.run('apt-get update; apt-get install docker.io');
-    expect(aptFailure(stdout, stderr).cause).toContain(`Failed to fetch ${DEAD_MIRROR}`);
+    expect(installFailure('apt', stdout + stderr).cause).toContain(`Failed to fetch ${DEAD_MIRROR}`);
   });
 });
 

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
-import { aptFailure } from '../../../provider/resources/engine/install-output';
+import { installFailure } from '../../../provider/resources/engine/install-output';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
 
@@ -151,7 +151,7 @@ describe('Docker’s apt repository', () => {
       'E: Conflicting values set for option Signed-By regarding source https://download.docker.com/linux/ubuntu/ noble',
     );
     expect(status).toBe(1);
-    expect(aptFailure('', stderr)).toEqual({
+    expect(installFailure('apt', stderr)).toEqual({
       cause: expect.stringMatching(
         /^E: Conflicting values .*; E: it is also listed in \S+linux_ubuntu\.list$/,
       ) as string,

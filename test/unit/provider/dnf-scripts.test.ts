@@ -10,7 +10,7 @@ import * as path from 'node:path';
 import { parseFacts } from '../../../provider/resources/engine/facts';
 import factsScript from '../../../provider/resources/engine/facts.sh';
 import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
-import { dnfFailure, installProgress } from '../../../provider/resources/engine/install-output';
+import { installFailure, installProgress } from '../../../provider/resources/engine/install-output';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 
 const installScript = INSTALL_SCRIPTS.dnf;
@@ -163,7 +163,7 @@ describe('on a machine with dnf, the scripts', () => {
     const { status, stderr } = run({ PACKAGES, CONFLICTS: '', VERSION, ACTION: 'download' }, installScript);
     expect(status).not.toBe(0);
     expect(stderr).toBe(`no docker-ce has version ${VERSION}; available: 28.0.4-1.el9 27.3.1-1.el9\n`);
-    expect(dnfFailure('', stderr).fix).toMatch(/^choose a version/);
+    expect(installFailure('dnf', stderr).fix).toMatch(/^choose a version/);
   });
 
   it('install the versionlock command first, and say so if it is not available', () => {
@@ -171,7 +171,7 @@ describe('on a machine with dnf, the scripts', () => {
     const { status, stderr } = run({ PACKAGES, CONFLICTS: 'docker', VERSION: '27', ACTION: 'install' }, installScript);
     expect(status).not.toBe(0);
     expect(calls()).toHaveLength(2);
-    expect(dnfFailure('', stderr).fix).toMatch(/python3-dnf-plugin-versionlock/);
+    expect(installFailure('dnf', stderr).fix).toMatch(/python3-dnf-plugin-versionlock/);
   });
 });
 
@@ -203,7 +203,7 @@ describe('a repository on a machine with dnf', () => {
     fake('dnf', 'cat "$RECORDED/dnf-unreadable.txt" >&2; exit 1');
     const { status, stderr } = run(variables, REPOSITORY_SCRIPT);
     expect(status).not.toBe(0);
-    expect(dnfFailure('', stderr)).toMatchObject({
+    expect(installFailure('dnf', stderr)).toMatchObject({
       fix: expect.stringContaining('address of engine.source') as string,
     });
     expect(read(FILE)).toBe('before');
@@ -232,7 +232,7 @@ describe('the output of dnf', () => {
   });
 
   it('is turned into a cause and a fix after a failure', () => {
-    const { cause, fix } = dnfFailure('', recorded('dnf-unsigned.txt'));
+    const { cause, fix } = installFailure('dnf', recorded('dnf-unsigned.txt'));
     expect(cause).toContain('Error: GPG check FAILED');
     expect(fix).toMatch(/fingerprint and key .* that the packages are signed with/);
   });

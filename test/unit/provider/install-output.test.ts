@@ -1,5 +1,5 @@
 /** What is made of the words of package managers. */
-import { aptFailure, installProgress } from '../../../provider/resources/engine/install-output';
+import { installFailure, installProgress } from '../../../provider/resources/engine/install-output';
 
 describe('the output of apt', () => {
   it('is turned into progress lines', () => {
@@ -12,24 +12,24 @@ describe('the output of apt', () => {
   });
 
   it('is turned into a cause and a fix after a failure', () => {
-    const noSpace = aptFailure(
-      'Unpacking docker.io',
-      'dpkg: error processing archive x.deb: No space left on device\nE: Sub-process returned an error code',
+    const noSpace = installFailure(
+      'apt',
+      'Unpacking docker.io\ndpkg: error processing archive x.deb: No space left on device\nE: Sub-process returned an error code',
     );
     expect(noSpace.cause).toContain('No space left on device');
     expect(noSpace.fix).toMatch(/free some space/);
-    const mounted = aptFailure(
-      'Unpacking docker.io',
-      "dpkg: error processing archive x.deb (--unpack):\n unable to make backup link of './usr/sbin/dockerd'\nE: Sub-process failed",
+    const mounted = installFailure(
+      'apt',
+      "Unpacking docker.io\ndpkg: error processing archive x.deb (--unpack):\n unable to make backup link of './usr/sbin/dockerd'\nE: Sub-process failed",
     );
     expect(mounted.cause).toContain("unable to make backup link of './usr/sbin/dockerd'");
-    expect(aptFailure('', 'no docker.io has version 99; available: 26.1.5').fix).toMatch(/choose a version/);
+    expect(installFailure('apt', 'no docker.io has version 99; available: 26.1.5').fix).toMatch(/choose a version/);
   });
 
   it('tells a repository that is not signed by its key from a missing one', () => {
     const unsigned = "E: The repository 'http://mirror.lan bookworm InRelease' is not signed.";
-    expect(aptFailure('', unsigned).fix).toMatch(/fingerprint and key/);
+    expect(installFailure('apt', unsigned).fix).toMatch(/fingerprint and key/);
     const missing = "E: The repository 'http://mirror.lan plucky Release' does not have a Release file.";
-    expect(aptFailure('', missing).fix).toMatch(/address, suite and components/);
+    expect(installFailure('apt', missing).fix).toMatch(/address, suite and components/);
   });
 });

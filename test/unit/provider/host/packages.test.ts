@@ -2,6 +2,7 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { packages } from '../../../../provider/resources/host/packages';
+import { failureIn } from '../../../../provider/resources/host/set-up';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
 
 let root: MachineRoot;
@@ -67,9 +68,9 @@ describe('installing packages with apt', () => {
     const unknown = 'Reading package lists...\nE: Unable to locate package vimm';
     const { status, stderr } = install(['vimm'], unknown, '', '', '', unknown);
     expect(status).toBe(1);
-    expect(stderr).toBe(
+    expect(failureIn('node1', stderr, status).message).toBe(
       'node1: install packages failed: E: Unable to locate package vimm\n' +
-        '  fix: check the names of the packages, and the network, DNS and repositories\n',
+        '  fix: check the names of the packages, and the network, DNS and repositories',
     );
   });
 });
@@ -98,6 +99,8 @@ describe('installing packages with dnf', () => {
   it('fails with dnf’s message for a name that no repository has', () => {
     const { status, stderr } = install(['vimm'], 'echo "Error: Unable to find a match: vimm" >&2; exit 1');
     expect(status).toBe(1);
-    expect(stderr).toContain('node1: install packages failed: Error: Unable to find a match: vimm\n  fix: ');
+    expect(failureIn('node1', stderr, status).message).toContain(
+      'node1: install packages failed: Error: Unable to find a match: vimm\n  fix: ',
+    );
   });
 });

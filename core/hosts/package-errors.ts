@@ -1,0 +1,92 @@
+/** Reads the errors of apt and dnf. */
+import { type PackageManager } from '../engine/distributions';
+
+export interface PackageFailure {
+  cause: string;
+  fix: string;
+}
+
+const FIXES = {
+  listedTwice: 'remove the older entry of this repository from the other file, then run it again',
+  brokenDependencies: 'install what they need or remove them, then run it again',
+  fullDisk: 'free some space or give the machine a larger disk; the next run completes the installation',
+  unreachable: 'check the machine’s network, DNS and apt sources',
+  locked: 'another apt is running on the machine; run it again when it has finished',
+};
+
+/** Fixes that depend on the settings from which the caller has its packages and repositories. */
+export interface OwnFixes {
+  unsignedRepository?: string;
+  unsignedPackages?: string;
+  missingRepository?: string;
+  unreadableRepository?: string;
+  notOffered?: string;
+  noVersionLock?: string;
+  /** For every problem without another fix. */
+  otherwise: string;
+}
+
+interface Dialect {
+  error: RegExp;
+  /** The first match counts. */
+  problems: [keyof typeof FIXES | keyof OwnFixes, RegExp][];
+}
+
+const NOT_OFFERED = /has version|in no repository|Unable to locate|no installation candidate/;
+/** Reasons that may come after several errors which they have caused. */
+const LATE_REASON = /repair would remove|No space left|enough free space|needs? .*space/;
+
+const DIALECTS: Record<PackageManager, Dialect> = {
+  apt: {
+    error: /^E: |^dpkg: error|No space left|has version|in no repository/,
+    problems: [
+      ['listedTwice', /Conflicting values set for option/],
+      ['brokenDependencies', /repair would remove/],
+      ['fullDisk', /No space left|enough free space/i],
+      ['unsignedRepository', /is not signed|NO_PUBKEY|couldn't be verified|invalid signature/i],
+      ['notOffered', NOT_OFFERED],
+      ['missingRepository', /does not have a Release file|404 +Not Found/],
+      ['unreachable', /Temporary failure resolving|Could not connect|Unable to fetch|Failed to fetch/],
+      ['locked', /\block(ed)?\b/],
+    ],
+  },
+  dnf: {
+    error:
+      /^(Error|Problem.*|curl): |^Error$|^- |No match for argument|has version|No space left|GPG check FAILED|needs? .*space/,
+    problems: [
+      ['fullDisk', /No space left|needs? .*space/i],
+      ['unsignedPackages', /GPG check FAILED|key.*not|not signed/i],
+      ['noVersionLock', /dnf-command\(versionlock\)/],
+      ['notOffered', /has version|No match for argument|Unable to find a match/],
+      ['unreadableRepository', /Failed to download metadata|Status code: 404|Cannot download repomd/],
+    ],
+  },
+};
+
+/**
+ * Returns the cause of a failure, and a fix. The cause has the first errors, as they cause the others; without any known
+ * error, the last lines.
+ * @param manager default: apt if the output has messages in its form, else dnf
+ */
+export function packageFailure(
+  output: string,
+  ownFixes: OwnFixes,
+  manager: PackageManager = /^(E|W|dpkg): /m.test(output) ? 'apt' : 'dnf',
+): PackageFailure {
+  const { error, problems } = DIALECTS[manager];
+  const fixes = { ...ownFixes, ...FIXES };
+  const lines = output.split('\n').map((line) => line.trim());
+  // dpkg prints the reason on the line after its error.
+  const errors = lines.filter((line, at) => error.test(line) || /^dpkg: error .*:$/.test(lines[at - 1] ?? ''));
+  const reason = errors.filter((line) => LATE_REASON.test(line)).slice(0, 1);
+  // apt only warns of a mirror that it can't reach, and then misses its packages.
+  const mirror = lines.find((line) => line.startsWith('W: Failed to fetch'));
+  const missing = errors.find((line) => NOT_OFFERED.test(line));
+  if (mirror && missing && reason.length === 0)
+    return { cause: `${mirror}; ${missing}`, fix: `${fixes.unreachable}; or ${fixes.notOffered ?? fixes.otherwise}` };
+  const first = [...new Set(errors)].slice(0, 3);
+  const shown = first.length > 0 ? [...new Set([...first, ...reason])] : lines.filter(Boolean).slice(-3);
+  const cause = shown.join('; ');
+  const [problem = 'otherwise'] = problems.find(([, pattern]) => pattern.test(cause)) ?? [];
+  return { cause, fix: fixes[problem] ?? fixes.otherwise };
+}
