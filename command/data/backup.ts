@@ -6,6 +6,7 @@ import { valueAt } from '../../config/file/edit';
 import { page } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
+import { scriptCall } from '../../core/ssh/script';
 import { backupList } from '../../operations/backup/list';
 import { BACKUP_PROGRAM, restoreStep } from '../../operations/backup/program';
 import { type BackupResult, parseResult, unmentionedVolumes } from '../../operations/backup/result';
@@ -88,8 +89,9 @@ async function backUpNode(
   const log = machineLog(nodes).bind(undefined, node.name);
   try {
     const ssh = await logIn(node);
-    const options = { stdin: startScript, onStderr: log, timeoutSeconds: Infinity, signal };
-    const result = parseResult(await ssh.run('backing up', 'bash --norc -s', options));
+    const { command, stdin } = scriptCall({ shell: 'bash', text: startScript });
+    const options = { stdin, onStderr: log, timeoutSeconds: Infinity, signal };
+    const result = parseResult(await ssh.run('backing up', command, options));
     log(result ? result.lines.join('\n') || 'has none of the volumes and folders' : "its result can't be read");
     return result;
   } catch (error) {

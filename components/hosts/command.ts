@@ -1,7 +1,7 @@
 import { remote } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
-import { shellWithin } from '../../core/hosts/script';
 import { usesOpenSsh } from '../../core/ssh/connection';
+import { shellCommand } from '../../core/ssh/script';
 import { asRoot, needsSudo, type RemoteCommand } from '../../core/ssh/shell';
 import { Script, withSecrets, type ConnectionArgs, type Limits, type ScriptArgs } from '../resources';
 
@@ -32,7 +32,7 @@ export function commandOf(
   limits: Limits = {},
 ): remote.CommandArgs {
   const { sudo, sudoPassword, ...connection } = withSecrets(withoutClient(forOtherPlugins(machine)));
-  const shell = shellWithin(limits.installSeconds ?? 1800);
+  const shell = shellCommand('bash', limits.installSeconds ?? 1800);
   const command = pulumi.all([sudo, connection.user, sudoPassword]).apply(([sudo, user, password]): RemoteCommand => {
     return needsSudo({ sudo, user }) ? asRoot(shell, password) : { commandLine: shell, preamble: '' };
   });

@@ -23,7 +23,7 @@ stop() {
   exit 1
 }
 
-# shellWithin() in script.ts sends SIGTERM when the time limit is reached.
+# hostCall() in script.ts sends SIGTERM when the time limit is reached.
 trap 'stop "it reached its time limit" "see the lines above for what it waits for, or raise limits.installSeconds"' TERM
 
 # install_file PATH: replaces the file atomically by standard input if the content differs. Compares in bash, because

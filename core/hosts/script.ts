@@ -1,5 +1,5 @@
 /** Builds the bash scripts that set up a machine's operating system. */
-import { quote } from '../ssh/shell';
+import { asGroup, assignments, scriptCall, type ScriptCall } from '../ssh/script';
 import common from './common.sh';
 
 /**
@@ -12,22 +12,19 @@ export interface HostScript {
   variables?: Record<string, string>;
 }
 
+/** Returns the call that runs the modules in order, and sends them SIGTERM when the time limit is reached. */
+export function hostCall(machine: string, modules: readonly HostScript[], limitSeconds: number): ScriptCall {
+  return scriptCall({ shell: 'bash', text: textOf(machine, modules), limitSeconds });
+}
+
 /** Joins the modules into one bash script that runs them in order. */
 export function joinScripts(machine: string, modules: readonly HostScript[]): string {
-  const parts = [{ script: common, variables: { MACHINE: machine } }, ...modules];
-  // Bash reads a group completely before it runs it, so no command can consume the rest of the script as its input.
-  return `{\n${parts.map(render).join('\n')}} </dev/null\n`;
+  return asGroup(textOf(machine, modules));
 }
 
 /** Removes comments, because some of these scripts are stored in the Pulumi state, twice. */
-function render({ script, variables = {} }: HostScript): string {
-  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}\n`);
-  return assignments.join('') + script.replaceAll(/^ *#.*\n/gm, '');
-}
-
-/** Returns the command that runs a script from standard input, and sends it SIGTERM when the time limit is reached. */
-export function shellWithin(seconds: number): string {
-  // A script that ignores SIGTERM is killed after another 30 s. --norc: bash reads ~/.bashrc if its standard input is a
-  // socket, as over SSH.
-  return `timeout -k 30 ${seconds} bash --norc -s`;
+function textOf(machine: string, modules: readonly HostScript[]): string {
+  return [{ script: common, variables: { MACHINE: machine } }, ...modules]
+    .map(({ script, variables = {} }) => assignments(variables) + script.replaceAll(/^ *#.*\n/gm, ''))
+    .join('\n');
 }

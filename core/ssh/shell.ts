@@ -143,9 +143,3 @@ export function fileWriter(path: string, bytes: number, mode: number): string {
     `chmod ${mode.toString(8).padStart(4, '0')} "$t"; mv -f "$t" "$1"`;
   return `sh -c ${quote(script)} sh ${quote(path)}`;
 }
-
-/**
- * Runs the script on standard input. The script is read completely first, so that no command in it can consume the
- * rest.
- */
-export const RUN_STDIN = 'sh -c "$(cat)"';

@@ -1,7 +1,7 @@
 /** The program on each machine that makes and restores its backups. */
 import { StepError } from '../../core/errors';
+import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
-import { quote } from '../../core/ssh/shell';
 import common from './program/common.sh';
 import definition from './program/definition.sh';
 import hooks from './program/hooks.sh';
@@ -64,9 +64,9 @@ async function runProgram(
   timeoutSeconds: number,
   signal: AbortSignal,
 ): Promise<string> {
-  const options = { stdin: `{\n${PROGRAM_TEXT}\n} </dev/null\n`, timeoutSeconds, signal };
+  const { command, stdin } = scriptCall({ shell: 'bash', text: PROGRAM_TEXT, parameters: words });
   try {
-    return (await ssh.run(step, `bash --norc -s ${words.map(quote).join(' ')}`, options)).trim();
+    return (await ssh.run(step, command, { stdin, timeoutSeconds, signal })).trim();
   } catch (error) {
     if (!(error instanceof StepError)) throw error;
     const [, cause, fix] = /^(.*); fix: (.*) \(exit code 1\)$/.exec(error.parts.cause) ?? [];

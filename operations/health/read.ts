@@ -1,6 +1,7 @@
 /** Asks the machines for what the other files here judge. The certificates have read-certificates.ts. */
 import { type ApiService } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
+import { scriptCall } from '../../core/ssh/script';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { compareNames } from '../../core/swarm/membership/nodes';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
@@ -45,8 +46,9 @@ const STATE_SECONDS = 20;
 export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }: SwarmAccess): Promise<BackupHealth> {
   try {
     const ssh = await logIn(node);
-    const options = { stdin: stateScript, timeoutSeconds: STATE_SECONDS, signal };
-    return backupHealthOf(node.name, await ssh.run('reading the result of its backup', 'bash --norc -s', options));
+    const { command, stdin } = scriptCall({ shell: 'bash', text: stateScript });
+    const options = { stdin, timeoutSeconds: STATE_SECONDS, signal };
+    return backupHealthOf(node.name, await ssh.run('reading the result of its backup', command, options));
   } catch (error) {
     return unknownBackup(node.name, messageOf(error).split('\n')[0] ?? '');
   }

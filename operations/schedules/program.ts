@@ -1,6 +1,6 @@
 /** The program on each manager that starts scheduled jobs and records their results. */
+import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
-import { quote } from '../../core/ssh/shell';
 import calendar from './program/calendar.sh';
 import main from './program/main.sh';
 import runs from './program/runs.sh';
@@ -22,6 +22,6 @@ export async function runScheduler(
   words: readonly ['start' | 'follow' | 'next', ...(string | number)[]],
   signal: AbortSignal,
 ): Promise<string> {
-  const options = { stdin: `{\n${PROGRAM_TEXT}\n} </dev/null\n`, timeoutSeconds: STEP_SECONDS, signal };
-  return (await ssh.run(step, `bash --norc -s ${words.map((word) => quote(String(word))).join(' ')}`, options)).trim();
+  const { command, stdin } = scriptCall({ shell: 'bash', text: PROGRAM_TEXT, parameters: words.map(String) });
+  return (await ssh.run(step, command, { stdin, timeoutSeconds: STEP_SECONDS, signal })).trim();
 }

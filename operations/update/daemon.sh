@@ -1,11 +1,14 @@
 # shellcheck shell=sh
-# Writes daemon.json (standard input) and applies it. Without input, only does the action.
+# Writes daemon.json and applies it. DAEMON_JSON: its content; if it is empty, only does the action.
 # ACTION: validate (changes nothing), write (the file is read at the next start of the engine), reload or restart.
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 umask 077 # the file may contain the password of a proxy
 # Marks a change that the engine has not applied yet. facts.sh compares its time with the start of dockerd.
 due=/run/pulumi-swarm-engine-change
+
+# cat says why a write has failed; the printf of dash doesn't.
+write_new() { printf %s "$DAEMON_JSON" | cat >"$new"; }
 
 # Prints the options that systemd starts dockerd with: an option that is also in the file prevents the start.
 dockerd_options() {
@@ -20,7 +23,7 @@ case $ACTION in
     # Unpacked by install-apt.sh for this check: the dockerd that will be installed next.
     next=/var/cache/pulumi-swarm
     trap 'rm -rf "$new" "$next"' EXIT
-    cat >"$new"
+    write_new
     coming=$(find "$next" -name dockerd 2>/dev/null || true)
     dockerd=${coming:-$(command -v dockerd || true)}
     [ -n "$dockerd" ] || exit 0
@@ -40,7 +43,7 @@ case $ACTION in
     mkdir -p /etc/docker
     new=/etc/docker/.daemon.json.new
     trap 'rm -f "$new"' EXIT
-    cat >"$new"
+    write_new
     : >"$due"
     [ ! -s "$new" ] || mv "$new" /etc/docker/daemon.json
     sync --file-system /etc/docker

@@ -1,5 +1,6 @@
 /** Validates, writes and applies the daemon.json of a machine. */
 import { StepError } from '../../core/errors';
+import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type StepContext } from '../context';
 import daemonScript from './daemon.sh';
@@ -20,11 +21,8 @@ export async function validateDaemonFile(
   step = 'checking daemon.json (nothing was changed)',
 ): Promise<void> {
   context.status('checking daemon.json');
-  const { code, stderr } = await ssh.exec(command('validate'), {
-    stdin: render(daemon),
-    timeoutSeconds: VALIDATE_SECONDS,
-    signal: context.signal,
-  });
+  const { command, stdin } = daemonCall('validate', daemon);
+  const { code, stderr } = await ssh.exec(command, { stdin, timeoutSeconds: VALIDATE_SECONDS, signal: context.signal });
   if (code === 0) return;
   throw new StepError({
     machine: ssh.machine,
@@ -45,11 +43,8 @@ export async function applyDaemonFile(
   context.status(
     { write: 'writing daemon.json', reload: 'reloading daemon.json', restart: 'restarting Docker' }[action],
   );
-  const { code, stderr } = await ssh.exec(command(action), {
-    stdin: daemon === undefined ? '' : render(daemon),
-    timeoutSeconds: limitSeconds,
-    signal: context.signal,
-  });
+  const { command, stdin } = daemonCall(action, daemon);
+  const { code, stderr } = await ssh.exec(command, { stdin, timeoutSeconds: limitSeconds, signal: context.signal });
   if (code === 0) return;
   throw new StepError({
     machine: ssh.machine,
@@ -70,12 +65,9 @@ export function dockerdComplaint(stderr: string): string {
     .replace(/: \(from flag: [^)]*, from file: [^)]*\)/g, '');
 }
 
-function command(action: string): string {
-  return `ACTION=${action} sh -c '${daemonScript.replaceAll("'", `'\\''`)}'`;
-}
-
-function render(daemon: DaemonConfiguration): string {
-  return `${JSON.stringify(daemon, undefined, 2)}\n`;
+function daemonCall(action: string, daemon: DaemonConfiguration | undefined): ScriptCall {
+  const content = daemon === undefined ? '' : `${JSON.stringify(daemon, undefined, 2)}\n`;
+  return scriptCall({ shell: 'sh', text: daemonScript, variables: { ACTION: action, DAEMON_JSON: content } });
 }
 
 export type DaemonConfiguration = Record<string, unknown>;

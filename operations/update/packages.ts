@@ -2,8 +2,8 @@
 import { StepError } from '../../core/errors';
 import { packageFailure } from '../../core/hosts/package-errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
+import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
-import { RUN_STDIN } from '../../core/ssh/shell';
 import { type StepContext } from '../context';
 import script from './packages.sh';
 
@@ -43,8 +43,9 @@ export async function managePackages(
   context: StepContext,
 ): Promise<PackageUpdates> {
   context.status(STEPS[action]);
-  const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, {
-    stdin: `ACTION=${action}\n${UPDATE_SCRIPT}`,
+  const { command, stdin } = scriptCall({ shell: 'sh', text: UPDATE_SCRIPT, variables: { ACTION: action } });
+  const { code, stdout, stderr } = await ssh.exec(command, {
+    stdin,
     timeoutSeconds: LIMIT_SECONDS,
     signal: context.signal,
     onStderr: reportWaiting(context),

@@ -3,8 +3,8 @@ import { type Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { messageOf, StepError } from '../../core/errors';
 import { wholeNumber } from '../../core/hosts/numbers';
+import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
-import { quote } from '../../core/ssh/shell';
 import { type StepContext } from '../context';
 import script from './files.sh';
 
@@ -29,8 +29,9 @@ const STEPS = {
 
 const PROGRESS_MILLISECONDS = 10_000;
 
-function commandFor(action: keyof typeof STEPS, paths: readonly string[]): string {
-  return ['bash', '--norc', '-c', script, 'volumes', action, ...paths].map(quote).join(' ');
+function callOf(action: keyof typeof STEPS, paths: readonly string[]): ScriptCall {
+  const isStreamed = action === 'pack' || action === 'unpack';
+  return scriptCall({ shell: 'bash', text: script, parameters: [action, ...paths], isStreamed });
 }
 
 /** Runs a function of files.sh, without a time limit, as volumes have any size. @returns its output */
@@ -40,7 +41,8 @@ export async function runOnFiles(
   paths: readonly string[],
   signal: AbortSignal,
 ): Promise<string> {
-  return (await ssh.run(STEPS[action], commandFor(action, paths), { signal, timeoutSeconds: Infinity })).trimEnd();
+  const { command, stdin } = callOf(action, paths);
+  return (await ssh.run(STEPS[action], command, { stdin, signal, timeoutSeconds: Infinity })).trimEnd();
 }
 
 /** Returns the bytes of each folder; undefined where that is unknown. */
@@ -84,9 +86,11 @@ async function transfer(
   { signal, status }: Pick<StepContext, 'signal' | 'status'>,
 ): Promise<void> {
   const start = async (action: 'pack' | 'unpack', { ssh, path }: Folder): Promise<Duplex> => {
-    const stream = await ssh.converse(STEPS[action], commandFor(action, [path]), signal);
+    const { command, stdin } = callOf(action, [path]);
+    const stream = await ssh.converse(STEPS[action], command, signal);
     // It may fail before the pipeline exists, which then reports that.
-    return stream.on('error', () => undefined);
+    stream.on('error', () => undefined).write(stdin);
+    return stream;
   };
   const [reader, writer] = await Promise.all([start('pack', from), start('unpack', to)]);
   async function* withProgress(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {

@@ -5,8 +5,9 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { parseFacts } from '../../provider/resources/engine/facts';
 import factsScript from '../../provider/resources/engine/facts.sh';
-import { INSTALL_SCRIPTS, withVariables } from '../../provider/resources/engine/install';
+import { INSTALL_SCRIPTS } from '../../provider/resources/engine/install';
 import { projectRoot } from '../support/plugin';
+import { withVariables } from '../support/scripts';
 
 const PACKAGES = 'docker-ce docker-ce-cli';
 

@@ -1,6 +1,6 @@
 /** `swarm:index:Backup`: backups of one machine on a schedule. */
 import { checkBackup } from '../../../core/hosts/backup-rules';
-import { joinScripts, shellWithin } from '../../../core/hosts/script';
+import { hostCall } from '../../../core/hosts/script';
 import { restoreRequest } from '../../../core/restore-request';
 import { type BackupInputs } from '../../../core/settings/values';
 import { environmentOf } from '../../../core/state/urn';
@@ -157,8 +157,9 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const ssh = await connectIfReachable(this.run, inputs, 'its schedule of backups stays', context);
     if (!ssh) return;
     const { installSeconds } = withDefaultLimits(inputs.limits);
-    await ssh.run('ending its schedule of backups', shellWithin(installSeconds), {
-      stdin: joinScripts(inputs.name, [noBackup]),
+    const { command, stdin } = hostCall(inputs.name, [noBackup], installSeconds);
+    await ssh.run('ending its schedule of backups', command, {
+      stdin,
       timeoutSeconds: installSeconds,
       signal: context.signal,
     });

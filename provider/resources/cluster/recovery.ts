@@ -2,7 +2,7 @@
 import { commandLine } from '../../../core/command-line';
 import { StepError } from '../../../core/errors';
 import { wholeNumber } from '../../../core/hosts/numbers';
-import { quote, RUN_STDIN } from '../../../core/ssh/shell';
+import { scriptCall } from '../../../core/ssh/script';
 import { environmentOf } from '../../../core/state/urn';
 import { type Candidate } from '../../../core/swarm/membership/formation';
 import { managersOf } from '../../../core/swarm/membership/plan';
@@ -71,8 +71,9 @@ async function findSurvivors(
     const machine = await access.connect(manager, context);
     const { DockerRootDir: root } = await machine.api.info({ signal: context.signal });
     if ((await swarmIdOf(machine, context, root)) !== clusterId) return [];
-    const options = { stdin: `ROOT=${quote(root)}\n${raftState}`, signal: context.signal };
-    const output = await machine.ssh.run('reading its copy of the swarm state', RUN_STDIN, options);
+    const { command, stdin } = scriptCall({ shell: 'sh', text: raftState, variables: { ROOT: root } });
+    const options = { stdin, signal: context.signal };
+    const output = await machine.ssh.run('reading its copy of the swarm state', command, options);
     const group = (local.RemoteManagers ?? []).map(({ NodeID }) => NodeID);
     const commit = wholeNumber(/^commit=(.*)$/m.exec(output)?.[1]);
     return [{ name: manager.name, nodeId: local.NodeID, group, commit, autolock: output.includes('autolock=yes') }];
@@ -132,9 +133,11 @@ async function recoverFrom(
   const { ssh } = await access.connect(manager, context);
   context.status(`making ${name} the only manager of the swarm`);
   const { drainSeconds, engineSeconds } = withDefaultLimits(limits);
-  const init = `docker swarm init --force-new-cluster --advertise-addr ${quote(manager.address)} >/dev/null`;
-  await ssh.run('making it the only manager of the swarm', RUN_STDIN, {
-    stdin: `trap 'systemctl restart docker' EXIT\n${init}`,
+  const text = `trap 'systemctl restart docker' EXIT
+docker swarm init --force-new-cluster --advertise-addr "$ADDRESS" >/dev/null`;
+  const { command, stdin } = scriptCall({ shell: 'sh', text, variables: { ADDRESS: manager.address } });
+  await ssh.run('making it the only manager of the swarm', command, {
+    stdin,
     timeoutSeconds: drainSeconds + engineSeconds,
     signal: context.signal,
   });

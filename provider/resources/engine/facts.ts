@@ -4,8 +4,8 @@ import { REPOSITORY_PATHS } from '../../../core/engine/repository';
 import { PACKAGES_OF_INTEREST, type SoftwareFacts } from '../../../core/engine/software';
 import { StepError } from '../../../core/errors';
 import { megabytesOf } from '../../../core/hosts/numbers';
+import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
-import { RUN_STDIN } from '../../../core/ssh/shell';
 import { installFindings } from '../../../core/swarm/preflight/findings';
 import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import script from './facts.sh';
@@ -42,12 +42,9 @@ export async function collectFacts(
 ): Promise<MachineFacts> {
   const names = [...new Set([...packages, ...PACKAGES_OF_INTEREST])].join(' ');
   const repositories = Object.values(REPOSITORY_PATHS).map(({ path, keyPath }) => `${path}:${keyPath}`);
-  const output = await ssh.run('checking the machine', RUN_STDIN, {
-    stdin: `PACKAGES='${names}' REPOSITORIES='${repositories.join(' ')}'\n${script}`,
-    timeoutSeconds: 60,
-    signal,
-  });
-  return parseFacts(output);
+  const variables = { PACKAGES: names, REPOSITORIES: repositories.join(' ') };
+  const { command, stdin } = scriptCall({ shell: 'sh', text: script, variables });
+  return parseFacts(await ssh.run('checking the machine', command, { stdin, timeoutSeconds: 60, signal }));
 }
 
 /** Parses the `key=value` lines of the script. */

@@ -4,8 +4,8 @@
  */
 import { releaseOf } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
+import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
-import { quote } from '../../../core/ssh/shell';
 import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type OperationContext } from '../../protocol/resource';
 import { BUILT_LABEL } from '../node-image/docker';
@@ -74,6 +74,7 @@ export async function carryImages(
 ): Promise<void> {
   const { script, step, fix } = ACTIONS[action];
   context.status(`${action === 'save' ? 'saving' : 'loading'} the images that it has built`);
-  const { code, stderr } = await ssh.exec(`sh -c ${quote(script)}`, { step, timeoutSeconds, signal: context.signal });
+  const { command, stdin } = scriptCall({ shell: 'sh', text: script });
+  const { code, stderr } = await ssh.exec(command, { stdin, step, timeoutSeconds, signal: context.signal });
   if (code !== 0) throw new StepError({ machine: ssh.machine, step, cause: stderr, fix });
 }

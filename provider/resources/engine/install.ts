@@ -2,8 +2,8 @@
 import { type Software } from '../../../core/engine/software';
 import { StepError } from '../../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../../core/hosts/package-manager';
+import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
-import { quote, RUN_STDIN } from '../../../core/ssh/shell';
 import { type OperationContext } from '../../protocol/resource';
 import aptScript from './install-apt.sh';
 import dnfScript from './install-dnf.sh';
@@ -51,8 +51,9 @@ export async function changePackages(
   const { status, step } = STEPS[action];
   context.status(`${status} ${packages.join(', ')}`);
   const variables = { PACKAGES: packages.join(' '), CONFLICTS: conflicts.join(' '), VERSION: version, ACTION: action };
-  const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, {
-    stdin: withVariables(variables, INSTALL_SCRIPTS[manager]),
+  const { command, stdin } = scriptCall({ shell: 'sh', text: INSTALL_SCRIPTS[manager], variables });
+  const { code, stdout, stderr } = await ssh.exec(command, {
+    stdin,
     timeoutSeconds: limitSeconds,
     signal: context.signal,
     onStderr: reportWaiting(context),
@@ -63,10 +64,4 @@ export async function changePackages(
   });
   if (code === 0) return;
   throw new StepError({ machine: ssh.machine, step, ...installFailure(manager, `${stdout}\n${stderr}`) });
-}
-
-/** Returns a script that starts with assignments of variables. */
-export function withVariables(variables: Record<string, string>, script: string): string {
-  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}`);
-  return `${assignments.join(' ')}\n${script}`;
 }

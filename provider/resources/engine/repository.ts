@@ -4,10 +4,9 @@ import { REPOSITORY_PATHS, type Repository } from '../../../core/engine/reposito
 import { StepError } from '../../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../../core/hosts/package-manager';
 import { binaryKey, keyRefusal } from '../../../core/openpgp';
+import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
-import { RUN_STDIN } from '../../../core/ssh/shell';
 import { type OperationContext } from '../../protocol/resource';
-import { withVariables } from './install';
 import { installFailure } from './install-output';
 import script from './repository.sh';
 
@@ -68,13 +67,9 @@ async function run(
   context: OperationContext,
 ): Promise<string> {
   const all = { MANAGER: manager, KEY_FILE: REPOSITORY_PATHS[manager].keyPath, ...variables };
-  const options = {
-    stdin: withVariables(all, REPOSITORY_SCRIPT),
-    timeoutSeconds: limitSeconds,
-    signal: context.signal,
-    onStderr: reportWaiting(context),
-  };
-  const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, options);
+  const { command, stdin } = scriptCall({ shell: 'sh', text: REPOSITORY_SCRIPT, variables: all });
+  const options = { stdin, timeoutSeconds: limitSeconds, signal: context.signal, onStderr: reportWaiting(context) };
+  const { code, stdout, stderr } = await ssh.exec(command, options);
   if (code === 0) return stdout;
   throw new StepError({ machine: ssh.machine, step, ...installFailure(manager, stderr) });
 }

@@ -1,5 +1,5 @@
 /** Reads the current settings of a host. */
-import { joinScripts, shellWithin } from '../../../core/hosts/script';
+import { hostCall, type HostScript } from '../../../core/hosts/script';
 import { type SshConnection } from '../../../core/ssh/session';
 import begin from './inspect/begin.sh';
 import { type Part } from './parts';
@@ -21,23 +21,20 @@ export async function readSettings(
   parts: readonly Part[],
   signal: AbortSignal,
 ): Promise<HostState> {
-  const output = await ssh.run('checking the host', shellWithin(LOOK_SECONDS), {
-    stdin: settingsScript(ssh.machine, parts),
-    timeoutSeconds: LOOK_SECONDS + 60,
-    signal,
-  });
+  const { command, stdin } = hostCall(ssh.machine, inspectScripts(parts), LOOK_SECONDS);
+  const output = await ssh.run('checking the host', command, { stdin, timeoutSeconds: LOOK_SECONDS + 60, signal });
   return parseSettings(output);
 }
 
-/** Returns the bash script that reads the settings. */
-export function settingsScript(machine: string, parts: readonly Part[]): string {
+/** Returns the scripts that read the settings. */
+export function inspectScripts(parts: readonly Part[]): HostScript[] {
   const scripts = parts.map(({ inspectScript: script, setupScripts }) => {
     return {
       script,
       variables: Object.assign({}, ...setupScripts.map(({ variables }) => variables)) as SettingsByPath,
     };
   });
-  return joinScripts(machine, [{ script: begin }, ...scripts]);
+  return [{ script: begin }, ...scripts];
 }
 
 /** Parses lines with a path, the current setting and the wanted one, separated by tabs. */

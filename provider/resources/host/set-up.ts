@@ -1,7 +1,8 @@
 /** Sets up the missing parts of a host. */
 import { StepError } from '../../../core/errors';
 import { packageFailure } from '../../../core/hosts/package-errors';
-import { type HostScript, joinScripts, shellWithin } from '../../../core/hosts/script';
+import { hostCall, type HostScript } from '../../../core/hosts/script';
+import { type ScriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type OperationContext } from '../../protocol/resource';
 import { type Part } from './parts';
@@ -48,20 +49,19 @@ export async function runScripts(
   limitSeconds: number,
   context: Pick<OperationContext, 'signal' | 'status'>,
 ): Promise<void> {
-  await runScript(ssh, joinScripts(ssh.machine, scripts), limitSeconds, context);
+  await runScript(ssh, hostCall(ssh.machine, scripts, limitSeconds), limitSeconds, context);
 }
 
 /** Like {@link runScripts}, for scripts that are joined already. @returns the standard output */
 export async function runScript(
   ssh: SshConnection,
-  script: string,
+  { command, stdin }: ScriptCall,
   limitSeconds: number,
   context: Pick<OperationContext, 'signal' | 'status'>,
 ): Promise<string> {
-  const { code, stdout, stderr } = await ssh.exec(shellWithin(limitSeconds), {
+  const { code, stdout, stderr } = await ssh.exec(command, {
     step: 'setting up the host',
-    // Sent through standard input, as it contains private keys, which must not appear in the process list.
-    stdin: script,
+    stdin,
     timeoutSeconds: limitSeconds + GRACE_SECONDS,
     signal: context.signal,
     onStdout: context.status,

@@ -2,8 +2,8 @@
 import { activeFirewallsScript, FIREWALLS } from '../../../core/hosts/firewalls';
 import { megabytesOf, wholeNumber } from '../../../core/hosts/numbers';
 import ownConnection from '../../../core/ssh/own-connection.sh';
+import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
-import { quote, RUN_STDIN } from '../../../core/ssh/shell';
 import { parseAddresses } from '../../../core/swarm/preflight/advertise-address';
 import { neededFeatures } from '../../../core/swarm/preflight/kernel';
 import {
@@ -21,12 +21,10 @@ export async function readState(
   questions: PreflightSettings & Plans,
   signal: AbortSignal,
 ): Promise<MachineState> {
+  const text = ownConnection + activeFirewallsScript + script;
+  const { command, stdin } = scriptCall({ shell: 'sh', text, variables: variables(questions) });
   const sentAt = Date.now() / 1000;
-  const output = await ssh.run('checking the machine', RUN_STDIN, {
-    stdin: `${variables(questions)}\n${ownConnection}${activeFirewallsScript}${script}`,
-    timeoutSeconds: 60,
-    signal,
-  });
+  const output = await ssh.run('checking the machine', command, { stdin, timeoutSeconds: 60, signal });
   return parseLook(output, { sentAt, answeredAt: Date.now() / 1000 });
 }
 
@@ -35,17 +33,14 @@ function variables({
   publishedPorts = [],
   dataRoot = '/var/lib',
   ...settings
-}: PreflightSettings & Plans): string {
+}: PreflightSettings & Plans): Record<string, string> {
   const features = neededFeatures(settings).map(({ module = '', option }) => `${module}:${option}`);
   const ports = swarmPorts('manager', settings).filter((port) => port.includes('/'));
   const sockets = [...new Set([...ports, ...publishedPorts])].map((name) => {
     const [protocol = '', port = ''] = name.split('/');
     return `${protocol}:${port}:${Number(port).toString(16).toUpperCase().padStart(4, '0')}`;
   });
-  const lists = { FEATURES: features, SOCKETS: sockets, NAMES: names, DATA_ROOT: [dataRoot] };
-  return Object.entries(lists)
-    .map(([name, values]) => `${name}=${quote(values.join(' '))}`)
-    .join(' ');
+  return { FEATURES: features.join(' '), SOCKETS: sockets.join(' '), NAMES: names.join(' '), DATA_ROOT: dataRoot };
 }
 
 /**

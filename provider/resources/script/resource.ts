@@ -1,4 +1,5 @@
 /** `swarm:index:Script`: runs a bash script on a machine whose login the plugin `command` can't use. */
+import { shellCommand } from '../../../core/ssh/script';
 import { type PropertyPath, UNKNOWN } from '../../../core/state/values';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { type Access } from '../../../operations/access/access';
@@ -52,7 +53,10 @@ export class ScriptResource implements Resource<ScriptInputs, ScriptOutputs> {
   async create(inputs: ScriptInputs, context: OperationContext): Promise<{ id: string; outputs: ScriptOutputs }> {
     const { name, script, limits } = inputs;
     const ssh = await this.access.ssh(inputs, context);
-    const stdout = await runScript(ssh, script, withDefaultLimits(limits).installSeconds, context);
+    const { installSeconds } = withDefaultLimits(limits);
+    // The machine gets the script unchanged, as from the plugin `command`.
+    const call = { command: shellCommand('bash', installSeconds), stdin: script };
+    const stdout = await runScript(ssh, call, installSeconds, context);
     return { id: name, outputs: { name, stdout } };
   }
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, StepError } from '../../../core/errors';
 import { type Connection } from '../../../core/ssh/connection';
 import { ConnectionPool } from '../../../core/ssh/pool';
-import { quote, RUN_STDIN } from '../../../core/ssh/shell';
+import { scriptCall } from '../../../core/ssh/script';
 import { checkAddressSettings, networkSection, type AddressSettings } from '../../../core/static-address';
 import { type Access } from '../../../operations/access/access';
 import {
@@ -207,9 +207,8 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
       SECTION: networkSection(inputs).trimEnd(),
       TRIAL_SECONDS: String(this.trialSeconds),
     };
-    const assignments = Object.entries(variables).map(([variable, value]) => `${variable}=${quote(value)}\n`);
-    const stdin = assignments.join('') + script;
-    const { code, stdout, stderr } = await ssh.exec(RUN_STDIN, { stdin, signal, timeoutSeconds: EXEC_SECONDS });
+    const { command, stdin } = scriptCall({ shell: 'sh', text: script, variables });
+    const { code, stdout, stderr } = await ssh.exec(command, { stdin, signal, timeoutSeconds: EXEC_SECONDS });
     if (code === 0) return stdout.trim();
     throw new StepError({
       machine: name,

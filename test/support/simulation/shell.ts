@@ -43,7 +43,21 @@ export function scriptOf(command: string, stdin: string): Script | undefined {
   return SCRIPTS.find(({ matches }) => matches(command, stdin));
 }
 
-const READS_SCRIPT = 'sh -c "$(cat)"';
+/** Returns the variables that a script for `sh` begins with; none for other commands. */
+function variablesOf(command: string, stdin: string): Partial<Record<string, string>> {
+  // Tests also run earlier releases, which have other forms.
+  const [, ACTION] = /^ACTION=(\w+) sh -c /.exec(command) ?? [];
+  if (ACTION !== undefined) return { ACTION, DAEMON_JSON: stdin };
+  if (!['sh -s', 'sh -c "$(cat)"'].includes(command)) return {};
+  const assignments = stdin.replace(/^\{\n/, '').matchAll(/([A-Z_]+)='((?:[^']|'\\'')*)'[ \n]/gy);
+  return Object.fromEntries(
+    [...assignments].map(([, name = '', value = '']) => [name, value.replaceAll("'\\''", "'")]),
+  );
+}
+
+function isGiven(variable: string): Script['matches'] {
+  return (command, stdin) => variable in variablesOf(command, stdin);
+}
 
 const SCRIPTS: Script[] = [
   { name: 'true', matches: (command) => command === 'true', run: () => '' },
@@ -71,8 +85,7 @@ const SCRIPTS: Script[] = [
   },
   {
     name: 'facts',
-    matches: (command, stdin) =>
-      command === READS_SCRIPT && /^PACKAGES='[^']*' REPOSITORIES='[^']*'$/.test(firstLine(stdin)),
+    matches: isGiven('REPOSITORIES'),
     run: facts,
   },
   {
@@ -87,7 +100,7 @@ const SCRIPTS: Script[] = [
   },
   {
     name: 'raft state',
-    matches: (command, stdin) => command === READS_SCRIPT && firstLine(stdin).startsWith('ROOT='),
+    matches: isGiven('ROOT'),
     run: ({ commit, membership }) => {
       const isEncrypted = membership?.swarm.spec.EncryptionConfig?.AutoLockManagers === true;
       return linesOf({ ...(isEncrypted && { autolock: 'yes' }), commit: String(commit) });
@@ -95,7 +108,7 @@ const SCRIPTS: Script[] = [
   },
   {
     name: 'force-new-cluster',
-    matches: (command, stdin) => command === READS_SCRIPT && stdin.includes('docker swarm init --force-new-cluster '),
+    matches: (command, stdin) => command.startsWith('sh ') && stdin.includes('docker swarm init --force-new-cluster '),
     run: ({ membership }) => {
       membership?.swarm.forceNewCluster(membership.member);
       return '';
@@ -103,16 +116,16 @@ const SCRIPTS: Script[] = [
   },
   {
     name: 'look',
-    matches: (command, stdin) => command === READS_SCRIPT && firstLine(stdin).startsWith('FEATURES='),
+    matches: isGiven('FEATURES'),
     run: look,
   },
   {
     name: 'install',
-    matches: (command, stdin) => command === READS_SCRIPT && firstLine(stdin).includes(' VERSION='),
-    run: (machine, stdin) => {
-      if (firstLine(stdin).includes(" ACTION='download'")) return '';
-      const pin = / VERSION='([^']*)'/.exec(firstLine(stdin))?.[1];
-      machine.isHeld = Boolean(pin) && !firstLine(stdin).includes(" ACTION='unhold'");
+    matches: isGiven('VERSION'),
+    run: (machine, stdin, command) => {
+      const { ACTION, VERSION: pin } = variablesOf(command, stdin);
+      if (ACTION === 'download') return '';
+      machine.isHeld = Boolean(pin) && ACTION !== 'unhold';
       machine.installed = pin === undefined || pin === '' ? (machine.installed ?? DOCKER) : pin;
       return 'Setting up docker.io (26.1.5) ...\n';
     },
@@ -156,22 +169,19 @@ const SCRIPTS: Script[] = [
   },
   {
     name: 'daemon',
-    matches: (command) => /^ACTION=\w+ sh -c /.test(command),
+    matches: isGiven('DAEMON_JSON'),
     run: (machine, stdin, command) => {
-      if (stdin !== '' && !command.startsWith('ACTION=validate ')) machine.daemonFile = stdin;
-      if (command.startsWith('ACTION=restart ')) machine.setEngine('up');
+      const { ACTION, DAEMON_JSON } = variablesOf(command, stdin);
+      if (DAEMON_JSON !== '' && ACTION !== 'validate') machine.daemonFile = DAEMON_JSON;
+      if (ACTION === 'restart') machine.setEngine('up');
       return '';
     },
   },
 ];
 
-function firstLine(text: string): string {
-  return text.slice(0, text.indexOf('\n'));
-}
-
 /** Returns the output of provider/resources/preflight/machine-state.sh. */
 function look({ installed, clockAheadSeconds, addresses, membership }: SimulatedMachine, stdin: string): string {
-  const features = (/^FEATURES='([^']*)'/.exec(stdin)?.[1] ?? '')
+  const features = (/^FEATURES='([^']*)'/m.exec(stdin)?.[1] ?? '')
     .split(' ')
     .map((pair) => pair.replace(/(?<=.):.*|^:/, ''));
   const interfaces = addresses.map(

@@ -1,10 +1,11 @@
 /** What apt is asked for when Docker is installed; that it does it is tested on machines of the lab. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
-import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
+import { INSTALL_SCRIPTS } from '../../../provider/resources/engine/install';
 import { installFailure } from '../../../provider/resources/engine/install-output';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
+import { withVariables } from '../../support/scripts';
 
 let root: MachineRoot;
 beforeEach(() => {

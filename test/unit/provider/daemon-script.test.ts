@@ -2,6 +2,7 @@
 import { quote } from '../../../core/ssh/shell';
 import daemonScript from '../../../operations/update/daemon.sh';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
+import { withVariables } from '../../support/scripts';
 
 let root: MachineRoot;
 beforeEach(() => {
@@ -15,7 +16,8 @@ afterEach(() => {
 /** @param answer what dockerd says when it doesn't take the file */
 const validate = (answer: string): RunResult => {
   root.install('dockerd', `echo "$*" >>$LOG/asked; echo ${quote(answer)} >&2; exit 1`);
-  return root.run(`mount -t tmpfs none /var/cache\nACTION=validate sh -c ${quote(daemonScript)} <<<'{}'`);
+  const script = withVariables({ ACTION: 'validate', DAEMON_JSON: '{}' }, daemonScript);
+  return root.run(`mount -t tmpfs none /var/cache\nsh -s <<<${quote(script)}`);
 };
 
 it('daemon.json is accepted unchecked by a dockerd before version 23, which can’t validate it', () => {
@@ -29,4 +31,13 @@ it.each([
   'Status: unknown flag: --iptable, Code: 125',
 ])('a daemon.json that dockerd rejects fails with dockerd’s message: %s', (answer) => {
   expect(validate(answer)).toMatchObject({ status: 1, stderr: `${answer}\n` });
+});
+
+it('daemon.json is written exactly, and kept by an action without content', () => {
+  const content = `{ "labels": ["it's $HOME \\\\n %s"] }\n`;
+  for (const DAEMON_JSON of [content, '']) {
+    const script = withVariables({ ACTION: 'reload', DAEMON_JSON }, daemonScript);
+    expect(root.run(`mount -t tmpfs none /run\nsh -s <<<${quote(script)}`)).toEqual(SILENT_SUCCESS);
+    expect(root.read('docker/daemon.json')).toBe(content);
+  }
 });

@@ -9,9 +9,10 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { parseFacts } from '../../../provider/resources/engine/facts';
 import factsScript from '../../../provider/resources/engine/facts.sh';
-import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
+import { INSTALL_SCRIPTS } from '../../../provider/resources/engine/install';
 import { installFailure, installProgress } from '../../../provider/resources/engine/install-output';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
+import { withVariables } from '../../support/scripts';
 
 const installScript = INSTALL_SCRIPTS.dnf;
 const recorded = (name: string): string =>

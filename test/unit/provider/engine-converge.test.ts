@@ -16,9 +16,9 @@ const done: ExecResult = { code: 0, stdout: '', stderr: '' };
 
 /** @param validation what dockerd says of the file once it is there */
 async function install(validation: ExecResult): Promise<unknown> {
-  const exec = (command: string): Promise<ExecResult> => {
-    if (command.startsWith('ACTION=validate ')) return Promise.resolve(validation);
-    const isWrite = command.startsWith('ACTION=write ');
+  const exec = (_command: string, { stdin }: { stdin: string }): Promise<ExecResult> => {
+    if (stdin.includes("ACTION='validate'")) return Promise.resolve(validation);
+    const isWrite = stdin.includes("ACTION='write'");
     return Promise.resolve(isWrite ? done : { ...done, code: 1, stderr: NOT_STARTED });
   };
   const ssh = { machine: 'node1', exec, run: () => Promise.resolve(FACTS) } as unknown as SshConnection;

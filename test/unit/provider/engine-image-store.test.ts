@@ -21,8 +21,8 @@ function withDocker(version: string, { facts = '', failing = '' } = {}): { acces
     `package.docker.io=installed install amd64 ${version}`,
     facts,
   ].join('\n');
-  const exec = (command: string): Promise<ExecResult> => {
-    const [, action = 'packages'] = /(?:^ACTION=|docker (?=save|load))(\w+)/.exec(command) ?? [];
+  const exec = (_command: string, { stdin }: { stdin: string }): Promise<ExecResult> => {
+    const [, action = 'packages'] = /(?:^\{\nACTION='|docker (?=save|load))(\w+)/.exec(stdin) ?? [];
     done.push(action);
     return Promise.resolve({ code: action === failing ? 1 : 0, stdout: '', stderr: 'no space left on device' });
   };

@@ -1,10 +1,11 @@
 /** Every script that uses apt, with the real apt and dpkg, while cloud-init runs or another process holds their locks. */
 import { joinScripts } from '../../../core/hosts/script';
 import { UPDATE_SCRIPT } from '../../../operations/update/packages';
-import { INSTALL_SCRIPTS, withVariables } from '../../../provider/resources/engine/install';
+import { INSTALL_SCRIPTS } from '../../../provider/resources/engine/install';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { packages } from '../../../provider/resources/host/packages';
 import { MachineRoot, type RunResult } from '../../support/machine-root';
+import { withVariables } from '../../support/scripts';
 
 const LISTS = '/var/lib/apt/lists/lock';
 const DPKG = '/var/lib/dpkg/lock-frontend';

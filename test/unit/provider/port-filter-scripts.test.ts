@@ -3,10 +3,11 @@ import * as fs from 'node:fs';
 import type { PortRules } from '../../../core/hosts/published-ports';
 import { type HostScript, joinScripts } from '../../../core/hosts/script';
 import type { FilteredPort } from '../../../core/settings/values';
-import { parseSettings, settingsScript } from '../../../provider/resources/host/read-settings';
+import { parseSettings } from '../../../provider/resources/host/read-settings';
 import { filterId, filterPart, filterRemoval, type FilterSettings } from '../../../provider/resources/port-filter/part';
 import { END, NETWORK, PROBES } from '../../support/firewall-probes';
 import { MachineRoot, SILENT_SUCCESS } from '../../support/machine-root';
+import { settingsScript } from '../../support/scripts';
 
 const MEMBERS = ['10.9.0.1', '10.9.0.2', 'fd09::2'];
 const UNIT = 'systemd/system/pulumi-swarm-ports.service';

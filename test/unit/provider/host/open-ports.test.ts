@@ -5,8 +5,9 @@
 import { mkdirSync } from 'node:fs';
 import { commandsFor, rulesFor } from '../../../../core/hosts/firewalls';
 import { partsOf, type Part } from '../../../../provider/resources/host/parts';
-import { parseSettings, settingsScript, type HostState } from '../../../../provider/resources/host/read-settings';
+import { parseSettings, type HostState } from '../../../../provider/resources/host/read-settings';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+import { settingsScript } from '../../../support/scripts';
 
 const UFW = `echo "$*" >>$LOG/calls
 case $1 in

@@ -7,12 +7,12 @@ import { partsOf, type Part } from '../../../../provider/resources/host/parts';
 import { type HostParts } from '../../../../provider/resources/host/properties';
 import {
   differingPaths,
-  settingsScript,
   parseSettings,
   unfinishedParts,
   type HostState,
 } from '../../../../provider/resources/host/read-settings';
 import { MachineRoot } from '../../../support/machine-root';
+import { settingsScript } from '../../../support/scripts';
 
 const members = [
   { name: 'node1', address: '10.9.0.1', hostKey: 'ssh-ed25519 AAAA1' },

@@ -5,11 +5,12 @@ import { hostSettings } from '../../../../config/hosts';
 import { environmentSchema } from '../../../../config/schema';
 import { partsOf, type Part } from '../../../../provider/resources/host/parts';
 import { type HostInputs } from '../../../../provider/resources/host/properties';
-import { settingsScript, parseSettings } from '../../../../provider/resources/host/read-settings';
+import { parseSettings } from '../../../../provider/resources/host/read-settings';
 import { MachineRoot } from '../../../support/machine-root';
 import { existingMachine } from '../../../support/machines';
 import { record, Secret } from '../../../support/record';
 import { outputsOf, readReleased, releasedEnvironments, scriptsRunOn } from '../../../support/released/fixtures';
+import { settingsScript } from '../../../support/scripts';
 
 const UNITS = '/etc/systemd/system';
 /** What systemd would do, as far as the scripts ask for it. */
