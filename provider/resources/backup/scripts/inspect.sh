@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 found=''
 if command -v restic >/dev/null && systemctl is-enabled --quiet swarm-backup.timer 2>/dev/null &&
   systemctl is-active --quiet swarm-backup.timer; then

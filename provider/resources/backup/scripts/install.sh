@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 # Installs the program that makes backups, with its settings, and a timer. PROGRAM, SERVICE, TIMER: contents of their files.
 begin 'set up backups'
 write_settings "$folder"

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034 # used by the scripts after it
+# shellcheck shell=bash
 # Paths of the files for backups.
 folder=/etc/pulumi-swarm/backup
 program=/usr/local/sbin/swarm-backup

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 # Ends the schedule, unless the machine has got it again under another name. The backups stay in their repository.
 begin 'end the schedule of backups'
 # shellcheck disable=SC1091 # written by write-settings.sh

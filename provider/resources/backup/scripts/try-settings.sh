@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 # Opens or creates the repository with new settings, and leaves the installed ones alone. PROGRAM: contents of its file.
 begin 'opening the repository of its backups'
 trap 'rm -rf "$folder.new"' EXIT

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in firewall-paths.sh
+# shellcheck shell=bash
 # Runs after own-connection.sh. To find out whether the rules are active, loads them in a separate network namespace and
 # compares both lists.
 

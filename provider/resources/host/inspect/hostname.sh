@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # read_lines sets `lines`
+# shellcheck shell=bash
 found=$(</proc/sys/kernel/hostname)
 lasting=''
 [ ! -r /etc/hostname ] || lasting=$(</etc/hostname)

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # the functions of earlier scripts set variables
+# shellcheck shell=bash
 # Shows the modules of swarm networks only if they are not as wanted.
 
 # is_loaded MODULE: succeeds if it is loaded or built in.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # the functions of earlier scripts set variables
+# shellcheck shell=bash
 # Runs after parameter-file.sh. Shows the parameters of swarm networks only if they are not as wanted.
 
 # find_value NAME=VALUE: sets `state` to the current value. `lines` has the parameters that are set at every boot.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in nfs-paths.sh
+# shellcheck shell=bash
 # clients_of FOLDER: prints the clients of a folder, from lines of exports(5).
 clients_of() { awk -v folder="$1" '$1 == folder { $1 = ""; print }'; }
 

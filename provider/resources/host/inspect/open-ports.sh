@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # set by read_rules
+# shellcheck shell=bash
 # Runs after open-ports-listing.sh. An active firewall without rules is shown too, so that a refresh notices one that
 # was switched on later.
 for firewall in $(active_firewalls); do

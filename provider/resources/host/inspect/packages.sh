@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # missing-packages.sh sets `missing`
+# shellcheck shell=bash
 find_missing
 while read -r apt rpm; do
   found=installed

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in ssh-paths.sh
+# shellcheck shell=bash
 # key_of USER: prints the key and settings that we have written. Runs as the user: root may have no access to a home
 # folder on another server, and must not trust its contents.
 key_of() {

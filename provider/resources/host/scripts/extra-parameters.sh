@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # the functions of parameter-file.sh set variables
+# shellcheck shell=bash
 # Sets additional kernel parameters, now and at every boot. EXTRA_PARAMETERS: lines of "name=value".
 # Runs after parameter-file.sh and after the kernel modules, which provide some of the parameters.
 begin 'set the kernel parameters of hosts.sysctl'

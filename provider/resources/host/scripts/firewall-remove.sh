@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in firewall-paths.sh
+# shellcheck shell=bash
 # Removes the firewall if FIREWALL is no. Also provides functions to remove the rules of one tool.
 begin 'remove the firewall'
 

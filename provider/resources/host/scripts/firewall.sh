@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in firewall-paths.sh
+# shellcheck shell=bash
 # Opens the swarm's ports to its members only, in a table or chains of our own; other rules are not changed. Runs after
 # own-connection.sh, firewall-paths.sh and firewall-remove.sh. NFTABLES_RULES, IPTABLES_RULES, IP6TABLES_RULES: the same
 # rules for each tool. FIREWALL_MEMBERS: lines of addresses of all members.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in nfs-paths.sh
+# shellcheck shell=bash
 # Removes old exports and mounts that are not in NFS_EXPORTS and NFS_MOUNTS. Our systemd units are recognised by their
 # first line.
 begin 'remove old shared folders'

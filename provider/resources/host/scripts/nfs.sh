@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in nfs-paths.sh
+# shellcheck shell=bash
 # Exports and mounts folders over NFS, with systemd units. Runs after nfs-remove.sh. NFS_EXPORTS: lines of exports(5),
 # each with the folder first. NFS_MOUNTS: lines of "what where type options". NFS_FOLDERS: subfolders to create in the
 # mounted folders. NFS_PATIENCE: seconds to wait for a server.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # set by read_rules
+# shellcheck shell=bash
 # Opens the swarm's ports to the other members in ufw and firewalld, where they are active. Other rules stay. Runs after
 # open-ports-listing.sh. Reloads nothing, as that would drop Docker's rules.
 #

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # missing-packages.sh sets `missing`
+# shellcheck shell=bash
 # Installs the missing packages of HOST_PACKAGES from the machine's own repositories. Runs after package-manager.sh and
 # missing-packages.sh.
 begin 'install packages'

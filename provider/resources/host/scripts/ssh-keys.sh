@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in ssh-paths.sh
+# shellcheck shell=bash
 # Allows SSH between all hosts for selected users. SSH_USERS: their names. SSH_PUBLIC_KEYS and SSH_PRIVATE_KEYS
 # (base64): their keys, in the same order. SSH_FROM: addresses from which the keys are accepted. SSH_CONFIG: settings of
 # the SSH client. SSH_KNOWN_HOSTS: the host keys of all hosts.

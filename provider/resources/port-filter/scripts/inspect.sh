@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in paths.sh
+# shellcheck shell=bash
 # To find out whether the rules are active, loads them in a separate network namespace and compares both lists.
 
 # listed_filter TOOL ID

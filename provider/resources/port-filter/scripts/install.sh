@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in paths.sh
+# shellcheck shell=bash
 # Puts the filter FILTER_ID in force, now and from every boot on. Runs after remove.sh. LOADER: the text of load.sh.
 begin 'set up the rules for published ports'
 

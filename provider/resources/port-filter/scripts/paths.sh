@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash
 # Where the port filters of a machine are. Each has a file for each tool that loads it, named ID.TOOL.
 ports_folder=/etc/pulumi-swarm/ports
 ports_unit=pulumi-swarm-ports.service

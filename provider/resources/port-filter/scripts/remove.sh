@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # defined in paths.sh
+# shellcheck shell=bash
 # Functions that remove port filters.
 
 # remove_filter FILE: the file is removed last, so that an interrupted removal is repeated.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 found=''
 if command -v curl >/dev/null && [ -x "$program" ] && systemctl is-enabled --quiet "$unit.timer" 2>/dev/null &&
   systemctl is-active --quiet "$unit.timer"; then

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 # Installs the program that starts jobs, and its timer. PROGRAM, SERVICE, TIMER: contents of their files. TIME_ZONES:
 # lines of names that have to be installed.
 begin 'set up schedules'

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034 # used by the scripts after it
+# shellcheck shell=bash
 # Paths of the files for the schedules of the stack STACK. Stacks share none, so each can be set up and removed alone.
 unit=swarm-schedules-$STACK
 program=/usr/local/sbin/$unit

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # paths.sh defines the paths
+# shellcheck shell=bash
 begin 'remove the timer of schedules'
 if [ -e "$units/$unit.timer" ]; then
   systemctl disable --quiet --now "$unit.timer"
