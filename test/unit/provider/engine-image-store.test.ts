@@ -28,7 +28,6 @@ function withDocker(version: string, { facts = '', failing = '' } = {}): { acces
   };
   const api = { info: () => Promise.resolve({ ServerVersion: version, Swarm: { LocalNodeState: 'inactive' } }) };
   const access = {
-    run: { machineCount: 3, isFirstTime: () => true },
     ssh: () => Promise.resolve({ machine: 'node1', exec, run: () => Promise.resolve(output) }),
     connect: () => Promise.resolve({ api }),
   };
@@ -110,7 +109,9 @@ describe('the images that a node has built', () => {
 
 it('a new node whose distribution has a Docker with a known fault is warned of in the same run', async () => {
   const warn = jest.fn();
-  await new EngineResource(new Run(withDocker('29.1.3-0ubuntu3').access)).create(machine, {
+  const run = new Run(withDocker('29.1.3-0ubuntu3').access);
+  run.machineCount = 3;
+  await new EngineResource(run).create(machine, {
     ...contextOf('dev'),
     warn,
   });
