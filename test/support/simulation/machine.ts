@@ -1,6 +1,7 @@
 /** A simulated machine: its installed Docker, whether it answers, and the swarm to which its engine belongs. */
 import { randomUUID } from 'node:crypto';
 import { type ApiInfo, type ApiNetwork, type ApiSwarmInfo, type ApiVolume } from '../../../core/docker/types';
+import { type Snapshot } from '../../../operations/backup/snapshots';
 import { type Member } from './member';
 import { LEADERLESS, type SimulatedSwarm } from './swarm';
 
@@ -38,6 +39,8 @@ export class SimulatedMachine {
   /** Settings of the operating system, by their place; see host.ts. */
   settings: Record<string, string> = {};
   areBackupsEnded = false;
+  /** What it finds in the repository of the backups. */
+  snapshots: Snapshot[] = [];
   /** Parts of the host that scripts have set up, in order. */
   readonly partsSetUp: string[] = [];
   /** Index of the last committed entry in a manager's Raft log. */

@@ -1,5 +1,6 @@
 /** Simulates the project's scripts on a machine. No shell is started. */
 import { MARKER } from '../../../core/ssh/greeting';
+import { RESTORE_SCRIPTS } from './backups';
 import { certificateOf } from './certificate';
 import { isHostLook, lookAtHost, setUpHost } from './host';
 import { DOCKER, KERNEL, type SimulatedMachine } from './machine';
@@ -177,6 +178,7 @@ const SCRIPTS: Script[] = [
       return '';
     },
   },
+  ...RESTORE_SCRIPTS,
 ];
 
 /** Returns the output of provider/resources/preflight/machine-state.sh. */
