@@ -1,0 +1,35 @@
+/** A killed run, with the real Pulumi engine on simulated machines. test/matrix/killed.test.ts has more moments. */
+import { endPulumiOf } from '../support/processes';
+import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
+
+const { simulation, lan, key, createEnvironment } = machinesForPulumi();
+
+it('up finishes a run that was killed when it had just formed the swarm', async () => {
+  for (const machine of simulation.addMachines(2)) machine.prepare();
+  await lan.connect();
+  const nodes = new Map<string, SimulatedNode>([
+    ['n1', { role: 'manager' }],
+    ['n2', { role: 'worker', labels: { zone: 'b' } }],
+  ]);
+  const environment = await createEnvironment('e2e-killed-up', simulatedEnvironment(lan.machines, key.path, nodes));
+  const happens = (): void => {
+    endPulumiOf(process.pid);
+  };
+  // Before the answer: the swarm exists, and the state has only a lock and a pending create.
+  simulation.faults.add({ request: 'POST /swarm/init', when: 'after', happens });
+  await expect(environment.make('up')).rejects.toThrow('Error 137');
+
+  await environment.make('up');
+
+  expect(simulation.swarm.members.map(({ hostname, spec }) => ({ hostname, ...spec }))).toMatchObject([
+    { hostname: 'n1', Role: 'manager', Availability: 'active' },
+    { hostname: 'n2', Role: 'worker', Availability: 'active', Labels: { zone: 'b' } },
+  ]);
+  expect(simulation.record.steps.filter((step) => /^(init|join|leave|remove) /.test(step))).toEqual([
+    'init on n1',
+    'join n2 as worker',
+  ]);
+  expect(simulation.record.violations).toEqual([]);
+  expect((await environment.state()).deployment).not.toHaveProperty('pending_operations');
+});
