@@ -138,13 +138,13 @@ export interface StoredStack {
 /** @param resources of an environment's state */
 export function stacksAmong(resources: readonly StoredResource[]): StoredStack[] {
   const stacks = resources.filter(({ type }) => type === STACK);
-  const names = new Map(stacks.map(({ urn, inputs }) => [urn, stackNameOf(inputs)]));
+  const names = new Map(stacks.map(({ urn, inputs }) => [urn, nameIn(inputs)]));
   return stacks.map(({ inputs, dependencies = [] }) => {
     const { model, convergeTimeoutSeconds, portRules } = stackEncoding.decode(
       inputs as PropertyMap,
     ) as Partial<StoredStack>;
     const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
-    return { name: stackNameOf(inputs), model, convergeTimeoutSeconds, portRules, needs };
+    return { name: nameIn(inputs), model, convergeTimeoutSeconds, portRules, needs };
   });
 }
 
@@ -161,7 +161,7 @@ export function stackOrders(resources: readonly StoredResource[]): StackOrder[] 
   });
 }
 
-function stackNameOf(inputs: object | undefined): string {
+function nameIn(inputs: object | undefined): string {
   return (inputs as { name: string }).name;
 }
 
@@ -173,4 +173,12 @@ export function httpsAmong(resources: readonly StoredResource[]): DeployedHttps 
   return sites.length > 0
     ? { sites: sites.sort((one, other) => compareNames(one.name, other.name)), proxies }
     : undefined;
+}
+
+/** Lists the nodes that have rules for published ports. */
+export function filteringNodesAmong(resources: readonly StoredResource[]): StoredNode[] {
+  const names = new Set(
+    resources.filter(({ type }) => type === 'swarm:index:PortFilter').map(({ inputs }) => nameIn(inputs)),
+  );
+  return nodesAmong(resources).filter(({ name }) => names.has(name));
 }

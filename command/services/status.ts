@@ -5,7 +5,7 @@ import { messageOf } from '../../core/errors';
 import { readHealth, describeHealth } from '../../operations/health';
 import { backupNodesAmong } from '../data/backup-nodes';
 import { withEnvironment } from '../open';
-import { httpsAmong, exposuresOf, stacksAmong } from '../stored';
+import { httpsAmong, exposuresOf, stacksAmong, filteringNodesAmong } from '../stored';
 import { environmentCommand, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 
@@ -27,6 +27,7 @@ export function addStatus(program: Command): void {
           nodes,
           exposures: exposuresOf(stacksAmong(resources)),
           backupNodes: backupNodesAmong(resources),
+          filteringNodes: filteringNodesAmong(resources),
           https: httpsAmong(resources),
         };
         const show = async (): Promise<boolean> => {

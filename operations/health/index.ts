@@ -6,8 +6,8 @@ import { readSwarm } from '../access/services';
 import { type BackupHealth, backupHealthText } from './backups';
 import { type CertificateHealth, certificatesText } from './certificates';
 import { type JobHealth, jobHealthText } from './jobs';
-import { type PortStatus, portStatuses, portsText } from './ports';
-import { readJobHealth, readBackupHealth, failureLogs } from './read';
+import { type PortStatus, portStatuses, portsText, type FilterProblem, filterProblemsText } from './ports';
+import { readJobHealth, readBackupHealth, failureLogs, readFilterProblems } from './read';
 import { type DeployedHttps, readCertificates } from './read-certificates';
 import { type SwarmHealth, withEnvironmentNames, healthOf, healthText } from './swarm';
 
@@ -17,12 +17,15 @@ export interface DeclaredParts {
   exposures: readonly Exposure[];
   /** The nodes that make backups. */
   backupNodes: readonly MachineEndpoint[];
+  /** The nodes that have rules for published ports. */
+  filteringNodes: readonly MachineEndpoint[];
   https?: DeployedHttps;
 }
 
 /** As `status --json` prints it. Parts that an environment doesn't have are left out. */
 export interface Health extends SwarmHealth {
   ports?: PortStatus[];
+  filterProblems?: FilterProblem[];
   jobs?: JobHealth[];
   backups?: BackupHealth[];
   certificates?: CertificateHealth[];
@@ -30,23 +33,29 @@ export interface Health extends SwarmHealth {
 
 /** @throws NoManager; what other machines don't answer is unknown, and so not healthy */
 export async function readHealth(declared: DeclaredParts, access: SwarmAccess): Promise<Health> {
-  const [{ snapshot, jobs }, backups, certificates] = await Promise.all([
+  const [{ snapshot, jobs }, backups, certificates, filters] = await Promise.all([
     access.onManager(async (manager) => {
       const seen = await readSwarm((work) => work(manager));
       return { snapshot: seen, jobs: await readJobHealth(manager, seen, access.signal) };
     }),
     Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, access))),
     readCertificates(declared.https, access),
+    Promise.all(declared.filteringNodes.map((node) => readFilterProblems(node, access))),
   ]);
   const swarm = withEnvironmentNames(healthOf(snapshot), declared.nodes);
   const ports = portStatuses(runningPorts(snapshot.services), declared.exposures);
+  // A node that is down is reported as that.
+  const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
+  const filterProblems = filters.flat().filter(({ node }) => !isDown(node));
   return {
     ...swarm,
     isHealthy:
       swarm.isHealthy &&
+      filterProblems.length === 0 &&
       [...jobs, ...backups].every(({ problems }) => problems.length === 0) &&
       certificates.every(({ state }) => state === 'valid'),
     ...(ports.length > 0 && { ports }),
+    ...(filterProblems.length > 0 && { filterProblems }),
     ...(jobs.length > 0 && { jobs }),
     ...(backups.length > 0 && { backups }),
     ...(certificates.length > 0 && { certificates }),
@@ -55,11 +64,12 @@ export async function readHealth(declared: DeclaredParts, access: SwarmAccess): 
 
 /** Returns the tables of `status`, with the last log lines of failed tasks. */
 export async function describeHealth(environment: string, health: Health, { onManager }: SwarmAccess): Promise<string> {
-  const { services, ports, jobs, backups, certificates } = health;
+  const { services, ports, filterProblems, jobs, backups, certificates } = health;
   const logs = await onManager((manager) => failureLogs(manager, [...services, ...(jobs ?? [])]));
   const sections = [
     healthText(environment, health, logs),
     ports && portsText(ports),
+    filterProblems && filterProblemsText(environment, filterProblems),
     jobs && jobHealthText(environment, jobs, logs),
     backups && backupHealthText(environment, backups),
     certificates && certificatesText(certificates),

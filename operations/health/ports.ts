@@ -1,5 +1,7 @@
 /** Says who may reach the ports that a running swarm publishes. */
 import { align } from '../../core/columns';
+import { commandLine } from '../../core/command-line';
+import { withFix } from '../../core/errors';
 import {
   describeSources,
   type Exposure,
@@ -48,4 +50,15 @@ export function portsText(ports: readonly PortStatus[]): string {
     reachedBy,
   ]);
   return align([['PORT', 'SERVICE', 'PUBLISHED ON', 'OPEN TO'], ...rows]);
+}
+
+/** A node on which closed ports may be open. */
+export interface FilterProblem {
+  node: string;
+  problem: string;
+}
+
+export function filterProblemsText(environment: string, problems: readonly FilterProblem[]): string {
+  const lines = problems.map(({ node, problem }) => `${node}: closed ports may be open: ${problem}`);
+  return withFix(lines.join('\n'), commandLine('up', environment, '--refresh'));
 }

@@ -11,6 +11,7 @@ import { runScheduler } from '../schedules/program';
 import stateScript from './backup-state.sh';
 import { type BackupHealth, backupHealthOf, unknownBackup } from './backups';
 import { type JobHealth, jobHealthOf } from './jobs';
+import { type FilterProblem } from './ports';
 
 export function readJobHealth(
   manager: ConnectedMachine,
@@ -70,4 +71,18 @@ export async function failureLogs(
     return [name, await log.catch((error: unknown) => `its log can't be read: ${messageOf(error)}`)];
   });
   return new Map(await Promise.all(logs));
+}
+
+/** Asks a node whether its rules for published ports are in force. @returns its problem, if it has one */
+export async function readFilterProblems(
+  node: MachineEndpoint,
+  { logIn, signal }: SwarmAccess,
+): Promise<FilterProblem[]> {
+  const options = { step: 'checking its rules for published ports', timeoutSeconds: STATE_SECONDS, signal };
+  try {
+    const { code } = await (await logIn(node)).exec('sh /etc/pulumi-swarm/ports/load --check', options);
+    return code === 0 ? [] : [{ node: node.name, problem: 'their rules were changed or removed' }];
+  } catch (error) {
+    return [{ node: node.name, problem: messageOf(error).split('\n')[0] ?? '' }];
+  }
 }

@@ -42,8 +42,17 @@ it('what one task sends to another can’t be read on the network', async () => 
   );
 });
 
-it('no port opens during a restart of Docker, even if the rules were gone', async () => {
-  await machines.run(2, 'systemctl stop docker.socket docker; iptables -t mangle -F; ip6tables -t mangle -F');
+it('`status` says who may reach each port, and fails if a node has lost its rules', async () => {
+  await machines.run(2, 'iptables -t mangle -F; ip6tables -t mangle -F');
+  const { stdout } = (await environment.make('status').catch((error: unknown) => error)) as { stdout: string };
+  expect(stdout).toMatch(/^8082\/tcp +ports_web +nodes with a task +members$/m);
+  expect(stdout.match(/^.*may be open.*/gm)).toEqual([
+    'node2: closed ports may be open: their rules were changed or removed',
+  ]);
+});
+
+it('no port opens when Docker starts, even if the rules were gone', async () => {
+  await machines.run(2, 'systemctl stop docker.socket docker');
   const start = (): Promise<void> =>
     machines.run(2, 'systemctl start docker').then(() => stranger.expectOnly(2, [22, 8081]));
   expect(await stranger.scanDuring(2, start)).toEqual(['22/tcp', '8081/tcp']);

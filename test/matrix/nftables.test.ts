@@ -35,7 +35,9 @@ const RESULTS: Partial<Record<string, string>> = { 0: 'open', 1: 'refused', 124:
 const ADD_NFTABLES = `set -e
   cd /srv/packages/*
   for package in libjansson4 libnftables1 nftables; do dpkg-deb --fsys-tarfile "$package"_*.deb | tar -xhC /; done
-  systemctl enable --quiet --no-reload nftables`;
+  systemctl enable --quiet --no-reload nftables
+  # On a busy computer, its start takes longer than preflight waits.
+  systemctl start docker`;
 
 /** An emulated processor takes ten times as long as a real one. */
 jest.setTimeout(30 * 60_000);

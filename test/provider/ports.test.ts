@@ -55,6 +55,8 @@ describe('a port on loopback', () => {
 
   it('is called out by a preview when it loses its address', async () => {
     publish('3307:3306');
-    expect(succeed(await environment.preview()).text).toContain('becomes open to all: port 3307/tcp of shop_db');
+    const { text } = succeed(await environment.preview());
+    expect(text).toContain('becomes open to all: port 3307/tcp of shop_db');
+    expect(text).toContain('127.0.0.1:3307:3306/tcp');
   });
 });

@@ -200,7 +200,8 @@ function shownEntry(entry: unknown): string {
   if (!isRecord(entry)) return isUnknown(entry) ? '[unknown]' : String(entry);
   const { source, target, published, protocol, mode, read_only, spread } = entry as Record<string, string | undefined>;
   if (protocol !== undefined) {
-    const numbers = [published, target].filter((part) => part !== undefined).join(':');
+    const address = 'loopback' in (entry as object) ? '127.0.0.1' : undefined;
+    const numbers = [address, published, target].filter((part) => part !== undefined).join(':');
     return `${numbers}/${protocol}${mode === 'host' ? ' in mode host' : ''}`;
   }
   if (spread !== undefined) return spread;

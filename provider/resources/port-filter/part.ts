@@ -27,6 +27,7 @@ export function filterPart(settings: FilterSettings, members: readonly string[])
   const variables = {
     FILTER_ID: filter.id,
     LOADER: loader,
+    FILTERED_PORTS: filter.ports.map(({ protocol, published }) => `${protocol} ${published}`).join('\n'),
     NFTABLES_FILTER: nftablesFilter(filter),
     IPTABLES_FILTER: iptablesFilter(filter, 4),
     IP6TABLES_FILTER: iptablesFilter(filter, 6),

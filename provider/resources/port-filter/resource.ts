@@ -96,12 +96,14 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
 
   describe(news: PreviewInputs<PortFilterInputs>, old?: ExistingFilter): string[] {
     const rules = getResolved(news.rules);
+    if (!old && this.replaced.has(String(getResolved(news.name))))
+      return ['the old rules for published ports stay beside the new ones until the stacks have changed'];
     if (!old || !rules) return [];
     const [before, after] = [old.inputs.rules, rules].map(({ allow }) => formatTraffic(allow) || 'none');
     const isDrift = old.outputs.found !== undefined && old.outputs.installed === undefined;
     return [
       ...(before === after ? [] : [`rules for published ports: ${before} => ${after}`]),
-      ...(isDrift ? [`rules for published ports: were changed ${changedBy()}; loading them again`] : []),
+      ...(isDrift ? [`rules for published ports: were changed ${changedBy()}`] : []),
     ];
   }
 

@@ -181,6 +181,16 @@ it('with iptables, is loaded again whenever firewalld has reloaded', () => {
   expectPorts([...setUp(filter({ policy: 'closed' })), { script: follow }], 'stranger tcp 8000 closed');
 });
 
+it.each([
+  ['0.0.0.0', 8000, /^node1: .* publishes 8000\/tcp, which is in use by perl on this machine\n {2}fix: /],
+  ['0.0.0.0', 800, /^$/],
+  ['127.0.0.1', 8000, /^$/],
+])('a program of the machine on %s:%i is not closed in', (address, port, error) => {
+  const listen = `perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalAddr => "${address}:${port}", Listen => 1) or die; fork or sleep 60' >/dev/null 2>&1`;
+  const script = `ip link set lo up; ${listen}; trap 'ss -Hlntp | grep -oP "pid=\\K\\d+" | xargs kill' EXIT\n`;
+  expect(root.apply({ script }, ...setUp(filter({}, { loopback: true }))).stderr).toMatch(error);
+});
+
 it('rules that the kernel refuses are an error, and don’t keep Docker from starting', () => {
   root.install('nft', 'exit 1');
   root.install('iptables-restore', 'echo "unable to initialize table mangle" >&2; exit 4');

@@ -1,6 +1,15 @@
 # shellcheck shell=bash
 # Puts the filter FILTER_ID in force, now and from every boot on. Runs after remove.sh. LOADER: the text of load.sh.
+# FILTERED_PORTS: the ports that it closes by their numbers, such as `tcp 3306`.
 begin 'set up the rules for published ports'
+
+while read -r protocol _ _ _ address _ process; do
+  case $address:$process in 127.* | '[::1]'* | *'"dockerd"'* | *'"docker-proxy"'*) continue ;; esac
+  [[ $'\n'$FILTERED_PORTS$'\n' == *$'\n'"$protocol ${address##*:}"$'\n'* ]] || continue
+  process=${process#*\"}
+  stop "a stack publishes ${address##*:}/$protocol, which is in use by ${process:+${process%%\"*} on }this machine" \
+    'stop that program, or publish another port'
+done < <(ss -Hlntup)
 
 read_ssh_connection
 modprobe --quiet nf_tables || true

@@ -14,6 +14,7 @@ remove_filter() {
       { "$tool" -w -t mangle -F "SWARM-$id-$chain" && "$tool" -w -t mangle -X "SWARM-$id-$chain"; } 2>/dev/null || true
     done
   fi
+  rm -f "/var/lib/pulumi-swarm/loaded-ports/$name"
   rm "$1"
 }
 
