@@ -2,10 +2,6 @@
  * Finds a swarm's managers in a state of format 2. Pulumi gives a provider only the properties of one resource at a time, and
  * `pulumi destroy` comes to the Cluster after its nodes, so the provider has the state exported.
  */
-import { execFile } from 'node:child_process';
-import { readlink } from 'node:fs/promises';
-import * as path from 'node:path';
-import { promisify } from 'node:util';
 import { messageOf, StepError } from '../../core/errors';
 import { grouped } from '../../core/records';
 import { withoutRoute } from '../../core/ssh/login';
@@ -13,19 +9,7 @@ import { withoutConnectionLines } from '../../core/state/connection-encoding';
 import { environmentOf, nameOf, projectOf } from '../../core/state/urn';
 import { SIGNATURE_KEY, type PropertyMap } from '../../core/state/values';
 import { type ManagerEndpoint } from '../../core/swarm/endpoints';
-
-/** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
-const EXPORT_MS = 120_000;
-/** A read can fail while Pulumi writes a checkpoint: in a folder, the attributes beside the state aren't replaced atomically. */
-const ATTEMPTS = 5;
-
-/** A resource in an exported state, whose secrets are encrypted. */
-export interface ExportedResource {
-  type: string;
-  urn?: string;
-  inputs?: PropertyMap;
-  outputs?: PropertyMap;
-}
+import { readPatiently, type ExportedResource, exportState } from '../run/export-state';
 
 export interface StoredSwarm {
   /** Without logins and jump hosts. */
@@ -38,9 +22,7 @@ export interface StoredSwarm {
 export class StoredSwarms {
   private swarms?: Promise<Map<string, StoredSwarm>>;
 
-  constructor(
-    private readonly read: (stack: string, signal: AbortSignal) => Promise<ExportedResource[]> = exportState,
-  ) {}
+  constructor(private readonly read = exportState) {}
 
   /**
    * Returns the swarm of a node.
@@ -50,7 +32,7 @@ export class StoredSwarms {
     // Only states in a folder or bucket have this format, and their organization always has the same name.
     const stack = `organization/${projectOf(urn)}/${environmentOf(urn)}`;
     try {
-      const swarm = (await (this.swarms ??= this.readSwarms(stack))).get(clusterId);
+      const swarm = (await (this.swarms ??= readPatiently(this.read, stack).then(swarmsById))).get(clusterId);
       if (!swarm) throw new Error(`it has no swarm ${clusterId}`);
       return swarm;
     } catch (error) {
@@ -60,18 +42,6 @@ export class StoredSwarms {
         cause: messageOf(error).trim(),
         fix: `run it where \`pulumi stack export --stack ${stack}\` works, such as in the project’s folder`,
       });
-    }
-  }
-
-  private async readSwarms(stack: string): Promise<Map<string, StoredSwarm>> {
-    const signal = AbortSignal.timeout(EXPORT_MS);
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return swarmsById(await this.read(stack, signal));
-      } catch (error) {
-        if (signal.aborted) throw new Error(`no answer within ${EXPORT_MS / 1000} s`, { cause: error });
-        if (attempt === ATTEMPTS) throw error;
-      }
     }
   }
 }
@@ -103,14 +73,4 @@ function managersIn({ type, inputs = {}, outputs }: ExportedResource): ManagerEn
     .filter((manager) => !(SIGNATURE_KEY in manager))
     .map(({ name, address, connection }) => ({ name, address, connection: withoutRoute(connection) }))
     .filter((manager) => !JSON.stringify(manager).includes(SIGNATURE_KEY));
-}
-
-/** Needs neither the passphrase nor the lock, which the running command has. */
-export async function exportState(stack: string, signal: AbortSignal): Promise<ExportedResource[]> {
-  // The Pulumi that has started this process may not be in PATH.
-  const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
-  const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';
-  const args = ['stack', 'export', '--non-interactive', '--stack', stack];
-  const { stdout } = await promisify(execFile)(pulumi, args, { maxBuffer: Infinity, signal });
-  return (JSON.parse(stdout) as { deployment?: { resources?: ExportedResource[] } }).deployment?.resources ?? [];
 }

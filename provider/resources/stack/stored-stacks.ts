@@ -5,11 +5,7 @@
 import { stackEncoding } from '../../../core/state/stack-encoding';
 import { environmentOf } from '../../../core/state/urn';
 import { outlineOf, type StackOutlines } from '../../../core/swarm/volumes/outline';
-import { exportState, type ExportedResource } from '../../old-formats/stored-swarms';
-
-const EXPORT_MS = 60_000;
-/** A read can fail while Pulumi writes a checkpoint. */
-const ATTEMPTS = 3;
+import { readPatiently, exportState, type ExportedResource } from '../../run/export-state';
 
 /** Reads the state at most once in a run. */
 export class StoredStacks {
@@ -19,7 +15,7 @@ export class StoredStacks {
 
   /** Returns the stacks of a swarm that have the same kind of parent as this one. A program may have others of its own. */
   async beside(urn: string, clusterId: string): Promise<StackOutlines> {
-    const resources = await (this.resources ??= this.readAll(environmentOf(urn)));
+    const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));
     const stacks = resources.flatMap(({ urn: other = '', inputs = {} }) => {
       const { name, clusterId: swarm } = inputs;
       if (typesOf(other) !== typesOf(urn) || swarm !== clusterId || typeof name !== 'string') return [];
@@ -30,21 +26,10 @@ export class StoredStacks {
 
   /** Returns the names of all stacks of a swarm. */
   async namesIn(urn: string, clusterId: string): Promise<string[]> {
-    const resources = await (this.resources ??= this.readAll(environmentOf(urn)));
+    const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));
     return resources.flatMap(({ type, inputs: { name, clusterId: swarm } = {} }) =>
       type === 'swarm:index:Stack' && swarm === clusterId && typeof name === 'string' ? name : [],
     );
-  }
-
-  private async readAll(environment: string): Promise<ExportedResource[]> {
-    const signal = AbortSignal.timeout(EXPORT_MS);
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.read(environment, signal);
-      } catch (error) {
-        if (signal.aborted || attempt === ATTEMPTS) throw error;
-      }
-    }
   }
 }
 

@@ -1,7 +1,8 @@
 import { SIGNATURE_KEY, type PropertyMap } from '../../../core/state/values';
 import { withStoredManagers } from '../../../provider/old-formats/missing-managers';
-import { StoredSwarms, type ExportedResource } from '../../../provider/old-formats/stored-swarms';
+import { StoredSwarms } from '../../../provider/old-formats/stored-swarms';
 import { type AnyResource, type OperationContext } from '../../../provider/protocol/resource';
+import { type ExportedResource } from '../../../provider/run/export-state';
 
 const urn = 'urn:pulumi:home::swarm::swarm:index:Node::n9';
 const context = { urn } as OperationContext;

@@ -1,0 +1,42 @@
+/** Reads the state while Pulumi runs, for what it doesn’t tell a provider. */
+import { execFile } from 'node:child_process';
+import { readlink } from 'node:fs/promises';
+import * as path from 'node:path';
+import { promisify } from 'node:util';
+import { type PropertyMap } from '../../core/state/values';
+
+/** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
+const EXPORT_MS = 120_000;
+/** A read can fail while Pulumi writes a checkpoint: in a folder, the attributes beside the state aren't replaced atomically. */
+const ATTEMPTS = 5;
+
+/** A resource in an exported state, whose secrets are encrypted. */
+export interface ExportedResource {
+  type: string;
+  urn?: string;
+  inputs?: PropertyMap;
+  outputs?: PropertyMap;
+}
+
+/** Needs neither the passphrase nor the lock, which the running command has. */
+export async function exportState(stack: string, signal: AbortSignal): Promise<ExportedResource[]> {
+  // The Pulumi that has started this process may not be in PATH.
+  const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
+  const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';
+  const args = ['stack', 'export', '--non-interactive', '--stack', stack];
+  const { stdout } = await promisify(execFile)(pulumi, args, { maxBuffer: Infinity, signal });
+  return (JSON.parse(stdout) as { deployment?: { resources?: ExportedResource[] } }).deployment?.resources ?? [];
+}
+
+/** Repeats a read that fails, within a time limit. */
+export async function readPatiently(read: typeof exportState, stack: string): Promise<ExportedResource[]> {
+  const signal = AbortSignal.timeout(EXPORT_MS);
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await read(stack, signal);
+    } catch (error) {
+      if (signal.aborted) throw new Error(`no answer within ${EXPORT_MS / 1000} s`, { cause: error });
+      if (attempt === ATTEMPTS) throw error;
+    }
+  }
+}
