@@ -1,14 +1,19 @@
 /** Simulates what a restore asks of a machine. test/unit/provider/backup runs the real backup program. */
 import { type SimulatedMachine } from './machine';
 
+/** Returns a command of the backup program, which gets its name as the first parameter. */
 const step = (name: string, run: (machine: SimulatedMachine) => string = () => '') => ({
   name,
-  matches: (command: string) => new RegExp(`\\b${name}\\b`).test(command),
+  matches: (_command: string, stdin: string) => /^set -- '?(\w+)/m.exec(stdin)?.[1] === name,
   run,
 });
 
 export const RESTORE_SCRIPTS = [
-  step('LocalNodeState', (machine) => `${machine.info().Swarm.LocalNodeState}\n`),
+  {
+    name: 'swarm state',
+    matches: (command: string) => command.includes('.Swarm.LocalNodeState'),
+    run: (machine: SimulatedMachine) => `${machine.info().Swarm.LocalNodeState}\n`,
+  },
   step('snapshots', ({ snapshots }) => JSON.stringify(snapshots)),
   step('require_no_swarm'),
   step('place_volume'),
