@@ -18,7 +18,7 @@ import { environmentCommand, targetOf, type Target } from '../target';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
 import { changeVolume } from './volumes';
 
-/** Prints "active" on a machine that is in a swarm. */
+/** Prints "active" on a machine that is in a swarm, or "locked" while it waits for the unlock key. */
 const SWARM_STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
 
 export function addRestore(program: Command): void {
@@ -103,7 +103,7 @@ async function forgetSwarm(target: Target, isContinued: boolean): Promise<void> 
     if (running.storedNodes.length > 0) await running.requireOwnSwarm();
     return runOn(running, running.storedNodes, SWARM_STATE);
   });
-  const members = results.filter(({ stdout }) => stdout.trim() === 'active').map(({ name }) => name);
+  const members = results.filter(({ stdout }) => ['active', 'locked'].includes(stdout.trim())).map(({ name }) => name);
   if (members.length === 0) {
     forgetMachines(target);
     return;

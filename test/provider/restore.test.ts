@@ -70,3 +70,11 @@ it('is refused while the swarm lives, and changes neither its machines nor its s
   expect(events).toEqual([]);
   expect(environment.stateFiles()).toBe(state);
 });
+
+it('is refused while the swarm only waits for its unlock key', async () => {
+  for (const machine of simulation.machines) {
+    const info = machine.info();
+    jest.spyOn(machine, 'info').mockReturnValue({ ...info, Swarm: { ...info.Swarm, LocalNodeState: 'locked' } });
+  }
+  await expect(environment.make('restore')).rejects.toThrow(`the swarm of ${NAME} still exists: n1, n2 are in it`);
+});
