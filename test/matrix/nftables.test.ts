@@ -108,8 +108,7 @@ describe('the firewall on a kernel with nf_tables', () => {
     'is back after a %s of the service nftables, which deletes all rules',
     async (verb) => {
       await onBoard(`systemctl ${verb} nftables && while systemctl list-jobs | grep -q pulumi-swarm; do sleep 1; done`);
-      // Docker's rules for the published port only return with its next start.
-      expect(await ports()).toEqual({ ...PORTS, 8080: 'dropped' });
+      expect(await ports()).toEqual(PORTS);
     },
   );
 });
