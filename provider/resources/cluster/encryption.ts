@@ -25,7 +25,7 @@ import {
   type PreviewInputs,
 } from '../../protocol/resource';
 import { valueDiff } from '../../run/inputs';
-import { Run } from '../../run/run';
+import { type Run } from '../../run/run';
 import { StoredStacks } from '../stack/stored-stacks';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { NetworkReplacement } from './replace-networks';

@@ -72,7 +72,7 @@ it('an unreadable compose file is an error, and is not skipped', () => {
 });
 
 it('compose files are read from the real disk', () => {
-  const root = path.resolve(__dirname, '../../../../..');
+  const root = path.resolve(__dirname, '../../../..');
   expect(loadComposeFiles(path.join(root, 'stacks/home'), readText)).toMatchObject({
     files: { file: path.join(root, 'stacks/home/compose.yaml'), layers: [] },
   });
