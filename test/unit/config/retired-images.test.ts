@@ -1,6 +1,6 @@
 /** Public images that the project names, and the tags that earlier versions named. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
 import { projectRoot } from '../../support/plugin';
@@ -29,10 +29,12 @@ it('stacks, examples, the manual and init name official images by maintained tag
     `(?:library/|image: '?|"image": "|FROM (?:--\\S+ )?|default\\(')((?:${names}):[\\w.-]+)`,
     'g',
   );
-  const named = files.filter(Boolean).flatMap((file) => {
-    const text = readFileSync(path.join(projectRoot, file), 'utf8');
-    return [...text.matchAll(pattern)].map(([, image]) => image);
-  });
+  const named = files
+    .filter((file) => statSync(path.join(projectRoot, file)).isFile())
+    .flatMap((file) => {
+      const text = readFileSync(path.join(projectRoot, file), 'utf8');
+      return [...text.matchAll(pattern)].map(([, image]) => image);
+    });
   expect([...new Set(named)].sort()).toEqual(MAINTAINED);
 });
 

@@ -90,11 +90,12 @@ describe('the stale entries of a join that failed here while the engine went on'
     const nodeRemove = (id: string): Promise<void> => Promise.resolve(void removed.push(id));
     const api = { nodes: () => Promise.resolve(nodes), nodeRemove };
     const access = {
-      run: { isJoining: () => isJoining },
       onManager: (_swarm: object, _context: object, work: (manager: object) => unknown) => work({ api }),
     };
     const context = operation('swarm:index:Node');
-    await cleanUpAfterFailedJoin(new Run(access as unknown as Access), { name: 'node5' } as NodeInputs, context);
+    const run = new Run(access as unknown as Access);
+    jest.spyOn(run, 'isJoining').mockReturnValue(isJoining);
+    await cleanUpAfterFailedJoin(run, { name: 'node5' } as NodeInputs, context);
     return removed;
   };
 
