@@ -75,7 +75,7 @@ export function allResourcesOf({ project, environment }: NamedEnvironment): Stor
   }
 }
 
-/** Of a program with several swarms, leaves out all but the one with this name; undefined if there is none. */
+/** Of a program with several swarms, leaves out all but the one with this name; undefined if no swarm has it. */
 export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
   const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');
   if (swarms.length < 2) return resources;

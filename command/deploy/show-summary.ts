@@ -28,21 +28,13 @@ interface Findings {
   failure?: string;
 }
 
-export interface SummaryOptions {
-  /** True if all nodes have to be ready, too. Default: false. */
-  allNodes?: boolean;
-  /** Last steps of the command, with the same state and connections. */
-  before?: (running: RunningEnvironment) => Promise<void>;
-}
-
-/** Prints the summary that is shown after `up`, and fails unless the services run. */
-export async function showSummary(target: Target, { allNodes = false, before }: SummaryOptions = {}): Promise<void> {
+/** Prints the summary that is shown after `up`, and fails unless the services run; with `allNodes`, all nodes too. */
+export async function showSummary(target: Target, { allNodes = false } = {}): Promise<void> {
   const exported = exportState(target.project, target.environment);
   const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
-  await withEnvironment(target, { resources }, async (running) => {
-    await before?.(running);
-    await summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, allNodes);
-  });
+  await withEnvironment(target, { resources }, (running) =>
+    summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, allNodes),
+  );
 }
 
 async function summarize(running: RunningEnvironment, stored: Outputs, allNodes: boolean): Promise<void> {

@@ -35,14 +35,10 @@ export function addOn(program: Command): void {
       endInterruption();
       const status = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
       if (status === 0) {
-        await showSummary(target, {
-          allNodes: true,
-          before: async (running) => {
-            await releaseOtherServices(running);
-            writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
-            project.noteFinished(environment);
-          },
-        });
+        await withEnvironment(target, { signal: interruption() }, releaseOtherServices);
+        writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
+        project.noteFinished(environment);
+        await showSummary(target, { allNodes: true });
         return;
       }
       const again = commandLine('on', environment);

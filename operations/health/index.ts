@@ -33,20 +33,20 @@ export interface Health extends SwarmHealth {
 
 /** @throws NoManager; what other machines don't answer is unknown, and so not healthy */
 export async function readHealth(declared: DeclaredParts, access: SwarmAccess): Promise<Health> {
-  const [{ snapshot, jobs }, backups, certificates, filters] = await Promise.all([
+  const [{ snapshot, jobs }, backups, certificates] = await Promise.all([
     access.onManager(async (manager) => {
       const seen = await readSwarm((work) => work(manager));
       return { snapshot: seen, jobs: await readJobHealth(manager, seen, access.signal) };
     }),
     Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, access))),
     readCertificates(declared.https, access),
-    Promise.all(declared.filteringNodes.map((node) => readFilterProblems(node, access))),
   ]);
   const swarm = withEnvironmentNames(healthOf(snapshot), declared.nodes);
   const ports = portStatuses(runningPorts(snapshot.services), declared.exposures);
-  // A node that is down is reported as that.
+  // A node that is down is reported as that, and a login there would only wait for its timeout.
   const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
-  const filterProblems = filters.flat().filter(({ node }) => !isDown(node));
+  const asked = declared.filteringNodes.filter(({ name }) => !isDown(name));
+  const filterProblems = (await Promise.all(asked.map((node) => readFilterProblems(node, access)))).flat();
   return {
     ...swarm,
     isHealthy:

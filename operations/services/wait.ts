@@ -1,10 +1,11 @@
 /** Waits until services have converged. */
 import { judgeConvergence, type Convergence } from '../../core/swarm/services/convergence';
 import { Progress, type ProgressOptions } from '../../core/swarm/services/progress';
+import { type ReplicaVerdict, type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { TaskHistory } from '../../core/swarm/services/task-history';
 import { type RunOnManager } from '../access/access';
 import { readSwarm, viewStack } from '../access/services';
-import { pollUntilDone } from '../access/wait';
+import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
 import { type StepContext } from '../context';
 
 export interface ServicesToWaitFor extends ProgressOptions {
@@ -37,5 +38,21 @@ export async function waitForServices(
       judgeConvergence(wanted, history.add(view.tasks), view.nodes, { before, touched }),
       Date.now(),
     );
+  });
+}
+
+/** Milliseconds between two checks of all services and tasks. */
+const REPLICAS_INTERVAL_MS = 500;
+
+/** Waits until `judge` accepts the replicas of all services. */
+export async function waitForReplicas(
+  wait: { machine: string; step: string; limitSeconds: number; fix: string },
+  onManager: RunOnManager,
+  context: StepContext,
+  judge: (seen: SwarmSnapshot) => ReplicaVerdict,
+): Promise<void> {
+  await waitUntil({ ...wait, intervalMs: REPLICAS_INTERVAL_MS }, context, async (): Promise<Observation<true>> => {
+    const verdict = judge(await readSwarm(onManager, context));
+    return verdict.done ? { done: true } : { pending: verdict.missing };
   });
 }

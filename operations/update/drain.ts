@@ -9,19 +9,15 @@ import {
   judgeRestored,
   fullyReplicatedServices as fullyReplicatedIn,
   servicesOnlyOn,
-  type ReplicaVerdict,
   type SwarmSnapshot,
 } from '../../core/swarm/services/replicas';
 import { type RunOnManager } from '../access/access';
 import { type Limits } from '../access/limits';
 import { changeNode, waitReady } from '../access/nodes';
 import { readSwarm } from '../access/services';
-import { waitUntil, type Observation } from '../access/wait';
 import { type StepContext } from '../context';
+import { waitForReplicas } from '../services/wait';
 import { holdOnNode, release, withDataOn, servicesToHold } from '../volumes/holds';
-
-/** Milliseconds between two checks of all services and tasks. */
-const LOOK_INTERVAL_MS = 500;
 
 /** Returns true if a rolling update has drained the node and has not restored its availability yet. */
 export function isDrainedByProvider({ Spec }: ApiNode): boolean {
@@ -113,18 +109,6 @@ export async function restoreAvailability(
 function previousAvailability(spec: ApiNode['Spec']): ApiNode['Spec']['Availability'] {
   const marked = spec.Labels?.[AVAILABILITY_LABEL] as typeof spec.Availability | undefined;
   return spec.Availability === 'drain' && marked !== undefined ? marked : spec.Availability;
-}
-
-async function waitForReplicas(
-  wait: { machine: string; step: string; limitSeconds: number; fix: string },
-  onManager: RunOnManager,
-  context: StepContext,
-  judge: (seen: SwarmSnapshot) => ReplicaVerdict,
-): Promise<void> {
-  await waitUntil({ ...wait, intervalMs: LOOK_INTERVAL_MS }, context, async (): Promise<Observation<true>> => {
-    const verdict = judge(await readSwarm(onManager, context));
-    return verdict.done ? { done: true } : { pending: verdict.missing };
-  });
 }
 
 /** A paused node keeps its tasks, but starts none. */

@@ -1,6 +1,7 @@
 /** Decides which rule an environment needs for the port of a ready-made stack. */
 import { valueAt, type Keys } from '../../../config/file/edit';
 import { withFix } from '../../../core/errors';
+import { namesPort, type PortRule } from '../../../core/hosts/published-ports';
 
 /** A TCP port that a stack publishes, and who is to reach it. */
 export interface StackPort {
@@ -66,7 +67,5 @@ function sourcesOf(rules: unknown, port: number): string[] {
 
 /** @param ports of a rule: a number, a range such as `8000-8010`, or undefined for all */
 function covers(ports: unknown, port: number): boolean {
-  if (typeof ports !== 'string') return ports === undefined || ports === port;
-  const [first = NaN, last = first] = ports.split('-').map(Number);
-  return first <= port && port <= last;
+  return ports === undefined || namesPort({ port: ports as PortRule['port'] }, { published: port, protocol: 'tcp' });
 }

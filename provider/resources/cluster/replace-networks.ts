@@ -3,6 +3,7 @@ import { commandLine, inspectCommand } from '../../../core/command-line';
 import { ApiError } from '../../../core/docker/engine-api';
 import { type NetworkRequest } from '../../../core/docker/requests';
 import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } from '../../../core/docker/types';
+import { withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../core/swarm/network-change';
 import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/convergence';
@@ -12,9 +13,11 @@ import { isPaused, paused, unpaused } from '../../../core/swarm/services/pause';
 import { fullyReplicatedServices, judgeRestored, type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type RunOnManager } from '../../../operations/access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { changeNode } from '../../../operations/access/nodes';
 import { changeService, readSwarm, changeVersioned } from '../../../operations/access/services';
 import { type Observation, pollUntilDone, type Wait, waitUntil } from '../../../operations/access/wait';
 import { stopServices } from '../../../operations/services/stop';
+import { waitForReplicas } from '../../../operations/services/wait';
 import { hold, release, servicesToHold } from '../../../operations/volumes/holds';
 import { type OperationContext } from '../../protocol/resource';
 import { removeIfFree } from '../stack/networks';
@@ -129,12 +132,7 @@ export class NetworkReplacement {
   private async attachNodes(): Promise<void> {
     const { signal } = this.context;
     for (const { ID } of await this.onManager(({ api }) => api.nodes({}, { signal }))) {
-      await this.onManager(({ api }) =>
-        changeVersioned(async () => {
-          const { Version, Spec } = await api.node(ID, { signal });
-          await api.nodeUpdate(ID, Version.Index, Spec, { signal });
-        }),
-      );
+      await changeNode(this.onManager, ID, this.context, (spec) => spec);
     }
   }
 
@@ -148,12 +146,8 @@ export class NetworkReplacement {
       step: 'the paused services to run again',
       limitSeconds: DEFAULT_CONVERGE_SECONDS,
       fix: `fix the cause, then: ${commandLine('up', environmentOf(this.context.urn), '--refresh')}`,
-      intervalMs: 500,
     };
-    await waitUntil(wait, this.context, async (): Promise<Observation<true>> => {
-      const verdict = judgeRestored(await readSwarm(this.onManager, this.context), replicated);
-      return verdict.done ? { done: true } : { pending: verdict.missing };
-    });
+    await waitForReplicas(wait, this.onManager, this.context, (seen) => judgeRestored(seen, replicated));
   }
 
   /** A deployment that follows must not stop a job halfway. It also decides what becomes of one that fails. */
@@ -169,7 +163,7 @@ export class NetworkReplacement {
     });
     for (const { name, line, errors } of incomplete) {
       const fix = `see its log: ${inspectCommand('logs', environmentOf(this.context.urn), name)}`;
-      this.context.warn(`a job has not completed its new run: ${[line, ...errors].join('; ')}\n  fix: ${fix}`);
+      this.context.warn(withFix(`a job has not completed its new run: ${[line, ...errors].join('; ')}`, fix));
     }
   }
 

@@ -4,6 +4,7 @@ import { type StackModel } from '../../../core/compose/model';
 import { networksOf, type StackNetworks } from '../../../core/compose/swarm-spec';
 import { ApiError, isNotFound, type EngineApi } from '../../../core/docker/engine-api';
 import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
+import { withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import {
   encryptsNetworks,
@@ -98,7 +99,9 @@ export async function createNetworks(
     if (external.includes(network.Name)) context.warn(externalNetworkWarning(network));
     if (!own.some(({ Name }) => Name === network.Name)) continue;
     const command = commandLine('up', environmentOf(context.urn), '--refresh');
-    context.warn(`the network ${network.Name} is not encrypted\n  fix: ${command}, which pauses the services on it`);
+    context.warn(
+      withFix(`the network ${network.Name} is not encrypted`, `${command}, which pauses the services on it`),
+    );
   }
   const there = new Set(networks.map(({ Name }) => Name));
   for (const network of own.filter(({ Name }) => !there.has(Name))) {
