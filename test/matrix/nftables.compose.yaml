@@ -1,4 +1,4 @@
-# Ports that no rule opens, all of one task, as each takes the emulated board a minute.
+# Ports that no rule opens, all of one task on each node, as each takes the emulated board a minute.
 services:
   web:
     image: registry.lab:5000/swarm/httpd:1
@@ -6,3 +6,5 @@ services:
       - '127.0.0.1:6379:80'
       - '8081:80'
       - { target: 80, published: 8082, mode: host }
+    deploy:
+      mode: global

@@ -1,11 +1,12 @@
 /**
  * The firewall on a kernel with nf_tables, which in the lab only the board has, beside Docker's rules and Debian's service
- * nftables. Each test goes on from where the one before has left the board.
+ * nftables. A lab machine is the board's worker. Each test goes on from where the one before has left the board.
  */
 import { execFile } from 'node:child_process';
 import { changesOf, Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText, lab } from '../support/lab';
+import { isMarkerSeen } from '../support/marker';
 import { lasting } from '../support/reliability';
 import { Stranger } from '../support/stranger';
 
@@ -52,7 +53,7 @@ function probe(port: string): Promise<[string, string | undefined]> {
 }
 
 describe('the firewall on a kernel with nf_tables', () => {
-  const machines = new LabMachines(LAB, SUBNET, '22 8080', 1024);
+  const machines = LabMachines.withDocker(LAB, SUBNET, '22 8080', 1024);
   let environment: Environment;
 
   const onBoard = (command: string): Promise<string> => machines.shell.run(machines.get(1), command, 600);
@@ -66,15 +67,15 @@ describe('the firewall on a kernel with nf_tables', () => {
   beforeAll(async () => {
     await lab(['prepare', 'board'], {});
     await machines.start();
-    await machines.bootBoard(1);
+    await Promise.all([machines.bootBoard(1), machines.boot(2)]);
     await onBoard(ADD_NFTABLES);
     const web = { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '1' }, convergeTimeoutSeconds: 900 };
     const closed = { compose: 'test/matrix/nftables.compose.yaml', convergeTimeoutSeconds: 900 };
     // The board's daemon.json stays, so that Docker isn't restarted.
-    const settings = { engine: {}, hosts: { firewall }, stacks: { web, closed } };
+    const settings = { engine: {}, cluster: { encryptNetworks: true }, hosts: { firewall }, stacks: { web, closed } };
     environment = await Environment.create(
       'e2e-nftables',
-      existingEnvironment([machines.node(1, 'manager')], settings),
+      existingEnvironment([machines.node(1, 'manager'), machines.node(2, 'worker')], settings),
     );
   });
 
@@ -93,6 +94,11 @@ describe('the firewall on a kernel with nf_tables', () => {
       'for port in 6379 8081 8082; do curl -fsS -o /dev/null -w "%{http_code} " http://127.0.0.1:$port/; done';
     expect(await onBoard(ask)).toBe('200 200 200 ');
     expect(await new Stranger(machines, 8).scan(1, 6)).toEqual(['22/tcp', '8080/tcp']);
+  });
+
+  it('lets encrypted traffic pass between tasks, which nobody on the network can read', async () => {
+    const service = 'closed_web';
+    expect(await isMarkerSeen(machines, { node: 2, service }, { node: 1, service })).toBe(false);
   });
 
   it('is in force after a power cut, and a refresh finds no drift', async () => {
