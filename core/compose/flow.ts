@@ -1,4 +1,5 @@
 /** Finds the parts of a stack's model that depend on a variable. */
+import { OLDER_KEYS } from './support/deploy';
 import { PathSet, startsWith } from './yaml/paths';
 import type { Path, Use } from './yaml/source';
 
@@ -31,6 +32,12 @@ export function placesOf({ path, written }: Use): ModelPlace[] {
   if (key === undefined) return [service, ['networks']];
   if (key === 'networks' && (inside.length === 0 || typeof inside[0] === 'number'))
     return [[...service, 'networks'], ['networks']];
+  if (key === 'network_mode') return [[...service, 'networks'], [...service, 'ports'], ['networks']];
+  if (key === 'platform')
+    return [
+      [...service, 'platform'],
+      [...service, 'deploy', 'placement', 'constraints'],
+    ];
   // These aren't part of the model.
   if (key === 'build' || key === 'profiles') return [];
   return [[...service, ...ofService([key, ...inside], written)]];
@@ -48,8 +55,9 @@ function ofObject(path: Path): ModelPlace {
 
 /** Keys whose values end up under another key of the model, or affect all keys beside them. */
 const ELSEWHERE: readonly { from: readonly string[]; to: readonly string[] }[] = [
-  { from: ['scale'], to: ['deploy', 'replicas'] },
-  { from: ['restart'], to: ['deploy', 'restart_policy'] },
+  ...OLDER_KEYS.map(({ older, inDeploy }) => ({ from: [older], to: ['deploy', ...inDeploy] })),
+  { from: ['container_name'], to: ['networks'] },
+  { from: ['shm_size'], to: ['volumes'] },
   { from: ['tmpfs'], to: ['volumes'] },
   { from: ['deploy', 'mode'], to: ['deploy'] },
   { from: ['deploy', 'placement', 'max_replicas_per_node'], to: ['deploy', 'placement'] },

@@ -13,6 +13,8 @@ export interface StackModel {
 /** A service. It has the compose file's own keys, so that a path in the model is also a path in the file. */
 export interface ServiceModel {
   image: string;
+  /** Such as `linux/arm64`. The constraints of `deploy` have one for it. */
+  platform?: string;
   command?: string[];
   entrypoint?: string[];
   environment: Record<string, string>;
@@ -37,6 +39,9 @@ export interface ServiceModel {
   oom_score_adj?: number;
   dns: string[];
   dns_search: string[];
+  dns_opt?: string[];
+  group_add?: string[];
+  security_opt?: SecurityModel;
   extra_hosts: string[];
   cap_add: string[];
   cap_drop: string[];
@@ -111,8 +116,25 @@ export interface MountModel {
   read_only: boolean;
   bind?: { propagation: string };
   volume?: { nocopy?: true; subpath?: string };
-  /** `size`: bytes. */
-  tmpfs?: { size: number };
+  tmpfs?: TmpfsModel;
+}
+
+export interface TmpfsModel {
+  /** In bytes. */
+  size?: number;
+  /** File mode of the folder. */
+  mode?: number;
+  /** True if programs in it can be run. */
+  exec?: true;
+}
+
+/** What `security_opt` changes of Docker's defaults. */
+export interface SecurityModel {
+  no_new_privileges?: true;
+  seccomp?: 'unconfined';
+  apparmor?: 'unconfined';
+  /** For SELinux. */
+  label?: { disable?: true; user?: string; role?: string; type?: string; level?: string };
 }
 
 /** A config or secret mounted in a container; `mode` is a file mode. */

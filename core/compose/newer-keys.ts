@@ -6,6 +6,8 @@ import type { Path } from './yaml/source';
 /** The first releases that support the keys. */
 const OOM_SCORE_ADJ: Release = [27, 0];
 const SUBPATH: Release = [26, 1];
+const SECURITY_OPT: Release = [25, 0];
+const TMPFS_EXEC: Release = [27, 0];
 
 /** A key in a stack that an engine ignores. */
 export interface IgnoredKey {
@@ -23,10 +25,14 @@ export function keysIgnoredBy(version: string, { services }: StackModel): Ignore
     isOlder(version, since)
       ? [{ path, message: `Docker ${version} ignores ${key}, which needs ${since.join('.')} or later` }]
       : [];
-  return Object.entries(services).flatMap(([name, { oom_score_adj, volumes }]) => [
+  return Object.entries(services).flatMap(([name, { oom_score_adj, volumes, security_opt: security }]) => [
     ...(oom_score_adj ? ignored(['services', name, 'oom_score_adj'], 'the key', OOM_SCORE_ADJ) : []),
     ...(volumes.some(({ volume }) => volume?.subpath)
       ? ignored(['services', name, 'volumes'], 'subpath', SUBPATH)
+      : []),
+    ...(volumes.some(({ tmpfs }) => tmpfs?.exec) ? ignored(['services', name, 'tmpfs'], 'exec', TMPFS_EXEC) : []),
+    ...((security?.no_new_privileges ?? security?.seccomp ?? security?.apparmor)
+      ? ignored(['services', name, 'security_opt'], 'the key', SECURITY_OPT)
       : []),
   ]);
 }

@@ -74,6 +74,21 @@ export interface ServiceSpecification extends Free {
   restart?: string;
   scale?: number;
   tmpfs?: Texts;
+  shm_size?: Bytes;
+  container_name?: string;
+  cpus?: Text;
+  cpu_quota?: number;
+  cpu_period?: number;
+  mem_limit?: Bytes;
+  mem_reservation?: Bytes;
+  pids_limit?: number;
+  platform?: string;
+  network_mode?: 'host';
+  security_opt?: string[];
+  group_add?: Text[];
+  dns_opt?: Texts;
+  expose?: Text[];
+  links?: string[];
 }
 
 export interface BuildSpecification {
@@ -141,7 +156,7 @@ export interface MountSpecification {
   read_only?: boolean;
   bind?: { propagation?: string };
   volume?: { nocopy?: boolean; subpath?: string };
-  tmpfs?: { size?: Bytes };
+  tmpfs?: { size?: Bytes; mode?: number };
   consistency?: string;
 }
 

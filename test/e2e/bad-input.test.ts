@@ -31,7 +31,7 @@ describe('before anything exists', () => {
     [
       'a compose file that swarm can’t honour',
       { stacks: { home: { compose: 'test/e2e/refused.compose.yaml' } } },
-      /test\/e2e\/refused\.compose\.yaml:5: services\.web\.container_name: /,
+      /test\/e2e\/refused\.compose\.yaml:5: services\.web\.mac_address: /,
     ],
   ])('refuses %s in one line and touches nothing', async (_what, change, message) => {
     environment.configure({ ...config, ...change });

@@ -2,4 +2,4 @@
 services:
   web:
     image: registry.lab:5000/swarm/httpd:1
-    container_name: www
+    mac_address: x

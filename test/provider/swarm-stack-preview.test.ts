@@ -16,10 +16,8 @@ describe('the check of a stack in a preview', () => {
 
   describe('refuses', () => {
     it('a compose key that swarm ignores, with file and line', async () => {
-      const failures = await check({ compose: `${COMPOSE}    container_name: www\n` });
-      expect(failures).toEqual([
-        expect.stringMatching(/^stacks\/home\/compose\.yaml:6: services\.web\.container_name: /),
-      ]);
+      const failures = await check({ compose: `${COMPOSE}    mac_address: x\n` });
+      expect(failures).toEqual([expect.stringMatching(/^stacks\/home\/compose\.yaml:6: services\.web\.mac_address: /)]);
     });
 
     it('a problem of a layered file, with its own line', async () => {
@@ -63,13 +61,13 @@ describe('the check of a stack in a preview', () => {
   });
 
   it('warns of a compose key that swarm ignores, with file and line, once in a run', async () => {
-    const compose = `${COMPOSE}    expose: ['80']\n`;
+    const compose = `${COMPOSE}    attach: false\n`;
     expect(await check({ compose }, 'warned')).toEqual([]);
     expect(await check({ compose }, 'warned')).toEqual([]);
     // Lines come in the order they were sent in: after that of another stack, the first one's are all there.
     expect(await check({ compose, file: 'other.yaml' }, 'other')).toEqual([]);
     const warnings = (file: string) =>
-      plugin.lines.filter(({ message }) => message.startsWith(`${file}:6: services.web.expose: `));
+      plugin.lines.filter(({ message }) => message.startsWith(`${file}:6: services.web.attach: `));
     await until(() => warnings('other.yaml').length > 0);
     expect(warnings('stacks/home/compose.yaml')).toHaveLength(1);
   });
@@ -109,10 +107,10 @@ describe('the check of a stack in a preview', () => {
     });
 
     it('still finds problems in the known values', async () => {
-      const compose = `${COMPOSE}    container_name: www\n    configs: [page]\n`;
+      const compose = `${COMPOSE}    mac_address: x\n    configs: [page]\n`;
       const { failures } = await checked({ compose, variables: { IMAGE: UNKNOWN } });
       expect(failures).toEqual([
-        expect.stringMatching(/:6: services\.web\.container_name: /),
+        expect.stringMatching(/:6: services\.web\.mac_address: /),
         expect.stringMatching(/:7: services\.web\.configs: page is not declared/),
       ]);
     });

@@ -18,7 +18,7 @@ specification](https://compose-spec.io) is treated:
 - **warned**: swarm ignores the key, and the service works without it. Preview and \`up\` print a warning with file,
   line, key and reason.
 - **refused**: swarm would run something else than the file describes. The preview fails with file, line, key, cause and
-  fix.
+  fix. An empty list is accepted.
 
 Keys that aren't in any table are errors, too, with the most similar key as a suggestion. Extension keys, which begin
 with \`x-\`, are allowed at the top level and inside everything that the file declares.
@@ -85,8 +85,10 @@ function renderPlace(place: string, keys: SupportTable): string {
 
 function rows(keys: SupportTable): string[][] {
   return Object.entries(keys).flatMap(([key, support]) => {
-    const noted = typeof support === 'string' ? [] : Object.entries(support);
-    return noted.map(([fate, note]) => [codes([key]), fate === 'refused' ? `**${fate}**` : fate, note]);
+    const noted = typeof support === 'string' ? [] : Object.entries(support).filter(([fate]) => fate !== 'unless');
+    const accepted = typeof support === 'object' && 'refused' in support ? support.unless : undefined;
+    const exception = accepted === undefined ? '' : ` (\`${accepted}\` is accepted)`;
+    return noted.map(([fate, note]) => [codes([key]), fate === 'refused' ? `**${fate}**` : fate, note + exception]);
   });
 }
 

@@ -4,9 +4,7 @@ import type { ServiceModel } from '../model';
 import { parseDuration } from '../units';
 import type { Cursor } from '../yaml/cursor';
 
-/** The minimum values of swarm (swarmkit controlapi). A smaller value was most likely meant in another unit. */
-const LEAST_MEMORY = 4 * 1024 * 1024;
-const LEAST_CPUS = 0.001;
+/** The minimum of swarm in nanoseconds (swarmkit controlapi). A smaller value was most likely meant in another unit. */
 const LEAST_HEALTHCHECK = 1_000_000n;
 
 /** Reports what swarm's managers would refuse at deployment (swarmkit controlapi), so that the preview shows it. */
@@ -17,14 +15,10 @@ export function checkService(at: Cursor, service: ServiceModel): void {
     const cause = hasCapitals ? ': image names are lowercase, such as ghcr.io/owner/app' : '';
     at.at('image').report(`${quoted} is not an image reference${cause}`);
   }
-  const name = at.at('container_name');
-  if (name.present && name.text() !== at.path.at(-1))
-    name.report('swarm chooses the names of containers; remove the key');
   checkPorts(at.at('ports'), service);
   checkLinks(at.at('links'));
   checkTargets(at.at('configs'), service.configs);
   checkTargets(at.at('secrets'), service.secrets);
-  checkResources(at.at('deploy').at('resources'), service);
   checkHealthcheck(at.at('healthcheck'), service);
   const update = at.at('deploy').at('update_config');
   if (service.deploy.mode.endsWith('-job') && update.present)
@@ -60,16 +54,6 @@ function checkTargets(at: Cursor, files: readonly { target: string }[]): void {
   for (const { target } of files) {
     if (seen.has(target)) at.report(`two entries have the target ${target}`);
     seen.add(target);
-  }
-}
-
-function checkResources(at: Cursor, { deploy: { resources } }: ServiceModel): void {
-  for (const kind of ['limits', 'reservations'] as const) {
-    const { cpus, memory } = resources[kind];
-    if (memory !== undefined && memory !== 0 && memory < LEAST_MEMORY)
-      at.at(kind).at('memory').report('must be at least 4m');
-    if (cpus !== undefined && cpus !== '0' && Number(cpus) < LEAST_CPUS)
-      at.at(kind).at('cpus').report('must be at least 0.001');
   }
 }
 

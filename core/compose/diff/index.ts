@@ -119,7 +119,7 @@ export function effectOf({ keys: [section, , ...inside], kind }: Pick<Change, 'k
   if (section !== 'services') return isWhole && kind !== 'update' ? 'inPlace' : 'restartsTasks';
   if (isWhole) return 'inPlace';
   if (inside.join('.') === 'deploy.mode' || (inside[0] === 'schedule' && kind !== 'update')) return 'replacesService';
-  if (startsWith(inside, ['deploy', 'placement'])) return 'moves';
+  if (inside[0] === 'platform' || startsWith(inside, ['deploy', 'placement'])) return 'moves';
   return BESIDE_TASKS.some((prefix) => startsWith(inside, prefix)) ? 'inPlace' : 'restartsTasks';
 }
 

@@ -7,6 +7,7 @@
  * - the test of a healthcheck is replaced (docker joins the words of both into one command).
  */
 import type { Value } from '../yaml/value';
+import { OLDER_KEYS } from '../support/deploy';
 import type { Source } from '../yaml/source';
 import { hostList, portKey, sourceKey, targetKey, expandPortRange } from './entry-keys';
 import { without } from './remove';
@@ -76,6 +77,7 @@ const service = replacingOtherForm(
     extra_hosts: (base, over) => append(hostList(base), hostList(over)),
     dns: append,
     dns_search: append,
+    dns_opt: append,
     tmpfs: append,
     env_file: append,
     build: building({ args: wholePairs }),
@@ -91,22 +93,14 @@ const file = mapping(
   whole,
 );
 
-/**
- * Settings of a service that have two forms: when a later file uses one form, it replaces an earlier file's other form.
- */
-const TWO_WAYS = [
-  { short: 'restart', inDeploy: 'restart_policy' },
-  { short: 'scale', inDeploy: 'replicas' },
-];
-
+/** Where a setting has two forms, the form in a later file replaces the other form in an earlier file. */
 function replacingOtherForm(rule: Rule): Rule {
   return (base, over) => {
-    const above = entriesOf(over);
-    const deploy = above?.get('deploy');
-    const deployAbove = deploy && entriesOf(deploy);
-    const obsolete = TWO_WAYS.flatMap(({ short, inDeploy }) => [
-      ...(above?.has(short) ? [['deploy', inDeploy]] : []),
-      ...(deployAbove?.has(inDeploy) ? [[short]] : []),
+    const has = (...keys: string[]): boolean =>
+      keys.reduce<Tree | undefined>((tree, key) => tree && entriesOf(tree)?.get(key), over) !== undefined;
+    const obsolete = OLDER_KEYS.flatMap(({ older, inDeploy }) => [
+      ...(has(older) ? [['deploy', ...inDeploy]] : []),
+      ...(has('deploy', ...inDeploy) ? [[older]] : []),
     ]);
     return rule(without(base, obsolete), over);
   };

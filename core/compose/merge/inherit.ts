@@ -63,6 +63,7 @@ export const inheritService: Rule = mapping({
   extra_hosts: hosts,
   dns: distinct(textOf),
   dns_search: distinct(textOf),
+  dns_opt: distinct(textOf),
   tmpfs: distinct((entry) => textOf(entry)?.split(':', 1)[0]),
   env_file: distinct(envFileKey),
   build: building({ args: laterPairs, extra_hosts: hosts }),

@@ -1,27 +1,18 @@
 import { ownValue } from '../../records';
 import { parseConstraint } from '../../swarm/services/constraints';
-import type { DeployModel, ResourceModel, ServiceMode, UpdateModel } from '../model';
-import {
-  DEPLOY_KEYS,
-  DISCRETE_RESOURCE_KEYS,
-  GENERIC_RESOURCE_KEYS,
-  LIMITS_KEYS,
-  PLACEMENT_KEYS,
-  PREFERENCE_KEYS,
-  RESERVATIONS_KEYS,
-  RESOURCES_KEYS,
-  RESTART_KEYS,
-  UPDATE_KEYS,
-} from '../support/deploy';
-import { byText, compact, type Cursor, present } from '../yaml/cursor';
+import type { DeployModel, ServiceMode, UpdateModel } from '../model';
+import { DEPLOY_KEYS, PLACEMENT_KEYS, PREFERENCE_KEYS, RESTART_KEYS, UPDATE_KEYS } from '../support/deploy';
+import { compact, type Cursor, present } from '../yaml/cursor';
+import { platformConstraint } from './platform';
+import { readResources } from './resources';
 
 const MODES = ['replicated', 'global', 'replicated-job', 'global-job'] as const;
 
 /**
- * Reads the `deploy` section of a service, and the older keys `restart` and `scale`.
+ * Reads the `deploy` section of a service, and the older keys for its settings, such as `restart` and `scale`.
  * @param isAwaited true if another service waits until this one has completed. It is then a job by default
  */
-export function readDeploy(service: Cursor, isAwaited: boolean): DeployModel {
+export function readDeploy(service: Cursor, isAwaited: boolean, platform?: string): DeployModel {
   const deploy = service.at('deploy').support(DEPLOY_KEYS);
   const restart = readRestart(service);
   const runsOnce = isAwaited && restart?.condition !== 'any';
@@ -31,8 +22,8 @@ export function readDeploy(service: Cursor, isAwaited: boolean): DeployModel {
     replicas: readReplicas(service, mode),
     endpoint_mode: deploy.at('endpoint_mode').oneOf(['vip', 'dnsrr'] as const) ?? 'vip',
     labels: deploy.at('labels').textMap(),
-    placement: readPlacement(deploy.at('placement')),
-    resources: readResources(deploy.at('resources')),
+    placement: readPlacement(deploy.at('placement'), platform),
+    resources: readResources(service),
     update_config: readUpdate(deploy.at('update_config')),
     rollback_config: readUpdate(deploy.at('rollback_config')),
     restart_policy: restart,
@@ -51,7 +42,7 @@ function readReplicas(service: Cursor, mode: ServiceMode): number | undefined {
 /** Node attributes that swarm can spread tasks over (swarmkit, manager/scheduler). */
 const SPREAD = /^(?:node|engine)\.labels\.[^=!\s]+$/i;
 
-function readPlacement(placement: Cursor): DeployModel['placement'] {
+function readPlacement(placement: Cursor, platform?: string): DeployModel['placement'] {
   placement.support(PLACEMENT_KEYS);
   for (const constraint of placement.at('constraints').items()) {
     const parsed = parseConstraint(constraint.text() ?? '');
@@ -68,8 +59,10 @@ function readPlacement(placement: Cursor): DeployModel['placement'] {
       return spread === undefined ? undefined : { spread };
     });
   const most = placement.at('max_replicas_per_node').number();
+  const constraints = placement.at('constraints').texts().map(normalConstraint);
+  if (platform !== undefined) constraints.push(platformConstraint(platform));
   return compact({
-    constraints: [...new Set(placement.at('constraints').texts().map(normalConstraint))].sort(),
+    constraints: [...new Set(constraints)].sort(),
     preferences: present(preferences),
     max_replicas_per_node: most === 0 ? undefined : most,
   });
@@ -79,33 +72,6 @@ function readPlacement(placement: Cursor): DeployModel['placement'] {
 function normalConstraint(text: string): string {
   const at = text.search(/==|!=/);
   return at === -1 ? text : [text.slice(0, at).trim(), text.slice(at, at + 2), text.slice(at + 2).trim()].join(' ');
-}
-
-function readResources(resources: Cursor): DeployModel['resources'] {
-  resources.support(RESOURCES_KEYS);
-  const limits = resources.at('limits').support(LIMITS_KEYS);
-  const reservations = resources.at('reservations').support(RESERVATIONS_KEYS);
-  const generic = present(reservations.at('generic_resources').items().map(readGeneric));
-  generic.sort((one, other) => byText(one.kind, other.kind) || one.value - other.value);
-  return {
-    limits: compact<ResourceModel>({ ...readAmounts(limits), pids: limits.at('pids').number({ least: -1 }) }),
-    reservations: compact<ResourceModel>({
-      ...readAmounts(reservations),
-      generic_resources: generic.length > 0 ? generic : undefined,
-    }),
-  };
-}
-
-function readAmounts(section: Cursor): ResourceModel {
-  const cpus = section.at('cpus').number({ whole: false });
-  return { cpus: cpus === undefined ? undefined : String(cpus), memory: section.at('memory').bytes() };
-}
-
-function readGeneric(resource: Cursor): { kind: string; value: number } | undefined {
-  const spec = resource.support(GENERIC_RESOURCE_KEYS).at('discrete_resource_spec');
-  spec.support(DISCRETE_RESOURCE_KEYS);
-  const [kind, value] = [spec.at('kind').text(), spec.at('value').number()];
-  return kind === undefined || value === undefined ? undefined : { kind, value };
 }
 
 function readUpdate(update: Cursor): UpdateModel | undefined {
@@ -123,14 +89,22 @@ function readUpdate(update: Cursor): UpdateModel | undefined {
 
 type RestartModel = NonNullable<DeployModel['restart_policy']>;
 
+/** The values of `restart`, which docker compose also accepts as the condition of a policy. */
+const CONDITIONS: Readonly<Record<string, RestartModel['condition']>> = {
+  no: 'none',
+  always: 'any',
+  'unless-stopped': 'any',
+  'on-failure': 'on-failure',
+};
+
 /** Translates `restart` to deploy.restart_policy, because docker stack deploy would read its value `no` as `any`. */
 function readRestart(service: Cursor): RestartModel | undefined {
   const [policy, restart] = [service.at('deploy').at('restart_policy'), service.at('restart')];
   if (policy.present && restart.present) restart.warn('has no effect, because deploy.restart_policy is set');
   if (!policy.present) return restart.present ? readShortRestart(restart) : undefined;
-  policy.support(RESTART_KEYS);
+  const condition = policy.support(RESTART_KEYS).at('condition');
   return compact<RestartModel>({
-    condition: policy.at('condition').oneOf(['none', 'on-failure', 'any'] as const),
+    condition: ownValue(CONDITIONS, condition.text() ?? '') ?? condition.oneOf(['none', 'on-failure', 'any'] as const),
     delay: policy.at('delay').duration(),
     max_attempts: policy.at('max_attempts').number(),
     window: policy.at('window').duration(),
@@ -141,13 +115,7 @@ function readShortRestart(restart: Cursor): RestartModel | undefined {
   const text = restart.value === false ? 'no' : (restart.text() ?? '');
   const [, attempts] = /^on-failure(?::(\d+))?$/.exec(text) ?? [];
   if (attempts !== undefined) return { condition: 'on-failure', max_attempts: Number(attempts) };
-  const conditions: Record<string, RestartModel['condition']> = {
-    no: 'none',
-    always: 'any',
-    'unless-stopped': 'any',
-    'on-failure': 'on-failure',
-  };
-  const condition = ownValue(conditions, text);
+  const condition = ownValue(CONDITIONS, text);
   const known = condition === undefined ? undefined : { condition };
   return restart.checked(known, `${restart.quoted} is not one of no, always, on-failure, on-failure:N, unless-stopped`);
 }

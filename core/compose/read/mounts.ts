@@ -1,19 +1,18 @@
 import * as path from 'node:path';
 import type { MountModel } from '../model';
 import { BIND_KEYS, MOUNT_KEYS, TMPFS_KEYS, VOLUME_OPTION_KEYS } from '../support/parts';
-import { parseBytes } from '../units';
 import { compact, type Cursor, present } from '../yaml/cursor';
+import { readMode } from './file-mode';
 
 const PROPAGATIONS = ['private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave'] as const;
 
-/** Returns the mounts of a service from `volumes` and `tmpfs`, in the long syntax, sorted by target. */
-export function readMounts(service: Cursor): MountModel[] {
-  const volumes = present(service.at('volumes').items().map(readMount));
-  const tmpfs = readTmpfs(service.at('tmpfs'));
-  const mounts = [...volumes, ...tmpfs].sort((one, other) => (one.target < other.target ? -1 : 1));
+/** Returns the mounts of a service from `volumes`, together with `others`, in the long syntax, sorted by target. */
+export function readMounts(volumes: Cursor, others: readonly MountModel[]): MountModel[] {
+  const mounts = [...present(volumes.items().map(readMount)), ...others].sort((one, other) =>
+    one.target < other.target ? -1 : 1,
+  );
   mounts.forEach((mount, index) => {
-    if (mounts[index - 1]?.target === mount.target)
-      service.at('volumes').report(`${mount.target} is the target of two mounts`);
+    if (mounts[index - 1]?.target === mount.target) volumes.report(`${mount.target} is the target of two mounts`);
   });
   return mounts;
 }
@@ -55,7 +54,8 @@ function readLong(volume: Cursor): MountModel | undefined {
   const propagation = volume.at('bind').support(BIND_KEYS).at('propagation').oneOf(PROPAGATIONS);
   const options = volume.at('volume').support(VOLUME_OPTION_KEYS);
   const [nocopy, subpath] = [options.at('nocopy').flag() === true || undefined, options.at('subpath').text()];
-  const size = volume.at('tmpfs').support(TMPFS_KEYS).at('size').bytes();
+  const tmpfs = volume.at('tmpfs').support(TMPFS_KEYS);
+  const [size, mode] = [tmpfs.at('size').bytes(), readMode(tmpfs.at('mode'))];
   return compact<MountModel>({
     type,
     source: volume.at('source').text(),
@@ -63,7 +63,7 @@ function readLong(volume: Cursor): MountModel | undefined {
     read_only: volume.at('read_only').flag() ?? false,
     bind: propagation === undefined ? undefined : { propagation },
     volume: nocopy || subpath ? compact({ nocopy, subpath }) : undefined,
-    tmpfs: size === undefined ? undefined : { size },
+    tmpfs: (size ?? mode) === undefined ? undefined : compact({ size, mode }),
   });
 }
 
@@ -92,27 +92,6 @@ function applyOption(volume: Cursor, mount: MountModel, option: string): void {
   else if (option === 'z' || option === 'Z')
     volume.warn('swarm does not relabel files for SELinux: if the nodes enforce it, label the files yourself');
   else volume.report(`unknown option ${option}; supported are ro, rw, nocopy (volumes) and propagation (binds)`);
-}
-
-/** Converts the service key `tmpfs`, which docker stack deploy ignores, to mounts: `path` or `path:size=64m`. */
-function readTmpfs(tmpfs: Cursor): MountModel[] {
-  return tmpfs.texts().flatMap((text) => {
-    const [target = '', options = ''] = text.split(':');
-    const size = /^size=(.+)$/.exec(options)?.[1];
-    const bytes = size === undefined ? undefined : parseBytes(size);
-    if (!target.startsWith('/') || (options !== '' && bytes === undefined)) {
-      tmpfs.report(`${JSON.stringify(text)} is not an absolute path, or has options other than size`);
-      return [];
-    }
-    return [
-      compact<MountModel>({
-        type: 'tmpfs',
-        target: trimTarget(target),
-        read_only: false,
-        tmpfs: bytes === undefined ? undefined : { size: bytes },
-      }),
-    ];
-  });
 }
 
 /** Removes slashes at the end of a path in the container. */

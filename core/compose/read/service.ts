@@ -1,12 +1,6 @@
 import { checkService } from '../check/service';
 import type { FileReferenceModel, HealthcheckModel, ServiceModel } from '../model';
-import {
-  FILE_REFERENCE_KEYS,
-  HEALTHCHECK_KEYS,
-  LOGGING_KEYS,
-  SERVICE_NETWORK_KEYS,
-  ULIMIT_KEYS,
-} from '../support/parts';
+import { FILE_REFERENCE_KEYS, HEALTHCHECK_KEYS, LOGGING_KEYS, ULIMIT_KEYS } from '../support/parts';
 import { SERVICE_KEYS } from '../support/service';
 import { splitWords } from '../words';
 import { byText, compact, type Cursor, present, sorted } from '../yaml/cursor';
@@ -14,9 +8,14 @@ import { readBuild } from './build';
 import { readDependsOn } from './depends-on';
 import { readDeploy } from './deploy';
 import { readEnvironment } from './environment';
+import { readMode } from './file-mode';
 import { readHosts } from './hosts';
 import { readMounts } from './mounts';
+import { isOnHostNetwork, readNetworks } from './networks';
+import { readPlatform } from './platform';
 import { readPorts } from './ports';
+import { readSecurity } from './security';
+import { readTmpfs } from './tmpfs';
 
 /** Docker's defaults for the file of a config or secret. */
 const FILE_DEFAULTS = { mode: 0o444, uid: '0', gid: '0' };
@@ -31,16 +30,18 @@ export function readService(service: Cursor, isAwaited: boolean): ServiceModel |
     return undefined;
   }
   service.support(SERVICE_KEYS);
+  const platform = readPlatform(service.at('platform'));
   const model = compact<ServiceModel>({
     image: readImage(service),
     command: readCommand(service.at('command')),
     entrypoint: readCommand(service.at('entrypoint')),
     environment: readEnvironment(service.at('environment')),
     labels: service.at('labels').textMap(),
-    deploy: readDeploy(service, isAwaited),
-    ports: readPorts(service.at('ports')),
-    networks: readNetworks(service.at('networks')),
-    volumes: readMounts(service),
+    deploy: readDeploy(service, isAwaited, platform),
+    platform,
+    ports: readPublished(service),
+    networks: readNetworks(service),
+    volumes: readMounts(service.at('volumes'), readTmpfs(service)),
     configs: readFiles(service.at('configs')),
     secrets: readFiles(service.at('secrets')),
     healthcheck: readHealthcheck(service.at('healthcheck')),
@@ -48,6 +49,9 @@ export function readService(service: Cursor, isAwaited: boolean): ServiceModel |
     ...readScalars(service),
     dns: service.at('dns').texts(),
     dns_search: service.at('dns_search').texts(),
+    dns_opt: ifAny(service.at('dns_opt').texts()),
+    group_add: ifAny(service.at('group_add').textSet()),
+    security_opt: readSecurity(service.at('security_opt')),
     extra_hosts: readHosts(service.at('extra_hosts')),
     cap_add: service.at('cap_add').textSet(),
     cap_drop: service.at('cap_drop').textSet(),
@@ -65,6 +69,18 @@ function readImage(service: Cursor): string {
   const build = readBuild(service.at('build'));
   if (image === '' && !build) service.report('image is missing');
   return image;
+}
+
+function readPublished(service: Cursor): ServiceModel['ports'] {
+  const ports = readPorts(service.at('ports'));
+  if (ports.length === 0 || !isOnHostNetwork(service)) return ports;
+  service.at('ports').warn('has no effect with network_mode: host, where the service listens on its node itself');
+  return [];
+}
+
+/** Leaves an empty list out, so that the model equals those in stored states. */
+function ifAny(list: string[]): string[] | undefined {
+  return list.length > 0 ? list : undefined;
 }
 
 function readCommand(command: Cursor): string[] | undefined {
@@ -88,24 +104,6 @@ function readScalars(service: Cursor): Partial<ServiceModel> {
   };
 }
 
-/** Returns the networks of a service. The default is the stack's default network, as in the Compose specification. */
-function readNetworks(networks: Cursor): ServiceModel['networks'] {
-  if (!networks.present) return { default: { aliases: [] } };
-  if (Array.isArray(networks.value)) {
-    const names = networks.textSet();
-    return names.length === 0
-      ? { default: { aliases: [] } }
-      : Object.fromEntries(names.map((name) => [name, { aliases: [] }]));
-  }
-  const entries = networks.entries().map(([name, network]) => {
-    network.support(SERVICE_NETWORK_KEYS);
-    const options = network.at('driver_opts').textMap();
-    const hasOptions = Object.keys(options).length > 0;
-    return [name, { aliases: network.at('aliases').textSet(), ...(hasOptions && { driver_opts: options }) }] as const;
-  });
-  return entries.length === 0 ? { default: { aliases: [] } } : sorted(Object.fromEntries(entries));
-}
-
 function readFiles(files: Cursor): FileReferenceModel[] {
   const references = present(files.items().map(readFile));
   return references.sort((one, other) => byText(one.source, other.source) || byText(one.target, other.target));
@@ -126,25 +124,6 @@ function readFile(file: Cursor): FileReferenceModel | undefined {
     gid: file.at('gid').text() ?? FILE_DEFAULTS.gid,
     mode: readMode(file.at('mode')) ?? FILE_DEFAULTS.mode,
   };
-}
-
-/**
- * Common file modes. A decimal number such as 288 is accepted if it is one of them: docker stack config prints 0440 so.
- */
-const USUAL_MODES = [0o400, 0o440, 0o444, 0o500, 0o550, 0o555, 0o600, 0o640, 0o644, 0o660, 0o664, 0o666, 0o755, 0o777];
-
-/** Reads a file mode: a number as YAML parses it (0440 is octal), or text with octal digits. */
-function readMode(mode: Cursor): number | undefined {
-  if (typeof mode.value !== 'string') {
-    const number = mode.number({ most: 0o7777 });
-    const text = mode.text() ?? '';
-    if (number !== undefined && /^[1-7][0-7]{2}$/.test(text) && !USUAL_MODES.includes(number))
-      mode.warn(`${text} is a decimal number, so the mode is 0${number.toString(8)}; write 0${text}`);
-    return number;
-  }
-  const octal = /^(?:0o?)?([0-7]{1,4})$/.exec(mode.value)?.[1];
-  const value = octal === undefined ? undefined : Number.parseInt(octal, 8);
-  return mode.checked(value, `${mode.quoted} is not a file mode such as 0440`);
 }
 
 function readHealthcheck(check: Cursor): HealthcheckModel | undefined {

@@ -10,6 +10,7 @@ import {
 } from '../support/objects';
 import { Cursor, compact, sorted } from '../yaml/cursor';
 import { awaitedServices } from './depends-on';
+import { HOST, HOST_NETWORK, isOnHostNetwork } from './networks';
 import { readService } from './service';
 
 /** Reads the services of a compose file, and its networks, volumes, configs and secrets. */
@@ -23,11 +24,21 @@ export function readModel(root: Cursor): StackModel {
     : declared;
   return {
     services,
-    networks: sorted(networks),
+    networks: sorted({ ...hostNetworkOf(root, declared), ...networks }),
     volumes: section(root, 'volumes', readVolume),
     configs: section(root, 'configs', (config) => readFileObject(config.support(CONFIG_KEYS))),
     secrets: section(root, 'secrets', (secret) => readFileObject(secret.support(SECRET_KEYS))),
   };
+}
+
+/** Returns the network that `network_mode: host` stands for, if a service has that. */
+function hostNetworkOf(root: Cursor, declared: Record<string, NetworkModel>): Record<string, NetworkModel> {
+  const services = root.at('services').records();
+  if (!services.some(([, service]) => isOnHostNetwork(service))) return {};
+  const { external, name = HOST } = declared[HOST] ?? HOST_NETWORK;
+  if (!external || name !== HOST)
+    root.at('networks').at(HOST).report('network_mode: host needs this key; rename the network');
+  return { [HOST]: HOST_NETWORK };
 }
 
 /** Valid names of services (swarmkit controlapi), and of everything else in a compose file (docker). */
@@ -59,10 +70,15 @@ function readNetwork(network: Cursor): NetworkModel {
     .items()
     .map((pool) => pool.support(IPAM_POOL_KEYS).at('subnet').text());
   const config = pools.filter((subnet): subnet is string => subnet !== undefined).map((subnet) => ({ subnet }));
+  // A bridge ends at its node, and services can't use it. Among nodes, an overlay network does the same.
+  const isBridge = network.at('driver').value === 'bridge';
+  const options = network.at('driver_opts').textMap();
+  if (isBridge && Object.keys(options).some((option) => option.startsWith('com.docker.network.bridge.')))
+    network.at('driver_opts').report('in a swarm, this is an overlay network; remove the options of the bridge');
   return compact<NetworkModel>({
     ...readNaming(network, ['driver', 'driver_opts', 'attachable', 'internal', 'labels', 'ipam']),
-    driver: network.at('driver').text(),
-    driver_opts: network.at('driver_opts').textMap(),
+    driver: isBridge ? undefined : network.at('driver').text(),
+    driver_opts: options,
     attachable: network.at('attachable').flag() ?? false,
     internal: network.at('internal').flag() ?? false,
     labels: network.at('labels').textMap(),

@@ -41,8 +41,20 @@ export const UPDATE_KEYS: SupportTable = {
   order: 'honoured',
 };
 export const RESTART_KEYS: SupportTable = {
-  condition: 'honoured',
+  condition: honoured('also the values of `restart`, as in docker compose'),
   delay: 'honoured',
   max_attempts: 'honoured',
   window: 'honoured',
 };
+
+/** Keys of a service that set the same as a key in `deploy`. */
+export const OLDER_KEYS: readonly { older: string; inDeploy: readonly string[] }[] = [
+  { older: 'restart', inDeploy: ['restart_policy'] },
+  { older: 'scale', inDeploy: ['replicas'] },
+  { older: 'cpus', inDeploy: ['resources', 'limits', 'cpus'] },
+  { older: 'cpu_quota', inDeploy: ['resources', 'limits', 'cpus'] },
+  { older: 'cpu_period', inDeploy: ['resources', 'limits', 'cpus'] },
+  { older: 'mem_limit', inDeploy: ['resources', 'limits', 'memory'] },
+  { older: 'pids_limit', inDeploy: ['resources', 'limits', 'pids'] },
+  { older: 'mem_reservation', inDeploy: ['resources', 'reservations', 'memory'] },
+];

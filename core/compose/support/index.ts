@@ -8,15 +8,19 @@
  * service (cli/compose/convert). If a key is refused or warned about, so is everything in it.
  */
 export type Support =
-  'honoured' | { honoured: string } | { translated: string } | { warned: string } | { refused: string };
+  | 'honoured'
+  | { honoured: string }
+  | { translated: string }
+  | { warned: string }
+  | { refused: string; unless?: string };
 
 export type SupportTable = Readonly<Record<string, Support>>;
 
 export const honoured = (note: string): Support => ({ honoured: note });
 export const translated = (into: string): Support => ({ translated: into });
 export const warned = (why: string): Support => ({ warned: why });
-/** @param why the cause and the fix */
-export const refused = (why: string): Support => ({ refused: why });
+/** @param why the cause and the fix; @param unless the value that says what swarm does anyway, which is accepted */
+export const refused = (why: string, unless?: string): Support => ({ refused: why, unless });
 
 export const TOP_KEYS: SupportTable = {
   services: 'honoured',
@@ -25,7 +29,7 @@ export const TOP_KEYS: SupportTable = {
   configs: 'honoured',
   secrets: 'honoured',
   version: honoured('has no meaning any more'),
-  name: warned('the key in the environment file is the name of the stack'),
+  name: honoured('`add` takes it as the key in the environment file, which is the name of the stack'),
   include: honoured('files on this computer'),
   models: refused('swarm does not support models; run the model as a service'),
 };

@@ -8,14 +8,14 @@ export const EXTERNAL_KEYS: SupportTable = { name: 'honoured' };
 export const NETWORK_KEYS: SupportTable = {
   name: 'honoured',
   external,
-  driver: honoured('default: overlay'),
+  driver: translated('bridge becomes overlay, which is also the default'),
   driver_opts: honoured('`encrypted: ""` encrypts the traffic between services'),
   attachable: 'honoured',
   internal: 'honoured',
   labels: 'honoured',
   ipam: 'honoured',
-  enable_ipv4: refused('docker stack deploy ignores it; remove the key'),
-  enable_ipv6: refused('docker stack deploy ignores it; create the network yourself and declare it external'),
+  enable_ipv4: refused('docker stack deploy ignores it; remove the key', 'true'),
+  enable_ipv6: refused('docker stack deploy ignores it; create the network yourself and declare it external', 'false'),
 };
 export const IPAM_KEYS: SupportTable = {
   driver: 'honoured',

@@ -50,7 +50,7 @@ export const VOLUME_OPTION_KEYS: SupportTable = {
 };
 export const TMPFS_KEYS: SupportTable = {
   size: 'honoured',
-  mode: refused('docker stack deploy ignores it; remove the key'),
+  mode: honoured('octal, as a number or as text'),
 };
 
 export const SERVICE_NETWORK_KEYS: SupportTable = {
@@ -91,5 +91,5 @@ export const DEPENDS_ON_KEYS: SupportTable = {
     'the other service has converged: it is healthy, or has completed. With service_completed_successfully, it is a replicated-job by default',
   ),
   required: honoured('if false, a missing service is ignored'),
-  restart: refused('swarm restarts tasks independently of each other; remove the key'),
+  restart: refused('swarm restarts tasks independently of each other; remove the key', 'false'),
 };

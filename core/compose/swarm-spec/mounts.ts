@@ -1,6 +1,6 @@
 /** Converts the mounts of a service to the Engine API's format. */
 import type { ApiMount } from '../../docker/types';
-import type { MountModel, VolumeModel } from '../model';
+import type { MountModel, TmpfsModel, VolumeModel } from '../model';
 import { STACK_LABEL } from '../objects';
 
 /** The stack that the mounts belong to, and its volumes. */
@@ -21,8 +21,12 @@ export function mountsOf(mounts: readonly MountModel[], stack: StackVolumes): Ap
 
 function optionsOf(mount: MountModel, stack: StackVolumes): Partial<ApiMount> {
   if (mount.type === 'bind') return mount.bind ? { BindOptions: { Propagation: mount.bind.propagation } } : {};
-  if (mount.type === 'tmpfs') return mount.tmpfs ? { TmpfsOptions: { SizeBytes: mount.tmpfs.size || undefined } } : {};
+  if (mount.type === 'tmpfs') return mount.tmpfs ? { TmpfsOptions: tmpfsOptions(mount.tmpfs) } : {};
   return mount.source === undefined ? {} : namedVolume(mount.source, mount, stack);
+}
+
+function tmpfsOptions({ size = 0, mode, exec }: TmpfsModel): object {
+  return { SizeBytes: size || undefined, Mode: mode, Options: exec && [['exec']] };
 }
 
 function namedVolume(key: string, mount: MountModel, { stack, volumes }: StackVolumes): Partial<ApiMount> {

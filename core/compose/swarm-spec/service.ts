@@ -7,6 +7,7 @@ import type {
   HealthcheckModel,
   PortModel,
   ResourceModel,
+  SecurityModel,
   ServiceModel,
   UpdateModel,
   VolumeModel,
@@ -53,14 +54,14 @@ function taskTemplate(service: ServiceModel, labels: Record<string, string>, sta
       Image: normalImage(service.image),
       Labels: labels,
       ...processOf(service),
-      // Sent by docker too. Without it, swarm would consider the tasks changed and restart them.
-      Privileges: { CredentialSpec: null, SELinuxContext: null, NoNewPrivileges: false },
+      Privileges: privilegesOf(service.security_opt),
       Healthcheck: healthcheckOf(service.healthcheck),
       DNSConfig: dnsConfig(service),
       ...filled({
         Command: service.entrypoint ?? [],
         Args: service.command ?? [],
         Env: pairs(service.environment),
+        Groups: service.group_add ?? [],
         Hosts: service.extra_hosts.map(hostOf),
         Mounts: mountsOf(service.volumes, stack),
         Configs: filesOf(service.configs, stack.ids.configs).map(({ name, id, File }) => ({
@@ -100,6 +101,18 @@ function processOf(service: ServiceModel): Record<string, unknown> {
     Init: service.init,
     OomScoreAdj: service.oom_score_adj === 0 ? undefined : service.oom_score_adj,
     ...filledRecord({ Sysctls: service.sysctls }),
+  };
+}
+
+/** Docker sends the defaults too. Without them, swarm would consider the tasks changed and restart them. */
+function privilegesOf({ no_new_privileges, seccomp, apparmor, label }: SecurityModel = {}): object {
+  const { disable = false, user = '', role = '', type = '', level = '' } = label ?? {};
+  return {
+    CredentialSpec: null,
+    SELinuxContext: label ? { Disable: disable, User: user, Role: role, Type: type, Level: level } : null,
+    NoNewPrivileges: no_new_privileges ?? false,
+    Seccomp: seccomp && { Mode: 'unconfined' },
+    AppArmor: apparmor && { Mode: 'disabled' },
   };
 }
 
@@ -180,9 +193,9 @@ function healthcheckOf(check: HealthcheckModel | undefined): object | undefined 
   };
 }
 
-function dnsConfig({ dns, dns_search }: ServiceModel): object | undefined {
-  if (dns.length + dns_search.length === 0) return undefined;
-  return filled({ Nameservers: dns, Search: dns_search });
+function dnsConfig({ dns, dns_search, dns_opt = [] }: ServiceModel): object | undefined {
+  if (dns.length + dns_search.length + dns_opt.length === 0) return undefined;
+  return filled({ Nameservers: dns, Search: dns_search, Options: dns_opt });
 }
 
 /** Converts `name:address` to the format of hosts(5). */

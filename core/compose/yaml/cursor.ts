@@ -74,7 +74,7 @@ export class Cursor {
       if (support === undefined) {
         if (!key.startsWith('x-')) this.source.report(entry.path, unknownKey(key, table));
       } else if (typeof support === 'object') {
-        if ('refused' in support) this.source.report(entry.path, support.refused);
+        if ('refused' in support && !isHarmless(entry, support.unless)) this.source.report(entry.path, support.refused);
         if ('warned' in support) entry.warn(support.warned);
       }
     }
@@ -205,6 +205,11 @@ export class Cursor {
     if (key.endsWith(' ')) item.warn(`the space before = is part of the name; write ${key.trim()}=…`);
     return [key, value];
   }
+}
+
+/** Returns true if a refused key asks for nothing: it has an empty list, or the value that is swarm's behaviour. */
+function isHarmless({ value }: Cursor, accepted: string | undefined): boolean {
+  return typeof value === 'object' ? Array.isArray(value) && value.length === 0 : String(value) === accepted;
 }
 
 /** Sorts a record by key, so that equal records have the same JSON. */

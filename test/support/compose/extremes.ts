@@ -92,6 +92,6 @@ export const GROWING: Readonly<Record<string, (count: number) => Application>> =
   }),
   'services that extend, or are off': (count) =>
     many(count, (n) => `extends: {file: a, service: a}, dns: !reset [], profiles: [${n % 2 === 0 ? '' : 'x'}]`, '', {
-      a: 'services: {a: {image: a, dns: [10.0.0.1], expose: [80]}}',
+      a: 'services: {a: {image: a, dns: [10.0.0.1], attach: false}}',
     }),
 };

@@ -13,7 +13,7 @@ beforeAll(() => {
     'good.yaml': "services: { web: { image: httpd, ports: ['80:80'] } }",
     'no-files.yaml': 'services: { web: { image: httpd, configs: [c] } }\nconfigs: { c: { file: c.conf } }',
     'namesakes.yaml': 'services: { web: { image: httpd } }\nconfigs: { c: { file: a } }\nsecrets: { c: { file: b } }',
-    'built.yaml': 'services:\n  web:\n    image: httpd\n    container_name: www\n',
+    'built.yaml': 'services:\n  web:\n    image: httpd\n    mac_address: x\n',
   });
 });
 afterAll(() => {
@@ -98,7 +98,7 @@ describe('problems with the files that an environment names', () => {
 
   it('have file, line and key for a compose file that swarm cannot honour', () => {
     const [line, ...others] = complain(lab({ stacks: '{ home: { compose: HOME/built.yaml } }' }));
-    expect(line).toMatch(/^HOME\/built\.yaml:4: services\.web\.container_name: /);
+    expect(line).toMatch(/^HOME\/built\.yaml:4: services\.web\.mac_address: /);
     expect(others).toEqual([]);
   });
 

@@ -10,7 +10,7 @@ beforeAll(async () => {
     known_hosts: '10.0.0.1 ssh-ed25519 AAAA\n',
     'web/compose.yml': "services:\n  web:\n    image: web:1\n    ports: ['80:80']\n",
     'more.yaml': "services:\n  web:\n    ports: ['443:443']\n",
-    'wrong.yaml': 'services:\n  web:\n    labels: { a: b }\n    container_name: x\n',
+    'wrong.yaml': 'services:\n  web:\n    labels: { a: b }\n    mac_address: x\n',
     'built.yaml': 'services: { web: { image: "${IMAGE}" }, other: { image: "other:1" } }',
     'httpd/Dockerfile': 'FROM scratch\n',
     'contents.yaml':
@@ -55,7 +55,7 @@ describe('the compose files of a stack', () => {
     [
       'one of several with a problem',
       'compose: [HOME/web, HOME/wrong.yaml]',
-      'HOME/wrong.yaml:4: services.web.container_name: swarm chooses the names of containers; remove the key',
+      'HOME/wrong.yaml:4: services.web.mac_address: swarm assigns MAC addresses itself; remove the key',
     ],
     ['none', 'variables: {}', `${at}stacks.home.compose: missing`],
     ['an empty list', 'compose: []', `${at}stacks.home.compose: must not be empty`],

@@ -20,7 +20,7 @@ describe('the cache of parsed compose files', () => {
 });
 
 describe('problems of layered compose files', () => {
-  const below = serviceWith('environment:', '  - A=1', '  - B=${MISSING}', 'container_name: x');
+  const below = serviceWith('environment:', '  - A=1', '  - B=${MISSING}', 'mac_address: x');
   const above = [
     'services:',
     '  web:',
@@ -36,7 +36,7 @@ describe('problems of layered compose files', () => {
   it('name the file and the line that they come from', () => {
     expect(problemsOf(below, above)).toEqual([
       'a.yaml:6: services.web.environment[1]: variable MISSING has no value; set it, or write ${MISSING:-default}',
-      'a.yaml:7: services.web.container_name: swarm chooses the names of containers; remove the key',
+      'a.yaml:7: services.web.mac_address: swarm assigns MAC addresses itself; remove the key',
       expect.stringMatching(/^b\.yaml:5: services\.web\.ports\[1\]: "99999:80" is not a port/) as string,
       'b.yaml:8: services.web.volumes: gone is not declared under volumes',
       'b.yaml:9: services.web.imagee: unknown key; did you mean image?',
@@ -44,8 +44,8 @@ describe('problems of layered compose files', () => {
   });
 
   it('include warnings, which name their file and line too', () => {
-    const warned = parsed([web({ image: 'x' }), 'services:\n  web:\n    expose: [80]']).warnings.map(formatProblem);
-    expect(warned).toEqual([expect.stringMatching(/^b\.yaml:3: services\.web\.expose: /)]);
+    const warned = parsed([web({ image: 'x' }), 'services:\n  web:\n    attach: false']).warnings.map(formatProblem);
+    expect(warned).toEqual([expect.stringMatching(/^b\.yaml:3: services\.web\.attach: /)]);
   });
 
   it('are limited to those of a file that is not YAML, if there is one', () => {

@@ -5,9 +5,9 @@ import { problemsOf, serviceWith } from './read';
 
 describe('a compose file that swarm cannot honour', () => {
   it('is reported with file, line, key, cause and fix', () => {
-    const { problems } = parseCompose({ text: serviceWith('container_name: www'), file: 'stacks/home/compose.yaml' });
+    const { problems } = parseCompose({ text: serviceWith('mac_address: x'), file: 'stacks/home/compose.yaml' });
     expect(problems.map(formatProblem)).toEqual([
-      'stacks/home/compose.yaml:4: services.web.container_name: swarm chooses the names of containers; remove the key',
+      'stacks/home/compose.yaml:4: services.web.mac_address: swarm assigns MAC addresses itself; remove the key',
     ]);
   });
 
@@ -21,13 +21,13 @@ describe('a compose file that swarm cannot honour', () => {
     ]);
   });
 
-  // What docker/cli 26 itself says it ignores, forbids or has deprecated (cli/compose/types), but for restart, build,
-  // extends and profiles, which are resolved before swarm gets the services.
+  // What docker/cli 26 itself says it ignores, forbids or has deprecated (cli/compose/types), but for the keys
+  // that are translated before swarm gets the services.
   it.each([
     ...['cgroupns_mode', 'cgroup_parent', 'devices', 'domainname', 'external_links', 'ipc', 'mac_address'],
-    ...['network_mode', 'pid', 'privileged', 'security_opt', 'shm_size', 'userns_mode', 'container_name'],
-    ...['volume_driver', 'volumes_from', 'cpu_quota', 'cpu_shares', 'cpuset', 'mem_limit', 'memswap_limit'],
-    ...['env_file', 'platform', 'runtime', 'group_add'],
+    ...['network_mode', 'pid', 'privileged', 'userns_mode'],
+    ...['volume_driver', 'volumes_from', 'cpu_shares', 'cpuset', 'memswap_limit'],
+    ...['env_file', 'runtime'],
   ])('is refused for the service key %s', (key) => {
     const [problem, ...others] = problemsOf(serviceWith(`${key}: x`));
     expect(others).toEqual([]);

@@ -43,12 +43,9 @@ function fileWith(path: string): string {
 
 describe('a harmless key that swarm ignores', () => {
   it('is a warning with file, line and reason, not an error', () => {
-    const text = serviceWith('expose: [80]', 'links: [db]');
+    const text = serviceWith('attach: false');
     expect(problemsOf(text)).toEqual([]);
-    expect(warningsOf(text)).toEqual([
-      'compose.yaml:4: services.web.expose: not needed: services on the same network reach each other on every port',
-      'compose.yaml:5: services.web.links: not needed: services on the same network find each other by name',
-    ]);
+    expect(warningsOf(text)).toEqual(['compose.yaml:4: services.web.attach: only for docker compose up']);
   });
 
   it.each([
@@ -89,14 +86,6 @@ describe('a harmless key that swarm ignores', () => {
     ]);
   });
 
-  it('can be a container_name equal to the service’s name; any other is refused', () => {
-    expect(problemsOf(serviceWith('container_name: web'))).toEqual([]);
-    expect(warningsOf(serviceWith('container_name: web'))).toHaveLength(1);
-    expect(problemsOf(serviceWith('container_name: www'))).toEqual([
-      'compose.yaml:4: services.web.container_name: swarm chooses the names of containers; remove the key',
-    ]);
-  });
-
   it.each([
     [440, ['compose.yaml:4: services.web.secrets[0].mode: 440 is a decimal number, so the mode is 0670; write 0440']],
     [400, ['compose.yaml:4: services.web.secrets[0].mode: 400 is a decimal number, so the mode is 0620; write 0400']],
@@ -111,7 +100,7 @@ describe('a harmless key that swarm ignores', () => {
   });
 
   it('is warned of even if the file has errors too', () => {
-    const text = serviceWith('expose: [80]', 'privileged: true');
+    const text = serviceWith('attach: false', 'privileged: true');
     expect(problemsOf(text)).toHaveLength(1);
     expect(warningsOf(text)).toHaveLength(1);
   });
@@ -125,5 +114,7 @@ describe('a harmless key that swarm ignores', () => {
 });
 
 it('a file with only honoured keys gets no warning', () => {
-  expect(warningsOf(serviceWith('restart: always', 'tmpfs: /tmp', 'scale: 2', 'x-note: y'))).toEqual([]);
+  expect(
+    warningsOf(serviceWith('restart: always', 'tmpfs: /tmp', 'scale: 2', 'expose: [80]', 'links: [web]', 'x-note: y')),
+  ).toEqual([]);
 });

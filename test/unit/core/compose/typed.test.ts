@@ -65,15 +65,31 @@ const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
   restart: 'always',
   scale: 2,
   tmpfs: '/t',
+  shm_size: '1g',
+  container_name: 'www',
+  cpus: 0.5,
+  cpu_quota: 50_000,
+  cpu_period: 100_000,
+  mem_limit: '64m',
+  mem_reservation: '32m',
+  pids_limit: 10,
+  platform: 'linux/arm64',
+  network_mode: 'host',
+  security_opt: ['no-new-privileges'],
+  group_add: [33],
+  dns_opt: ['ndots:1'],
+  expose: [80],
+  links: ['other'],
 };
 
 it('the reader accepts every key that the TypeScript types offer', () => {
-  const { scale, ...web } = service;
+  const { scale, network_mode, cpus, cpu_quota, mem_limit, mem_reservation, pids_limit, ...web } = service;
+  const older = { scale, network_mode, cpus, cpu_quota, mem_limit, mem_reservation, pids_limit };
   expect(scale).toBe(web.deploy.replicas);
   const specification: ComposeSpecification = {
     include: [{ path: 'base.yaml', project_directory: '.', env_file: 'web.env' }],
     'x-note': 'anything',
-    services: { web, other: { image: 'o', scale } },
+    services: { web, other: { image: 'o', ...older } },
     networks: { front: { attachable: true, ipam: { config: [{ subnet: '10.9.0.0/24' }] } }, back: null },
     volumes: { data: { driver_opts: { type: 'nfs' } } },
     configs: { site: { content: 'x' } },
@@ -94,8 +110,8 @@ it('every key of a service that has a meaning in a file can be written in TypeSc
 });
 
 it('a problem of a stack that is given as an object has no file or line', () => {
-  const text = JSON.stringify({ services: { web: { image: 'x', container_name: 'x' } } });
+  const text = JSON.stringify({ services: { web: { image: 'x', mac_address: 'x' } } });
   expect(parseCompose({ text, file: '' }).problems.map(formatProblem)).toEqual([
-    'services.web.container_name: swarm chooses the names of containers; remove the key',
+    'services.web.mac_address: swarm assigns MAC addresses itself; remove the key',
   ]);
 });
