@@ -23,12 +23,12 @@ export interface DeclaredRegistry {
 export const DOCKER_HUB = 'docker.io';
 
 /**
- * The registry in the names of images that every node builds for itself. Swarm tries to pull an image before it takes
+ * The registry in the names of images that are built on a node and copied to the others. Swarm tries to pull an image before it takes
  * the node's own, so a name without a registry would run whatever Docker Hub has under it. Nothing can listen on port 0.
  */
 export const NO_REGISTRY = 'localhost:0';
 
-/** Returns true if every node builds the image for itself. */
+/** Returns true if the image is in no registry, but built on a node and copied to the others. */
 export function isBuiltOnNodes(image: string): boolean {
   return registryOf(image) === NO_REGISTRY;
 }
@@ -63,13 +63,33 @@ export function registriesOf<Value>(
 
 /** Returns the logins in the docker client's config.json; none if the text is empty or invalid. Secret. */
 export function loginsIn(configuration: string): Record<string, RegistryLogin> {
-  const logins = Object.entries(authsOf(configuration)).flatMap(([key, { auth = '', identitytoken }]) => {
-    const [, username = '', password = ''] = /^([^:]+):([^]*)$/.exec(Buffer.from(auth, 'base64').toString()) ?? [];
-    const host = key === DOCKER_HUB_KEY ? DOCKER_HUB : key.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
-    const login = { username, password, ...(identitytoken && { identityToken: identitytoken }) };
-    return username === '' && !identitytoken ? [] : [[host, login] as const];
-  });
+  const logins = Object.entries(configurationOf(configuration).auths ?? {}).flatMap(
+    ([key, { auth = '', identitytoken }]) => {
+      const [, username = '', password = ''] = /^([^:]+):([^]*)$/.exec(Buffer.from(auth, 'base64').toString()) ?? [];
+      const host = key === DOCKER_HUB_KEY ? DOCKER_HUB : key.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
+      const login = { username, password, ...(identitytoken && { identityToken: identitytoken }) };
+      return username === '' && !identitytoken ? [] : [[host, login] as const];
+    },
+  );
   return Object.fromEntries(logins);
+}
+
+const CLIENT_FILE = '"${DOCKER_CONFIG:-$HOME/.docker}/config.json"';
+
+/** A command that prints the docker client's config.json, if the user has one. */
+export const READ_CLIENT_CONFIGURATION = `if [ -r ${CLIENT_FILE} ]; then cat ${CLIENT_FILE}; fi`;
+
+/** Returns the text of the docker client's config.json with more logins, which take precedence. Secret. */
+export function withLogins(configuration: string, logins: Readonly<Record<string, RegistryLogin>>): string {
+  const own = configurationOf(configuration);
+  const [auths, credHelpers] = [{ ...own.auths }, { ...own.credHelpers }];
+  for (const [host, { username, password }] of Object.entries(logins)) {
+    const key = host === DOCKER_HUB ? DOCKER_HUB_KEY : host;
+    auths[key] = { auth: Buffer.from(`${username}:${password}`).toString('base64') };
+    // An empty helper stands for the file itself, also if `credsStore` names another one for all registries.
+    credHelpers[key] = '';
+  }
+  return JSON.stringify({ ...own, auths, credHelpers });
 }
 
 /** Source: docker/cli, `config/types/authconfig.go`. */
@@ -78,9 +98,14 @@ interface Authentication {
   identitytoken?: string;
 }
 
-function authsOf(configuration: string): Record<string, Authentication> {
+interface ClientConfiguration {
+  auths?: Record<string, Authentication>;
+  credHelpers?: Record<string, string>;
+}
+
+function configurationOf(text: string): ClientConfiguration {
   try {
-    return (JSON.parse(configuration) as { auths?: Record<string, Authentication> }).auths ?? {};
+    return (JSON.parse(text) as ClientConfiguration | null) ?? {};
   } catch {
     return {};
   }
@@ -162,7 +187,7 @@ export function explainPullFailure(image: string, message: string, hasLogin: boo
   if (isBuiltOnNodes(image)) {
     return {
       cause: `a node doesn't have ${image}`,
-      fix: 'run `up` with --refresh, which builds it on all nodes of the environment',
+      fix: 'run `up` with --refresh, which brings it to all nodes of the environment',
     };
   }
   const host = registryOf(image);
@@ -175,6 +200,12 @@ export function explainPullFailure(image: string, message: string, hasLogin: boo
 }
 
 const FIXES: { pattern: RegExp; fix: (host: string, image: string, hasLogin: boolean) => string }[] = [
+  {
+    pattern: /too ?many ?requests/i,
+    fix: (host, _image, hasLogin) =>
+      `${host} limits the number of pulls: try again later` +
+      (hasLogin ? '' : `, or set username and password under registries.${host}`),
+  },
   {
     pattern: /unauthorized|authentication required|no basic auth|denied|incorrect username/i,
     fix: (host, _image, hasLogin) =>

@@ -84,7 +84,7 @@ export class Environment extends pulumi.ComponentResource {
     // Services must not start before their data is there.
     const after = restoreRequest(name) ? backups : [];
     const unpushed = environment.images.filter(({ repository }) => isBuiltOnNodes(repository));
-    const { references, builds } = buildOnNodes(hosts, unpushed, limits);
+    const { references, builds } = buildOnNodes(hosts, unpushed, limits, { registries, managers });
     // A node gets tasks as soon as it joins, and couldn't pull these images for them.
     const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
     const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };

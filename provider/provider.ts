@@ -100,7 +100,10 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
       importer.configure(variables);
       login.configure(variables);
     },
-    close: () => run.access.close(),
+    close: async () => {
+      await run.access.close();
+      await run.images.close();
+    },
   };
 }
 

@@ -3,7 +3,8 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
-import { contentTag, readContext, stricterRules } from '../../core/docker/build-context';
+import { stricterRules } from '../../core/docker/build-context';
+import { DOCKERFILE, type ImageSource, tagOfSource } from '../../core/docker/image-source';
 import { STATE_FOLDER } from '../../core/docker/withheld';
 import { messageOf } from '../../core/errors';
 import { registryOf } from '../../core/registries';
@@ -32,6 +33,8 @@ export interface ImageArgs {
   network?: string;
   /** Additional hosts for RUN instructions, as `name:address`. Default: none. */
   extraHosts?: string[];
+  /** Any text; with another one, the image is built again. Default: none. */
+  rebuild?: string;
   /** Default: the login that this computer's docker command has stored for the registry, if any. */
   login?: RegistryLoginArgs;
 }
@@ -116,17 +119,12 @@ export class Image extends pulumi.ComponentResource {
 
 type Target = ImageArgs & { imageName: string };
 
-const DOCKERFILE = 'Dockerfile';
-
 /** Returns the tag for the content of an image. @throws RunError if the context can't be read */
-export function tagOf(name: string, image: ImageArgs): string {
-  const { context, dockerfile = DOCKERFILE, args = {}, platforms, target, network, extraHosts } = image;
-  const given = Object.entries({ target, network, extraHosts }).filter(([, value]) => value !== undefined);
+export function tagOf(name: string, image: ImageSource & Partial<Pick<ImageArgs, 'platforms' | 'repository'>>): string {
   try {
-    const content = { ...readContext(context, dockerfile), args, platforms: Object.keys(platforms) };
-    return contentTag({ ...content, settings: Object.fromEntries(given) });
+    return tagOfSource(image, Object.keys(image.platforms ?? {}));
   } catch (error) {
-    throw new pulumi.RunError(`image ${name}: context ${context}: ${messageOf(error)}`);
+    throw new pulumi.RunError(`image ${name}: context ${image.context}: ${messageOf(error)}`);
   }
 }
 

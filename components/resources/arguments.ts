@@ -268,7 +268,7 @@ export interface Limits {
   managersSeconds?: number;
   /** Seconds to wait for a manager with quorum, such as during the election of a leader. Default: 30. */
   quorumSeconds?: number;
-  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry. Default: 1800. */
+  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node. Default: 1800. */
   installSeconds?: number;
   /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
   engineSeconds?: number;
@@ -523,6 +523,26 @@ export interface NodeImageArgs {
   dockerfile?: pulumi.Input<string>;
   /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
   args?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** Contents of the secrets for `RUN --mount=type=secret`, by id. */
+  secrets?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** Stage of the Dockerfile to build. Default: the last. */
+  target?: pulumi.Input<string>;
+  /** Network for RUN instructions. Default: that of the engine. */
+  network?: pulumi.Input<string>;
+  /** Additional hosts for RUN instructions, as `name:address`. */
+  extraHosts?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine. */
+  platform?: pulumi.Input<string>;
+  /** Whether a build pulls base images that the builder has already. Default: false. */
+  pull?: pulumi.Input<boolean>;
+  /** Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images. */
+  rebuild?: pulumi.Input<string>;
+  /** Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the platform by name, else another of its machines. */
+  builders?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** Size in GB that the build cache of a builder is reduced to after each build without a registry. Default: 5. */
+  cacheGigabytes?: pulumi.Input<number>;
+  /** Logins for base images, by host. They are used besides those that the SSH user has on the builder. */
+  registries?: pulumi.Input<Record<string, pulumi.Input<RegistryLoginArgs>> | undefined>;
   /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
 }

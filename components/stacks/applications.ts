@@ -1,7 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Host } from '../hosts';
 import { registryOf } from '../../core/registries';
-import { Image, ImageBuilder } from '../images';
+import { Image, ImageBuilder, type OnNodesSettings } from '../images';
 import type { ComponentOptions } from '../options';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
@@ -24,7 +24,7 @@ export interface StackDeclaration extends Omit<ComposeStackArgs, SharedArgs | 'r
 }
 
 /** An image to build. */
-export interface ImageDeclaration {
+export interface ImageDeclaration extends OnNodesSettings {
   name: string;
   context: string;
   dockerfile?: string;
@@ -40,6 +40,8 @@ export interface ImageDeclaration {
   network?: string;
   /** Additional hosts for RUN instructions, as `name:address`. Default: none. */
   extraHosts?: string[];
+  /** Any text; with another one, the image is built again. Default: none. */
+  rebuild?: string;
   /** Names of stacks that must run before the image is pushed. */
   dependsOn: readonly string[];
 }
@@ -47,7 +49,7 @@ export interface ImageDeclaration {
 export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks' | 'outlines'> {
   stacks: readonly StackDeclaration[];
   images: readonly ImageDeclaration[];
-  /** References of the images that all nodes of the swarm have built, by name. Default: none. */
+  /** References of the images that the nodes have without a registry, by name. Default: none. */
   onNodes?: ReadonlyMap<string, string>;
   /** Ids of the active nodes, by name. */
   nodes: Readonly<Record<string, pulumi.Input<string>>>;

@@ -44,6 +44,7 @@ export function withSecretFix(environment: string, problem: Problem): Problem {
 export function canBeSecret(path: Keys): boolean {
   const [section, name, kind] = path;
   if (section === 'stacks') return path.length === 4 && (kind === 'variables' || kind === 'secrets');
+  if (section === 'images' && kind === 'secrets') return path.length === 4;
   if (section === 'https') return path.length === 4 ? path[3] === 'privateKey' : path[3] === 'users';
   if (section === 'backup') return SECRETS_OF_BACKUPS.includes(String(name));
   return ['password', 'privateKey', 'privateKeyPassword', 'sudoPassword'].includes(String(path.at(-1)));

@@ -1,14 +1,17 @@
 import * as z from 'zod';
-import { platforms } from './image';
-import { text } from './values';
+import { nodeImage } from '../../core/settings/node-image';
+import { platforms, rebuild } from './image';
+import { about, text } from './values';
 
 export const build = z.strictObject({
-  registry: text.meta({
+  registry: text.optional().meta({
     description:
       'Registry that images are pushed to and pulled from: host and port, such as 127.0.0.1:5000, or docker.io/me. An image ' +
-      'whose name already contains a registry goes to that one.',
+      'whose name already contains a registry goes to that one. Needs `platforms`. Default: none; images are copied from node to node.',
   }),
-  platforms,
+  platforms: platforms.default({}),
+  rebuild,
+  cacheGigabytes: z.int().min(0).optional().meta(about(nodeImage.inputs.cacheGigabytes)),
   dependsOn: z.array(z.string()).default([]).meta({
     description:
       'Stacks to deploy before images are pushed. A stack that is the registry itself, as with `127.0.0.1:5000`, needs no entry.',

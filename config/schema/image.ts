@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { nodeImage } from '../../core/settings/node-image';
-import { about, file, text, texts } from './values';
+import { SECRET_ID, SECRET_ID_RULE } from '../../core/docker/image-source';
+import { about, file, input, text, texts } from './values';
 
 const { inputs } = nodeImage;
 
@@ -10,10 +11,13 @@ const platform = z.string().regex(/^linux\/[a-z0-9]+(\/v\d+)?$/, {
 
 export const platforms = z.record(platform, text).meta({
   description:
-    'Platforms of the image, each with the name of the node that builds it. The node has to be of that platform, unless the ' +
-    'Dockerfile runs no programs. Its login needs a key without a passphrase or an SSH agent, and a user who may use Docker ' +
-    'without sudo.',
+    'The node that builds for each platform. Without a registry, it has to be of that platform; default: the first manager of ' +
+    'the platform by name, else another of its nodes. With a registry, these are the platforms of the image, and a node may ' +
+    'build for another one if the Dockerfile runs no programs; its login needs a key without a passphrase or an SSH agent, and ' +
+    'a user who may use Docker without sudo.',
 });
+
+export const rebuild = text.optional().meta(about(inputs.rebuild));
 
 export const image = z.strictObject({
   context: file.meta(about(inputs.context)),
@@ -21,10 +25,15 @@ export const image = z.strictObject({
   repository: text.optional().meta({
     description:
       'Repository that the image is pushed to and pulled from, such as 127.0.0.1:5000/swarm/httpd; needs `platforms`. The tag ' +
-      'is a hash of the image’s content. Default: none; every node builds the image for itself.',
+      'is a hash of the image’s content. Default: none; the image is copied from node to node.',
   }),
   platforms: platforms.default({}),
   args: texts.default({}).meta(about(inputs.args)),
+  secrets: z
+    .record(z.string().regex(SECRET_ID, { error: SECRET_ID_RULE }), input(z.string()))
+    .optional()
+    .meta(about(inputs.secrets)),
+  rebuild,
   dependsOn: z.array(z.string()).default([]).meta({
     description:
       'Stacks to deploy before the image is pushed. A stack that is its registry, as with `127.0.0.1:5000`, needs no entry.',

@@ -62,7 +62,8 @@ export const environmentSchema = z.strictObject({
   }),
   images: z.record(imageName, image).default({}).meta({ description: 'Images to build, by name.' }),
   build: build.optional().meta({
-    description: 'How to build the images of services that have `build` in their compose file.',
+    description:
+      'How to build images. Without it, even an empty one, a service that has both `build` and `image` in its compose file is not built.',
   }),
   stacks: z
     .record(stackName, stack)

@@ -1,13 +1,21 @@
 /** Plans the images of services with `build` in their compose file. */
 import * as path from 'node:path';
+import { besideCompose } from '../../core/compose/files';
+import { normalImage } from '../../core/compose/image';
 import { isEnvFileName } from '../../core/compose/load/reading';
+import { contentText } from '../../core/compose/objects/content';
 import { parseCompose } from '../../core/compose/parse';
 import { planBuilds, type PlannedImage, type StackBuild } from '../../core/compose/plan-builds';
 import { buildsOf, type ServiceBuild } from '../../core/compose/read/build';
 import { type ComposeProblem, formatProblem, type Use } from '../../core/compose/yaml/source';
+import { isSamePlatform } from '../../core/docker/platform';
 import { readBytes } from '../../core/read-text';
+import { mapValues, ownValue } from '../../core/records';
+import { isBuiltOnNodes } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
-import { composeOf, composeLoader, type LoadCompose } from './files';
+import type { StackEntry } from '../schema/stack';
+import { composeOf, composeLoader, type LoadCompose, type StackCompose } from './files';
+import { NO_SECRETS } from './images';
 import { repositoryOf } from './stack-images';
 
 /** An image from `images` of the environment file, or one planned for a service with `build`. */
@@ -16,7 +24,12 @@ export type DeclaredImage = EnvironmentFile['images'][string] & {
   target?: string;
   network?: string;
   extraHosts?: string[];
+  platform?: string;
+  pull?: boolean;
+  cacheGigabytes?: number;
 };
+
+type BuildSettings = Partial<NonNullable<EnvironmentFile['build']>>;
 
 /** An environment file in which every service with `build` refers to an entry of `images`. */
 export type BuiltEnvironment = Omit<EnvironmentFile, 'images'> & { images: Record<string, DeclaredImage> };
@@ -49,25 +62,33 @@ export function declareBuilds(
   });
   const wanted = found.filter(({ refusal }) => refusal === undefined);
   const { images, runs, problems } = planBuilds(
-    wanted.filter(({ declared }) => build && declared === undefined),
-    build?.registry ?? '',
+    wanted.filter(({ declared }) => declared === undefined),
+    build?.registry,
   );
   for (const { stack, service, declared } of wanted)
     if (declared !== undefined) runs[stack] = { ...runs[stack], [service]: declared };
+  for (const { stack, service, alike } of wanted) {
+    const image = runs[stack]?.[service];
+    if (image !== undefined) for (const other of alike) runs[stack] = { [other]: image, ...runs[stack] };
+  }
   const entries = Object.entries(stacks).map(([stack, entry]) => {
     const services = Object.entries(runs[stack] ?? {}).map(([service, image]) => {
       return [service, { ...entry.services[service], image }] as const;
     });
     return [stack, { ...entry, services: { ...entry.services, ...Object.fromEntries(services) } }] as const;
   });
-  const planned = images.map((image) => [image.name, declaredImage(image, build, stacks)] as const);
+  const planned = images.map((image) => {
+    const { secrets } = wanted.find(({ stack, service }) => image.name === `${stack}.${service}`) ?? {};
+    return [image.name, { ...declaredImage(image, build, stacks), ...(secrets && { secrets }) }] as const;
+  });
+  const all = { ...file.images, ...Object.fromEntries(planned) };
   const shown = found.flatMap(({ at, refusal }) => (refusal === undefined ? [] : [at.problem(refusal)]));
   const missing = wanted.flatMap((one) => contextProblems(one, images, runs));
   return {
     environment: {
       ...file,
       stacks: Object.fromEntries(entries),
-      images: { ...file.images, ...Object.fromEntries(planned) },
+      images: mapValues(all, (image) => withSharedSettings(image, build)),
     },
     problems: [...shown, ...problems, ...missing].map(formatProblem),
     warnings: found.flatMap(({ warnings }) => warnings.map(formatProblem)),
@@ -86,6 +107,10 @@ interface FoundBuild extends StackBuild {
   /** Why it isn't built, if it depends on something secret. */
   refusal?: string;
   warnings: ComposeProblem[];
+  /** Contents of its build secrets, by id. */
+  secrets?: DeclaredImage['secrets'];
+  /** Other services of the stack that name its image, and have no `build`. */
+  alike: string[];
 }
 
 /** @param secrets names of encrypted variables */
@@ -94,13 +119,16 @@ function stackBuilds(
   entry: EnvironmentFile['stacks'][string],
   { file, load, secrets }: { file: EnvironmentFile; load: LoadCompose; secrets: readonly string[] },
 ): FoundBuild[] {
-  // Without `build` in the environment file, only entries of `images` can provide the image.
-  if (!file.build && Object.keys(entry.images).length === 0) return [];
-  const read = composeOf(stack, entry, { load, images: file.images, builds: true });
+  const read = composeOf(stack, entry, { load, images: file.images, builds: file.build !== undefined });
   if ('failure' in read) return [];
   const { model, root, warnings } = read.parsed;
-  const builds = model ? buildsOf(root) : [];
-  if (builds.length === 0) return [];
+  const declaredFor = ({ image }: ServiceBuild): string | undefined =>
+    Object.values(entry.images).find((name) => repositoryOf(name, file.images) === image);
+  // Environment files without `build` have always run the `image` of a service that has both.
+  const isBuilt = (build: ServiceBuild): boolean =>
+    file.build !== undefined || build.image === '' || declaredFor(build) !== undefined;
+  const builds = model ? buildsOf(root).filter(isBuilt) : [];
+  if (!model || builds.length === 0) return [];
   const { variables: known, unknown } = read.compose;
   const others = Object.fromEntries([...secrets, ...unknown].map((name) => [name, `${known[name] ?? ''}x`]));
   const changed = { ...read.compose, variables: { ...known, ...others }, unknown: [] };
@@ -110,20 +138,85 @@ function stackBuilds(
   const fromFiles = new Set(root.source.uses.filter(isArgumentFromFile).map(({ path: [, service] }) => service));
   const refusalOf = (build: ServiceBuild): string | undefined => {
     if (fromFiles.has(build.service)) return FROM_FILE;
-    return withOthers.has(textOf(build)) ? undefined : SHOWN;
+    return withOthers.has(textOf(build)) ? registryRefusal(build, file.build) : SHOWN;
   };
-  const found = builds.map((build): FoundBuild => {
-    const declared = Object.values(entry.images).find((name) => repositoryOf(name, file.images) === build.image);
+  const isPushed = file.build?.registry !== undefined;
+  const servicesWith = (image: string): string[] =>
+    Object.entries(model.services)
+      .filter(
+        ([name, other]) =>
+          !root.at('services').at(name).at('build').present &&
+          entry.services[name]?.image === undefined &&
+          normalImage(other.image) === normalImage(image),
+      )
+      .map(([name]) => name);
+  return builds.map((build): FoundBuild => {
+    const declared = declaredFor(build);
+    const shared = { ...build, stack, file: read.compose.file, declared, warnings: [], alike: [] };
+    if (declared !== undefined) return shared;
+    const { contents, refusal } = secretsOf(build, entry, read);
     return {
-      ...build,
-      stack,
-      file: read.compose.file,
-      declared,
-      refusal: declared === undefined ? refusalOf(build) : undefined,
-      warnings: warnings.filter(({ path: at }) => at.startsWith(`services.${build.service}.build.`)),
+      ...shared,
+      refusal: refusalOf(build) ?? refusal,
+      warnings: [
+        ...warnings.filter(({ path: at }) => at.startsWith(`services.${build.service}.build.`)),
+        ...(isPushed && build.build.pull ? [build.at.at('pull').problem(NO_PULL)] : []),
+      ],
+      secrets: contents,
+      alike: isPushed || build.image === '' ? [] : servicesWith(build.image),
     };
   });
-  return found.filter(({ declared }) => file.build !== undefined || declared !== undefined);
+}
+
+const NO_PULL = 'has no effect on an image that is pushed to a registry';
+
+/** Returns why an image can't be pushed to the environment's registry; undefined if it can, or if there is none. */
+function registryRefusal(
+  { build }: ServiceBuild,
+  { registry, platforms = {} }: BuildSettings = {},
+): string | undefined {
+  if (registry === undefined) return undefined;
+  if (build.secrets) return NO_SECRETS;
+  if (build.platform === undefined || Object.keys(platformsFor(build.platform, platforms)).length > 0) return undefined;
+  return `no node builds for ${build.platform}; add one to build.platforms in the environment file`;
+}
+
+/** Returns the builders of a service with a `platform`; all of them for other services. */
+function platformsFor(wanted: string | undefined, platforms: DeclaredImage['platforms']): DeclaredImage['platforms'] {
+  return Object.fromEntries(Object.entries(platforms).filter(([one]) => isSamePlatform(wanted ?? one, one)));
+}
+
+/** Returns the contents of a build's secrets. Those that are missing are left out, as inspectStacks reports them. */
+function secretsOf(
+  { build }: ServiceBuild,
+  entry: StackEntry,
+  { compose, parsed }: StackCompose,
+): { contents?: DeclaredImage['secrets']; refusal?: string } {
+  if (!build.secrets) return {};
+  const contents: DeclaredImage['secrets'] = {};
+  for (const [id, name] of Object.entries(build.secrets)) {
+    const secret = ownValue(parsed.model?.secrets ?? {}, name);
+    if (!secret) return { refusal: `${name} is not declared under secrets` };
+    if (secret.external)
+      return { refusal: `the secret ${name} is external, and swarm doesn't hand out its content; remove external` };
+    const read = secret.file === undefined ? undefined : readBytes(besideCompose(compose, secret.file));
+    const content = ownValue(entry.secrets, name) ?? (read && 'bytes' in read ? contentText(read.bytes) : undefined);
+    if (content !== undefined) contents[id] = content;
+  }
+  return { contents };
+}
+
+/** Applies the settings under `build` of the environment file that count for all images. */
+function withSharedSettings(image: DeclaredImage, settings: BuildSettings = {}): DeclaredImage {
+  const { registry, platforms, rebuild, cacheGigabytes } = settings;
+  const rebuilt = { ...(rebuild !== undefined && { rebuild }), ...image };
+  if (image.repository !== undefined && !isBuiltOnNodes(image.repository)) return rebuilt;
+  return {
+    ...rebuilt,
+    // The builders for a registry may be of other platforms than they build for.
+    platforms: { ...(registry === undefined && platforms), ...image.platforms },
+    ...(cacheGigabytes !== undefined && { cacheGigabytes }),
+  };
 }
 
 function isArgumentFromFile({ path: [section, , key, part], names }: Use): boolean {
@@ -136,15 +229,17 @@ function textOf({ service, build, image }: ServiceBuild): string {
 
 function declaredImage(
   { repository, tag, build }: PlannedImage,
-  { platforms = {}, dependsOn = [] }: Partial<NonNullable<EnvironmentFile['build']>> = {},
+  { registry, platforms = {}, dependsOn = [] }: BuildSettings = {},
   stacks: EnvironmentFile['stacks'],
 ): DeclaredImage {
-  const { context, dockerfile, args, target, network, extra_hosts } = build;
+  const { context, dockerfile, args, target, network, extra_hosts, platform, pull } = build;
   return {
     context,
     args,
     repository,
-    platforms,
+    ...(registry === undefined
+      ? { platforms: {}, ...(platform !== undefined && { platform }), ...(pull && { pull }) }
+      : { platforms: platformsFor(platform, platforms) }),
     ...(dockerfile !== undefined && { dockerfile }),
     ...(tag !== undefined && { tag }),
     ...(target !== undefined && { target }),

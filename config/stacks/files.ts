@@ -42,7 +42,7 @@ export function composeOf(
     profiles: entry.profiles,
     overridesPlace: overridesPlaceOf(stack),
     stack,
-    builds,
+    builds: builds || ('unnamed' as const),
   };
   const parsed = parseWithFiles(compose, readSource);
   return { compose: { ...compose, ...parsed.referenced }, parsed, passedOver: loaded.passedOver ?? [] };

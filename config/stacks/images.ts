@@ -11,6 +11,8 @@ import type { EnvironmentFile } from '../schema';
 
 type ImageEntry = EnvironmentFile['images'][string];
 
+export const NO_SECRETS = 'the plugin that pushes images to a registry has no build secrets; build without a registry';
+
 /** Reports problems that would keep images from being built. */
 export function imageProblems(
   { images, stacks, build }: Pick<EnvironmentFile, 'images' | 'stacks' | 'build'>,
@@ -19,10 +21,11 @@ export function imageProblems(
   const ofImages = Object.entries(images).flatMap(([name, image]) => [
     ...contextProblems(image, `images.${name}`),
     ...(image.repository === undefined
-      ? onNodesProblems(name, image)
+      ? [...onNodesProblems(name, image), ...unknownNodes(image, nodes, `images.${name}.platforms`)]
       : [
           ...repositoryProblems(image.repository, `images.${name}.repository`),
           ...builderProblems(image, nodes, `images.${name}.platforms`),
+          ...(image.secrets ? [{ path: `images.${name}.secrets`, message: NO_SECRETS }] : []),
         ]),
   ]);
   const ofVariables = Object.entries(stacks).flatMap(([stack, entry]) =>
@@ -33,7 +36,7 @@ export function imageProblems(
         message: `${variable} is also set under variables; remove one of them`,
       })),
   );
-  const ofBuild = build ? [...registryProblems(build), ...builderProblems(build, nodes, 'build.platforms')] : [];
+  const ofBuild = build ? buildProblems(build, nodes) : [];
   return [...ofImages, ...ofBuild, ...ofVariables, ...mistypedNames(stacks, Object.keys(images))];
 }
 
@@ -55,12 +58,12 @@ function contextProblems({ context, dockerfile = 'Dockerfile' }: ImageEntry, at:
   return 'bytes' in read ? [] : [{ path: `${at}.context`, message: `${file}: ${read.failure}` }];
 }
 
-/** Checks an image that every node builds for itself. */
-function onNodesProblems(name: string, { platforms, dependsOn, dockerfile = '' }: ImageEntry): Problem[] {
-  const needsRepository = 'needs a repository; without one, every node builds the image for itself before it joins';
+const BEFORE_STACKS = 'without one, images are built before any stack is deployed';
+
+/** Checks an image without a registry. */
+function onNodesProblems(name: string, { dependsOn, dockerfile = '' }: ImageEntry): Problem[] {
   const rules: [isBroken: boolean, key: string, message: string][] = [
-    [Object.keys(platforms).length > 0, '.platforms', needsRepository],
-    [dependsOn.length > 0, '.dependsOn', needsRepository],
+    [dependsOn.length > 0, '.dependsOn', `needs a repository; ${BEFORE_STACKS}`],
     [/^(\.\.)?\//.test(path.posix.normalize(dockerfile)), '.dockerfile', 'must be a path inside the context'],
     [
       !isImageReference(name),
@@ -71,7 +74,26 @@ function onNodesProblems(name: string, { platforms, dependsOn, dockerfile = '' }
   return rules.filter(([isBroken]) => isBroken).map(([, key, message]) => ({ path: `images.${name}${key}`, message }));
 }
 
-function registryProblems({ registry }: NonNullable<EnvironmentFile['build']>): Problem[] {
+function buildProblems(build: NonNullable<EnvironmentFile['build']>, nodes: readonly NodeSettings[]): Problem[] {
+  const { registry, dependsOn } = build;
+  if (registry !== undefined)
+    return [...registryProblems(registry), ...builderProblems(build, nodes, 'build.platforms')];
+  const waits =
+    dependsOn.length > 0 ? [{ path: 'build.dependsOn', message: `needs a registry; ${BEFORE_STACKS}` }] : [];
+  return [...unknownNodes(build, nodes, 'build.platforms'), ...waits];
+}
+
+function unknownNodes(
+  { platforms }: Pick<ImageEntry, 'platforms'>,
+  nodes: readonly NodeSettings[],
+  at: string,
+): Problem[] {
+  return Object.entries(platforms)
+    .filter(([, name]) => !nodes.some((node) => node.name === name))
+    .map(([platform, name]) => ({ path: `${at}.${platform}`, message: `there is no node ${name}` }));
+}
+
+function registryProblems(registry: string): Problem[] {
   if (hasRegistry(`${registry}/name`) && isImageReference(`${registry}/name:tag`)) return [];
   return [{ path: 'build.registry', message: 'must be a registry, as in 127.0.0.1:5000 or docker.io/me' }];
 }
@@ -92,12 +114,11 @@ function builderProblems(
   at: string,
 ): Problem[] {
   if (Object.keys(platforms).length === 0) return [{ path: at, message: 'must not be empty' }];
-  return Object.entries(platforms).flatMap(([platform, name]) => {
-    const node = nodes.find((one) => one.name === name);
-    const place = `${at}.${platform}`;
-    if (!node) return [{ path: place, message: `there is no node ${name}` }];
-    return node.machine.kind === 'existing' ? loginProblems(name, node.machine.connection, place) : [];
+  const logins = Object.entries(platforms).flatMap(([platform, name]) => {
+    const machine = nodes.find((node) => node.name === name)?.machine;
+    return machine?.kind === 'existing' ? loginProblems(name, machine.connection, `${at}.${platform}`) : [];
   });
+  return [...unknownNodes({ platforms }, nodes, at), ...logins];
 }
 
 /** Reports logins that need a person at a terminal: image builds run the program `ssh` without one. */

@@ -2,8 +2,8 @@
 import * as path from 'node:path';
 import { page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { readText } from '../../core/read-text';
 import type { BuiltEnvironment } from './builds';
+import { basesOfImage } from './stack-images';
 
 /** Source: docker-library/official-images, library/. */
 const RETIRED: readonly { pattern: RegExp; successor: string; page?: string; note?: string }[] = [
@@ -20,10 +20,10 @@ const RETIRED: readonly { pattern: RegExp; successor: string; page?: string; not
 
 /** @param running images of all services */
 export function retiredImageWarnings(images: BuiltEnvironment['images'], running: readonly string[]): string[] {
-  const bases = Object.entries(images).flatMap(([name, { context, dockerfile = 'Dockerfile', args }]) => {
+  const bases = Object.entries(images).flatMap(([name, image]) => {
+    const { context, dockerfile = 'Dockerfile', args } = image;
     const file = path.join(context, dockerfile);
-    const read = readText(file);
-    return basesOf('text' in read ? read.text : '', args).flatMap((base) =>
+    return basesOfImage(image).flatMap((base) =>
       warningOf(base, `image ${name}: its base`, Object.values(args).includes(base) ? 'its args' : file),
     );
   });
@@ -39,15 +39,4 @@ function warningOf(image: string, subject: string, place: string): string[] {
   return [
     withFix(`${subject} ${tagged} gets no more security fixes${note}`, `use ${retired.successor} in ${place}${more}`),
   ];
-}
-
-/** Lists the images of a Dockerfile's FROM lines, with its build arguments filled in. */
-function basesOf(dockerfile: string, args: Readonly<Record<string, string>> = {}): string[] {
-  const defaults = [...dockerfile.matchAll(/^ARG +(\w+)="?([^\s"]*)/gim)].map(
-    ([, name = '', value]) => [name, value] as const,
-  );
-  const values = new Map([...defaults.reverse(), ...Object.entries(args)]);
-  return [...dockerfile.matchAll(/^FROM +(?:--\S+ +)*(\S+)/gim)].map(([, base = '']) =>
-    base.replaceAll(/\$\{?(\w+)\}?/g, (written, name: string) => values.get(name) ?? written),
-  );
 }

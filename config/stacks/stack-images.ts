@@ -1,6 +1,9 @@
 /** Images that are built for the stacks of an environment. */
+import * as path from 'node:path';
 import { isDeferred, knownTexts } from '../../components/deferred';
 import type { ServiceOverride } from '../../core/compose/merge/overrides';
+import { basesOf } from '../../core/docker/dockerfile';
+import { readText } from '../../core/read-text';
 import { NO_REGISTRY } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
@@ -10,6 +13,12 @@ type Images = EnvironmentFile['images'];
 /** Returns the repository of an entry of `images`; any other name is returned as it is. */
 export function repositoryOf(name: string, images: Images): string {
   return Object.hasOwn(images, name) ? (images[name]?.repository ?? `${NO_REGISTRY}/${name}`) : name;
+}
+
+/** Lists the base images of an entry of `images`; none if its Dockerfile can't be read. */
+export function basesOfImage({ context, dockerfile = 'Dockerfile', args }: Images[string]): string[] {
+  const read = readText(path.join(context, dockerfile));
+  return 'text' in read ? basesOf(read.text, args) : [];
 }
 
 /** Returns the names of built images, by the service that runs them. */

@@ -8,6 +8,7 @@ import { hintAt, suggest } from '../../core/suggest';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 import type { ParsedStack } from './checks';
+import { basesOfImage } from './stack-images';
 
 /** Lists the variables and secrets of a stack that its compose file doesn't have. */
 export function unusedByStack({ name: stack, model }: ParsedStack, entry: StackEntry, compose: ComposeFile): Problem[] {
@@ -60,9 +61,8 @@ export function unusedRegistries(
   { registries, images }: Pick<EnvironmentFile, 'registries' | 'images'>,
   used: readonly string[],
 ): Problem[] {
-  const hosts = [
-    ...new Set([...used, ...Object.values(images).flatMap(({ repository }) => repository ?? [])].map(registryOf)),
-  ];
+  const ofBuilds = Object.values(images).flatMap((image) => [image.repository ?? [], basesOfImage(image)].flat());
+  const hosts = [...new Set([...used, ...ofBuilds].map(registryOf))];
   return Object.entries(registries).flatMap(([host, { username }]) => {
     if (username === undefined || hosts.includes(host)) return [];
     const near = suggest(host, hosts);

@@ -1,6 +1,6 @@
 import { expansionProblem } from '../input-limits';
 import { mapValues } from '../records';
-import { checkUnbuilt } from './check/builds';
+import { type Built, checkUnbuilt } from './check/builds';
 import { checkReferences } from './check/references';
 import { dependentPaths } from './flow';
 import { hiddenValuesOf, withHidden } from './hidden-values';
@@ -44,8 +44,8 @@ export interface ComposeFile extends ComposeText, Partial<Referenced> {
   variablesFrom?: readonly string[];
   /** The profiles that are on. Default: those in the variable COMPOSE_PROFILES. */
   profiles?: readonly string[];
-  /** True if services with `build` are built. Default false: then they run their `image`, and need one. */
-  builds?: boolean;
+  /** Which services with `build` are built. Default: none. The others run their `image`, and need one. */
+  builds?: Built;
   /** Paths of values that the caller inserted into the text, with a name for each. Default none. */
   given?: readonly { name: string; path: Path }[];
   /**
@@ -126,7 +126,7 @@ function checkStack(root: Cursor, model: StackModel, profiles: Profiles, compose
     root.report('services is missing: a stack needs at least one');
   checkReferences(root, model, profiles);
   checkEnvironments(services, model);
-  if (compose.builds !== true) checkUnbuilt(services);
+  checkUnbuilt(services, compose.builds);
   if (compose.stack !== undefined) checkNameLengths(services, compose.stack);
 }
 

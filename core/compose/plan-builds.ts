@@ -1,6 +1,6 @@
 /** Plans which images to build for services with `build`, and their names. */
 import * as path from 'node:path';
-import { hasRegistry } from '../registries';
+import { hasRegistry, NO_REGISTRY } from '../registries';
 import { isImageReference } from './image';
 import type { BuildModel, ServiceBuild } from './read/build';
 import type { ComposeProblem } from './yaml/source';
@@ -34,12 +34,13 @@ export interface BuildPlan {
 /**
  * Plans one image for all services with the same build settings, unless their names differ. As with docker compose,
  * `image` sets the name; the default is `<stack>-<service>` of the first service.
- * @param registry registry for images whose name contains none
+ * @param registry registry for images whose name contains none. Default: nothing is pushed, so `image` names nothing
  */
-export function planBuilds(builds: readonly StackBuild[], registry: string): BuildPlan {
+export function planBuilds(builds: readonly StackBuild[], registry?: string): BuildPlan {
   const plan: BuildPlan = { images: [], runs: {}, problems: [] };
-  const named = builds.filter(({ image }) => image !== '');
-  const unnamed = builds.filter(({ image }) => image === '');
+  const all = registry === undefined ? builds.map((build) => ({ ...build, image: '' })) : builds;
+  const named = all.filter(({ image }) => image !== '');
+  const unnamed = all.filter(({ image }) => image === '');
   // Named images first: a service without a name shares the image of another one with the same settings.
   for (const build of [...named, ...unnamed]) {
     const image = findOrAdd(plan, build, registry);
@@ -48,14 +49,19 @@ export function planBuilds(builds: readonly StackBuild[], registry: string): Bui
   return plan;
 }
 
-function findOrAdd(plan: BuildPlan, build: StackBuild, registry: string): PlannedImage | undefined {
+function findOrAdd(plan: BuildPlan, build: StackBuild, registry: string | undefined): PlannedImage | undefined {
   const { stack, service, image } = build;
   const wanted: PlannedImage = {
     name: `${stack}.${service}`,
-    ...parseName(image === '' ? `${stack}-${service}` : image, registry),
+    ...(registry === undefined
+      ? { repository: `${NO_REGISTRY}/${validName(`${stack}-${service}`)}` }
+      : parseName(image === '' ? `${stack}-${service}` : image, registry)),
     build: { ...build.build, context: fromCompose(build.file, build.build.context) },
   };
-  const isSameBuild = (other: PlannedImage): boolean => JSON.stringify(other.build) === JSON.stringify(wanted.build);
+  const isSameBuild = (other: PlannedImage): boolean =>
+    JSON.stringify(other.build) === JSON.stringify(wanted.build) &&
+    // The same names stand for other secrets in another stack.
+    (!wanted.build.secrets || other.name.startsWith(`${stack}.`));
   const isSameName = (other: PlannedImage): boolean =>
     other.repository === wanted.repository && other.tag === wanted.tag;
   const found = plan.images.find((other) => isSameBuild(other) && (image === '' || isSameName(other)));
@@ -64,6 +70,11 @@ function findOrAdd(plan: BuildPlan, build: StackBuild, registry: string): Planne
   if (problem) plan.problems.push(problem);
   else plan.images.push(wanted);
   return problem ? undefined : wanted;
+}
+
+/** Names of services may have capitals, and separators in a row. */
+function validName(name: string): string {
+  return name.toLowerCase().replaceAll(/[._-]{2,}/g, '-');
 }
 
 /** Splits `name:tag` and adds the registry if the name has none. For Docker Hub the name must start with docker.io. */

@@ -56,7 +56,9 @@ export function readContext(folder: string, dockerfile: string): Pick<ImageConte
 
 /** Lists the files and folders that a builder needs: those of the context, and its instructions even if they are ignored. */
 export function contextPaths(folder: string, dockerfile: string): string[] {
-  const instructions = [path.posix.normalize(dockerfile), '.dockerignore'];
+  const instructions = [dockerfile, `${dockerfile}.dockerignore`, '.dockerignore'].map((file) =>
+    path.posix.normalize(file),
+  );
   const existing = instructions.filter((place) => fs.existsSync(path.join(folder, place)));
   return [...new Set([...select(folder, dockerfile).included, ...existing])];
 }
@@ -138,8 +140,8 @@ function readFile(folder: string, place: string): ContextFile[] {
   return status.isFile() ? [{ ...shared, kind: 'file', digest: digestOf(file) }] : [];
 }
 
-/** Files of a context may have any size, so they aren't read at once. */
-function digestOf(file: string): string {
+/** Returns the SHA-256 of a file. Files of a context may have any size, so they aren't read at once. */
+export function digestOf(file: string): string {
   const hash = createHash('sha256');
   for (const chunk of chunksOf(file)) hash.update(chunk);
   return hash.digest('hex');

@@ -151,6 +151,13 @@ export class EngineApi extends WorkloadApi {
     return this.client.json({ ...call, body: { Name, Driver, DriverOpts: Options, Labels } }, options);
   }
 
+  /** Removes the least recently used parts of BuildKit's cache until it has at most `keptBytes`. */
+  async pruneBuildCache(keptBytes: number, options?: CallOptions): Promise<void> {
+    // API 1.48 has renamed the parameter.
+    const query = { all: true, 'keep-storage': keptBytes, 'reserved-space': keptBytes };
+    await this.client.json({ step: 'shrinking the build cache', method: 'POST', path: '/build/prune', query }, options);
+  }
+
   container(id: string, options?: CallOptions): Promise<ApiContainer> {
     return this.client.json({ step: 'reading a container', path: `/containers/${id}/json`, shared: true }, options);
   }

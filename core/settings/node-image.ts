@@ -1,10 +1,12 @@
-/** An image that a machine builds for itself. */
+/** An image that a machine has without a registry. */
 import { ownConnection } from './connection';
-import { map, type ResourceDefinition, setting, text } from './definition';
+import { boolean, integer, list, map, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
+import { registryLogin } from './stack';
 
 export const nodeImage = {
-  description: 'An image that a machine builds for itself, so that it needs no registry.',
+  description:
+    'An image that a machine has without a registry. It is built once for all machines of a platform, and copied to them.',
   required: ['name', 'image', 'context', 'connection'],
   echoed: {
     name: setting(text, 'Name of the machine.'),
@@ -18,6 +20,34 @@ export const nodeImage = {
     ),
     dockerfile: setting(text, 'Path of the Dockerfile inside the context.', { default: 'Dockerfile' }),
     args: setting(map(text), 'Build arguments. Anyone who has the image can read them, so do not put secrets here.'),
+    secrets: setting(map(text), 'Contents of the secrets for `RUN --mount=type=secret`, by id.', { secret: true }),
+    target: setting(text, 'Stage of the Dockerfile to build. Default: the last.'),
+    network: setting(text, 'Network for RUN instructions. Default: that of the engine.'),
+    extraHosts: setting(list(text), 'Additional hosts for RUN instructions, as `name:address`.'),
+    platform: setting(
+      text,
+      'Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine.',
+    ),
+    pull: setting(boolean, 'Whether a build pulls base images that the builder has already.', { default: false }),
+    rebuild: setting(
+      text,
+      'Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images.',
+      { example: 'December 2026' },
+    ),
+    builders: setting(
+      map(text),
+      'Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the ' +
+        'platform by name, else another of its machines.',
+    ),
+    cacheGigabytes: setting(
+      integer,
+      'Size in GB that the build cache of a builder is reduced to after each build without a registry.',
+      { default: 5, example: 20 },
+    ),
+    registries: setting(
+      map(registryLogin),
+      'Logins for base images, by host. They are used besides those that the SSH user has on the builder.',
+    ),
     limits: { ...limits, description: 'How long to wait, in seconds. Only `installSeconds` is used.' },
   },
   outputs: {},

@@ -281,7 +281,7 @@ export interface Limits {
   managersSeconds?: number;
   /** Seconds to wait for a manager with quorum, such as during the election of a leader. Default: 30. */
   quorumSeconds?: number;
-  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry. Default: 1800. */
+  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node. Default: 1800. */
   installSeconds?: number;
   /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
   engineSeconds?: number;
@@ -556,6 +556,26 @@ export interface NodeImageInputs {
   dockerfile?: string;
   /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
   args?: Record<string, string>;
+  /** Contents of the secrets for `RUN --mount=type=secret`, by id. */
+  secrets?: Record<string, string>;
+  /** Stage of the Dockerfile to build. Default: the last. */
+  target?: string;
+  /** Network for RUN instructions. Default: that of the engine. */
+  network?: string;
+  /** Additional hosts for RUN instructions, as `name:address`. */
+  extraHosts?: string[];
+  /** Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine. */
+  platform?: string;
+  /** Whether a build pulls base images that the builder has already. Default: false. */
+  pull?: boolean;
+  /** Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images. */
+  rebuild?: string;
+  /** Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the platform by name, else another of its machines. */
+  builders?: Record<string, string>;
+  /** Size in GB that the build cache of a builder is reduced to after each build without a registry. Default: 5. */
+  cacheGigabytes?: number;
+  /** Logins for base images, by host. They are used besides those that the SSH user has on the builder. */
+  registries?: Record<string, RegistryLogin>;
   /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
 }

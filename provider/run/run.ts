@@ -7,6 +7,7 @@ import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
 import { Access } from '../../operations/access/access';
 import { Failures, WaitAbandoned } from '../../operations/failures';
+import { ImageSupply } from '../../operations/images/supply';
 import { type MemberHost } from '../resources/host/member';
 import { FirstContact } from './first-contact';
 
@@ -16,6 +17,7 @@ export type FilterState = Pick<PortFilterInputs, 'rules' | 'ports'> | 'unreachab
 export class Run {
   readonly firstContact = new FirstContact();
   readonly failures = new Failures();
+  readonly images: ImageSupply;
   /** Why a change of the managers was refused, by swarm id. */
   private readonly refusals = new Map<string, string>();
   /** Ids of the swarms that are being replaced. */
@@ -67,7 +69,9 @@ export class Run {
   isUpdate = false;
 
   /** @param access the connections to the machines */
-  constructor(readonly access = new Access()) {}
+  constructor(readonly access = new Access()) {
+    this.images = new ImageSupply(access);
+  }
 
   /** Records which resource manages a node, stack or swarm. */
   registerResource(id: string, urn: string): void {

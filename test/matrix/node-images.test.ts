@@ -1,5 +1,5 @@
 /**
- * The stack home as Pulumi.odroid.yaml and Pulumi.aws.yaml ship it, with images that every node builds for itself, and a
+ * The stack home as Pulumi.odroid.yaml and Pulumi.aws.yaml ship it, with images that need no registry, and a
  * login that may use Docker only through sudo. Each test goes on from where the one before has left the swarm.
  */
 import * as fs from 'node:fs';
@@ -35,7 +35,8 @@ describe('images without a registry', () => {
 
   async function prepare(number: number): Promise<void> {
     await machines.run(number, ADD_USER);
-    await provideBaseImages(machines, number, go);
+    // Only the builder needs them.
+    if (number === 1) await provideBaseImages(machines, number, go);
   }
 
   async function declare(...numbers: number[]): Promise<void> {
@@ -71,7 +72,7 @@ describe('images without a registry', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('builds them on a new node before it joins, and leaves the stack alone', async () => {
+  it('copies them to a new node before it joins, and leaves the stack alone', async () => {
     await declare(1, 2);
     const done = succeed(await environment.up()).done.filter((step) => / (Node|NodeImage|Stack) /.test(step));
     expect(done.pop()).toBe('create Node node2');
@@ -99,17 +100,16 @@ describe('images without a registry', () => {
     for (const number of [1, 2]) expect(await machines.run(number, read)).toEqual(['new']);
   });
 
-  it('keeps them in the documented clean-up, and builds one again that was removed by hand', async () => {
+  it('keeps them in the documented clean-up, and brings one back that was removed by hand', async () => {
     const images = await imagesOn(2);
-    const holdBase = 'docker image ls -q golang | xargs docker create';
-    await machines.run(2, `${holdBase} && docker image prune --all --force --filter label!=pulumi-swarm.built`);
+    await machines.run(2, 'docker image prune --all --force --filter label!=pulumi-swarm.built');
     expect(await imagesOn(2)).toEqual(images);
     await machines.run(2, `docker image rm ${images.at(-1) ?? ''}`);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual(['update NodeImage node2/visualizer']);
     expect(await imagesOn(2)).toEqual(images);
   });
 
-  it('builds them on a machine that was reinstalled', async () => {
+  it('copies them to a machine that was reinstalled', async () => {
     await machines.recreate(2);
     await prepare(2);
     await declare(1, 2);

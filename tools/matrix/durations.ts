@@ -14,6 +14,7 @@ export const DURATIONS: Durations = {
   'backup-restic': 320,
   'backup-volumes': 480,
   bucket: 40,
+  builds: 900,
   'clone-drift': 50,
   'clone-review': 130,
   cluster: 270,

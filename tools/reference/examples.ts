@@ -65,6 +65,7 @@ export const examples: Readonly<Record<string, unknown>> = {
   'build.registry': '127.0.0.1:5000',
   platforms: { 'linux/arm64': 'c2-swarm-00' },
   'images.<name>.args': { VERSION: '1.2' },
+  'images.<name>.secrets': { npmrc: { secure: '…' } },
   dependsOn: ['registry'],
   compose: ['stacks/home', 'stacks/home/production.yaml'],
   variablesFrom: 'stacks/home/.env',

@@ -1,4 +1,4 @@
-/** The stacks that `add` copies into a project. None needs a registry: every node builds their images. */
+/** The stacks that `add` copies into a project. None needs a registry: a node builds their images. */
 import { secretSetLine } from '../../../config/file/secret-names';
 import { page, subcommandLine } from '../../../core/command-line';
 import type { StackPort } from './ports';

@@ -85,6 +85,7 @@ config:
 ${MACHINES[settings.kind](settings)}
     volumes:
       default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
+    build: {} # services with build are built on a node, even if they name an image: ${page('images.md')}
     stacks:
       web:
         compose: stacks/web/compose.yaml

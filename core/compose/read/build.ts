@@ -1,9 +1,11 @@
 import * as path from 'node:path';
+import { SECRET_ID, SECRET_ID_RULE } from '../../docker/image-source';
 import { isRecord } from '../../records';
-import { BUILD_KEYS } from '../support/build';
+import { BUILD_KEYS, BUILD_SECRET_KEYS } from '../support/build';
 import { compact, type Cursor } from '../yaml/cursor';
 import { valueOfVariable } from './environment';
 import { readHosts } from './hosts';
+import { readPlatform } from './platform';
 
 /** The settings for building an image. The keys are those of the compose file. */
 export interface BuildModel {
@@ -16,6 +18,11 @@ export interface BuildModel {
   network?: string;
   /** `name:address`. */
   extra_hosts: string[];
+  pull?: true;
+  /** Names of the stack's secrets, by their id in the Dockerfile. */
+  secrets?: Record<string, string>;
+  /** The `platform` of the service. */
+  platform?: string;
 }
 
 /** A service to build. */
@@ -52,7 +59,21 @@ export function readBuild(build: Cursor): BuildModel | undefined {
     target: long.at('target').text(),
     network: long.at('network').text(),
     extra_hosts: readHosts(long.at('extra_hosts')),
+    pull: long.at('pull').flag() === true || undefined,
+    secrets: readSecrets(long.at('secrets')),
   });
+}
+
+function readSecrets(secrets: Cursor): BuildModel['secrets'] {
+  const entries = secrets.items().flatMap((item): [string, string][] => {
+    const long = isRecord(item.value) ? item.support(BUILD_SECRET_KEYS) : undefined;
+    const source = long ? long.checked(long.at('source').text(), 'source is missing') : item.text();
+    if (source === undefined) return [];
+    const id = long?.at('target').text() ?? source;
+    if (!SECRET_ID.test(id)) item.report(SECRET_ID_RULE);
+    return [[id, source]];
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 /** Lists the services to build. The compose file must have no problems. */
@@ -63,6 +84,10 @@ export function buildsOf(root: Cursor): ServiceBuild[] {
     .flatMap(([service, entry]): ServiceBuild[] => {
       const at = entry.at('build');
       const build = readBuild(at);
-      return build ? [{ service, at, build, image: entry.at('image').text() ?? '' }] : [];
+      if (!build) return [];
+      const platform = readPlatform(entry.at('platform'));
+      return [
+        { service, at, build: { ...build, ...(platform && { platform }) }, image: entry.at('image').text() ?? '' },
+      ];
     });
 }

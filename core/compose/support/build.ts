@@ -1,7 +1,9 @@
 import { honoured, refused, warned, type SupportTable } from '.';
 
-const unlessChanged = warned('an image is only built when its content changes, and runs by its digest');
-const plugin = refused('the plugin that builds images does not support it; remove the key');
+const unlessChanged = warned(
+  'an image is only built when its content changes; see build.rebuild in the environment file',
+);
+const unsupported = refused('not supported; remove the key');
 
 /** The keys of `build` of a service. */
 export const BUILD_KEYS: SupportTable = {
@@ -17,19 +19,34 @@ export const BUILD_KEYS: SupportTable = {
   cache_from: warned('the building engine has its own cache'),
   cache_to: warned('the building engine has its own cache'),
   dockerfile_inline: refused('save it as a file and set dockerfile'),
-  entitlements: plugin,
+  entitlements: unsupported,
   isolation: refused('only for Windows containers; remove the key'),
-  labels: refused('the plugin that builds images does not support it; use LABEL in the Dockerfile'),
+  labels: refused('not supported; use LABEL in the Dockerfile'),
   no_cache: unlessChanged,
   no_cache_filter: unlessChanged,
-  platforms: warned('build.platforms in the environment file is used instead'),
-  privileged: plugin,
-  provenance: warned('images are pushed without attestations'),
-  pull: unlessChanged,
-  sbom: warned('images are pushed without attestations'),
-  secrets: refused('build secrets are not supported; read the secret when the container runs'),
-  shm_size: plugin,
+  platforms: warned(
+    'the image is built for the platforms of the nodes, or those of build.platforms in the environment file',
+  ),
+  privileged: unsupported,
+  provenance: warned('images are built without attestations'),
+  pull: honoured('whenever the image is built, unless it is pushed to a registry'),
+  sbom: warned('images are built without attestations'),
+  secrets: honoured(
+    'secrets of the stack, by name or with source and target; not for images that are pushed to a registry',
+  ),
+  shm_size: unsupported,
   ssh: refused('SSH keys are not supported during a build; put the files into the context'),
-  tags: warned('the image is only pushed under the name in image, and runs by its digest'),
-  ulimits: plugin,
+  tags: warned('the image only gets a tag that is made from its content, and in a registry the one of image'),
+  ulimits: unsupported,
+};
+
+const inDockerfile = warned('set it in the Dockerfile, at RUN --mount=type=secret');
+
+/** The keys of an entry of `build.secrets`. */
+export const BUILD_SECRET_KEYS: SupportTable = {
+  source: 'honoured',
+  target: honoured('the id in the Dockerfile; default: the name of the secret'),
+  uid: inDockerfile,
+  gid: inDockerfile,
+  mode: inDockerfile,
 };

@@ -1,5 +1,5 @@
 import { INCLUDE_KEYS, TOP_KEYS, type SupportTable } from '.';
-import { BUILD_KEYS } from './build';
+import { BUILD_KEYS, BUILD_SECRET_KEYS } from './build';
 import {
   DEPLOY_KEYS,
   DISCRETE_RESOURCE_KEYS,
@@ -44,6 +44,7 @@ export const SUPPORT: Readonly<Record<string, SupportTable>> = {
   'include[]': INCLUDE_KEYS,
   'services.<name>': SERVICE_KEYS,
   'services.<name>.build': BUILD_KEYS,
+  'services.<name>.build.secrets[]': BUILD_SECRET_KEYS,
   'services.<name>.depends_on.<name>': DEPENDS_ON_KEYS,
   'services.<name>.deploy': DEPLOY_KEYS,
   'services.<name>.deploy.placement': PLACEMENT_KEYS,

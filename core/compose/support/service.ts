@@ -39,7 +39,7 @@ export const SERVICE_KEYS: SupportTable = {
   sysctls: 'honoured',
   ulimits: 'honoured',
   oom_score_adj: honoured('Docker 27 and later'),
-  build: translated('the image is built, pushed, and runs by its digest: see images.md'),
+  build: translated('the image is built on a node and copied to the others, or pushed to a registry: see images.md'),
   depends_on: translated('a service is deployed when those that it depends on are running'),
   restart: translated('deploy.restart_policy'),
   scale: translated('deploy.replicas'),

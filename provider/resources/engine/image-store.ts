@@ -6,9 +6,9 @@ import { releaseOf } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
 import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
+import { BUILT_LABEL } from '../../../operations/images/stock';
 import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type OperationContext } from '../../protocol/resource';
-import { BUILT_LABEL } from '../node-image/docker';
 
 /** Exists until the images are loaded. facts.sh reports it, so that the next run completes an interrupted change. */
 const SAVED_IMAGES = '/var/lib/pulumi-swarm/built-images.tar';

@@ -1,9 +1,12 @@
-/** `swarm:index:NodeImage`: an image that a machine builds for itself. */
+/** `swarm:index:NodeImage`: an image that a machine has without a registry. */
 import { isImageReference } from '../../../core/compose/image';
-import { messageOf } from '../../../core/errors';
+import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/image-source';
+import { messageOf, StepError } from '../../../core/errors';
 import { nodeImage } from '../../../core/settings/node-image';
 import { type NodeImageInputs } from '../../../core/settings/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
+import { removeOldVersions, stockOf } from '../../../operations/images/stock';
+import { lacks } from '../../../operations/images/supply';
 import {
   type CheckResult,
   type Diff,
@@ -25,8 +28,6 @@ import {
 import { type Run } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
 import { isUnreachable } from '../../run/unreachable';
-import { packContext } from './archive';
-import { buildImage, removeOldVersions, versionsOf } from './docker';
 
 export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'>, Checked {
   /** True if a refresh hasn't found the image on the machine. */
@@ -38,16 +39,18 @@ type Built = Existing<NodeImageInputs, NodeImageOutputs>;
 export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOutputs> {
   readonly token = 'swarm:index:NodeImage';
 
-  /** Build contexts, packed once for all machines. */
-  private readonly archives = new Map<string, Promise<Buffer>>();
-
   constructor(private readonly run: Run) {}
 
-  check({ connection, limits, image }: PreviewInputs<NodeImageInputs>): CheckResult {
+  check({ connection, limits, image, secrets, cacheGigabytes }: PreviewInputs<NodeImageInputs>): CheckResult {
     const failures = [...connectionFailures(connection, 'connection'), ...limitFailures(limits)];
     if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
       failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
     }
+    const ids = typeof secrets === 'object' ? Object.keys(secrets) : [];
+    for (const id of ids.filter((one) => !SECRET_ID.test(one)))
+      failures.push({ property: 'secrets', reason: `${id}: ${SECRET_ID_RULE}` });
+    if (typeof cacheGigabytes === 'number' && cacheGigabytes < 0)
+      failures.push({ property: 'cacheGigabytes', reason: 'must not be negative' });
     return { failures };
   }
 
@@ -72,13 +75,13 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   async create(inputs: NodeImageInputs, context: OperationContext): Promise<{ id: string; outputs: NodeImageOutputs }> {
-    return { id: inputs.name, outputs: await this.build(inputs, context) };
+    return { id: inputs.name, outputs: await this.provide(inputs, context) };
   }
 
   async update(old: Built, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
     const canWait = isOnlyUnchecked(this.diff(old, inputs));
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
-    const outputs = await this.build(inputs, context);
+    const outputs = await this.provide(inputs, context);
     await removeOldVersions(
       await this.run.access.ssh(inputs, context),
       inputs.image,
@@ -97,12 +100,13 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     const ssh = await connectForRefresh(this.run.access, { name, connection }, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as NodeImageOutputs), isUnchecked: true } };
     // The refresh has to succeed while Docker is stopped: the update that follows starts it, and then looks again.
-    const versions = await versionsOf(ssh, image, context.signal).catch((error: unknown): string[] => {
+    const stock = await stockOf(ssh, image, context.signal).catch((error: unknown) => {
       context.signal.throwIfAborted();
       context.warn(messageOf(error));
-      return [];
+      return undefined;
     });
-    return { ...old, outputs: { name, image, ...(!versions.includes(image) && { isMissing: true }) } };
+    const isMissing = !stock || lacks(stock, old.inputs);
+    return { ...old, outputs: { name, image, ...(isMissing && { isMissing }) } };
   }
 
   /** The image stays: after a node was renamed, another resource stands for it. */
@@ -110,24 +114,14 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     return Promise.resolve();
   }
 
-  /** Builds the image unless the machine has it. */
-  private async build(inputs: NodeImageInputs, operation: OperationContext): Promise<NodeImageOutputs> {
-    const { name, image, context, dockerfile = nodeImage.inputs.dockerfile.default, args = {}, limits } = inputs;
-    const { signal } = operation;
-    const ssh = await this.run.access.ssh(inputs, operation);
-    if ((await versionsOf(ssh, image, signal)).includes(image)) return { name, image };
-    const build = { image, context, dockerfile, args };
-    const key = JSON.stringify(build);
-    const archive = this.archives.get(key) ?? packContext(build);
-    this.archives.set(key, archive);
-    operation.status(`building ${context}`);
-    await buildImage(ssh, build, await archive, {
-      signal,
-      timeoutSeconds: withDefaultLimits(limits).installSeconds,
-      onStdout: (line) => {
-        if (/^(Step \d|#\d+ \[)/.test(line)) operation.status(line);
-      },
+  private async provide(inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
+    const { name, connection, limits, cacheGigabytes = nodeImage.inputs.cacheGigabytes.default, ...build } = inputs;
+    const wanted = { ...build, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
+    await this.run.images.provide({ name, connection }, wanted, context).catch((error: unknown) => {
+      // All machines of a platform wait for the same build.
+      if (!(error instanceof StepError) || this.run.isFirstTime(error.message)) throw error;
+      throw new StepError({ ...error.parts, cause: 'see the error of another node’s image', fix: undefined });
     });
-    return { name, image };
+    return { name, image: build.image };
   }
 }

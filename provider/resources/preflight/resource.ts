@@ -56,6 +56,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.run.volumePolicies = getResolved(volumes);
     if (Array.isArray(machines)) this.run.machineCount = machines.length;
     this.run.firstContact.managers = managersAmong(getResolved(machines) ?? []);
+    this.run.images.declare(getResolved(machines) ?? []);
     return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
   }
 

@@ -7,6 +7,7 @@ import {
   authenticationHeader,
   isBuiltOnNodes,
   loginsIn,
+  READ_CLIENT_CONFIGURATION,
   registryOf,
   type RegistryLogin,
 } from '../../../core/registries';
@@ -125,8 +126,7 @@ export async function loginsFor(
   { signal }: OperationContext,
 ): Promise<Logins> {
   if (Object.keys(given).length > 0) return given;
-  const file = '"${DOCKER_CONFIG:-$HOME/.docker}/config.json"';
-  const read = `if [ -r ${file} ]; then cat ${file}; fi`;
-  const text = await ssh.run("reading the user's logins to registries", read, { signal, timeoutSeconds: READ_SECONDS });
+  const options = { signal, timeoutSeconds: READ_SECONDS };
+  const text = await ssh.run("reading the user's logins to registries", READ_CLIENT_CONFIGURATION, options);
   return loginsIn(text);
 }

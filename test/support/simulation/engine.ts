@@ -79,6 +79,7 @@ const SWARM_ROUTES = mapValues(
 );
 
 const ROUTES: Partial<Record<string, Handler>> = {
+  'POST /build/prune': () => ({}),
   'GET /info': ({ machine }) => machine.info(),
   'GET /volumes': ({ machine }) => ({ Volumes: [...machine.volumes.values()] }),
   'GET /swarm': (call) => swarmOf(call).inspect(),

@@ -3,6 +3,7 @@ import { MARKER } from '../../../core/ssh/greeting';
 import { RESTORE_SCRIPTS } from './backups';
 import { certificateOf } from './certificate';
 import { isHostLook, lookAtHost, setUpHost } from './host';
+import { IMAGE_SCRIPTS } from './images';
 import { DOCKER, KERNEL, type SimulatedMachine } from './machine';
 
 export interface ShellResult {
@@ -11,7 +12,7 @@ export interface ShellResult {
   stderr: string;
 }
 
-interface Script {
+export interface Script {
   /** Name for faults, such as `facts` in `exec facts`. */
   name: string;
   matches: (command: string, stdin: string) => boolean;
@@ -145,28 +146,11 @@ const SCRIPTS: Script[] = [
       return '';
     },
   },
+  ...IMAGE_SCRIPTS,
   {
     name: 'set-up',
     matches: (command) => command.endsWith(' bash --norc -s'),
     run: setUpHost,
-  },
-  {
-    name: 'build',
-    matches: (command) => command.startsWith('docker build '),
-    run: ({ images }, _stdin, command) => {
-      images.add(/--tag=([^\s']+)/.exec(command)?.[1] ?? '');
-      return '';
-    },
-  },
-  {
-    name: 'images',
-    matches: (command) => command.startsWith('docker image ls '),
-    run: ({ images }, _stdin, command) => {
-      const prefix = `${command.split(' ').at(-1)?.replaceAll("'", '') ?? ''}:`;
-      return [...images]
-        .flatMap((image) => (image.startsWith(prefix) ? `${image.slice(prefix.length)}\n` : []))
-        .join('');
-    },
   },
   {
     name: 'daemon',

@@ -38,6 +38,18 @@ beforeAll(async () => {
     'variable.yaml': services(service('web', 'build: web', 'image: ${WEB}')),
     'two.yaml': services(service('web', 'build: web'), service('worker', 'build: { context: ./web }', 'command: work')),
     'secrets.yaml': services(service('web', 'build:', '  context: ./web', '  secrets: [token]')),
+    'external.yaml': `${services(service('web', 'build: { context: web, secrets: [token] }'))}secrets: { token: { external: true } }`,
+    'tokens.yaml':
+      services(service('web', 'build: { context: web, secrets: [token, { source: file, target: npm }] }')) +
+      'secrets: { token: {}, file: { file: known_hosts } }',
+    'platform.yaml': services(service('web', 'build: web', 'platform: linux/amd64'), service('any', 'build: web')),
+    'shared.yaml': services(
+      service('web', 'build: web', 'image: app'),
+      service('worker', 'image: app:latest'),
+      service('db', 'image: db'),
+    ),
+    'private/Dockerfile': 'FROM registry.lan/base\n',
+    'private.yaml': services(service('web', 'build: private')),
     'gone.yaml': services(service('web', 'image: web', 'build:', '  context: nowhere')),
     'remote.yaml': services(service('web', 'build: https://example.org/web.git')),
     'remote-image.yaml': services(
@@ -84,7 +96,7 @@ describe('a service with build', () => {
     const elsewhere = nodes('name: node1, role: manager, address: 192.168.1.1');
     const { images, warnings } = read(environment(stack('long.yaml', ', variables: { EDITION: full }'), elsewhere));
     expect(warnings.map((line) => line.replace(home, 'HOME'))).toEqual([
-      'HOME/long.yaml:11: services.web.build.pull: an image is only built when its content changes, and runs by its digest',
+      'HOME/long.yaml:11: services.web.build.pull: has no effect on an image that is pushed to a registry',
     ]);
     expect(images).toMatchObject([
       {
@@ -149,19 +161,71 @@ describe('a service with build', () => {
   });
 });
 
-it('a service runs its image, whatever its build says, if the environment builds nothing', () => {
+describe('a service with build and no registry', () => {
+  const without = (stacks: string, more: Keys = {}): Environment => read(boards({ stacks, ...more }));
+
+  it('needs no setting, whatever its name', () => {
+    const { images, stacks } = without(stack('capital.yaml'));
+    expect(images).toMatchObject([{ name: 'shop.Web', repository: 'localhost:0/shop-web', platforms: {} }]);
+    expect(stacks).toMatchObject([{ serviceImages: { Web: 'shop.Web' } }]);
+  });
+
+  it('is built beside an image once the environment has build, also for other services that name this image', () => {
+    expect(without(stack('shared.yaml')).images).toEqual([]);
+    const { images, stacks } = without(stack('shared.yaml'), { build: '{}' });
+    expect(images).toMatchObject([{ repository: 'localhost:0/shop-web' }]);
+    expect(stacks[0]?.serviceImages).toEqual({ web: 'shop.web', worker: 'shop.web' });
+  });
+
+  it('gets the settings of build, as do the entries of images, whose own come first', () => {
+    const build = '{ platforms: { linux/arm64: node1 }, rebuild: May, cacheGigabytes: 1 }';
+    const { images } = without(stack('short.yaml'), { build, images: '{ own: { context: HOME/web, rebuild: June } }' });
+    const shared = { platforms: { 'linux/arm64': 'node1' }, cacheGigabytes: 1 };
+    expect(images).toMatchObject([
+      { ...shared, rebuild: 'June' },
+      { ...shared, rebuild: 'May' },
+    ]);
+  });
+
+  it('gets the secrets of its own stack, from the environment file and from files', () => {
+    const entry = (token: string): string => `{ compose: HOME/tokens.yaml, secrets: { token: ${token} } }`;
+    const npm = '10.0.0.1 ssh-ed25519 AAAA\n';
+    const { images } = without(`{ one: ${entry('first')}, two: ${entry('second')} }`);
+    expect(images.map(({ secrets }) => secrets)).toEqual([
+      { token: 'first', npm },
+      { token: 'second', npm },
+    ]);
+  });
+
+  it('has an image of its own for its platform', () => {
+    const { images } = without(stack('platform.yaml'));
+    expect(images.map(({ name, platform }) => [name, platform])).toEqual([
+      ['shop.any', undefined],
+      ['shop.web', 'linux/amd64'],
+    ]);
+  });
+
+  it('uses the login of its base image’s registry', () => {
+    const registries = '{ registry.lan: { username: me, password: word } }';
+    expect(without(stack('private.yaml'), { registries }).warnings.join()).not.toContain('has no effect');
+    expect(without(stack('short.yaml'), { registries }).warnings.join()).toContain('this login has no effect');
+  });
+});
+
+it('a service runs its image, whatever its build says, if the environment has no build', () => {
   for (const file of ['named.yaml', 'gone.yaml', 'remote-image.yaml'])
     expect(complaints(boards({ stacks: stack(file) }), home)).toEqual([]);
   expect(read(boards({ stacks: stack('named.yaml') })).images).toEqual([]);
 });
 
 describe('a service that can’t be built is reported with file and line', () => {
-  it('if the environment names neither builder nor registry', () => {
-    const nobody =
-      'this environment builds no images: set build, with registry and platforms, in the environment file, or ' +
-      'set the image under services of the stack there';
-    expect(complaints(boards({ stacks: stack('short.yaml') }), home)).toEqual([
-      `HOME/short.yaml:3: services.web.build: ${nobody}`,
+  it.each([
+    ['secrets.yaml', '3: services.web.build: token is not declared under secrets'],
+    ['external.yaml', "3: services.web.build: the secret token is external, and swarm doesn't hand out its content"],
+    ['unknown.yaml', '3: services.web.build.contxt: unknown key; did you mean context?'],
+  ])('once, also without settings: %s', (file, message) => {
+    expect(complaints(boards({ stacks: stack(file) }), home)).toEqual([
+      expect.stringContaining(`HOME/${file}:${message}`),
     ]);
   });
 
@@ -176,10 +240,8 @@ describe('a service that can’t be built is reported with file and line', () =>
   });
 
   it.each([
-    [
-      'secrets.yaml',
-      '5: services.web.build.secrets: build secrets are not supported; read the secret when the container runs',
-    ],
+    ['secrets.yaml', '3: services.web.build: the plugin that pushes images to a registry has no build secrets'],
+    ['platform.yaml', '3: services.web.build: no node builds for linux/amd64; add one to build.platforms'],
     ['gone.yaml', '4: services.web.build: HOME/nowhere/Dockerfile: no such file'],
     ['remote.yaml', '3: services.web.build: "https://example.org/web.git" is not a folder; copy its files into one'],
     ['outside.yaml', '3: services.web.build.dockerfile: must be inside the context'],
@@ -200,7 +262,8 @@ describe('build of an environment file', () => {
     ['{ registry: swarm, platforms: { linux/arm64: node1 } }', 'registry: must be a registry, as in 127.0.0.1:5000'],
     ['{ registry: "127.0.0.1:5000", platforms: {} }', 'platforms: must not be empty'],
     ['{ registry: "127.0.0.1:5000", platforms: { linux/arm64: node7 } }', 'platforms.linux/arm64: there is no node'],
-    ['{ platforms: { linux/arm64: node1 } }', 'registry: missing'],
+    ['{ registry: "127.0.0.1:5000" }', 'platforms: must not be empty'],
+    ['{ platforms: { linux/arm64: node7 } }', 'platforms.linux/arm64: there is no node'],
   ])('is refused where it can’t be used: %s', (build, message) => {
     const lines = complaints(boards({ build, stacks: '{}' }), home);
     expect(lines).toHaveLength(1);

@@ -3,9 +3,10 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { dockerfileForPlugin } from '../../../components/images/image';
 import { contentTag, readContext } from '../../../core/docker/build-context';
-import { packContext } from '../../../provider/resources/node-image/archive';
+import { pack, readEntries } from '../../../operations/images/context';
 import { filesOf } from '../../support/docker-plugin/context';
 import { PRIVATE_KEY, readYaml } from '../../support/environment-file';
 
@@ -91,7 +92,7 @@ describe('what runs write', () => {
     run();
     expect([tagOf(context), dockerfileForPlugin(context, 'Dockerfile')]).toEqual([tag, dockerfile]);
 
-    const archive = await packContext({ image: `localhost:0/web:${tag}`, context, dockerfile: 'Dockerfile', args: {} });
+    const archive = await buffer(pack(context, [...readEntries(context, 'Dockerfile').keys()]));
     const sentToNodes = execFileSync('tar', ['-xzOf', '-'], { input: archive, encoding: 'utf8' });
     const byPlugin = filesOf({ context, dockerfile: path.resolve(project, dockerfile) });
     const files = byPlugin.paths

@@ -1,3 +1,6 @@
+import { image as imageSchema } from '../../../config/schema/image';
+import { imageProblems } from '../../../config/stacks/images';
+import { projectRoot } from '../../support/plugin';
 import { boards, complaints, type Keys } from '../../support/complaints';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
 import { record } from '../../support/record';
@@ -92,4 +95,21 @@ describe('images of an environment file', () => {
       'Pulumi.test.yaml: swarm:environment.stacks.web.images.IMAGE: IMAGE is also set under variables; remove one of them',
     ]);
   });
+});
+
+it.each([
+  ['web', {}, []],
+  ['web', { secrets: { token: 'a' }, rebuild: '1' }, []],
+  ['web', { platforms: { 'linux/arm64': 'n1' } }, ['images.web.platforms.linux/arm64']],
+  [
+    'web',
+    { repository: '127.0.0.1:5000/web', secrets: { token: 'a' } },
+    ['images.web.platforms', 'images.web.secrets'],
+  ],
+  ['web', { dependsOn: ['registry'] }, ['images.web.dependsOn']],
+  ['web', { dockerfile: '../httpd/Dockerfile' }, ['images.web.dockerfile']],
+  ['web-', {}, ['images.web-']],
+])('the image %s with %j, in an environment without nodes, has problems at %j', (name, settings, places) => {
+  const images = { [name]: imageSchema.parse({ context: `${projectRoot}/stacks/home/httpd`, ...settings }) };
+  expect(imageProblems({ images, stacks: {} }, []).map((problem) => problem.path)).toEqual(places);
 });

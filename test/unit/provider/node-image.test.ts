@@ -1,52 +1,73 @@
-/** What a node gets to build an image from, and which settings such an image takes. */
-import { execFileSync } from 'node:child_process';
-import * as fs from 'node:fs';
-import * as os from 'node:os';
-import * as path from 'node:path';
-import { image } from '../../../config/schema/image';
-import { imageProblems } from '../../../config/stacks/images';
-import { contentTag, readContext } from '../../../core/docker/build-context';
-import { type Build, packContext } from '../../../provider/resources/node-image/archive';
+/** Who builds an image without a registry, and who gets a copy: the provider's resource on simulated machines. */
+import { tagOfSource } from '../../../core/docker/image-source';
+import { type NodeImageInputs } from '../../../core/settings/values';
+import { NodeImageResource } from '../../../provider/resources/node-image/resource';
+import { Run } from '../../../provider/run/run';
+import { Lan } from '../../support/simulation/lan';
+import { Simulation } from '../../support/simulation/simulation';
+import { contextOf } from '../../support/swarm';
 
-const ODD_NAMES = ['--checkpoint=1', 'a b\nc', 'back\\slash', 'ü'.repeat(100)];
-let folder: string;
-let build: Build;
+const SOURCE = { context: 'test/released/environments/image' };
+const IMAGE = `localhost:0/web:${tagOfSource(SOURCE)}`;
+const NAMES = ['n1', 'n2', 'n3'];
+let simulation: Simulation;
+let lan: Lan;
 
-beforeEach(() => {
-  folder = fs.mkdtempSync(path.join(os.tmpdir(), 'node-image-'));
-  const context = path.join(folder, 'context');
-  fs.mkdirSync(path.join(context, 'empty'), { recursive: true });
-  for (const name of ['Dockerfile', '../Dockerfile', '.env', ...ODD_NAMES])
-    fs.writeFileSync(path.join(context, name), name, { mode: 0o750 });
-  fs.writeFileSync(path.join(context, '.dockerignore'), '.*\nDockerfile\n');
-  fs.symlinkSync('.env', path.join(context, 'link'));
-  const tag = contentTag({ ...readContext(context, 'Dockerfile'), args: {}, platforms: [] });
-  build = { image: `localhost:0/web:${tag}`, context, dockerfile: 'Dockerfile', args: {} };
+beforeEach(async () => {
+  simulation = new Simulation();
+  simulation.addMachines(NAMES.length);
+  lan = await new Lan(simulation).connect();
 });
-afterEach(() => {
-  fs.rmSync(folder, { recursive: true });
+afterEach(() => lan.close());
+
+const holders = (): string[] => NAMES.filter((name) => simulation.machine(name).images.has(IMAGE));
+
+/** Creates the resources of some machines in a new run, in which n2 is the manager. @returns who has built */
+async function deploy(names: readonly string[], more: Partial<NodeImageInputs> = {}): Promise<string[]> {
+  const run = new Run();
+  const context = contextOf('test');
+  const machineOf = (name: string) => ({ name, connection: { ...lan.connection(name), dialErrorLimit: 1 } });
+  run.images.declare(NAMES.map((name) => ({ ...machineOf(name), role: name === 'n2' ? 'manager' : 'worker' })));
+  const resource = new NodeImageResource(run);
+  try {
+    await Promise.all(
+      names.map((name) => resource.create({ ...machineOf(name), ...SOURCE, image: IMAGE, ...more }, context)),
+    );
+    return context.said.flatMap((line) => /^built on (\w+)/.exec(line)?.[1] ?? []);
+  } finally {
+    await Promise.all([run.access.close(), run.images.close()]);
+  }
+}
+
+it('is built once, on the manager, and copied to the others over one connection each', async () => {
+  expect(await deploy(NAMES)).toEqual(['n2']);
+  expect(holders()).toEqual(NAMES);
+  expect(lan.accepted).toBe(NAMES.length);
 });
 
-it('an image built on a node gets its context with modes, links and empty folders, and without ignored files', async () => {
-  const copy = fs.mkdtempSync(path.join(folder, 'copy-'));
-  execFileSync('tar', ['-xzpf', '-', '-C', copy], { input: await packContext(build) });
-  expect(fs.readdirSync(copy).sort()).toEqual([...ODD_NAMES, '.dockerignore', 'Dockerfile', 'empty', 'link'].sort());
-  expect(readContext(copy, 'Dockerfile')).toEqual(readContext(build.context, 'Dockerfile'));
+it('is built on the chosen machine', async () => {
+  expect(await deploy(NAMES, { builders: { 'linux/arm64': 'n1', 'linux/amd64': 'n3' } })).toEqual(['n3']);
 });
 
-it('a build on a node refuses files that have changed since the tag was made', async () => {
-  fs.writeFileSync(path.join(build.context, 'late'), '');
-  await expect(packContext(build)).rejects.toThrow('its files have changed during this run; the newest is');
+it('is not built again for a builder that has lost it, as long as another machine that answers has it', async () => {
+  await deploy(NAMES);
+  simulation.machine('n2').images.clear();
+  simulation.machine('n1').setPower('off');
+  expect(await deploy(['n2'], { builders: { 'linux/amd64': 'n2' } })).toEqual([]);
+  expect(holders()).toEqual(NAMES);
 });
 
-it.each([
-  ['web', {}, []],
-  ['web', { platforms: { 'linux/arm64': 'n1' } }, ['images.web.platforms']],
-  ['web', { repository: '127.0.0.1:5000/web' }, ['images.web.platforms']],
-  ['web', { dependsOn: ['registry'] }, ['images.web.dependsOn']],
-  ['web', { dockerfile: '../Dockerfile' }, ['images.web.dockerfile']],
-  ['web-', {}, ['images.web-']],
-])('the image %s with %j has problems at %j', (name, settings, places) => {
-  const images = { [name]: image.parse({ context: build.context, ...settings }) };
-  expect(imageProblems({ images, stacks: {} }, []).map((problem) => problem.path)).toEqual(places);
+it('is built on another machine while the manager is off', async () => {
+  simulation.machine('n2').setPower('off');
+  expect(await deploy(['n3'])).toEqual(['n3']);
+});
+
+it('is left out on machines of another platform than its own', async () => {
+  expect(await deploy(NAMES, { platform: 'linux/arm64' })).toEqual([]);
+  expect(holders()).toEqual([]);
+});
+
+it('is refused in a preview with an id of a secret that no file can be named after', () => {
+  const inputs = { name: 'n1', connection: lan.connection('n1'), ...SOURCE, image: IMAGE, secrets: { '../a': 'b' } };
+  expect(new NodeImageResource(new Run()).check(inputs).failures).toMatchObject([{ property: 'secrets' }]);
 });

@@ -59,7 +59,7 @@ describe('a compose file that swarm cannot honour', () => {
     ['services:\n  web: {}\n', 'compose.yaml:2: services.web: image is missing'],
     [
       'services:\n  web:\n    build: .\n',
-      'compose.yaml:3: services.web.build: this environment builds no images: set build, with registry and platforms, in the environment file, or set the image under services of the stack there',
+      'compose.yaml:3: services.web.build: only the stacks of an environment are built; set an image for the service',
     ],
     ['services:\n  web:\n', 'compose.yaml:2: services.web: must be a mapping with an image'],
     [

@@ -49,6 +49,7 @@ export const SPECIFICATION: Readonly<Record<string, string>> = {
   'services.<name>.volumes[].volume': 'labels nocopy subpath',
   'services.<name>.configs[]': FILE_REFERENCE,
   'services.<name>.secrets[]': FILE_REFERENCE,
+  'services.<name>.build.secrets[]': FILE_REFERENCE,
   'networks.<name>': 'name driver driver_opts ipam external internal enable_ipv4 enable_ipv6 attachable labels',
   'networks.<name>.external': 'name',
   'networks.<name>.ipam': 'driver config options',

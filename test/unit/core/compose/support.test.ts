@@ -82,7 +82,7 @@ describe('a harmless key that swarm ignores', () => {
     const text = serviceWith('build: {context: ., tags: [a], ssh: [default]}');
     expect(problemsOf(text)).toEqual([]);
     expect(warningsOf(text)).toEqual([
-      'compose.yaml:4: services.web.build: has no effect: the environment file has no build, so the service uses the existing image',
+      'compose.yaml:4: services.web.build: has no effect: the service uses the existing image; to build it, add build: {} to the environment file',
     ]);
   });
 

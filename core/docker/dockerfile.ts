@@ -1,0 +1,47 @@
+/** Reads what the project has to know of a Dockerfile. Source: Docker documentation, "Dockerfile reference". */
+
+/** What {@link buildKitFeatures} calls `RUN <<EOF` and `COPY <<EOF`. */
+export const HEREDOC = 'a heredoc';
+
+const BUILDKIT_FLAG = /^--(mount|network|security|device|link|chmod|parents|exclude|checksum|keep-git-dir|unpack)\b/;
+
+/** Quoted text. It is no heredoc, even if it contains `<<`. */
+const QUOTED = /"(?:[^"\\]|\\.)*"|'[^']*'/g;
+
+/**
+ * Lists the features of a Dockerfile that need BuildKit, such as `RUN --mount`. The older builder refuses the flags, but
+ * runs a heredoc without its text, and succeeds (moby/buildkit, issue 6395).
+ */
+export function buildKitFeatures(dockerfile: string): string[] {
+  const features = instructionsOf(dockerfile).flatMap((line) => {
+    const [, name, flags = '', rest = ''] = /^(?:ONBUILD\s+)?(RUN|COPY|ADD)((?:\s+--\S+)*)(\s.*)?$/is.exec(line) ?? [];
+    if (name === undefined) return [];
+    const used = flags.split(/\s+/).flatMap((flag) => BUILDKIT_FLAG.exec(flag)?.[0] ?? []);
+    const hasHeredoc = /\s\d*<<-?\s*[^\s<\d]/.test(rest.replaceAll(QUOTED, 'text'));
+    return [...used.map((flag) => `${name.toUpperCase()} ${flag}`), ...(hasHeredoc ? [HEREDOC] : [])];
+  });
+  return [...new Set(features)];
+}
+
+/** Lists the images of a Dockerfile's FROM lines, with its build arguments filled in. */
+export function basesOf(dockerfile: string, args: Readonly<Record<string, string>> = {}): string[] {
+  const defaults = [...dockerfile.matchAll(/^ARG +(\w+)="?([^\s"]*)/gim)].map(
+    ([, name = '', value]) => [name, value] as const,
+  );
+  const values = new Map([...defaults.reverse(), ...Object.entries(args)]);
+  return [...dockerfile.matchAll(/^FROM +(?:--\S+ +)*(\S+)/gim)].map(([, base = '']) =>
+    base.replaceAll(/\$\{?(\w+)\}?/g, (written, name: string) => values.get(name) ?? written),
+  );
+}
+
+/** Returns the instructions without comments, each on one line. */
+function instructionsOf(dockerfile: string): string[] {
+  const escape = /^#\s*escape\s*=\s*`/im.test(dockerfile) ? '`' : '\\';
+  const lines = dockerfile.split('\n').filter((line) => !/^\s*(#|$)/.test(line));
+  return lines
+    .map((line) => line.trimEnd())
+    .map((line) => (line.endsWith(escape) ? line.slice(0, -1) : `${line}\n`))
+    .join('')
+    .split('\n')
+    .map((line) => line.trim());
+}

@@ -1,0 +1,39 @@
+/** The settings of a build, and the tag that stands for them. */
+import { contentTag, readContext } from './build-context';
+import { buildKitFeatures, HEREDOC } from './dockerfile';
+
+export const DOCKERFILE = 'Dockerfile';
+
+/** Ids of build secrets. They become names of files, and stand in a list with commas. */
+export const SECRET_ID = /^\w[\w.-]*$/;
+export const SECRET_ID_RULE = 'the id of a build secret has letters, digits, dots, dashes and underscores';
+
+/** Everything that the tag of an image is made from. */
+export interface ImageSource {
+  context: string;
+  dockerfile?: string;
+  args?: Readonly<Record<string, string>>;
+  target?: string;
+  network?: string;
+  extraHosts?: readonly string[];
+  platform?: string;
+  rebuild?: string;
+  /** Only the ids count: a tag is public, and a new token is no reason for a new image. */
+  secrets?: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Returns the tag of an image.
+ * @param pushedFor the platforms of an image that is pushed to a registry. Default: it isn't pushed
+ * @throws Error of the file system
+ */
+export function tagOfSource(source: ImageSource, pushedFor: readonly string[] = []): string {
+  const { context, dockerfile = DOCKERFILE, args = {}, target, network, extraHosts, platform, rebuild } = source;
+  const content = readContext(context, dockerfile);
+  const secrets = source.secrets && Object.keys(source.secrets).sort();
+  // Earlier releases have built such a Dockerfile without its heredocs, so those images must not be used again.
+  const hasHeredoc = pushedFor.length === 0 && buildKitFeatures(content.dockerfile).includes(HEREDOC);
+  const all = { target, network, extraHosts, platform, rebuild, secrets, ...(hasHeredoc && { hasHeredoc }) };
+  const settings = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+  return contentTag({ ...content, args, platforms: pushedFor, settings });
+}

@@ -1,0 +1,36 @@
+# shellcheck shell=bash
+# Builds the context in FOLDER; the parameters are options of `docker build`. BUILDKIT: 1 or 0. LOGINS: the text of a
+# config.json to use in place of the user's; empty for that one. SECRETS: a line for each, with its id and its content in
+# base64. Logins and secrets are only in memory, for the time of the build.
+set -euo pipefail
+exec 2>&1
+umask 077
+private=$(mktemp -d /dev/shm/pulumi-swarm-build.XXXXXX)
+trap 'rm -rf "$private"' EXIT
+trap 'exit 1' HUP INT PIPE TERM
+
+if [ -n "$LOGINS" ]; then
+  mkdir "$private/docker"
+  # Plugins, contexts and certificates stay those of the user.
+  for entry in "${DOCKER_CONFIG:-$HOME/.docker}"/*/; do
+    [ ! -d "$entry" ] || ln -s "${entry%/}" "$private/docker/"
+  done
+  printf '%s' "$LOGINS" >"$private/docker/config.json"
+  export DOCKER_CONFIG=$private/docker
+fi
+
+while read -r id content; do
+  [ -n "$id" ] || continue
+  printf '%s' "$content" | base64 -d >"$private/secret-$id"
+  set -- "$@" "--secret=id=$id,src=$private/secret-$id"
+done < <(printf '%s\n' "$SECRETS")
+
+cd "$FOLDER"
+# An attestation would make the image a list of images, which not every engine can load.
+export DOCKER_BUILDKIT=$BUILDKIT BUILDKIT_PROGRESS=plain BUILDX_NO_DEFAULT_ATTESTATIONS=1 BUILDX_GIT_INFO=0
+if [ "$BUILDKIT" = 1 ]; then
+  docker build "$@" .
+else
+  # Given a folder, the older builder would apply .dockerignore even if the Dockerfile has an ignore file of its own.
+  tar -cf - . | docker build --force-rm "$@" -
+fi

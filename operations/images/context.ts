@@ -1,0 +1,125 @@
+/** Keeps a copy of a build context on its builder, so that only changed files travel. */
+import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import * as fs from 'node:fs';
+import * as path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { contextPaths, digestOf } from '../../core/docker/build-context';
+import { messageOf, StepError } from '../../core/errors';
+import { lastLines } from '../../core/ssh/output';
+import { scriptCall } from '../../core/ssh/script';
+import { type SshConnection } from '../../core/ssh/session';
+import { quote } from '../../core/ssh/shell';
+import listScript from './list-context.sh';
+import { contextChanges, type Entries, type Entry } from './plan';
+import { pipe } from './streams';
+
+/** Enough for the list of a million files. */
+const LIST_BYTES = 256 * 2 ** 20;
+
+/**
+ * With `-m`, a file gets the time of its arrival: BuildKit takes a file for unchanged if its size and time are, and an
+ * archive has times in whole seconds.
+ */
+const UNPACK = 'tar -xzmpf - --no-same-owner';
+
+export interface Context {
+  /** The folder on this computer. */
+  context: string;
+  dockerfile: string;
+  /** Names the copy, together with `context`. */
+  repository: string;
+}
+
+/** @returns the folder of the copy, and the number of bytes that were sent @throws StepError */
+export async function sendContext(
+  ssh: SshConnection,
+  { context, dockerfile, repository }: Context,
+  limits: { signal: AbortSignal; seconds: number },
+): Promise<{ folder: string; bytes: number }> {
+  const step = `receiving ${context}`;
+  const options = { signal: limits.signal, timeoutSeconds: limits.seconds };
+  const NAME = createHash('sha256').update(`${repository}\0${context}`).digest('hex').slice(0, 16);
+  const { command, stdin } = scriptCall({ shell: 'sh', text: listScript, variables: { NAME } });
+  const { folder, entries } = parseCopy(await ssh.run(step, command, { ...options, stdin, outputLimit: LIST_BYTES }));
+  const { remove, send } = contextChanges(readEntries(context, dockerfile), entries);
+  const inFolder = `cd ${quote(folder)} &&`;
+  if (remove.length > 0) await ssh.run(step, `${inFolder} xargs -0 rm -rf`, { ...options, stdin: listOf(remove) });
+  if (send.length === 0) return { folder, bytes: 0 };
+  const sent = await pipe(ssh, `${inFolder} ${UNPACK}`, { ...limits, step, input: pack(context, send) });
+  if (sent.code === 0) return { folder, bytes: sent.bytes };
+  const fix = `make room for ${folder}, or list more files in .dockerignore`;
+  throw new StepError({ machine: ssh.machine, step, cause: lastLines(sent.text), fix });
+}
+
+/** Returns what a builder needs of a context, with the folders that lead to it. @throws StepError */
+export function readEntries(context: string, dockerfile: string): Entries {
+  try {
+    const places = new Set(contextPaths(context, dockerfile));
+    // The loop also visits the folders that it adds.
+    for (const place of places) if (place.includes('/')) places.add(path.posix.dirname(place));
+    const entries = [...places].sort().map((place) => [place, entryOf(path.join(context, place))] as const);
+    return new Map(entries.filter(([, { kind }]) => kind !== 'other'));
+  } catch (error) {
+    const fix = 'list files that are unreadable, or keep changing, in .dockerignore';
+    throw new StepError({ machine: context, step: 'reading the build context', cause: messageOf(error), fix });
+  }
+}
+
+function entryOf(file: string): Entry {
+  const status = fs.lstatSync(file);
+  const mode = status.mode & 0o7777;
+  if (status.isSymbolicLink()) return { kind: 'link', mode: 0, content: fs.readlinkSync(file) };
+  if (status.isFile()) return { kind: 'file', mode, content: digestOf(file) };
+  return { kind: status.isDirectory() ? 'folder' : 'other', mode, content: '' };
+}
+
+const KINDS = new Map<string, Entry['kind']>([
+  ['f', 'file'],
+  ['l', 'link'],
+  ['d', 'folder'],
+]);
+
+/** Parses the output of list-context.sh. A file without a digest gets an empty one, and so is sent again. */
+export function parseCopy(output: string): { folder: string; entries: Entries } {
+  const [folder = '', ...records] = output.split('\0');
+  const digests = new Map<string, string>();
+  const entries = new Map<string, Entry>();
+  for (let index = 0; index < records.length; index++) {
+    const record = records[index] ?? '';
+    const [, digest, file] = /^([0-9a-f]{64}) [ *]\.\/(.+)$/s.exec(record) ?? [];
+    if (digest !== undefined && file !== undefined) digests.set(file, digest);
+    const [, type = '', mode = '', place] = /^(\w) ([0-7]+) (.+)$/s.exec(record) ?? [];
+    if (place === undefined) continue;
+    const kind = KINDS.get(type) ?? 'other';
+    const target = records[++index] ?? '';
+    const content = kind === 'file' ? (digests.get(place) ?? '') : target;
+    entries.set(place, { kind, mode: kind === 'link' ? 0 : parseInt(mode, 8), content });
+  }
+  return { folder, entries };
+}
+
+/** Returns paths of a folder as a compressed tar archive. Of a folder among them, only the folder itself is packed. */
+export async function* pack(folder: string, places: readonly string[]): AsyncGenerator<Buffer> {
+  // The tar of macOS would add extended attributes, which Linux refuses, and files named ._*.
+  const tar = spawn('tar', ['-czf', '-', '--no-xattrs', '--no-recursion', '--null', '-T', '-'], {
+    cwd: folder,
+    env: { ...process.env, COPYFILE_DISABLE: '1' },
+  });
+  const ending = Promise.all([once(tar, 'close'), text(tar.stderr)]);
+  ending.catch(() => undefined);
+  // If tar ends early, its own error says why.
+  tar.stdin.on('error', () => undefined).end(listOf(places));
+  try {
+    yield* tar.stdout as AsyncIterable<Buffer>;
+    const [, errors] = await ending;
+    if (tar.exitCode !== 0) throw new Error(`packing it on this computer: ${lastLines(errors)}`);
+  } finally {
+    tar.kill();
+  }
+}
+
+function listOf(places: readonly string[]): string {
+  return places.map((place) => `./${place}\0`).join('');
+}

@@ -1,0 +1,70 @@
+/** Runs commands whose input or output is too large to keep in memory. */
+import { Readable, Writable } from 'node:stream';
+import { messageOf, StepError } from '../../core/errors';
+import { Output } from '../../core/ssh/output';
+import { type SshConnection } from '../../core/ssh/session';
+import { TimeLimitError, within } from '../../core/time-limit';
+
+const KEPT_BYTES = 64 * 1024;
+
+export interface Piping {
+  /** What the command does, for messages. */
+  step: string;
+  input: Iterable<string> | AsyncIterable<Buffer>;
+  /** Gets the standard output. Default: it is part of the result's `text`. */
+  output?: Writable;
+  signal: AbortSignal;
+  seconds: number;
+}
+
+export interface Piped {
+  code: number;
+  /** The end of what the command has printed. */
+  text: string;
+  /** Size of the input. */
+  bytes: number;
+}
+
+/** @throws StepError if the command could not be run to its end, or a stream of this computer fails */
+export async function pipe(ssh: SshConnection, command: string, piping: Piping): Promise<Piped> {
+  const { step, input, signal, seconds } = piping;
+  const printed = new Output(KEPT_BYTES);
+  let bytes = 0;
+  async function* counted(): AsyncGenerator<Buffer | string> {
+    for await (const chunk of input) {
+      bytes += chunk.length;
+      yield chunk;
+    }
+  }
+  const stdin = Readable.from(counted(), { objectMode: false });
+  const stdout =
+    piping.output ??
+    new Writable({
+      write: (chunk: Buffer, _encoding, done) => {
+        printed.write(chunk);
+        done();
+      },
+    });
+  const broken = new Promise<never>((_resolve, reject) => {
+    for (const stream of [stdin, stdout]) stream.on('error', reject);
+  });
+  const ending = new AbortController();
+  try {
+    const running = ssh.attach(step, command, { stdin, stdout, stderr: printed }, ending.signal);
+    const code = await within({ signal, seconds }, () => Promise.race([running, broken]));
+    return { code, text: printed.text().trim(), bytes };
+  } catch (error) {
+    ending.abort(error);
+    if (error instanceof StepError) throw error;
+    const fix = error instanceof TimeLimitError ? 'raise limits.installSeconds' : undefined;
+    const kind = signal.aborted ? 'cancelled' : 'failed';
+    throw new StepError({ machine: ssh.machine, step, kind, cause: messageOf(error), fix });
+  } finally {
+    stdin.destroy();
+  }
+}
+
+/** Returns a size for messages, such as `12 kB` or `204 MB`. */
+export function formatSize(bytes: number): string {
+  return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${Math.round(bytes / 1e6)} MB`;
+}

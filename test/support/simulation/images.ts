@@ -1,0 +1,51 @@
+/** Simulates building and copying images, which have no layers here. test/matrix/node-images does it on real engines. */
+import { type SimulatedMachine } from './machine';
+import { type Script } from './shell';
+
+function tagsOf({ images }: SimulatedMachine, command: string): string {
+  const prefix = `${command.split(' ').at(-1)?.replaceAll("'", '') ?? ''}:`;
+  return [...images].flatMap((image) => (image.startsWith(prefix) ? `${image.slice(prefix.length)}\n` : [])).join('');
+}
+
+export const IMAGE_SCRIPTS: Script[] = [
+  {
+    name: 'images',
+    matches: (command) => command.startsWith("docker version --format '{{.Server.Arch}}' "),
+    run: (machine, _stdin, command) => `amd64\nx86_64\n${tagsOf(machine, command)}`,
+  },
+  { name: 'layers', matches: (command) => command.includes('.RootFS.Layers'), run: () => '' },
+  // Only earlier releases list images like this.
+  {
+    name: 'images',
+    matches: (command) => command.startsWith('docker image ls '),
+    run: (machine, _stdin, command) => tagsOf(machine, command),
+  },
+  { name: 'BuildKit', matches: (_command, stdin) => stdin.includes('\nhas_buildkit() '), run: () => '' },
+  {
+    name: 'list context',
+    matches: (_command, stdin) => stdin.includes('/pulumi-swarm/contexts\n'),
+    run: () => '/copy\0',
+  },
+  { name: 'send context', matches: (command) => command.startsWith("cd '/copy' "), run: () => '' },
+  {
+    name: 'build',
+    matches: (command, stdin) => command.startsWith('docker build ') || stdin.includes('\n  docker build '),
+    run: ({ images }, stdin, command) => {
+      images.add(/--tag=([^\s']+)/.exec(command + stdin)?.[1] ?? '');
+      return '';
+    },
+  },
+  {
+    name: 'save',
+    matches: (_command, stdin) => stdin.startsWith("{\nIMAGE='"),
+    run: ({ images }, stdin) => [...images].find((image) => stdin.includes(`IMAGE='${image}'`)) ?? '',
+  },
+  {
+    name: 'load',
+    matches: (command) => command.includes('docker load --quiet && '),
+    run: ({ images }, archive) => {
+      images.add(archive);
+      return '';
+    },
+  },
+];
