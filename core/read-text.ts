@@ -3,7 +3,7 @@ import { MOST_BYTES, MOST_TEXT_BYTES, tooLarge } from './input-limits';
 import { decodeText } from './text-encoding';
 
 /** Why a file can't be read; `failure` continues a sentence that starts with the file's name. */
-interface Unread {
+export interface Unread {
   failure: string;
   kind?: 'missing' | 'folder';
 }

@@ -7,7 +7,7 @@ import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
 import { composeLoader, composeOf } from '../config/stacks/files';
-import { textsOf } from '../core/compose/load/reading';
+import { listingsOf, textsOf } from '../core/compose/load/reading';
 import { type ImportSource, refused } from '../core/state/import-source';
 
 /**
@@ -61,7 +61,9 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
         builds: environment.build !== undefined,
       });
       if ('failure' in read) throw refused(what, read.failure, 'correct the environment file');
-      const { text, file, layers, overrides, overridesPlace, variablesFrom, profiles } = read.compose;
+      const { text, file, layers, overrides, overridesPlace, variablesFrom, profiles, envFileFormat, mounts } =
+        read.compose;
+      const mountedFiles = listingsOf(read.compose.mounted);
       const over = layers.map((layer) => ({ compose: layer.text, file: layer.file }));
       const [files, envFiles] = [textsOf(read.compose.files), textsOf(read.compose.envFiles)];
       return [
@@ -74,6 +76,9 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
           ...(Object.keys(overrides).length > 0 && { overrides, overridesPlace }),
           ...(variablesFrom && { variablesFrom: [...variablesFrom] }),
           ...(profiles && { profiles: [...profiles] }),
+          ...(envFileFormat && { envFileFormat }),
+          ...(mounts && { mounts }),
+          ...(Object.keys(mountedFiles).length > 0 && { mountedFiles }),
           ...(Object.keys(files).length > 0 && { files }),
           ...(Object.keys(envFiles).length > 0 && { envFiles }),
         },

@@ -1,4 +1,4 @@
-/** The question before a command removes or stops something, in environments with `confirm`. */
+/** Questions to the user, such as the one before a command removes or stops something. */
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import { isPackaged } from '../../core/command-line';
@@ -20,7 +20,7 @@ export function yesFlag(): string {
  */
 export async function confirm(environment: string, consequences: string): Promise<void> {
   console.error(`${consequences}\n`);
-  if (!process.stdin.isTTY || !process.stderr.isTTY) {
+  if (!canAsk()) {
     throw new Error(
       withFix(
         `${environment} has confirm: true, and there is no terminal to ask on`,
@@ -29,15 +29,35 @@ export async function confirm(environment: string, consequences: string): Promis
     );
   }
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);
-  if ((await readLine()).trim() !== environment) throw new Error('not confirmed, so nothing was removed or stopped');
+  if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was removed or stopped');
 }
 
-/** Returns an empty line after Ctrl-D. */
-async function readLine(): Promise<string> {
+export function canAsk(): boolean {
+  return process.stdin.isTTY && process.stderr.isTTY;
+}
+
+/** Asks until the user types one of the choices or its beginning, or nothing for `likely`. @throws Error after Ctrl-D */
+export async function choose<Choice extends string>(
+  question: string,
+  choices: readonly Choice[],
+  likely?: Choice,
+): Promise<Choice> {
+  console.error(`\n${question}`);
+  for (;;) {
+    process.stderr.write(`${choices.join(', ')}?${likely === undefined ? '' : ` [${likely}]`} `);
+    const answer = (await readLine())?.trim().toLowerCase();
+    if (answer === undefined) throw new Error('no answer, so nothing was changed');
+    const chosen = answer === '' ? likely : choices.find((choice) => choice.startsWith(answer));
+    if (chosen !== undefined) return chosen;
+  }
+}
+
+/** Returns undefined after Ctrl-D. */
+async function readLine(): Promise<string | undefined> {
   const lines = createInterface({ input: process.stdin });
-  const line = await new Promise<string>((resolve) => {
+  const line = await new Promise<string | undefined>((resolve) => {
     lines.once('line', resolve).once('close', () => {
-      resolve('');
+      resolve(undefined);
     });
   });
   lines.close();

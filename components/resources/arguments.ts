@@ -321,6 +321,15 @@ export interface ClusterSpec {
 /** `pinned` keeps services on the node that has the volume. `disposable` lets them start on an empty one. */
 export type VolumePolicy = 'pinned' | 'disposable';
 
+/** The rules by which a file of `env_file` is read. */
+export type EnvFileFormat = 'raw' | 'compose';
+
+/** What a mounted path stands for. */
+export type MountKind = 'data' | 'content' | 'secret' | 'source';
+
+/** How a mounted file is sent to the nodes. */
+export type MountedFile = 'file' | 'executable' | 'empty' | 'secret';
+
 /** Inputs of the resource `KeyPair`. */
 export interface KeyPairArgs {
   /** Comment at the end of the public key: who the key is for. A change creates a new key pair. */
@@ -639,6 +648,10 @@ export interface StackArgs {
   files?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Texts of the files under `env_file` and of `.env` files, by their paths from the folder of `file`. Paths in the compose file itself are taken as they are written. */
   envFiles?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** The files of each mounted path that is content or secret, by the shortest path from the folder of `file` and then by the path from there, which is `.` for a file itself. Their contents are in `configs` or `secrets`, by both paths joined. */
+  mountedFiles?: pulumi.Input<
+    Record<string, pulumi.Input<Record<string, pulumi.Input<MountedFile>> | undefined>> | undefined
+  >;
   /** Contents of the configs in the compose file, by name. */
   configs?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Contents of the secrets in the compose file, by name. */
@@ -657,6 +670,10 @@ export interface StackArgs {
   pull?: pulumi.Input<string>;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
   profiles?: pulumi.Input<pulumi.Input<string>[]>;
+  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
+  envFileFormat?: pulumi.Input<EnvFileFormat>;
+  /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
+  mounts?: pulumi.Input<Record<string, pulumi.Input<MountKind>> | undefined>;
   /** Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long. Default: 300. */
   convergeTimeoutSeconds?: pulumi.Input<number>;
   /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */

@@ -1,15 +1,17 @@
 import * as pulumi from '@pulumi/pulumi';
 import {
   areEnvFilesOpen,
+  areMountsOpen,
   besideCompose,
   type ComposeFiles,
   loadComposeFiles,
   parseWithFiles,
 } from '../../core/compose/files';
-import { type Referenced, textsOf } from '../../core/compose/load/reading';
+import { listingsOf, type TextKind, textsOf } from '../../core/compose/load/reading';
 import type { FileObjectModel } from '../../core/compose/model';
 import { contentText } from '../../core/compose/objects/content';
 import type { ComposeFile, ParsedCompose } from '../../core/compose/parse';
+import { formatProblem } from '../../core/compose/yaml/source';
 import { readBytes, readSource } from '../../core/read-text';
 
 /** Contents by name; see {@link contentText}. */
@@ -47,16 +49,26 @@ export function parseSources(now: ComposeFile, whole: pulumi.Output<ComposeFile>
  * the stack resource reports them.
  * @throws RunError if a file exists but can't be read
  */
-export function referencedTexts(
-  { now, later }: ComposeSources,
-  kind: keyof Referenced,
-): pulumi.Input<Contents | undefined> {
+export function referencedTexts({ now, later }: ComposeSources, kind: TextKind): pulumi.Input<Contents | undefined> {
   const textsIn = ({ referenced, compose }: Parsed): Contents | undefined => {
     for (const [file, read] of Object.entries(referenced[kind]))
       if ('failure' in read && read.kind === undefined) throw fileError(compose, file, read.failure);
     return ifAny(textsOf(referenced[kind]));
   };
   return now.isOpen || (kind === 'envFiles' && areEnvFilesOpen(now)) ? later(textsIn) : textsIn(now);
+}
+
+/** Lists the mounted files; undefined if there are none. @throws RunError if a path can't be listed */
+export function mountedFilesOf({
+  now,
+  later,
+}: ComposeSources): pulumi.Input<ReturnType<typeof listingsOf> | undefined> {
+  const filesIn = ({ referenced: { mounted }, problems }: Parsed): ReturnType<typeof listingsOf> | undefined => {
+    if (problems.length > 0 && Object.values(mounted).some((listing) => 'failure' in listing))
+      throw new pulumi.RunError(problems.map(formatProblem).join('\n'));
+    return ifAny(listingsOf(mounted));
+  };
+  return now.isOpen || areMountsOpen(now) ? later(filesIn) : filesIn(now);
 }
 
 /** Returns undefined for an empty object, so that the stack resource doesn't store it. */
@@ -72,7 +84,8 @@ export function ifAny<Given extends object>(given: Given): Given | undefined {
 export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi.Input<Texts> {
   const open = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
   const objectsOf = ({ model }: Parsed): Record<string, FileObjectModel> => model?.[kind] ?? {};
-  if (open.some((place) => place.length < 2)) return later((whole) => contentsIn(whole.compose, objectsOf(whole)));
+  if (open.some((place) => place.length < 2) || areMountsOpen(now))
+    return later((whole) => contentsIn(whole.compose, objectsOf(whole)));
   const openKeys = new Set(open.filter(([, , part = 'file']) => part === 'file').map(([, key]) => key));
   const objects = Object.entries(objectsOf(now));
   const unknown = objects

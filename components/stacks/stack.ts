@@ -8,6 +8,7 @@ import { readSource } from '../../core/read-text';
 import { mapValues } from '../../core/records';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
+import type { EnvFileFormat, MountKind } from '../../core/settings/values';
 import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/volumes/outline';
 import { knownTexts } from '../deferred';
 import { resourceName, type ComponentOptions } from '../options';
@@ -30,6 +31,7 @@ import {
   type ComposeSources,
   ifAny,
   imagesOf,
+  mountedFilesOf,
   parseSources,
   readComposeFiles,
   readContents,
@@ -64,6 +66,13 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
   variablesFrom?: string | readonly string[];
   /** Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES`, else none. */
   profiles?: string[];
+  /** `compose` reads the files of `env_file` as docker compose does. Default: `raw`, as docker stack deploy does. */
+  envFileFormat?: EnvFileFormat;
+  /**
+   * What mounted paths stand for, by their paths from the folder of the compose file; see docs/compose.md. Pin the volumes
+   * of `data` under `volumes`. Default: a relative path must be a file, and an absolute one is on the nodes.
+   */
+  mounts?: Record<string, MountKind>;
   /** Settings by service that replace those of the compose file. Default: none. */
   overrides?: Record<string, ServiceOverrideArgs>;
   /** Name of the overrides in messages. Default: `overrides`. */
@@ -111,7 +120,13 @@ export class ComposeStack extends pulumi.ComponentResource {
     const { clusterId, variables = {}, overrides = {}, secrets = {}, registries = {}, managers } = args;
     const texts = textsOf(args, name);
     const variablesFrom = fromCompose(texts.file, args.variablesFrom);
-    const sources = sourcesOf(name, texts, { variables, overrides }, { variablesFrom, profiles: args.profiles });
+    const { profiles, envFileFormat, mounts } = args;
+    const sources = sourcesOf(
+      name,
+      texts,
+      { variables, overrides },
+      { variablesFrom, profiles, envFileFormat, mounts },
+    );
     // Whoever has read the files already has warned too.
     const unread = args.files ? undefined : unreadVariables(sources.now.compose, sources.now, readSource);
     if (unread !== undefined) void pulumi.log.warn(unread, this);
@@ -136,6 +151,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         variablesFrom,
         files: referencedTexts(sources, 'files'),
         envFiles: referencedTexts(sources, 'envFiles'),
+        mountedFiles: mountedFilesOf(sources),
         configs: readContents(sources, 'configs'),
         secrets: pulumi
           .all([readContents(sources, 'secrets'), secrets])
@@ -187,7 +203,7 @@ function sourcesOf(
   stack: string,
   { now, text, file, layers }: StackTexts,
   { variables, overrides }: Required<Pick<ComposeStackArgs, 'variables' | 'overrides'>>,
-  settings: Pick<ComposeFile, 'variablesFrom' | 'profiles'>,
+  settings: Pick<ComposeFile, 'variablesFrom' | 'profiles' | 'envFileFormat' | 'mounts'>,
 ): ComposeSources {
   const later = Object.keys(variables).filter((name) => typeof variables[name] !== 'string');
   const built = Object.entries(overrides).filter(([, { image }]) => image !== undefined && typeof image !== 'string');

@@ -3,7 +3,7 @@ import { serviceOverride, stack as definition } from '../../core/settings/stack'
 import { about, file, inputs, text } from './values';
 
 const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
-const { variables, profiles, pull, convergeTimeoutSeconds } = definition.inputs;
+const { variables, profiles, envFileFormat, mounts, pull, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
   image: text.optional().meta({
@@ -35,6 +35,11 @@ export const stack = z.strictObject({
         'precedence, then later files. Default: none.',
     }),
   profiles: z.array(text).optional().meta(about(profiles)),
+  envFileFormat: z.enum(['raw', 'compose']).optional().meta(about(envFileFormat)),
+  mounts: z
+    .record(z.string(), z.enum(['data', 'content', 'secret', 'source']))
+    .optional()
+    .meta(about(mounts)),
   secrets: inputs.default({}).meta({ description: 'Contents of the secrets in the compose file, by name.' }),
   images: z
     .record(z.string(), z.string())

@@ -21,7 +21,8 @@ export function composeLoader(): LoadCompose {
 
 /** The compose files of a stack, with its settings and the files that they refer to. */
 export interface StackCompose {
-  compose: ComposeFile & Required<Omit<ComposeFile, 'given' | 'profiles' | 'variablesFrom'>>;
+  compose: ComposeFile &
+    Required<Omit<ComposeFile, 'given' | 'profiles' | 'variablesFrom' | 'envFileFormat' | 'mounts'>>;
   parsed: ParsedCompose;
   /** Other compose files in the same folders, which are ignored. */
   passedOver: string[];
@@ -40,6 +41,8 @@ export function composeOf(
     ...knownBeforeBuild(entry, images),
     variablesFrom: fromCompose(loaded.files.file, entry.variablesFrom),
     profiles: entry.profiles,
+    envFileFormat: entry.envFileFormat,
+    mounts: entry.mounts,
     overridesPlace: overridesPlaceOf(stack),
     stack,
     builds: builds || ('unnamed' as const),

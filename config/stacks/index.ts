@@ -24,7 +24,7 @@ import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { declaredPorts } from './ports';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
-import { unusedByStack, unusedProfiles } from './unused';
+import { unusedByStack, unusedMounts, unusedProfiles } from './unused';
 import { unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
 
 /** Findings in the compose files that affect the rest of the environment. */
@@ -106,6 +106,8 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
     problems.push(...contents.problems);
     report(contents.composeProblems);
     unused.push(...unusedByStack(stack, entry, compose), ...unusedProfiles(name, entry, parsed.profiles));
+    // A service whose profile is off may have the mount.
+    if (parsed.profiles.size === 0) unused.push(...unusedMounts(stack, entry));
     return [stack];
   });
   problems.push(...portProblems(read));

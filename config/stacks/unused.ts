@@ -1,6 +1,8 @@
 /** Finds settings of an environment file that nothing uses, most likely because of a typo. */
+import { areMountsOpen } from '../../core/compose/files';
 import { ALL_PROFILES } from '../../core/compose/load/profiles';
 import { textsOf } from '../../core/compose/load/reading';
+import { bindMounts, normalPath } from '../../core/compose/mounted';
 import type { ComposeFile } from '../../core/compose/parse';
 import type { Problem } from '../../core/problem';
 import { registryOf } from '../../core/registries';
@@ -30,6 +32,18 @@ export function unusedProfiles(stack: string, { profiles = [] }: StackEntry, dec
     .map((profile) => ({
       path: `stacks.${stack}.profiles`,
       message: `${profile} has no effect: no service has this profile (${hintAt(profile, [...declared])})`,
+    }));
+}
+
+/** Lists the paths under `mounts` that no service mounts. */
+export function unusedMounts({ name: stack, root }: ParsedStack, { mounts = {} }: StackEntry): Problem[] {
+  if (Object.keys(mounts).length === 0 || areMountsOpen({ root })) return [];
+  const mounted = [...new Set(bindMounts(root.at('services')).map(({ path }) => path))];
+  return Object.keys(mounts)
+    .filter((path) => !mounted.includes(normalPath(path)))
+    .map((path) => ({
+      path: `stacks.${stack}.mounts`,
+      message: `${path} has no effect: no service mounts it (${hintAt(normalPath(path), mounted)})`,
     }));
 }
 

@@ -1,18 +1,22 @@
 /** The policies of volumes, and warnings about data that nothing keeps with its service. */
+import { dataVolumeKey } from '../../core/compose/mounted';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
-import { mapValues } from '../../core/records';
 import { nearest } from '../../core/suggest';
 import { policyLine } from '../../core/swarm/volumes/advice';
 import { declaredMounts, DEFAULT_KEY, localNames, policyOf, type VolumePolicies } from '../../core/swarm/volumes/local';
 import type { EnvironmentFile } from '../schema';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
 
-export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'backup'>;
+export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'backup' | 'stacks'>;
 
-/** Returns the policies of the file. A volume that is backed up is pinned, unless it has a policy of its own. */
-export function volumePolicies({ volumes, backup }: VolumeSettings): VolumePolicies | undefined {
-  const policies = { ...mapValues(backup?.volumes ?? {}, () => 'pinned' as const), ...volumes };
+/** Returns the policies of the file. A volume that is backed up, or that stands for a folder with data, is pinned, unless it has a policy of its own. */
+export function volumePolicies({ volumes, backup, stacks }: VolumeSettings): VolumePolicies | undefined {
+  const folders = Object.entries(stacks).flatMap(([stack, { mounts = {} }]) =>
+    Object.entries(mounts).flatMap(([path, kind]) => (kind === 'data' ? `${stack}_${dataVolumeKey(path)}` : [])),
+  );
+  const pinned = [...Object.keys(backup?.volumes ?? {}), ...folders].map((name) => [name, 'pinned'] as const);
+  const policies = { ...Object.fromEntries(pinned), ...volumes };
   return Object.keys(policies).length > 0 ? policies : undefined;
 }
 

@@ -1,10 +1,15 @@
-/** Reads the `env_file` of services, with the rules of `docker stack deploy`. */
-import { isRecord, ownValue } from '../records';
+/** Reads the `env_file` of services, with the rules of `docker stack deploy` or of docker compose. */
+import { grouped, isRecord, ownValue } from '../records';
+import type { EnvFileFormat } from '../settings/values';
+import { parseWithBareNames } from './load/dotenv';
 import { ANY_FILE, envFileName, type Reading } from './load/reading';
+import { NO_VALUE } from './load/variables';
 import { type Layer, layBeneath } from './merge';
 import { leaf, type Tree, treeOf } from './merge/tree';
+import { alsoAt } from './repeated';
 import { ENV_FILE_KEYS } from './support/parts';
 import { Cursor, present } from './yaml/cursor';
+import { interpolate } from './yaml/interpolate';
 import type { Scope } from './yaml/source';
 
 /** An env file that a service refers to. */
@@ -13,7 +18,7 @@ interface EnvFileReference {
   path: string;
   /** True if a missing file is a problem. */
   required: boolean;
-  /** True for `format: raw`. Docker always reads values literally; this only turns off the warning about it. */
+  /** True for `format: raw`. Values are then literal, without a warning. */
   raw: boolean;
 }
 
@@ -43,11 +48,11 @@ function readReference(at: Cursor): EnvFileReference | undefined {
  * Adds the variables of env files to the services' `environment`, which takes precedence. Docker does so in each
  * compose file separately, before it merges them (docker/cli, cli/compose/loader, resolveEnvironment).
  */
-export function withEnvFiles(layer: Layer, reading: Reading): Layer {
+export function withEnvFiles(layer: Layer, reading: Reading, format: EnvFileFormat = 'raw'): Layer {
   const { source, value } = layer;
   const services = new Cursor(source, [], value).at('services');
   const trees = services.records().flatMap(([name, service]): [string, Tree][] => {
-    const variables = envFileReferences(service).flatMap((reference) => readVariables(reference, reading));
+    const variables = readVariables(service, reading, format);
     if (variables.length === 0) return [];
     const own = ownNames(service.at('environment'));
     for (const { name: key, names, scope } of variables.filter((variable) => !own.has(variable.name)))
@@ -69,44 +74,95 @@ function ownNames(environment: Cursor): ReadonlySet<string> {
 /** A variable from an env file. */
 interface EnvVariable {
   name: string;
+  value: string;
   tree: Tree;
   /** Names of the variables and files that its value depends on. */
   names: string[];
   scope: Scope;
 }
 
-function readVariables({ at, path, required, raw }: EnvFileReference, reading: Reading): EnvVariable[] {
-  const [file, read, { scope }] = [envFileName(path), reading.envFile(path), at];
-  if (!read) {
-    at.source.use(at.path, [file, ANY_FILE.envFiles]);
-    return [];
+/** A line of an env file: a variable, with the names of the variables in its value, or what is wrong with it. */
+type ReadLine = { line: number; warning?: string } & (
+  { name: string; value: string; names: string[] } | { problem: string }
+);
+
+/** Reads the env files of a service. */
+function readVariables(service: Cursor, reading: Reading, format: EnvFileFormat): EnvVariable[] {
+  const earlier = new Map<string, EnvVariable>();
+  for (const reference of envFileReferences(service)) {
+    const { at, path, required, raw } = reference;
+    const [file, read, { scope }] = [envFileName(path), reading.envFile(path), at];
+    if (!read) at.source.use(at.path, [file, ANY_FILE.envFiles]);
+    else if ('failure' in read && (required || read.kind !== 'missing')) at.report(`${path}: ${read.failure}`);
+    if (!read || 'failure' in read) continue;
+    const lines =
+      format === 'compose' && !raw
+        ? composeLines(at, read.text, reading, earlier)
+        : rawLines(reference, read.text, reading);
+    reportLines(at, path, lines);
+    for (const { name, value, names } of lines.filter((line) => 'name' in line))
+      earlier.set(name, { name, value, tree: leaf(at.source, at.path, value), names: [file, ...names], scope });
   }
-  if ('failure' in read) {
-    if (required || read.kind !== 'missing') at.report(`${path}: ${read.failure}`);
-    return [];
-  }
-  const lines = reading.variablesIn(at, read.text, parseEnvFile);
-  const joined = read.text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
+  return [...earlier.values()];
+}
+
+/** Reports each kind of problem or warning once. */
+function reportLines(at: Cursor, path: string, lines: readonly ReadLine[]): void {
+  const textsOf = (messageOf: (line: ReadLine) => string | undefined): string[] =>
+    [...grouped(lines, (line) => messageOf(line) ?? '')].flatMap(([message, [first, ...others]]) =>
+      message === '' ? [] : `${path}:${first?.line}: ${message}${alsoAt(others.map(({ line }) => `${path}:${line}`))}`,
+    );
+  for (const text of textsOf((line) => ('problem' in line ? line.problem : undefined))) at.report(text);
+  for (const text of textsOf(({ warning }) => warning)) at.warn(text);
+}
+
+/** A value may use the stack's variables, which take precedence, and the values of earlier lines and files. */
+function composeLines(
+  at: Cursor,
+  text: string,
+  reading: Reading,
+  earlier: ReadonlyMap<string, EnvVariable>,
+): ReadLine[] {
+  const { variables: own, origins } = at.scope;
+  const variables: Record<string, string> = Object.create(null) as Record<string, string>;
+  const from = new Map([...earlier].map(([name, { names }]) => [name, names]));
+  for (const { name, value } of earlier.values()) variables[name] = value;
+  Object.assign(variables, own);
+  return reading.variablesIn(at, text, parseWithBareNames).flatMap((entry): ReadLine[] => {
+    if ('problem' in entry) return [entry];
+    const { line, name, template, isBare } = entry;
+    if (isBare) return Object.hasOwn(own, name) ? [{ line, name, value: own[name] ?? '', names: [name] }] : [];
+    const { text: value, errors, names: used } = interpolate(template, variables);
+    if (errors.length > 0) return [{ line, problem: NO_VALUE }];
+    const names = [...new Set(used.flatMap((other) => [other, ...(origins.get(other) ?? from.get(other) ?? [])]))];
+    reading.budget.spend(at, names.length, value.length);
+    if (!Object.hasOwn(own, name)) variables[name] = value;
+    from.set(name, names);
+    return [{ line, name, value, names }];
+  });
+}
+
+const AS_COMPOSE = 'to read it as docker compose does, set envFileFormat: compose for the stack';
+
+function rawLines({ at, path, raw: isIntended }: EnvFileReference, text: string, reading: Reading): ReadLine[] {
+  const joined = text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
   if (joined !== -1)
     at.warn(
       `${path}:${joined + 1}: a carriage return alone ends no line, so what follows it is no variable; ` +
         'save the file with LF or CRLF line endings',
     );
-  return lines.flatMap(({ line, ...entry }): EnvVariable[] => {
-    if ('problem' in entry) at.report(`${path}:${line}: ${entry.problem}`);
-    if (!('name' in entry)) return [];
-    if (!raw && MEANT_FOR_COMPOSE.test(entry.value ?? ''))
-      at.warn(
-        `${path}:${line}: quotes, leading and trailing spaces, comments and variables are part of the value; ` +
-          'set format: raw if that is intended',
-      );
-    const value = entry.value ?? ownValue(scope.variables, entry.name);
-    if (value === undefined)
-      // Without the name, which may be a line of a multi-line secret.
-      at.report(`${path}:${line}: no value; add one after =, or set a variable of that name`);
-    if (value === undefined) return [];
-    const names = entry.value === undefined ? [file, entry.name] : [file];
-    return [{ name: entry.name, tree: leaf(at.source, at.path, value), names, scope }];
+  return reading.variablesIn(at, text, parseEnvFile).map(({ line, ...entry }): ReadLine => {
+    if ('problem' in entry)
+      return { line, problem: isIntended ? entry.problem : `${entry.problem}; or, ${AS_COMPOSE}` };
+    const value = entry.value ?? ownValue(at.scope.variables, entry.name);
+    // Without the name, which may be a line of a multi-line secret.
+    if (value === undefined) return { line, problem: 'no value; add one after =, or set a variable of that name' };
+    const variable = { line, name: entry.name, value, names: entry.value === undefined ? [entry.name] : [] };
+    if (isIntended || !MEANT_FOR_COMPOSE.test(entry.value ?? '')) return variable;
+    return {
+      ...variable,
+      warning: `quotes, leading and trailing spaces, comments and variables are part of the value; ${AS_COMPOSE}, or else format: raw for the file`,
+    };
   });
 }
 

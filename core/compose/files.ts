@@ -1,6 +1,7 @@
 import * as path from 'node:path';
 import type { Read } from '../read-text';
 import { isRecord } from '../records';
+import { listMounted } from './mounted/listing';
 import { type ComposeFile, parseCompose, type ParsedCompose } from './parse';
 
 /** The texts of a stack's compose files: the first one, and those that are merged into it. */
@@ -60,7 +61,10 @@ function loadOne(place: string, readText: (file: string) => Read): Loaded | { fa
 
 /** Parses the compose files of a stack, and reads the files that they refer to. */
 export function parseWithFiles(compose: ComposeFile, readText: (file: string) => Read): ParsedCompose {
-  return parseCompose(compose, (named) => readText(besideCompose(compose, named)));
+  return parseCompose(compose, {
+    read: (named) => readText(besideCompose(compose, named)),
+    list: (named, mayBeFolder) => listMounted(besideCompose(compose, named), mayBeFolder),
+  });
 }
 
 /** Returns true if the list of env files may change, because it depends on values that are still unknown. */
@@ -69,6 +73,14 @@ export function areEnvFilesOpen({ root }: ParsedCompose): boolean {
   const entries = isRecord(services.value) ? services.entries() : [];
   const places = [services, ...entries.map(([, service]) => service.at('env_file'))];
   return places.some(({ source, path: place }) => source.dependsOnUnknown(place));
+}
+
+/** Returns true if mounted files may be added, because the source of a mount depends on a value that is still unknown. */
+export function areMountsOpen({ root: { source } }: Pick<ParsedCompose, 'root'>): boolean {
+  return source.uses.some(({ path: [section, , key, , part], names, written = '' }) => {
+    const isSource = section === 'services' && key === 'volumes' && ['source', undefined].includes(part?.toString());
+    return isSource && /^[.$]/.test(written) && names.some((name) => source.unknown.has(name));
+  });
 }
 
 /** Converts paths from the program's folder to paths from the folder of the first compose file. */

@@ -1,20 +1,23 @@
 import { expansionProblem } from '../input-limits';
 import { mapValues } from '../records';
+import type { EnvFileFormat } from '../settings/values';
 import { type Built, checkUnbuilt } from './check/builds';
 import { checkReferences } from './check/references';
 import { dependentPaths } from './flow';
 import { hiddenValuesOf, withHidden } from './hidden-values';
 import { loadStack } from './load';
 import type { Profiles } from './load/profiles';
-import { type ReadFile, Reading, type Referenced } from './load/reading';
+import { type FileReader, Reading, type Referenced } from './load/reading';
 import type { Overrides } from './merge/overrides';
 import type { StackModel } from './model';
+import { type MountKinds, withMounts } from './mounted';
 import { withSchedules } from './read/schedules';
 import { readModel } from './read/stack';
+import { joinRepeated } from './repeated';
 import { TOP_KEYS } from './support';
 import { LimitError } from './yaml/budget';
 import { Cursor } from './yaml/cursor';
-import { type ComposeProblem, formatProblem, type Path, Source } from './yaml/source';
+import { type ComposeProblem, type Path, Source } from './yaml/source';
 
 /** The text of a compose file. */
 export interface ComposeText {
@@ -42,6 +45,10 @@ export interface ComposeFile extends ComposeText, Partial<Referenced> {
   variables?: Readonly<Record<string, string>>;
   /** Paths of `.env` files with further variables, from the folder of the first compose file. Default none. */
   variablesFrom?: readonly string[];
+  /** `compose` to read the files of `env_file` as docker compose does. Default: `raw`, as docker stack deploy does. */
+  envFileFormat?: EnvFileFormat;
+  /** What mounted paths stand for. Default: relative paths are files, and absolute ones are on the nodes. */
+  mounts?: MountKinds;
   /** The profiles that are on. Default: those in the variable COMPOSE_PROFILES. */
   profiles?: readonly string[];
   /** Which services with `build` are built. Default: none. The others run their `image`, and need one. */
@@ -80,18 +87,19 @@ export type ParsedCompose = Parsed &
 
 /**
  * Parses the compose files of a stack for swarm.
- * @param readFile reads the files that they refer to. Default: they are taken from `files` and `envFiles`
+ * @param reader reads the files that they refer to. Default: they are taken from `files`, `envFiles` and `mounted`
  */
-export function parseCompose(compose: ComposeFile, readFile?: ReadFile): ParsedCompose {
-  const reading = new Reading(compose.file, new Set(compose.unknown), readFile ?? compose);
-  const { root, profiles, excess } = load(compose, reading);
+export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedCompose {
+  const reading = new Reading(compose.file, new Set(compose.unknown), reader ?? compose);
+  const { root, profiles, ...loaded } = load(compose, reading);
   root.support(TOP_KEYS);
-  const model = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
-  if (profiles) checkStack(root, model, profiles, compose, reading);
+  const written = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
+  if (profiles) checkStack(root, written, profiles, compose, reading);
+  const { model = written, excess = loaded.excess } = replaceMounts(written, root, compose, reading);
   const { isOpen, referenced, sources } = reading;
   const hiddenValues = hiddenValuesOf(root);
   const parsed: Parsed = {
-    warnings: withHidden(distinct(sources.flatMap(({ warnings }) => warnings)), hiddenValues),
+    warnings: withHidden(joinRepeated(sources.flatMap(({ warnings }) => warnings)), hiddenValues),
     hiddenValues,
     root,
     referenced,
@@ -100,7 +108,7 @@ export function parseCompose(compose: ComposeFile, readFile?: ReadFile): ParsedC
     dependents: (names) => dependentPaths(root.source.uses, new Set(names)),
   };
   // With parts of an open stack missing, its problems may be none.
-  const problems = excess ? [excess] : distinct(isOpen ? [] : sources.flatMap((source) => source.problems));
+  const problems = excess ? [excess] : joinRepeated(isOpen ? [] : sources.flatMap((source) => source.problems));
   return problems.length > 0
     ? { problems: withHidden(problems, hiddenValues), ...parsed }
     : { model, problems: [], ...parsed };
@@ -120,6 +128,20 @@ function load(compose: ComposeFile, reading: Reading): { root: Cursor; profiles?
   }
 }
 
+function replaceMounts(
+  written: StackModel,
+  root: Cursor,
+  { mounts = {} }: ComposeFile,
+  reading: Reading,
+): { model?: StackModel; excess?: ComposeProblem } {
+  try {
+    return { model: withMounts(written, root.at('services'), mounts, reading) };
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    return { excess: error.problem };
+  }
+}
+
 function checkStack(root: Cursor, model: StackModel, profiles: Profiles, compose: ComposeFile, reading: Reading): void {
   const services = root.at('services');
   if (!services.present && reading.sources.every(({ problems }) => problems.length === 0))
@@ -135,11 +157,6 @@ function checkEnvironments(services: Cursor, model: StackModel): void {
   const values = Object.values(model.services).flatMap(({ environment }) => Object.values(environment));
   const problem = expansionProblem({ values: 0, characters: values.reduce((sum, { length }) => sum + length, 0) });
   if (problem) services.report(`their environments expand to ${problem}`);
-}
-
-/** Removes duplicates, which come from files that are read more than once. */
-function distinct(problems: readonly ComposeProblem[]): ComposeProblem[] {
-  return [...new Map(problems.map((problem) => [formatProblem(problem), problem])).values()];
 }
 
 /** The longest name of a service (swarmkit controlapi), including the stack's name that docker adds. */

@@ -15,7 +15,16 @@ import { nodeImage } from './node-image';
 import { filteredPort, portFilter, portRules } from './port-filter';
 import { scheduler } from './scheduler';
 import { script } from './script';
-import { claim, composeLayer, registryLogin, serviceOverride, stack } from './stack';
+import {
+  claim,
+  composeLayer,
+  envFileFormat,
+  mountedFile,
+  mountKind,
+  registryLogin,
+  serviceOverride,
+  stack,
+} from './stack';
 import { volumePolicy } from './volumes';
 
 export const resources: Readonly<Record<string, ResourceDefinition>> = {
@@ -70,4 +79,7 @@ export const types: readonly NamedType[] = [
   registryLogin,
   clusterSpec,
   volumePolicy,
+  envFileFormat,
+  mountKind,
+  mountedFile,
 ];

@@ -1,7 +1,18 @@
 /** Compose applications. */
 import { mapValues } from '../records';
 import { managers } from './connection';
-import { any, document, integer, list, map, object, type ResourceDefinition, setting, text } from './definition';
+import {
+  any,
+  choice,
+  document,
+  integer,
+  list,
+  map,
+  object,
+  type ResourceDefinition,
+  setting,
+  text,
+} from './definition';
 import { limits } from './limits';
 import { portRules } from './port-filter';
 import { volumes } from './volumes';
@@ -35,6 +46,24 @@ export const serviceOverride = object(
     ),
     timeZone: setting(text, 'Time zone of the schedule.', { default: 'UTC', example: 'Europe/Berlin' }),
   },
+);
+
+export const envFileFormat = choice(
+  'EnvFileFormat',
+  'The rules by which a file of `env_file` is read.',
+  'raw',
+  'compose',
+);
+
+export const mountKind = choice('MountKind', 'What a mounted path stands for.', 'data', 'content', 'secret', 'source');
+
+export const mountedFile = choice(
+  'MountedFile',
+  'How a mounted file is sent to the nodes.',
+  'file',
+  'executable',
+  'empty',
+  'secret',
 );
 
 export const registryLogin = object(
@@ -86,6 +115,19 @@ const unchanged = {
       'Default: those in the variable `COMPOSE_PROFILES` of the stack, else none.',
     { example: ['monitoring'] },
   ),
+  envFileFormat: setting(
+    envFileFormat,
+    '`compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables. With `raw`, ' +
+      'everything after the first `=` is the value, as for docker stack deploy.',
+    { default: 'raw', example: 'compose' },
+  ),
+  mounts: setting(
+    map(mountKind),
+    'What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the ' +
+      'files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the ' +
+      'image has the files. Default: a relative path must be a file, which is content; an absolute one is on the nodes.',
+    { example: { './uploads': 'data', './nginx': 'content', './src': 'source' } },
+  ),
   convergeTimeoutSeconds: setting(
     integer,
     'Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long.',
@@ -131,6 +173,11 @@ export const stack = {
       'Texts of the files under `env_file` and of `.env` files, by their paths from the folder of `file`. Paths in the ' +
         'compose file itself are taken as they are written.',
       { secret: true },
+    ),
+    mountedFiles: setting(
+      map(map(mountedFile)),
+      'The files of each mounted path that is content or secret, by the shortest path from the folder of `file` and then ' +
+        'by the path from there, which is `.` for a file itself. Their contents are in `configs` or `secrets`, by both paths joined.',
     ),
     configs: setting(map(text), 'Contents of the configs in the compose file, by name.'),
     secrets: setting(map(text), 'Contents of the secrets in the compose file, by name.', { secret: true }),

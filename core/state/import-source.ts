@@ -28,4 +28,15 @@ export function refused(machine: string, cause: string, fix: string): StepError 
 }
 
 /** The inputs with the compose files and what they are read with. */
-export const DECLARING = ['compose', 'layers', 'files', 'profiles', 'variables', 'variablesFrom', 'envFiles'] as const;
+export const DECLARING = [
+  'compose',
+  'layers',
+  'files',
+  'profiles',
+  'variables',
+  'variablesFrom',
+  'envFiles',
+  'envFileFormat',
+  'mounts',
+  'mountedFiles',
+] as const;

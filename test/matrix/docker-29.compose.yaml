@@ -11,7 +11,9 @@ services:
     cap_drop: [NET_RAW]
     sysctls: { net.core.somaxconn: 256 }
     ulimits: { nofile: 2048 }
-    tmpfs: ['/scratch:size=1m']
+    tmpfs: ['/scratch:size=1m,exec']
+    security_opt: [no-new-privileges, 'seccomp:unconfined']
+    group_add: ['44']
     configs: [{ source: own, target: /www/own.txt }]
     healthcheck: { test: [CMD, ls, /www], interval: 30s, start_period: 60s, start_interval: 1s }
     stop_grace_period: 1s

@@ -1,34 +1,63 @@
-/** Copies a stack that ships into the project, and adds it to an environment. */
+/** Adds a stack to an environment: a user's compose file, or one that ships, which is copied into the project. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { Argument, Option, type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { valueAt, withItem, withValue } from '../../../config/file/edit';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
 import { commandLine, isPackaged, home } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
+import { hintAt } from '../../../core/suggest';
 import { ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { editFile } from '../edit-file';
 import { environmentFile, readEnvironment } from '../environment-file';
 import { writeNewFiles, type NewFile } from '../new-files';
 import { UsageError } from '../project';
 import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
+import type { OwnOptions } from './own';
 import { planPort } from './ports';
 
 /** Tests of the visualizer, which a clone has beside its source. */
 const FOR_TESTS = /_test\.go$|(^|\/)testdata\//;
 
+type AddOptions = Pick<AddRequest, 'alarms'> & OwnOptions;
+
+function collect(value: string, earlier: string[] = []): string[] {
+  return [...earlier, value];
+}
+
+function isShipped(name: string): name is keyof typeof CATALOG {
+  return Object.hasOwn(CATALOG, name);
+}
+
 export function addAdd(program: Command): void {
   program
     .command('add')
-    .description('copy a ready-made stack into the project, and add it to an environment')
-    .addArgument(new Argument('<stack>').choices(Object.keys(CATALOG)))
+    .description('add your compose file to an environment, or a ready-made stack')
+    .argument('<stack>', `path of a compose file or its folder, or one of: ${Object.keys(CATALOG).join(', ')}`)
     .argument('[environment]', ENVIRONMENT_HELP)
     .addOption(new Option('--alarms <receiver>', 'for the visualizer: send alarms there').choices(RECEIVERS))
-    .action((name: keyof typeof CATALOG, environment: string | undefined, { alarms }: Pick<AddRequest, 'alarms'>) => {
+    .option('--name <name>', 'for a compose file: name of the stack; default: as docker compose names it')
+    .option('--data <path>', 'a mounted folder with data, which becomes a volume; repeatable', collect)
+    .option('--content <path>', 'a mounted folder whose files are sent to the nodes; repeatable', collect)
+    .option('--secret <path>', 'a mounted file or folder that is sent as a secret; repeatable', collect)
+    .option('--source <path>', 'a mount for development, which is left out; repeatable', collect)
+    .action(async (name: string, environment: string | undefined, { alarms, ...own }: AddOptions) => {
       if (alarms && name !== 'visualizer') throw new UsageError('only the visualizer sends alarms');
       const target = targetOf(environment);
+      if (!isShipped(name)) {
+        if (!/[./]/.test(name) && !existsSync(name))
+          throw new UsageError(
+            `${name} is neither a file nor a ready-made stack (${hintAt(name, Object.keys(CATALOG))})`,
+          );
+        const { addOwn } = await import('./own');
+        await addOwn(target, name, own);
+        return;
+      }
+      const [flag] = Object.keys(own);
+      if (flag !== undefined)
+        throw new UsageError(`--${flag} is only for a compose file, such as ./${name}/compose.yaml`);
       if (!isPackaged() && target.project.folder === home) {
         throw new UsageError(
           withFix('a clone has these stacks already', 'name one in the environment file, see docs/stacks.md'),

@@ -55,7 +55,7 @@ ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(setti
       ? `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`
       : `module.exports = require('${PACKAGE}/program.js');\n`,
     [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings, packageFolder),
-    'stacks/web/compose.yaml': COMPOSE,
+    [EXAMPLE.file]: EXAMPLE.text,
     '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),
   };
 }
@@ -69,6 +69,9 @@ services:
     deploy:
       replicas: 2
 `;
+
+/** The stack that a new environment has. */
+export const EXAMPLE = { stack: 'web', file: 'stacks/web/compose.yaml', text: COMPOSE };
 
 const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSettings) => string>> = {
   existing: existingMachines,

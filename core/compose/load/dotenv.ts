@@ -1,6 +1,6 @@
 /**
  * Parses `.env` files as docker compose does. They have quotes, comments and variables, unlike the `env_file` of a service
- * in swarm. Source: Compose specification, "Env_file format" in 05-services.md.
+ * for docker stack deploy. Source: Compose specification, "Env_file format" in 05-services.md.
  */
 
 /** A variable, or a problem that quotes nothing of the file, at a line counted from 1. */
@@ -8,6 +8,8 @@ export type DotenvEntry = { line: number } & (Assignment | { problem: string });
 
 interface Assignment {
   name: string;
+  /** True for a name alone on its line. */
+  isBare?: true;
   /** The value in the syntax of compose files, where `$$` is a dollar sign. */
   template: string;
 }
@@ -18,6 +20,11 @@ const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t\u00a0]*(?:([=:])[ \t\u0
 
 /** Lists the variables of a file. A name without a value sets nothing, and is left out. */
 export function parseDotenv(written: string): DotenvEntry[] {
+  return parseWithBareNames(written).filter((entry) => !('isBare' in entry));
+}
+
+/** Lists the variables of a file. A name without a value stands for the variable of that name. */
+export function parseWithBareNames(written: string): DotenvEntry[] {
   const text = written.replaceAll(/\r\n?/g, '\n');
   const entries: DotenvEntry[] = [];
   let line = 1;
@@ -44,7 +51,7 @@ function readEntry(text: string, start: number): { end: number; entry?: Assignme
       entry: { problem: 'not a variable; write NAME=value, or # before a comment' },
     };
   const from = start + head.length;
-  if (separator === undefined) return { end: from };
+  if (separator === undefined) return { end: from, entry: { name, template: '', isBare: true } };
   const quote = text[from];
   if (quote !== '"' && quote !== "'") {
     const end = endOfLine(text, from);

@@ -37,7 +37,7 @@ export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { pr
   // Removed before env files are read: a later file may remove `env_file` itself, or only `environment`.
   const read = documents.map((document, index) => {
     const removed = documents.slice(index + 1).flatMap((later) => later.removed);
-    return withEnvFiles(withoutValues(document, removed), reading);
+    return withEnvFiles(withoutValues(document, removed), reading, compose.envFileFormat);
   });
   if (!isComplete()) return undefined;
   const merged = layers.length === 0 && read[0] ? read[0] : mergeLayers(read);

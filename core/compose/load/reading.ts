@@ -1,8 +1,9 @@
 import * as path from 'node:path';
 import { MOST_TEXT_BYTES, tooLarge } from '../../input-limits';
-import type { Read } from '../../read-text';
+import type { Read, Unread } from '../../read-text';
 import { ownValue } from '../../records';
 import type { Layer } from '../merge';
+import type { FileKind, Listing } from '../mounted/listing';
 import { Budget, LimitError } from '../yaml/budget';
 import type { Cursor } from '../yaml/cursor';
 import { readDocument } from '../yaml/document';
@@ -15,15 +16,31 @@ export interface Referenced {
   files: Readonly<Record<string, Read>>;
   /** Files with variables: those of `env_file`, and `.env` files. */
   envFiles: Readonly<Record<string, Read>>;
+  /** Files and folders that are mounted, and sent to the nodes. */
+  mounted: Readonly<Record<string, Listing>>;
 }
 
-/** Reads a file by its path from the folder of the first compose file. */
-export type ReadFile = (path: string) => Read;
+/** The kinds of files whose text is read. */
+export type TextKind = 'files' | 'envFiles';
+
+/** Reads files by their paths from the folder of the first compose file. */
+export interface FileReader {
+  read(path: string): Read;
+  list(path: string, mayBeFolder: boolean): Listing;
+}
 
 /** Returns the texts of the files that could be read. */
 export function textsOf(files: Readonly<Record<string, Read>>): Record<string, string> {
   const texts = Object.entries(files).flatMap(([file, read]) => ('text' in read ? [[file, read.text] as const] : []));
   return Object.fromEntries(texts);
+}
+
+/** Returns the files of the mounted paths that could be listed. */
+export function listingsOf(mounted: Referenced['mounted']): Record<string, Record<string, FileKind>> {
+  const listed = Object.entries(mounted).flatMap(([place, one]) =>
+    'files' in one ? [[place, one.files] as const] : [],
+  );
+  return Object.fromEntries(listed);
 }
 
 /** Returns the name that the content of a file with variables has among the variables. */
@@ -36,14 +53,14 @@ export function isEnvFileName(name: string): boolean {
 }
 
 /** Stands among the unknown names for all files of a kind. */
-export const ANY_FILE = { files: 'files.*', envFiles: envFileName('*') } as const;
+export const ANY_FILE = { files: 'files.*', envFiles: envFileName('*'), mounted: 'mountedFiles.*' } as const;
 
 /** A parsed compose file, with the paths that its `!reset` and `!override` remove from the files below. */
 export interface Document extends Layer {
   removed: readonly Path[];
 }
 
-const MISSING: Read = { failure: 'no such file, or not readable', kind: 'missing' };
+const MISSING: Unread = { failure: 'no such file, or not readable', kind: 'missing' };
 
 /** So many lines of a file with variables count as one value, whatever is in them. */
 const LINES_PER_VALUE = 5;
@@ -65,21 +82,26 @@ export class Reading {
   /** Number of files that have been included. */
   included = 0;
   private readonly asked = { files: new Map<string, Read>(), envFiles: new Map<string, Read>() };
+  private readonly listed = new Map<string, Listing>();
   private readonly parsed = new Map<string, ComposeYaml>();
 
   /**
    * @param first path of the first compose file
-   * @param from the files that it may refer to, or a function that reads them
+   * @param from the files that it may refer to, or what reads them
    */
   constructor(
     private readonly first: string,
     readonly unknown: ReadonlySet<string>,
-    private readonly from: Partial<Referenced> | ReadFile,
+    private readonly from: Partial<Referenced> | FileReader,
   ) {}
 
   /** The files that have been asked for. */
   get referenced(): Referenced {
-    return { files: Object.fromEntries(this.asked.files), envFiles: Object.fromEntries(this.asked.envFiles) };
+    return {
+      files: Object.fromEntries(this.asked.files),
+      envFiles: Object.fromEntries(this.asked.envFiles),
+      mounted: Object.fromEntries(this.listed),
+    };
   }
 
   /** Returns the name of a file in messages. */
@@ -114,6 +136,21 @@ export class Reading {
   /** Returns a file with variables; undefined if its content is unknown. */
   envFile(file: string): Read | undefined {
     return this.unknown.has(envFileName(file)) ? undefined : this.read('envFiles', file);
+  }
+
+  /** Lists the files of a mounted path; undefined if they are unknown, and with them the whole model. */
+  mounted(at: Cursor, place: string, mayBeFolder: boolean): Listing | undefined {
+    if (this.unknown.has(ANY_FILE.mounted)) {
+      at.source.use([], [ANY_FILE.mounted]);
+      return undefined;
+    }
+    const { from } = this;
+    const listing =
+      this.listed.get(place) ??
+      ('read' in from ? from.list(place, mayBeFolder) : (ownValue(from.mounted ?? {}, place) ?? MISSING));
+    this.listed.set(place, listing);
+    if ('files' in listing) this.budget.spend(at, Object.keys(listing.files).length);
+    return listing;
   }
 
   /** Parses a file with variables, and counts them. @throws LimitError */
@@ -157,12 +194,11 @@ export class Reading {
     return this.document(read.text, this.nameOf(file), scope);
   }
 
-  private read(kind: keyof Referenced, file: string): Read | undefined {
+  private read(kind: TextKind, file: string): Read | undefined {
     if (this.unknown.has(ANY_FILE[kind])) return undefined;
     const { from } = this;
     const read =
-      this.asked[kind].get(file) ??
-      (typeof from === 'function' ? from(file) : (ownValue(from[kind] ?? {}, file) ?? MISSING));
+      this.asked[kind].get(file) ?? ('read' in from ? from.read(file) : (ownValue(from[kind] ?? {}, file) ?? MISSING));
     this.asked[kind].set(file, read);
     return read;
   }

@@ -14,7 +14,8 @@ export interface VariableFile {
 }
 
 /** Without the name of the variable, which may be a part of a password. */
-const NO_VALUE = 'a variable in the value is not set, or not valid; put the value in single quotes if its $ is text';
+export const NO_VALUE =
+  'a variable in the value is not set, or not valid; put the value in single quotes if its $ is text';
 
 /** Adds the variables of files to a scope. Its own variables take precedence, then those of later files. */
 export function withVariableFiles(scope: Scope, files: readonly VariableFile[], reading: Reading): Scope {

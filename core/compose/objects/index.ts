@@ -71,7 +71,8 @@ export function swarmObjects(
     objects.map(({ kind, key, object }) => {
       const data = object.content ?? contentsOf(kind, contents)[key];
       if (data === undefined) throw new Error(`${kind} ${key} of stack ${stack} has no content`);
-      const base = object.name ?? `${stack}_${key}`;
+      // The key of a mounted file is its path.
+      const base = object.name ?? `${stack}_${key.replaceAll(/[^\w.-]/g, '-')}`;
       const template = object.template_driver;
       const hashed = JSON.stringify([kind, base, object.labels, data, ...(template === undefined ? [] : [template])]);
       const hash = kind === 'secret' ? createHmac('sha256', nameKey) : createHash('sha256');

@@ -17,7 +17,7 @@ export function readMounts(volumes: Cursor, others: readonly MountModel[]): Moun
   return mounts;
 }
 
-function readMount(volume: Cursor): MountModel | undefined {
+export function readMount(volume: Cursor): MountModel | undefined {
   const mount = typeof volume.value === 'object' ? readLong(volume) : readShort(volume);
   const problem = mount === undefined ? undefined : mountProblem(mount);
   if (problem === undefined) return mount;
@@ -33,13 +33,7 @@ function mountProblem({ type, source, target, volume }: MountModel): string | un
   }
   if (!target.startsWith('/')) return `target ${target} is not an absolute path`;
   if (type === 'tmpfs' && source !== undefined) return 'a tmpfs mount has no source; remove it';
-  if (type !== 'bind') return undefined;
-  if (source === undefined) return 'a bind mount needs a source';
-  if (source.startsWith('/')) return undefined;
-  return (
-    `${source} is a relative path, but the nodes do not have the compose file's folder; ` +
-    'use the absolute path of a folder that exists on every node, or a volume or a config'
-  );
+  return type === 'bind' && !source ? 'a bind mount needs a source' : undefined;
 }
 
 function readLong(volume: Cursor): MountModel | undefined {

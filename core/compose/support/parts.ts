@@ -26,7 +26,7 @@ export const PORT_KEYS: SupportTable = {
 
 export const MOUNT_KEYS: SupportTable = {
   type: honoured('bind, volume or tmpfs'),
-  source: honoured('for a bind mount: an absolute path, which must exist on every node that the service can run on'),
+  source: honoured('for a bind mount: an absolute path must exist on every node that the service can run on'),
   target: 'honoured',
   read_only: 'honoured',
   bind: 'honoured',
@@ -73,7 +73,7 @@ export const EXTENDS_KEYS: SupportTable = {
 export const ENV_FILE_KEYS: SupportTable = {
   path: honoured('relative to the folder of the first compose file, or of the included or extended one'),
   required: 'honoured',
-  format: honoured('only raw, which is also the default'),
+  format: honoured('only raw; default: `envFileFormat` of the stack'),
 };
 
 /** The keys of a service's `configs[]` and `secrets[]`. */

@@ -164,6 +164,11 @@ function substitute(
   }
 }
 
+/** Returns the name of the variable that a problem asks a value for, here or as a bare key of `environment`. */
+export function unsetVariableIn(message: string): string | undefined {
+  return /^(?:variable )?(\w+) (?:has no value;|is required:)/.exec(message)?.[1];
+}
+
 function excerpt(template: string, from: number): string {
   return JSON.stringify(template.slice(from, from + 20));
 }

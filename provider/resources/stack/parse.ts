@@ -6,7 +6,7 @@ import { overrideName, type ServiceOverride } from '../../../core/compose/merge/
 import { type StackModel } from '../../../core/compose/model';
 import { asRead, type ComposeFile, parseCompose, type ParsedCompose } from '../../../core/compose/parse';
 import { type ComposeProblem } from '../../../core/compose/yaml/source';
-import { isRecordOrList } from '../../../core/records';
+import { isRecordOrList, mapValues } from '../../../core/records';
 import { type DECLARING } from '../../../core/state/import-source';
 import { childPath, pathSegments, UNKNOWN, type PropertyPath, type Value } from '../../../core/state/values';
 import { type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
@@ -46,11 +46,17 @@ const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
 /** Parses inputs that may contain unknown values. @param secretPaths paths of the secrets in the inputs */
 export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: ReadonlySet<PropertyPath>): ParsedStack {
   const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
+  const { envFileFormat, mounts, mountedFiles } = declared;
   const isSecret = [...secretPaths].some(
     (path) => path === 'compose' || ['layers', 'files'].includes(String(pathSegments(path)[0])),
   );
   const whole = isSecret ? ['model'] : [];
-  const areSettingsKnown = isResolved(layers) && isResolved(variablesFrom) && isResolved(profiles);
+  const areSettingsKnown =
+    isResolved(layers) &&
+    isResolved(variablesFrom) &&
+    isResolved(profiles) &&
+    isResolved(envFileFormat) &&
+    isResolved(mounts);
   if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !areSettingsKnown)
     return { model: UNKNOWN, problems: [], warnings: [], secretPaths: whole };
   const given = new Set<PropertyPath>([...secretPaths].filter((path) => pathSegments(path)[0] === 'compose'));
@@ -62,6 +68,7 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
     ...over.unknown,
     ...[...given].filter((path) => isUnknownAt(compose as Value, path)),
     ...(isResolved(files) ? [] : [ANY_FILE.files]),
+    ...(isResolved(mountedFiles) ? [] : [ANY_FILE.mounted]),
     ...(envFiles === UNKNOWN
       ? [ANY_FILE.envFiles]
       : Object.keys(envFiles).flatMap((path) => (envFiles[path] === UNKNOWN ? [envFileName(path)] : []))),
@@ -76,6 +83,9 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
     variables: knownTexts(variables ?? {}),
     variablesFrom,
     profiles,
+    envFileFormat,
+    mounts,
+    mountedFiles: getResolved(mountedFiles),
     files: getResolved(files),
     envFiles: envFiles === UNKNOWN ? {} : knownTexts(envFiles),
   });
@@ -109,8 +119,8 @@ export function parseResolved(declared: Declared): ParsedCompose {
   return parseCompose(composeOf(declared));
 }
 
-function composeOf({ name, compose, layers = [], files, envFiles, ...rest }: Declared): ComposeFile {
-  const { file, overrides, overridesPlace, variables, variablesFrom, profiles } = rest;
+function composeOf({ name, compose, layers = [], files, envFiles, mountedFiles = {}, ...rest }: Declared): ComposeFile {
+  const { file, overrides, overridesPlace, variables, variablesFrom, profiles, envFileFormat, mounts } = rest;
   return {
     text: typeof compose === 'string' ? compose : JSON.stringify(compose),
     file,
@@ -120,6 +130,9 @@ function composeOf({ name, compose, layers = [], files, envFiles, ...rest }: Dec
     variables,
     variablesFrom,
     profiles,
+    envFileFormat,
+    mounts,
+    mounted: mapValues(mountedFiles, (listed) => ({ files: listed })),
     files: asRead(files),
     envFiles: asRead(envFiles),
     stack: name,

@@ -11,7 +11,10 @@ import type { Read } from '../../../core/read-text';
 import { mapValues, ownValue } from '../../../core/records';
 
 /** The files of an application by their paths, of which `compose.yaml` is the first, and its settings. */
-export interface Application extends Pick<ComposeFile, 'profiles' | 'variables' | 'variablesFrom' | 'unknown'> {
+export interface Application extends Pick<
+  ComposeFile,
+  'profiles' | 'variables' | 'variablesFrom' | 'envFileFormat' | 'unknown'
+> {
   files: Readonly<Record<string, string>>;
   /** Paths of the files that are merged over `compose.yaml`. */
   layers?: readonly string[];
@@ -27,7 +30,10 @@ export function parseApplication({ files, layers = [], ...settings }: Applicatio
     return text === undefined ? { failure: 'no such file', kind: 'missing' } : { text };
   };
   const textOf = (file: string) => ({ file, text: files[file] ?? '' });
-  return parseCompose({ ...textOf('compose.yaml'), layers: layers.map(textOf), builds: true, ...settings }, read);
+  return parseCompose(
+    { ...textOf('compose.yaml'), layers: layers.map(textOf), builds: true, ...settings },
+    { read, list: () => ({ failure: 'no such file', kind: 'missing' }) },
+  );
 }
 
 /** Lists the problems of an application as lines. */

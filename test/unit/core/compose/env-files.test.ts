@@ -12,6 +12,8 @@ import { readSource } from '../../../../core/read-text';
 import { describeDocker, dockerMerges, dockerReads } from '../../../support/docker-cli';
 import { serviceWith } from './read';
 
+const AS_COMPOSE = '; or, to read it as docker compose does, set envFileFormat: compose for the stack';
+
 type Environment = Record<string, string> | undefined;
 
 const parsed = (text: string, files: Record<string, string>, variables: Record<string, string> = {}): ParsedCompose =>
@@ -48,7 +50,7 @@ describe('a service with env_file', () => {
     ['KEY=one\nc2Vjb25k\nB=2', 'a.env:2: no value; add one after =, or set a variable of that name'],
   ])('reports only the first line of a multi-line secret, without its text', (text, problem) => {
     expect(problemsOf(serviceWith('env_file: a.env'), { 'a.env': text })).toEqual([
-      `compose.yaml:4: services.web.env_file: ${problem}`,
+      `compose.yaml:4: services.web.env_file: ${problem}${problem.includes('continues') ? AS_COMPOSE : ''}`,
     ]);
   });
 
@@ -95,10 +97,14 @@ describe('a service with env_file', () => {
   it('warns of lines that docker compose would read differently, unless the format is raw', () => {
     const file = { 'a.env': 'A="quoted"\nB=b # comment\nC=${X}\nD=p$5#word' };
     const warnings = warningsOf(serviceWith('env_file: a.env'), file);
-    expect(warnings.map((line) => /a\.env:\d+/.exec(line)?.[0])).toEqual(['a.env:1', 'a.env:2', 'a.env:3']);
+    expect(warnings.map((line) => line.match(/a\.env:\d+/g))).toEqual([['a.env:1', 'a.env:2', 'a.env:3']]);
     expect(warnings.join()).not.toContain('quoted');
     const blanks = 'A= 1\nB=1 \nC=pa$word\nD=a$5\nE=1\n';
-    expect(warningsOf(serviceWith('env_file: a.env'), { 'a.env': blanks })).toHaveLength(3);
+    expect(
+      warningsOf(serviceWith('env_file: a.env'), { 'a.env': blanks })
+        .join()
+        .match(/a\.env:\d/g),
+    ).toHaveLength(3);
     expect(warningsOf(serviceWith('env_file: [{ path: a.env, format: raw }]'), file)).toEqual([]);
   });
 });
@@ -175,5 +181,39 @@ describe('env files', () => {
       expect(model?.services.web?.environment).toEqual({ A: 'above', B: 'below', C: 'above' });
       expect(dockerMerges([below, above])).toMatch(/A: above\n\s+B: below\n\s+C: above\n/);
     });
+  });
+});
+
+describe('with envFileFormat: compose', () => {
+  const parse = (envFiles: Record<string, string>, list = '[a.env]', more = {}) =>
+    parseCompose({
+      text: `services:\n  web: {image: a, env_file: ${list}}`,
+      file: 'compose.yaml',
+      envFiles: asRead(envFiles),
+      envFileFormat: 'compose',
+      ...more,
+    });
+
+  it('quotes, comments and export are no part of a value', () => {
+    const { model, warnings } = parse({ 'a.env': 'A="Hello there" # note\nexport B = \'$x\'\nC="1\n2"\n' });
+    expect([model?.services.web?.environment, warnings]).toEqual([{ A: 'Hello there', B: '$x', C: '1\n2' }, []]);
+  });
+
+  it('a value uses variables of the stack, earlier lines and earlier files, and depends on them', () => {
+    const files = { 'a.env': 'A=a\nB=$A$KEY\nKEY\nUNSET\n', 'b.env': 'C=${B}c\n' };
+    const { model, dependents } = parse(files, '[a.env, b.env]', { variables: { KEY: 'k' } });
+    expect(model?.services.web?.environment).toEqual({ A: 'a', B: 'ak', C: 'akc', KEY: 'k' });
+    expect(dependents(['KEY']).map((place) => place.at(-1))).toEqual(['B', 'KEY', 'C']);
+  });
+
+  it('a file with format: raw stays literal', () => {
+    const { model } = parse({ 'a.env': 'A="a"' }, '[{path: a.env, format: raw}]');
+    expect(model?.services.web?.environment).toEqual({ A: '"a"' });
+  });
+
+  it('a problem quotes nothing of the file, and is reported once for all its lines', () => {
+    expect(parse({ 'a.env': 'A=pa$sword\nB=pa$sword\n' }).problems.map(({ message }) => message)).toEqual([
+      'a.env:1: a variable in the value is not set, or not valid; put the value in single quotes if its $ is text (also a.env:2)',
+    ]);
   });
 });

@@ -96,7 +96,7 @@ describe('the places that depend on a variable', () => {
   });
 
   it('are, for an env file, the variables that a service takes from it', () => {
-    const text = fileWith(['env_file: [a.env, x.env]', 'environment: {B: own}'], []);
+    const text = fileWith(['env_file: [x.env, a.env]', 'environment: {B: own}'], []);
     const compose = { text, variables: { X: 'x' } };
     expect(places(compose, envFileName('a.env'))).toEqual(['services.web.environment.A']);
     expect(places(compose, 'X')).toEqual(['services.web.environment.X']);

@@ -146,10 +146,10 @@ describe('a network, volume, config or secret that a service refers to', () => {
 
 describe('a bind mount', () => {
   it.each(['./data:/data', 'data/x:/data', '~/data:/data', '../x:/data'])(
-    'from the relative path %s is refused, with the reason',
+    'from the relative path %s is refused without a line for it',
     (mount) => {
       const [problem] = problemsOf(`${serviceWith(`volumes: ["${mount}"]`)}volumes: {data/x: {}}\n`);
-      expect(problem).toMatch(/is a relative path|not a valid name/);
+      expect(problem).toMatch(/under `mounts`|not a valid name/);
     },
   );
 

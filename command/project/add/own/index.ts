@@ -1,0 +1,214 @@
+/** Adds a user's own compose file to an environment. The compose file stays as it is. */
+import { existsSync, realpathSync } from 'node:fs';
+import * as path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { valueAt, withoutKey, withValue } from '../../../../config/file/edit';
+import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
+import { secretSetLine } from '../../../../config/file/secret-names';
+import { commandLine, page } from '../../../../core/command-line';
+import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';
+import type { MountKind } from '../../../../core/compose/mounted';
+import { neededContents } from '../../../../core/compose/objects';
+import type { ComposeFile, ParsedCompose } from '../../../../core/compose/parse';
+import { unsetVariableIn } from '../../../../core/compose/yaml/interpolate';
+import { formatProblem } from '../../../../core/compose/yaml/source';
+import { withFix } from '../../../../core/errors';
+import { isRegularFile, readSource } from '../../../../core/read-text';
+import { isRecord } from '../../../../core/records';
+import { quote } from '../../../../core/ssh/shell';
+import { hintAt } from '../../../../core/suggest';
+import type { NamedEnvironment } from '../../../target';
+import { canAsk, choose } from '../../../terminal/question';
+import { editFile } from '../../edit-file';
+import { environmentFile, readEnvironment } from '../../environment-file';
+import { EXAMPLE } from '../../init/project-files';
+import { UsageError } from '../../project';
+import { type MountedPath, mountedPaths, writtenPath } from './mounts';
+import { dataNotes, portNotes, section } from './notes';
+
+/** The flags of `add`: a name for the stack, and the paths of each kind. */
+export type OwnOptions = { name?: string } & Partial<Record<MountKind, string[]>>;
+
+/** The settings of a stack that `add` writes, as the parser takes them. */
+type Settings = Pick<ComposeFile, 'stack' | 'variablesFrom' | 'envFileFormat' | 'mounts' | 'unknown'>;
+
+const MEANINGS: Readonly<Record<MountKind, string>> = {
+  data: 'a volume, which starts without the files on this computer',
+  content: 'sent to the nodes, read-only',
+  secret: 'sent to the nodes as a secret, read-only',
+  source: 'left out, as the image has the files',
+};
+
+/** @param place a compose file or its folder, from the current folder */
+export async function addOwn(target: NamedEnvironment, place: string, options: OwnOptions): Promise<void> {
+  const { project, environment } = target;
+  const file = environmentFile(project, environment);
+  const settings = environmentIn(readEnvironment(project, environment, parseEnvironmentFile));
+  const loaded = loadComposeFiles(place, readSource);
+  if ('failure' in loaded) throw new UsageError(loaded.failure);
+  const { files } = loaded;
+  const folder = realpathSync(path.dirname(files.file));
+  const inProject = (name: string): string => path.relative(project.folder, path.join(folder, name));
+  const compose = inProject(path.basename(files.file));
+  const hasVariables = isRegularFile(path.join(folder, '.env'));
+  const reading: Settings = { envFileFormat: 'compose', ...(hasVariables && { variablesFrom: ['.env'] }) };
+  const unknown = unsetVariables(files, reading);
+  const first = parse(files, { ...reading, unknown });
+  const stack = options.name ?? nameFor(first, folder, settings, compose);
+  const isExample = hasUnchangedExample(project.folder, settings) && compose !== EXAMPLE.file;
+  if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, path.basename(file))) return;
+
+  const paths = withAnswers(mountedPaths(files.file, first.root), options);
+  const kindsOf = (all: MountedPath[]) =>
+    Object.fromEntries(all.flatMap(({ path: one, kind }) => (kind ? [[one, kind]] : [])));
+  // Errors come before questions, whose answers they would waste.
+  const undecided = paths.map((one): MountedPath => (one.isGuess ? { ...one, kind: 'source' } : one));
+  requireValid(parse(files, { ...reading, stack, unknown, mounts: kindsOf(undecided) }));
+  const decided = await askForGuesses(paths);
+  const mounts = kindsOf(decided);
+  const parsed = requireValid(parse(files, { ...reading, stack, unknown, mounts }));
+
+  const hasEnvFiles = parsed.root
+    .at('services')
+    .records()
+    .some(([, service]) => service.at('env_file').present);
+  const entry = {
+    compose,
+    ...(hasVariables && { variablesFrom: inProject('.env') }),
+    ...(hasEnvFiles && { envFileFormat: 'compose' }),
+    ...(Object.keys(mounts).length > 0 && { mounts }),
+  };
+  const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
+  editFile(file, (text) => {
+    const added = withValue(text, keysOf(stack), entry);
+    return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
+  });
+
+  const secrets = neededContents(parsed.model).filter(
+    ({ kind, file: from }) => kind === 'secret' && from === undefined,
+  );
+  const lines = [
+    `added stacks.${stack} to ${path.basename(file)}`,
+    ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
+    ...section(
+      `Mounts (${page('compose.md')}):`,
+      decided.flatMap(({ path: one, kind }) => (kind ? `${one} is ${kind}: ${MEANINGS[kind]}` : [])),
+    ),
+    ...section('Not deployed:', leftOut(files, parsed, stack)),
+    ...portNotes(settings, stack, parsed.model),
+    ...dataNotes(settings, stack, parsed.model),
+    ...section('Next:', [
+      ...unknown.map((name) => secretSetLine(environment, ['stacks', stack, 'variables', name])),
+      ...secrets.map(({ key }) => secretSetLine(environment, ['stacks', stack, 'secrets', key])),
+      commandLine('up', environment),
+    ]),
+  ];
+  console.log(lines.join('\n'));
+}
+
+function parse(files: ComposeFiles, settings: Settings): ParsedCompose {
+  return parseWithFiles({ ...files, ...settings, builds: true }, readSource);
+}
+
+function unsetVariables(files: ComposeFiles, settings: Settings): string[] {
+  return [...new Set(parse(files, settings).problems.flatMap(({ message }) => unsetVariableIn(message) ?? []))];
+}
+
+function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems: [] }> {
+  if (parsed.model) return parsed;
+  const fix = `change the file, or merge another one over it: ${page('stacks.md')}; nothing was added`;
+  throw new Error(withFix(parsed.problems.map(formatProblem).join('\n'), fix));
+}
+
+/** Returns the name that the file has in the environment already, else the one that docker compose gives its project. */
+function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, compose: string): string {
+  const stacks = valueAt(settings, ['stacks']);
+  const present = Object.keys(isRecord(stacks) ? stacks : {}).find((name) => hasFile(settings, name, compose));
+  const wanted = root.at('name').text() ?? path.basename(folder);
+  return (
+    present ??
+    wanted
+      .toLowerCase()
+      .replaceAll(/[^a-z0-9_-]/g, '')
+      .replace(/^[_-]+/, '')
+  );
+}
+
+function hasFile(settings: unknown, stack: string, compose: string): boolean {
+  const [first] = [valueAt(settings, ['stacks', stack, 'compose'])].flat();
+  return (
+    typeof first === 'string' && [compose, path.dirname(compose)].includes(path.join(first, '.').replace(/\/$/, ''))
+  );
+}
+
+/** Returns true if an earlier run has added the stack. @throws Error if the name is invalid or taken */
+function isThere(settings: unknown, stack: string, compose: string, file: string): boolean {
+  if (!/^[a-z0-9][a-z0-9_-]*$/.test(stack))
+    throw new UsageError(
+      withFix(`"${stack}" is no name for a stack`, 'add --name, with small letters, digits, - and _'),
+    );
+  if (valueAt(settings, ['stacks', stack]) === undefined) return false;
+  if (!hasFile(settings, stack, compose))
+    throw new Error(withFix(`${file} has another stacks.${stack} already`, 'choose another name with --name'));
+  console.log(`kept  stacks.${stack}, which ${file} has already; change its settings there`);
+  return true;
+}
+
+/** The example of `init` has port 80, which most applications and HTTPS need. */
+function hasUnchangedExample(project: string, settings: unknown): boolean {
+  const read = readSource(path.join(project, EXAMPLE.file));
+  const entry = valueAt(settings, ['stacks', EXAMPLE.stack]);
+  const others = JSON.stringify(settings).replace(JSON.stringify({ [EXAMPLE.stack]: entry }).slice(1, -1), '');
+  const isReferredTo = new RegExp(`"${EXAMPLE.stack}(_|"[,\\]])`).test(others);
+  const isSame = isRecord(entry) && isDeepStrictEqual(Object.entries(entry), [['compose', EXAMPLE.file]]);
+  return isSame && !isReferredTo && 'text' in read && read.text.replaceAll('\r', '') === EXAMPLE.text;
+}
+
+function withAnswers(paths: readonly MountedPath[], options: OwnOptions): MountedPath[] {
+  const known = paths.map((one) => one.path);
+  const answers = new Map<string, MountKind>();
+  for (const kind of Object.keys(MEANINGS) as MountKind[]) {
+    for (const one of (options[kind] ?? []).map(writtenPath)) {
+      if (!known.includes(one)) throw new UsageError(`--${kind}: no service mounts ${one} (${hintAt(one, known)})`);
+      if ((answers.get(one) ?? kind) !== kind)
+        throw new UsageError(`${one} can't be both ${answers.get(one)} and ${kind}`);
+      answers.set(one, kind);
+    }
+  }
+  return paths.map((one) => (answers.has(one.path) ? { ...one, kind: answers.get(one.path), isGuess: false } : one));
+}
+
+/** @throws Error without a terminal, with the flags that would answer */
+async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath[]> {
+  const guesses = paths.filter(({ isGuess }) => isGuess);
+  if (guesses.length === 0) return [...paths];
+  const kinds = ['data', 'content', 'source'] as const;
+  const meanings = ['A mounted folder is one of:', ...kinds.map((kind) => `  ${kind.padEnd(8)} ${MEANINGS[kind]}`)];
+  const about = ({ path: one, targets, kind, reason }: MountedPath): string =>
+    `${one} (at ${targets.join(', ')}) may be ${kind}, as ${reason}`;
+  if (!canAsk()) {
+    const flags = guesses.map(({ path: one, kind }) => `--${kind} ${quote(one)}`).join(' ');
+    const cause = ['there is no terminal to ask on', ...guesses.map(about), ...meanings].join('\n');
+    throw new Error(withFix(cause, `if that is right, run this again with: ${flags}`));
+  }
+  console.error(meanings.join('\n'));
+  const decided: MountedPath[] = [];
+  for (const one of paths)
+    decided.push(one.isGuess ? { ...one, kind: await choose<MountKind>(about(one), kinds, one.kind) } : one);
+  return decided;
+}
+
+/** Lists what docker compose may run on this computer, and the stack doesn't. */
+function leftOut(files: ComposeFiles, { profiles }: ParsedCompose, stack: string): string[] {
+  const overrides = ['yaml', 'yml']
+    .map((ending) => `${path.parse(files.file).name}.override.${ending}`)
+    .filter((name) => existsSync(besideCompose(files, name)));
+  return [
+    ...overrides.map((name) => `${name}; to merge it over the file, list both under stacks.${stack}.compose`),
+    ...(profiles.size === 0
+      ? []
+      : [
+          `services with the profiles ${[...profiles].join(', ')}, unless COMPOSE_PROFILES or stacks.${stack}.profiles names one`,
+        ]),
+  ];
+}

@@ -1,0 +1,78 @@
+/** Says what a user should know about a stack before its first deployment. */
+import { valueAt } from '../../../../config/file/edit';
+import { page } from '../../../../core/command-line';
+import type { StackModel } from '../../../../core/compose/model';
+import { networkName } from '../../../../core/compose/swarm-spec';
+import {
+  describePort,
+  describeSources,
+  inRanges,
+  type PortRule,
+  type PortRules,
+  ruleFor,
+  servicePorts,
+  sourcesOf,
+} from '../../../../core/hosts/published-ports';
+import { declaredMounts, localNames } from '../../../../core/swarm/volumes/local';
+
+/** @param settings the value of `swarm:environment` */
+export function portNotes(settings: unknown, stack: string, model: StackModel): string[] {
+  const isAws = valueAt(settings, ['machines', 'kind']) === 'aws';
+  const keys = isAws ? ['machines', 'publish'] : ['hosts', 'firewall', 'allow'];
+  const isClosed = isAws || valueAt(settings, ['hosts', 'firewall', 'publishedPorts']) === 'closed';
+  const rules: PortRules = { policy: isClosed ? 'closed' : 'open', allow: rulesIn(valueAt(settings, keys)) };
+  const ports = servicePorts(stack, model);
+  const published = inRanges(ports, (port) => `${port.service} ${describeSources(port, rules)}`).map(
+    ({ first: port, numbers }) => {
+      const sources = sourcesOf(port, rules);
+      const isUnopened = sources.length === 0 && !port.loopback && port.published !== undefined;
+      const what = numbers.includes('-') ? `ports ${numbers}/${port.protocol} of ${port.service}` : describePort(port);
+      const hint = isUnopened
+        ? `; to open it, add ${ruleFor(port).replace(String(port.published), numbers)} to ${keys.join('.')}`
+        : '';
+      return `${what}: open to ${describeSources(port, rules)}${hint}`;
+    },
+  );
+  const isDropped = isAws || valueAt(settings, ['hosts', 'firewall', 'policy']) === 'drop';
+  const onHost = Object.entries(model.services)
+    .filter(([, { networks }]) =>
+      Object.entries(model.networks).some(([key, one]) => key in networks && networkName(stack, key, one) === 'host'),
+    )
+    .map(
+      ([name]) =>
+        `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `those in ${keys.join('.')}` : 'anybody'}`,
+    );
+  return section('Ports:', [...published, ...onHost]);
+}
+
+/** Takes the rules as far as they are valid; the preview reports the others. */
+function rulesIn(list: unknown): PortRule[] {
+  return (Array.isArray(list) ? (list as unknown[]) : []).map((rule) => {
+    const [port, protocol, from] = ['port', 'protocol', 'from'].map((key) => valueAt(rule, [key]));
+    return { port, protocol, from: from === undefined ? undefined : [from].flat().map(String) } as PortRule;
+  });
+}
+
+/** Folders of the system, which every node has. */
+const OF_SYSTEM = /^\/($|(dev|etc|lib|proc|run|sys|tmp|usr|var\/(run|log|lib\/docker))(\/|$))/;
+
+export function dataNotes(settings: unknown, stack: string, model: StackModel): string[] {
+  const services = Object.values(model.services);
+  const written = services.flatMap((service) => declaredMounts(stack, model, service)).filter((one) => one.isWritable);
+  const unsaved = localNames(written).filter((name) => valueAt(settings, ['backup', 'volumes', name]) === undefined);
+  const binds = services.flatMap(({ volumes }) => volumes.filter(({ type }) => type === 'bind'));
+  const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter((source) => !OF_SYSTEM.test(source));
+  return [
+    ...section(`Volumes without a backup; name them under backup.volumes (${page('backups.md')}):`, unsaved),
+    ...section(
+      'Paths that must exist on the nodes, as swarm creates none. Nothing backs them up, or keeps a service on their node.\n' +
+        `For a volume instead, call a folder data under stacks.${stack}.mounts:`,
+      onNodes.sort(),
+    ),
+  ];
+}
+
+/** Returns a heading with its indented lines, after an empty line; nothing without lines. */
+export function section(heading: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : ['', heading, ...lines.map((line) => `  ${line}`)];
+}

@@ -1,0 +1,164 @@
+/** Replaces mounts of files and folders beside a compose file, which the nodes don't have. */
+import { posix } from 'node:path';
+import type { MountKind } from '../../settings/values';
+import type { Reading } from '../load/reading';
+import type { FileObjectModel, MountModel, ServiceModel, StackModel } from '../model';
+import { readMount } from '../read/mounts';
+import { byText, type Cursor, sorted } from '../yaml/cursor';
+import { fileIn } from '../yaml/source';
+import { type FileKind, ITSELF } from './listing';
+
+export type { MountKind };
+
+/** What mounted paths stand for, by their paths from the folder of the first compose file, in any spelling. */
+export type MountKinds = Readonly<Record<string, MountKind>>;
+
+/** A bind mount of a service. */
+export interface BindMount {
+  service: string;
+  /** Its source, as {@link normalPath} spells it. */
+  path: string;
+  mount: MountModel;
+  at: Cursor;
+}
+
+/** Returns the shortest spelling of a path. */
+export function normalPath(path: string): string {
+  return posix.join(path, '.').replace(/(?<=.)\/$/, '');
+}
+
+/** Returns the key of the volume that stands for a folder with data. Its prefix keeps it apart from declared volumes. */
+export function dataVolumeKey(path: string): string {
+  const parts = normalPath(path).split(/[^\w.-]+/);
+  return ['folder', ...parts.filter((part) => part !== '' && part !== '.')].join('-');
+}
+
+/** Lists the bind mounts of all services. */
+export function bindMounts(services: Cursor): BindMount[] {
+  return services.records().flatMap(([service, keys]) =>
+    keys
+      .at('volumes')
+      .items()
+      .flatMap((at): BindMount[] => {
+        const mount = readMount(at);
+        if (mount?.type !== 'bind' || mount.source === undefined || at.source.dependsOnUnknown(at.path)) return [];
+        const path = mount.source.startsWith('~') ? mount.source : fileIn(at.scope, mount.source);
+        return [{ service, path: normalPath(path), mount, at }];
+      }),
+  );
+}
+
+/**
+ * Returns the model with volumes, configs and secrets in place of the mounts that `kinds` names, and of all others with
+ * a relative path, which must be files. What is on this computer never decides between the kinds.
+ */
+export function withMounts(model: StackModel, services: Cursor, kinds: MountKinds, reading: Reading): StackModel {
+  const kindOf = new Map(Object.entries(kinds).map(([path, kind]) => [normalPath(path), kind]));
+  const mounts = bindMounts(services).filter(({ path }) => kindOf.has(path) || !path.startsWith('/'));
+  if (mounts.length === 0) return model;
+  const stack = new Replacement(model);
+  for (const one of mounts) {
+    const kind = kindOf.get(one.path);
+    if (kind === 'data') stack.addVolume(one);
+    else if (kind !== 'source') ship(one, kind, stack, reading);
+  }
+  checkNesting(mounts.filter(({ path }) => kindOf.get(path) === 'data'));
+  return stack.without(mounts);
+}
+
+const KINDS_HINT =
+  'say under `mounts` of the stack whether it is data (kept in a volume), content (sent to the nodes) or source (left out)';
+
+function ship(one: BindMount, kind: 'content' | 'secret' | undefined, stack: Replacement, reading: Reading): void {
+  const { path, mount, at } = one;
+  if (path.startsWith('~')) {
+    at.report(
+      `${path} is in a home folder, which differs between computers; use another path, or call it data under \`mounts\``,
+    );
+    return;
+  }
+  const listed = reading.mounted(at, path, kind !== undefined);
+  if (!listed) return;
+  if ('failure' in listed) {
+    const hint = kind === undefined && listed.kind === 'missing' ? `; if it is a folder, ${KINDS_HINT}` : '';
+    at.report(listed.kind === 'folder' ? `${path} is a folder; ${KINDS_HINT}` : `${path}: ${listed.failure}${hint}`);
+    return;
+  }
+  if (kind === undefined && !mount.read_only)
+    at.warn(`${path} is read-only in a swarm; to agree, add :ro, or call it content under \`mounts\` of the stack`);
+  // Like a bind mount, the empty file system hides what the image has in the folder.
+  if (!Object.hasOwn(listed.files, ITSELF))
+    stack.addMount(one.service, { type: 'tmpfs', target: mount.target, read_only: true, tmpfs: { mode: 0o755 } });
+  for (const [file, fileKind] of Object.entries(listed.files)) {
+    const section = fileKind !== 'empty' && (kind === 'secret' || fileKind === 'secret') ? 'secrets' : 'configs';
+    stack.addFile(one.service, section, posix.join(path, file), posix.join(mount.target, file), fileKind);
+  }
+}
+
+/** Two volumes share nothing, unlike a folder and one inside it. */
+function checkNesting(mounts: readonly BindMount[]): void {
+  const paths = new Set(mounts.map(({ path }) => path));
+  for (const { path, at } of mounts) {
+    const above = path
+      .split('/')
+      .map((_, length, parts) => parts.slice(0, length).join('/') || (path.startsWith('/') ? '/' : '.'));
+    const outer = above.find(
+      (folder) => folder !== path && paths.has(folder) && !(folder === '.' && path.startsWith('..')),
+    );
+    if (outer !== undefined)
+      at.report(
+        `${path} is inside ${outer}, but their volumes would share nothing; declare one volume, and mount a subpath of it`,
+      );
+  }
+}
+
+/** Swarm refuses a config without content, but not a template that expands to nothing. */
+const EMPTY_FILE = { content: '{{ "" }}', template_driver: 'golang' } as const;
+
+/** A copy of a model that gets the replacements of mounts. */
+class Replacement {
+  private readonly model: StackModel;
+  private readonly folders = new Map<string, string>();
+
+  constructor(private readonly declared: StackModel) {
+    this.model = structuredClone(declared);
+  }
+
+  addMount(service: string, mount: MountModel): void {
+    this.model.services[service]?.volumes.push(mount);
+  }
+
+  addVolume({ service, path, mount: { target, read_only }, at }: BindMount): void {
+    const key = dataVolumeKey(path);
+    if (Object.hasOwn(this.declared.volumes, key) || (this.folders.get(key) ?? path) !== path)
+      at.report(`the volume for ${path} would have the name ${key}, as another one has; rename one of the two`);
+    this.folders.set(key, path);
+    this.model.volumes[key] = { external: false, driver_opts: {}, labels: {} };
+    this.addMount(service, { type: 'volume', source: key, target, read_only });
+  }
+
+  addFile(service: string, section: 'configs' | 'secrets', file: string, target: string, kind: FileKind): void {
+    const source = Object.hasOwn(this.declared[section], file) || file === '__proto__' ? `./${file}` : file;
+    const object: FileObjectModel = { external: false, ...(kind === 'empty' ? EMPTY_FILE : { file }), labels: {} };
+    this.model[section][source] = object;
+    const mode = kind === 'executable' ? 0o555 : 0o444;
+    this.model.services[service]?.[section].push({ source, target, uid: '0', gid: '0', mode });
+  }
+
+  /** Returns the model without the mounts that were replaced or left out. */
+  without(mounts: readonly BindMount[]): StackModel {
+    const gone = new Set(mounts.map(({ service, mount }) => `${service} ${mount.target}`));
+    for (const [name, service] of Object.entries(this.model.services)) {
+      service.volumes = service.volumes.filter(({ type, target }) => type !== 'bind' || !gone.has(`${name} ${target}`));
+      tidy(service);
+    }
+    const { volumes, configs, secrets } = this.model;
+    return { ...this.model, volumes: sorted(volumes), configs: sorted(configs), secrets: sorted(secrets) };
+  }
+}
+
+function tidy(service: ServiceModel): void {
+  service.volumes.sort((one, other) => byText(one.target, other.target));
+  for (const files of [service.configs, service.secrets])
+    files.sort((one, other) => byText(one.source, other.source) || byText(one.target, other.target));
+}

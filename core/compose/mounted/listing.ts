@@ -1,0 +1,82 @@
+/** Lists the files that a mount sends to the nodes. */
+import * as fs from 'node:fs';
+import * as path from 'node:path';
+import { STATE_FOLDER } from '../../docker/withheld';
+import { readBytes, type Unread } from '../../read-text';
+import type { MountedFile as FileKind } from '../../settings/values';
+
+export type { FileKind };
+
+/** The files of a mounted path, by their paths from it. */
+export type Listing = { files: Readonly<Record<string, FileKind>> } | Unread;
+
+/** The only entry in the listing of a file. */
+export const ITSELF = '.';
+
+/** Each file is a mount in the container, and every manager keeps its content in memory. */
+const MOST_FILES = 200;
+const MOST_BYTES = 10_000_000;
+
+/** Entries that differ between checkouts, and are never meant. */
+const SKIPPED = ['.git', '.DS_Store', STATE_FOLDER];
+
+/** @param mayBeFolder false to answer for a folder as for a file that can't be read */
+export function listMounted(place: string, mayBeFolder: boolean): Listing {
+  const one = readKind(place);
+  if ('size' in one) return { files: { [ITSELF]: one.fileKind } };
+  if (one.kind !== 'folder' || !mayBeFolder) return one;
+  try {
+    return listFolder(place);
+  } catch (error) {
+    return { failure: (error as Error).message };
+  }
+}
+
+function listFolder(folder: string): Listing {
+  const files: [string, FileKind][] = [];
+  const inside = `${fs.realpathSync(folder)}${path.sep}`;
+  const waiting = [''];
+  let [entries, bytes] = [0, 0];
+  // The loop also visits the folders that it adds.
+  for (const below of waiting) {
+    for (const entry of fs.readdirSync(path.join(folder, below), { withFileTypes: true })) {
+      const file = path.posix.join(below, entry.name);
+      if (SKIPPED.includes(entry.name)) continue;
+      entries += 1;
+      if (entry.isDirectory()) waiting.push(file);
+      else {
+        const place = fs.realpathSync(path.join(folder, file));
+        if (!place.startsWith(inside)) return { failure: `${file} is a link out of the folder; replace it by a copy` };
+        const read = readKind(place);
+        if ('failure' in read)
+          return {
+            failure: `${file}: ${read.kind === 'folder' ? 'a link to a folder; replace it by a copy' : read.failure}`,
+          };
+        files.push([file, read.fileKind]);
+        bytes += read.size;
+      }
+      if (entries > MOST_FILES || bytes > MOST_BYTES) {
+        const limit = `${MOST_FILES} entries or ${MOST_BYTES / 1e6} MB`;
+        return { failure: `more than ${limit}; copy the folder into an image with build, and call it source` };
+      }
+    }
+  }
+  return { files: Object.fromEntries(files.sort(([one], [other]) => (one < other ? -1 : 1))) };
+}
+
+/** Such as `.env`, `.env.production` and `db.env`. */
+const VARIABLES_FILE = /^\.env(\.|$)|\.env$/;
+
+function readKind(file: string): { fileKind: FileKind; size: number } | Unread {
+  const found = fs.existsSync(file) ? fs.statSync(file) : undefined;
+  if (found && !found.isFile() && !found.isDirectory())
+    return { failure: 'a socket, pipe or device, which cannot be sent' };
+  const read = readBytes(file, MOST_BYTES);
+  if ('failure' in read) return read;
+  const size = read.bytes.length;
+  if (size === 0) return { fileKind: 'empty', size };
+  if (VARIABLES_FILE.test(path.basename(file)) || read.bytes.includes('PRIVATE KEY-----'))
+    return { fileKind: 'secret', size };
+  // Of a file's mode, git only keeps this bit.
+  return { fileKind: (found?.mode ?? 0) & 0o100 ? 'executable' : 'file', size };
+}

@@ -1,0 +1,24 @@
+/** Reports one cause once, however many places it shows at. */
+import { grouped } from '../records';
+import type { ComposeProblem } from './yaml/source';
+
+const MOST_PLACES = 5;
+
+/** Joins the problems that have the same message, such as those of a variable or an anchor that several services use. */
+export function joinRepeated(problems: readonly ComposeProblem[]): ComposeProblem[] {
+  // Without a file, only the path tells where a problem is.
+  const groups = grouped(problems, ({ file, path, message }) => JSON.stringify([file === '' && path, message]));
+  return [...groups.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const elsewhere = others.filter(({ file, line }) => file !== first.file || line !== first.line);
+    const places = elsewhere.map(({ file, line }) => (file === first.file ? `line ${line}` : `${file}:${line}`));
+    return [{ ...first, message: first.message + alsoAt(places) }];
+  });
+}
+
+/** Returns ` (also line 7, line 9)`, or nothing for no places. */
+export function alsoAt(places: readonly string[]): string {
+  const distinct = [...new Set(places)];
+  const rest = distinct.length > MOST_PLACES ? ` and ${distinct.length - MOST_PLACES} more` : '';
+  return distinct.length === 0 ? '' : ` (also ${distinct.slice(0, MOST_PLACES).join(', ')}${rest})`;
+}
