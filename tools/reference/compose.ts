@@ -48,13 +48,44 @@ replaced by the variable, too, if it exists.
 
 ## Variables from files
 
-Files listed in \`env_file\` of a service are read like \`docker stack deploy\` does, not like docker compose:
-everything after the first \`=\` of a line is the value, including quotes, spaces, \`#\` and \`$\`; \`export\` isn't
-supported. There is a warning for lines that docker compose would read differently, unless the file is listed as \`{
-path: web.env, format: raw }\`. Lines that begin with \`#\` are comments. A name without \`=\` gets the value of the
+With \`envFileFormat: compose\` in the stack, which \`add\` writes, the files in \`env_file\` of a service are read as
+docker compose does: with quotes, comments, \`export\`, and variables of the stack and of earlier lines.
+
+Without it, they are read as \`docker stack deploy\` does: everything after the first \`=\` of a line is the value,
+including quotes, spaces, \`#\` and \`$\`. There is a warning for lines that docker compose would read differently. A
+file that is listed as \`{ path: web.env, format: raw }\` is always read this way, without the warning.
+
+Lines that begin with \`#\` are comments. A name without \`=\` gets the value of the
 variable with its name. Later files override earlier ones, and \`environment\` overrides all of them; but in a layered
 compose file, everything including its \`env_file\`s overrides the files below it. Paths are relative to the folder of
 the first compose file, or to that of the included or extended file.
+
+## Mounted files and folders
+
+The nodes don't have the files beside a compose file. A **file** that is mounted by a relative path is sent to them as a
+config: read-only, owned by root, readable by all, and executable if it is here. For a **folder**, a line under \`mounts\`
+of the stack says what it is. \`add\` writes these lines.
+
+\`\`\`yaml
+stacks:
+  shop:
+    compose: compose.yaml
+    mounts: # paths from the folder of the compose file
+      ./uploads: data
+      ./nginx: content
+      ./src: source
+\`\`\`
+
+- \`data\` becomes the volume \`shop_folder-uploads\`. It is [pinned](volumes.md) and can be [backed up](backups.md). It starts
+  with what the image has at that place, never with the files on this computer. A folder can't be data inside another that is.
+- \`content\` sends each file as a config, and hides what the image has in the folder. A change replaces the tasks. The limits are
+  200 entries and 10 MB, and 1000 KB for a file; put more into an [image](images.md). Empty folders, \`.git\` and \`.state\`
+  are left out, and links must lead to a file in the folder. For a file without \`:ro\`, the line confirms that it is only read.
+- \`secret\` is like \`content\`, with secrets in place of configs: they are encrypted in the state, and can't be read back from
+  the swarm. Files with a private key, and those named like \`.env\` or \`db.env\`, are always sent this way.
+- \`source\` leaves the mount out. It is for sources that are mounted during development, and that the image has too.
+
+An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data.
 
 ## Configs and secrets
 

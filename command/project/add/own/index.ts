@@ -116,7 +116,7 @@ function unsetVariables(files: ComposeFiles, settings: Settings): string[] {
 
 function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems: [] }> {
   if (parsed.model) return parsed;
-  const fix = `change the file, or merge another one over it: ${page('stacks.md')}; nothing was added`;
+  const fix = `change the file, then run this again; ${page('compose.md')} says what swarm can do`;
   throw new Error(withFix(parsed.problems.map(formatProblem).join('\n'), fix));
 }
 
