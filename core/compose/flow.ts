@@ -33,6 +33,8 @@ export function placesOf({ path, written }: Use): ModelPlace[] {
   if (key === 'networks' && (inside.length === 0 || typeof inside[0] === 'number'))
     return [[...service, 'networks'], ['networks']];
   if (key === 'network_mode') return [[...service, 'networks'], [...service, 'ports'], ['networks']];
+  // The limit of swap is computed from that of memory.
+  if (key === 'mem_limit' || key === 'memswap_limit') return [[...service, 'deploy', 'resources', 'limits']];
   if (key === 'platform')
     return [
       [...service, 'platform'],

@@ -85,6 +85,8 @@ export interface DeployModel {
 export interface ResourceModel {
   cpus?: string;
   memory?: number;
+  /** Bytes of swap in addition to `memory`; -1 for no limit. */
+  swap?: number;
   pids?: number;
   generic_resources?: { kind: string; value: number }[];
 }

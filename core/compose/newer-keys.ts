@@ -1,13 +1,25 @@
 /** Compose keys that older engines ignore. Source: moby, daemon/cluster/convert, by tag. */
 import { isBefore, type Release, releaseOf } from '../engine/release';
-import type { StackModel } from './model';
+import type { ServiceModel, StackModel } from './model';
 import type { Path } from './yaml/source';
 
-/** The first releases that support the keys. */
-const OOM_SCORE_ADJ: Release = [27, 0];
-const SUBPATH: Release = [26, 1];
-const SECURITY_OPT: Release = [25, 0];
-const TMPFS_EXEC: Release = [27, 0];
+/** The keys, each with the first release that supports it. `part` names an option inside the key. */
+const NEWER: readonly { key: string; part?: string; since: Release; isUsed: (service: ServiceModel) => unknown }[] = [
+  { key: 'oom_score_adj', since: [27, 0], isUsed: ({ oom_score_adj }) => oom_score_adj },
+  {
+    key: 'volumes',
+    part: 'subpath',
+    since: [26, 1],
+    isUsed: ({ volumes }) => volumes.some(({ volume }) => volume?.subpath),
+  },
+  { key: 'tmpfs', part: 'exec', since: [27, 0], isUsed: ({ volumes }) => volumes.some(({ tmpfs }) => tmpfs?.exec) },
+  {
+    key: 'security_opt',
+    since: [25, 0],
+    isUsed: ({ security_opt: set }) => set?.no_new_privileges ?? set?.seccomp ?? set?.apparmor,
+  },
+  { key: 'memswap_limit', since: [29, 0], isUsed: ({ deploy }) => deploy.resources.limits.swap !== undefined },
+];
 
 /** A key in a stack that an engine ignores. */
 export interface IgnoredKey {
@@ -21,20 +33,15 @@ export interface IgnoredKey {
  * @param version of an engine or package, complete or only its beginning, such as `5:28.3.3-1~debian.12~bookworm`
  */
 export function keysIgnoredBy(version: string, { services }: StackModel): IgnoredKey[] {
-  const ignored = (path: Path, key: string, since: Release): IgnoredKey[] =>
-    isOlder(version, since)
-      ? [{ path, message: `Docker ${version} ignores ${key}, which needs ${since.join('.')} or later` }]
-      : [];
-  return Object.entries(services).flatMap(([name, { oom_score_adj, volumes, security_opt: security }]) => [
-    ...(oom_score_adj ? ignored(['services', name, 'oom_score_adj'], 'the key', OOM_SCORE_ADJ) : []),
-    ...(volumes.some(({ volume }) => volume?.subpath)
-      ? ignored(['services', name, 'volumes'], 'subpath', SUBPATH)
-      : []),
-    ...(volumes.some(({ tmpfs }) => tmpfs?.exec) ? ignored(['services', name, 'tmpfs'], 'exec', TMPFS_EXEC) : []),
-    ...((security?.no_new_privileges ?? security?.seccomp ?? security?.apparmor)
-      ? ignored(['services', name, 'security_opt'], 'the key', SECURITY_OPT)
-      : []),
-  ]);
+  const ignored = NEWER.filter(({ since }) => isOlder(version, since));
+  return Object.entries(services).flatMap(([name, service]) =>
+    ignored
+      .filter(({ isUsed }) => isUsed(service))
+      .map(({ key, part = 'the key', since }) => ({
+        path: ['services', name, key],
+        message: `Docker ${version} ignores ${part}, which needs ${since.join('.')} or later`,
+      })),
+  );
 }
 
 /** Returns false if the version is unknown. */

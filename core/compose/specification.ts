@@ -81,6 +81,8 @@ export interface ServiceSpecification extends Free {
   cpu_period?: number;
   mem_limit?: Bytes;
   mem_reservation?: Bytes;
+  /** Docker 29.0 and later. */
+  memswap_limit?: Bytes;
   pids_limit?: number;
   platform?: string;
   network_mode?: 'host';

@@ -13,6 +13,7 @@ services:
     ulimits: { nofile: 2048 }
     tmpfs: ['/scratch:size=1m,exec']
     security_opt: [no-new-privileges, 'seccomp:unconfined']
+    memswap_limit: 80M
     group_add: ['44']
     configs: [{ source: own, target: /www/own.txt }]
     healthcheck: { test: [CMD, ls, /www], interval: 30s, start_period: 60s, start_interval: 1s }

@@ -119,6 +119,10 @@ describe('a new swarm with Docker 29', () => {
   it('pulls from it on the worker, and a refresh finds no drift in what the newer API answers', async () => {
     succeed(await up({ stacks: { ...stacks, keys: keys('1') } }));
     expect(await answer(2, 8081, 'own.txt')).toContain('private registry');
+    const container = '$(docker ps -qf label=com.docker.swarm.service.name=keys_web)';
+    const newerKeys = `docker inspect -f '{{.HostConfig.MemorySwap}}' ${container}
+      docker exec ${container} cat /proc/mounts | grep /scratch | grep -c noexec || true`;
+    expect(await machines.run(2, newerKeys)).toEqual([String(80 * 2 ** 20), '0']);
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 

@@ -56,7 +56,7 @@ function readEntry(text: string, start: number): { end: number; entry?: Assignme
   if (quote !== '"' && quote !== "'") {
     const end = endOfLine(text, from);
     const [value = ''] = text.slice(from, end).split(' #', 1);
-    return { end, entry: { name, template: withLiteralDollars(value.trimEnd()) } };
+    return { end, entry: { name, template: value.trimEnd() } };
   }
   const close = closingQuote(text, from);
   if (close === -1) return { end: text.length, entry: { problem: 'a quote is not closed' } };
@@ -93,10 +93,5 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 function doubleQuoted(value: string): string {
-  return withLiteralDollars(value.replaceAll(/\\([^])/g, (whole, letter: string) => ESCAPES[letter] ?? whole));
-}
-
-/** Escapes dollar signs that start no variable, such as the one in `5$`. */
-function withLiteralDollars(value: string): string {
-  return value.replaceAll(/\$\$|\$(?![{_a-z])/gi, '$$$$');
+  return value.replaceAll(/\\([^])/g, (whole, letter: string) => ESCAPES[letter] ?? whole);
 }

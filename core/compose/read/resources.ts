@@ -26,10 +26,12 @@ export function readResources(service: Cursor): DeployModel['resources'] {
   const quota = readQuota(service);
   if (cpus !== undefined && quota !== undefined && cpus !== quota)
     service.at('cpu_quota').report('cpus sets another limit; remove one of the two');
+  const memory = either(readMemory, limits.at('memory'), service.at('mem_limit'));
   return {
     limits: compact<ResourceModel>({
       cpus: cpus ?? quota,
-      memory: either(readMemory, limits.at('memory'), service.at('mem_limit')),
+      memory,
+      swap: readSwap(service.at('memswap_limit'), memory, [limits.at('memory'), service.at('mem_limit')]),
       pids: either((at) => at.number({ least: -1 }), limits.at('pids'), service.at('pids_limit')),
     }),
     reservations: compact<ResourceModel>({
@@ -52,6 +54,15 @@ function readMemory(at: Cursor): number | undefined {
   const bytes = at.bytes();
   if (bytes && bytes < LEAST_MEMORY) at.report('must be at least 4m');
   return bytes;
+}
+
+/** The key counts memory and swap together, and swarm only the swap. @param limits the keys that can set `memory` */
+function readSwap(at: Cursor, memory: number | undefined, limits: readonly Cursor[]): number | undefined {
+  const total = at.plain() === '-1' ? -1 : at.bytes();
+  if (!total || limits.some(({ source, path }) => source.dependsOnUnknown(path))) return undefined;
+  if (!memory) at.report('needs a limit of memory; set mem_limit');
+  else if (total !== -1 && total < memory) at.report('counts the memory too, so it must be at least mem_limit');
+  return total === -1 ? total : total - (memory ?? 0);
 }
 
 function readCpus(at: Cursor): string | undefined {

@@ -1,7 +1,6 @@
 import { honoured, refused, translated, warned, type SupportTable } from '.';
 
 const processors = refused('swarm can only limit and reserve a number of processors; use cpus');
-const swap = refused('swarm cannot set how a task swaps; remove the key');
 const pulls = warned('swarm pulls the digest that the image has at deployment');
 
 /** The keys of a service. */
@@ -53,6 +52,7 @@ export const SERVICE_KEYS: SupportTable = {
   cpu_period: translated('see cpu_quota'),
   mem_limit: translated('deploy.resources.limits.memory'),
   mem_reservation: translated('deploy.resources.reservations.memory: the task only runs where that much is unreserved'),
+  memswap_limit: honoured('Docker 29 and later'),
   pids_limit: translated('deploy.resources.limits.pids'),
   platform: translated('a constraint: the service only runs on nodes of that architecture'),
   network_mode: translated('only host: the service is on the network of its node, where hosts.firewall applies'),
@@ -87,8 +87,7 @@ export const SERVICE_KEYS: SupportTable = {
   isolation: refused('only for Windows containers; remove the key'),
   label_file: refused('not supported; use labels'),
   mac_address: refused('swarm assigns MAC addresses itself; remove the key'),
-  mem_swappiness: swap,
-  memswap_limit: swap,
+  mem_swappiness: refused('current kernels have no such setting for a container; remove the key'),
   models: refused('swarm does not support models; run the model as a service'),
   oom_kill_disable: refused('swarm cannot turn off the OOM killer; use oom_score_adj', 'false'),
   pid: refused('every task has its own PID namespace in swarm; remove the key'),

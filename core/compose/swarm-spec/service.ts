@@ -157,6 +157,7 @@ function resourcesOf({ limits, reservations }: DeployModel['resources']): TaskSp
   }));
   return {
     ...(isSet(limits) && { Limits: { ...amounts(limits), Pids: limits.pids === 0 ? undefined : limits.pids } }),
+    SwapBytes: limits.swap,
     ...(isSet(reservations) && { Reservations: { ...amounts(reservations), GenericResources: generic } }),
   };
 }

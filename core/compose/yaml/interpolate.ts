@@ -50,7 +50,7 @@ function replace(template: string, variables: Readonly<Record<string, string>>, 
       continue;
     }
     if ('error' in found) return { text: template, errors: [found.error], warnings, names };
-    if (isDefault && 'literal' in found) warnings.push(DOUBLED);
+    if (isDefault && template.startsWith('$$', dollar)) warnings.push(DOUBLED);
     pieces.push(
       'literal' in found ? found.literal : substitute(found.reference, variables, { errors, warnings, names }),
     );
@@ -91,6 +91,8 @@ function readReference(template: string, dollar: number): Found {
   const braced = template[dollar + 1] === '{';
   NAME.lastIndex = dollar + (braced ? 2 : 1);
   const name = NAME.exec(template)?.[0];
+  // As in docker compose, a dollar sign that begins no variable is text: `$(date)`, `5$`.
+  if (name === undefined && !braced) return { literal: '$', end: dollar + 1 };
   if (name === undefined)
     return { error: `${excerpt(template, dollar)} is not a variable; write $$ for a dollar sign` };
   const afterName = dollar + (braced ? 2 : 1) + name.length;

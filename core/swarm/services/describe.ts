@@ -69,6 +69,7 @@ export const PARTS: readonly Part[] = [
     [`TaskTemplate.Resources.${kind}.MemoryBytes`, `deploy.resources.${kind.toLowerCase()}.memory`, text],
     [`TaskTemplate.Resources.${kind}.Pids`, `deploy.resources.${kind.toLowerCase()}.pids`, text],
   ]),
+  ['TaskTemplate.Resources.SwapBytes', 'deploy.resources.limits.swap', number],
   [
     'TaskTemplate.Resources.Reservations.GenericResources',
     'deploy.resources.reservations.generic_resources',

@@ -72,8 +72,6 @@ describe('variables in a compose file', () => {
     ['${EMPTY:?set it}', 'variable EMPTY is required: set it'],
     ['${NONE?}', 'variable NONE is required: it has no value'],
     ['${NONE:-${OTHER}}', 'variable OTHER has no value; set it, or write ${OTHER:-default}'],
-    ['$(date)', '"$(date)" is not a variable; write $$ for a dollar sign'],
-    ['cost: 5$', '"$" is not a variable; write $$ for a dollar sign'],
     ['${}', '"${}" is not a variable; write $$ for a dollar sign'],
     ['${1x}', '"${1x}" is not a variable; write $$ for a dollar sign'],
     ['${NAME', '"${NAME" has no closing brace'],
@@ -106,4 +104,8 @@ describe('variables in a compose file', () => {
       fc.property(fc.array(pieces), (parts) => typeof interpolate(parts.join(''), { A: 'x' }).text === 'string'),
     );
   });
+});
+
+it.each(['$(date)', 'cost: 5$', "'^a$' $1"])('a dollar sign that begins no variable is text: %s', (text) => {
+  expect(interpolate(text, {})).toMatchObject({ text, errors: [], warnings: [] });
 });

@@ -26,7 +26,7 @@ describe('a compose file that swarm cannot honour', () => {
   it.each([
     ...['cgroupns_mode', 'cgroup_parent', 'devices', 'domainname', 'external_links', 'ipc', 'mac_address'],
     ...['network_mode', 'pid', 'privileged', 'userns_mode'],
-    ...['volume_driver', 'volumes_from', 'cpu_shares', 'cpuset', 'memswap_limit'],
+    ...['volume_driver', 'volumes_from', 'cpu_shares', 'cpuset'],
     ...['env_file', 'runtime'],
   ])('is refused for the service key %s', (key) => {
     const [problem, ...others] = problemsOf(serviceWith(`${key}: x`));

@@ -31,6 +31,8 @@ it.each([
 
 it.each([
   ['group_add: [33, audio]', { ContainerSpec: { Groups: ['33', 'audio'] } }],
+  ['mem_limit: 8m\n    memswap_limit: 8m', { Resources: { SwapBytes: 0 } }],
+  ['mem_limit: 8m\n    memswap_limit: -1', { Resources: { SwapBytes: -1 } }],
   ['dns_opt: ["ndots:1"]', { ContainerSpec: { DNSConfig: { Options: ['ndots:1'] } } }],
   ['tmpfs: /t:exec,mode=700', { ContainerSpec: { Mounts: [{ TmpfsOptions: { Mode: 0o700, Options: [['exec']] } }] } }],
   ['platform: linux/arm64/v8', { Placement: { Constraints: ['node.platform.arch == aarch64'] } }],
@@ -59,6 +61,7 @@ it.each([
     'mem_limit: deploy.resources.limits.memory has another',
   ],
   ['cpus: 1\n    cpu_quota: 50000', 'cpu_quota: cpus sets another limit'],
+  ['mem_limit: 8m\n    memswap_limit: 4m', 'memswap_limit: counts the memory too'],
   ['mem_limit: 512', 'mem_limit: must be at least 4m'],
   ['tmpfs: ["/t:uid=1000"]', 'tmpfs[0]: swarm cannot set the option uid=1000'],
   ['shm_size: 1g\n    tmpfs: /dev/shm', '/dev/shm is the target of two mounts'],
@@ -105,7 +108,7 @@ it('an engine that would ignore one of them is named', () => {
 });
 
 it.each([
-  ['mem_limit: ${X}', ['deploy.resources.limits.memory']],
+  ['mem_limit: ${X}', ['deploy.resources.limits']],
   ['container_name: ${X}', ['networks']],
   ['shm_size: ${X}', ['volumes']],
   ['platform: ${X}', ['platform', 'deploy.placement.constraints']],

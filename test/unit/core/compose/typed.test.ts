@@ -72,6 +72,7 @@ const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
   cpu_period: 100_000,
   mem_limit: '64m',
   mem_reservation: '32m',
+  memswap_limit: '64m',
   pids_limit: 10,
   platform: 'linux/arm64',
   network_mode: 'host',
@@ -83,8 +84,9 @@ const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
 };
 
 it('the reader accepts every key that the TypeScript types offer', () => {
-  const { scale, network_mode, cpus, cpu_quota, mem_limit, mem_reservation, pids_limit, ...web } = service;
-  const older = { scale, network_mode, cpus, cpu_quota, mem_limit, mem_reservation, pids_limit };
+  const { scale, network_mode, cpus, cpu_quota, mem_limit, mem_reservation, memswap_limit, pids_limit, ...web } =
+    service;
+  const older = { scale, network_mode, cpus, cpu_quota, mem_limit, mem_reservation, memswap_limit, pids_limit };
   expect(scale).toBe(web.deploy.replicas);
   const specification: ComposeSpecification = {
     include: [{ path: 'base.yaml', project_directory: '.', env_file: 'web.env' }],
