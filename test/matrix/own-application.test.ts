@@ -12,7 +12,8 @@ import { labImage } from '../support/stack-trial';
 
 const FILE = 'Pulumi.production.yaml';
 
-const ADD_USER = `useradd --create-home --shell /bin/bash --password '*' deploy
+const ADD_USER = `apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
+useradd --create-home --shell /bin/bash --password '*' deploy
 cp -r /root/.ssh /home/deploy && chown -R deploy /home/deploy/.ssh
 echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy`;
 
