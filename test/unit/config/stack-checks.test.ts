@@ -25,7 +25,7 @@ beforeAll(async () => {
     'two.yaml': subnet('front', '10.9.0.128/25'),
     'machines.yaml': subnet('front', '10.77.0.0/24'),
     'shared.yaml': subnet('front', '10.9.0.0/24', '\n    name: shared'),
-    'bridge.yaml': subnet('front', '10.77.0.0/24', '\n    driver: bridge'),
+    'macvlan.yaml': subnet('front', '10.77.0.0/24', '\n    driver: macvlan'),
     'unused.yaml': subnet('front', '10.77.0.0/24').replace('networks: [front]', ''),
   });
   await record(() => undefined);
@@ -116,7 +116,7 @@ describe('networks with a fixed subnet', () => {
   });
 
   it.each<[string, string[]]>([
-    ['one that is of its machine alone', ['bridge.yaml']],
+    ['one that is of its machine alone', ['macvlan.yaml']],
     ['one that no service is on', ['unused.yaml']],
     ['one', ['one.yaml']],
   ])('are accepted: %s', (_, files) => {
