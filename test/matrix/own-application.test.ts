@@ -110,7 +110,7 @@ afterAll(async () => {
 });
 
 it('`add` asks for the one folder that has no flag, and `up` deploys the file without a warning', async () => {
-  const added = await installation.answer(['add', './compose.yaml', '--source', './src'], '\n', /\[content\]/);
+  const added = await installation.answer(['add', './compose.yaml', '--source', './src'], '\n', /\[content\] $/);
   expect([added.status, added.text]).toEqual([0, expect.stringContaining('port 80/tcp of shop_web: open to anybody')]);
   expect(await command('up', '--yes')).not.toMatch(/warning/);
   expect(await page()).toBe('first\n');

@@ -6,6 +6,7 @@ import { type Durations } from './plan';
  */
 export const DURATIONS: Durations = {
   add: 250,
+  'own-application': 5,
   alarms: 200,
   'aws-cloud-init': 480,
   'aws-life': 900,
