@@ -6,7 +6,6 @@ import { type Durations } from './plan';
  */
 export const DURATIONS: Durations = {
   add: 250,
-  'own-application': 5,
   alarms: 200,
   'aws-cloud-init': 480,
   'aws-life': 900,
@@ -53,6 +52,7 @@ export const DURATIONS: Durations = {
   'node-images': 650,
   odroid: 1800,
   openssh: 150,
+  'own-application': 300,
   'openssh-switch': 30,
   'package-from-git': 50,
   'package-newest': 500,
