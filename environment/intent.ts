@@ -1,6 +1,11 @@
 /** Tells the provider what the run is going to do, so that Preflight can compare it with a swarm that exists. */
 import * as pulumi from '@pulumi/pulumi';
 import type { Environment } from '../config';
+import { besideCompose, type ComposeFiles } from '../core/compose/files';
+import type { StackModel } from '../core/compose/model';
+import { type ConfigDigests, digestOf } from '../core/compose/objects/kept';
+import { readBytes } from '../core/read-text';
+import { mapValues } from '../core/records';
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 
 /**
@@ -8,7 +13,7 @@ import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
  * @returns no resources, once the provider knows: for Preflight to depend on
  */
 export async function declareIntent(
-  { nodes, engine, cluster, hosts, portRules, models, images }: Environment,
+  { nodes, engine, cluster, hosts, portRules, models, images, stacks }: Environment,
   provider: pulumi.ProviderResource,
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];
@@ -21,8 +26,19 @@ export async function declareIntent(
     encryptNetworks: typeof cluster.encryptNetworks === 'boolean' ? cluster.encryptNetworks : undefined,
     portRules,
     stacks: models,
+    configDigests: mapValues(models, (model, name) =>
+      configDigests(model, stacks.find((one) => one.name === name)?.files),
+    ),
     built: images.map(({ repository }) => repository),
   };
   await pulumi.runtime.invoke(DECLARE_INTENT, { intent: pulumi.secret(JSON.stringify(intent)) }, { provider });
   return [];
+}
+
+function configDigests({ configs }: StackModel, compose: ComposeFiles | undefined): ConfigDigests {
+  const digests = Object.entries(configs).flatMap(([key, { file }]): [string, string][] => {
+    const read = compose && file !== undefined ? readBytes(besideCompose(compose, file)) : undefined;
+    return read && 'bytes' in read ? [[key, digestOf(read.bytes)]] : [];
+  });
+  return Object.fromEntries(digests);
 }

@@ -19,7 +19,7 @@ export function writeNewFiles(folder: string, files: Readonly<Record<string, str
 }
 
 /** Writes new files, and prints a line for each. @returns the paths that exist already */
-export function writeAndList(folder: string, files: Readonly<Record<string, string>>): string[] {
+export function writeAndList(folder: string, files: Readonly<Record<string, string | NewFile>>): string[] {
   const kept = writeNewFiles(folder, files);
   for (const file of Object.keys(files))
     console.log(kept.includes(file) ? `kept  ${file} (exists already)` : `wrote ${file}`);

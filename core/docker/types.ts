@@ -77,9 +77,13 @@ export interface ApiMount {
   Source?: string;
   Target: string;
   ReadOnly?: boolean;
-  BindOptions?: object;
-  VolumeOptions?: { DriverConfig?: { Name?: string; Options?: Record<string, string> }; [more: string]: unknown };
-  TmpfsOptions?: object;
+  BindOptions?: { Propagation?: string };
+  VolumeOptions?: {
+    Labels?: Record<string, string>;
+    DriverConfig?: { Name?: string; Options?: Record<string, string> };
+    [more: string]: unknown;
+  };
+  TmpfsOptions?: { SizeBytes?: number; Mode?: number; Options?: string[][] };
 }
 
 export interface ContainerSpec {
@@ -107,7 +111,7 @@ export interface TaskSpec {
     Platforms?: { Architecture?: string }[];
     [more: string]: unknown;
   };
-  Networks?: { Target: string; Aliases?: string[] }[];
+  Networks?: { Target: string; Aliases?: string[]; DriverOpts?: Record<string, string> }[];
   ForceUpdate?: number;
   [more: string]: unknown;
 }
@@ -198,7 +202,7 @@ export interface ApiNetwork {
   Labels: Record<string, string> | null;
   Options: Record<string, string> | null;
   EnableIPv6?: boolean;
-  IPAM?: { Config?: { Subnet?: string; Gateway?: string }[] | null };
+  IPAM?: { Driver?: string; Config?: { Subnet?: string; IPRange?: string; Gateway?: string }[] | null };
 }
 
 /** A registry's information about an image. */
@@ -212,7 +216,7 @@ export interface ApiSwarmFile {
   ID: string;
   Version: ObjectVersion;
   CreatedAt: string;
-  Spec: { Name: string; Labels?: Record<string, string>; /** Base64. */ Data?: string };
+  Spec: { Name: string; Labels?: Record<string, string>; /** Base64. */ Data?: string; Templating?: { Name?: string } };
 }
 
 export interface ApiEvent {

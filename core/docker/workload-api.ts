@@ -76,6 +76,10 @@ export class WorkloadApi {
     return this.client.json({ step: 'listing the networks', path: '/networks', filter }, options);
   }
 
+  network(id: string, options?: CallOptions): Promise<ApiNetwork> {
+    return this.client.json({ step: 'reading a network', path: `/networks/${id}` }, options);
+  }
+
   /** @returns the id of the network */
   async networkCreate(network: NetworkRequest, options?: CallOptions): Promise<string> {
     const call = { step: `creating the network ${network.Name}`, method: 'POST', path: '/networks/create' } as const;

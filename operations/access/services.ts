@@ -1,7 +1,13 @@
 /** Reads and changes the services of a whole swarm, whichever stack they belong to. */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { isNotFound, ApiError, type EngineApi } from '../../core/docker/engine-api';
-import { type ServiceSpec, type ApiNode, type ApiService, type ApiTask } from '../../core/docker/types';
+import {
+  type ServiceSpec,
+  type ApiNetwork,
+  type ApiNode,
+  type ApiService,
+  type ApiTask,
+} from '../../core/docker/types';
 import { type SwarmContents } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { canonical } from '../../core/swarm/services/tasks';
@@ -36,7 +42,24 @@ export async function readContents({ api }: ConnectedMachine, { signal }: Contex
 
 export async function readRunningSwarm(manager: ConnectedMachine, { signal }: Context): Promise<RunningSwarm> {
   const [contents, tasks] = await Promise.all([readContents(manager, { signal }), manager.api.tasks({}, { signal })]);
-  return { ...contents, tasks };
+  return { ...contents, networks: await withHostNetworks(manager.api, contents, signal), tasks };
+}
+
+/** Adds the networks `host` and `bridge` if services use them: they have an id in the swarm that no list shows. */
+export async function withHostNetworks(
+  api: EngineApi,
+  { services, networks }: Pick<SwarmContents, 'services' | 'networks'>,
+  signal: AbortSignal,
+): Promise<ApiNetwork[]> {
+  const targets = services.flatMap(({ Spec }) => Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target);
+  const unlisted = [...new Set(targets)].filter((id) => !networks.some(({ Id, Name }) => id === Id || id === Name));
+  const found = unlisted.map((id) =>
+    api.network(id, { signal }).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+      return [];
+    }),
+  );
+  return [...networks, ...(await Promise.all(found)).flat()];
 }
 
 /** Changes the spec of a service, unless it has the change already or somebody has removed it. */

@@ -127,7 +127,7 @@ it('the first up after init is refused with all that it would do', async () => {
   const [manager = '', ...workers] = [1, 2, 3].map((number) => machines.get(number).address);
   await succeeding('init', '--managers', manager, '--workers', workers.join());
   for (const [name, text] of Object.entries(COMPOSE)) installation.write(`${name}.yaml`, text);
-  installation.write('site.conf', 'hello\n');
+  installation.write('site.conf', 'another content\n');
   const stacks = { web: { compose: 'stacks/web/compose.yaml' }, blog: { compose: 'blog.yaml' } };
   set('production', { ssh: { privateKeyFile: labKeyFile }, nodes: nodes(), stacks });
   const text = await refused('up', 'production', '--yes');
@@ -144,8 +144,8 @@ it('the first up after init is refused with all that it would do', async () => {
   }
 });
 
-it('with the lines of the refusal, up takes the swarm over and keeps its settings', async () => {
-  installation.write('blog.yaml', COMPOSE.blog.replace('{ file: ./site.conf }', '{ external: true, name: blog_site }'));
+it('with the lines of the refusal and the config as it is, up takes the swarm over and keeps its settings', async () => {
+  installation.write('site.conf', 'hello\n');
   const stacks = Object.fromEntries(Object.keys(COMPOSE).map((name) => [name, { compose: `${name}.yaml` }]));
   set('production', { nodes: nodes(CAREFUL), stacks });
   const before = await settings();

@@ -32,6 +32,7 @@ export const DURATIONS: Durations = {
   events: 480,
   existing: 80,
   takeover: 300,
+  'init-from': 480,
   'cluster-keys': 400,
   faults: 80,
   hosts: 90,

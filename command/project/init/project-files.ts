@@ -1,6 +1,7 @@
 /** Creates the files that `init` writes. */
 import { isIP } from 'node:net';
 import { PACKAGE, page } from '../../../core/command-line';
+import { yamlText } from '../../../core/swarm/takeover/harm';
 import { IGNORED } from './gitignore';
 import { mayBePublic } from './public-hosts';
 
@@ -18,6 +19,8 @@ export interface ProjectSettings {
   workers: readonly string[];
   /** Login user of the machines; undefined to leave it to ~/.ssh/config. */
   user?: string;
+  /** File of the private key; undefined for the default. */
+  key?: string;
   /** True if the user isn't root. */
   sudo: boolean;
   /** True to log in with this computer's `ssh`. */
@@ -34,8 +37,14 @@ export interface ProjectFolder {
 }
 
 /** Returns the contents of a new project's files, by path. */
-export function projectFiles(
-  settings: ProjectSettings,
+export function projectFiles(settings: ProjectSettings, folder: ProjectFolder): Record<string, string> {
+  return { ...projectFrame(settings, exampleSettings(settings), folder), [EXAMPLE.file]: EXAMPLE.text };
+}
+
+/** Returns the files of a project without its stacks. @param lines the settings of the environment */
+export function projectFrame(
+  settings: Pick<ProjectSettings, 'environment' | 'backend'>,
+  lines: string,
   { project, packageFolder, isModule }: ProjectFolder,
 ): Record<string, string> {
   return {
@@ -54,8 +63,7 @@ ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(setti
     'index.js': isModule
       ? `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`
       : `module.exports = require('${PACKAGE}/program.js');\n`,
-    [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings, packageFolder),
-    [EXAMPLE.file]: EXAMPLE.text,
+    [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings.environment, lines, packageFolder),
     '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),
   };
 }
@@ -79,23 +87,31 @@ const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSetti
   aws: awsMachines,
 };
 
-function environmentFile(settings: ProjectSettings, packageFolder: string): string {
+function environmentFile(environment: string, lines: string, packageFolder: string): string {
   return `# yaml-language-server: $schema=${packageFolder}/docs/environment.schema.json
-# The environment \`${settings.environment}\`: its machines and stacks. All settings: ${page('environments.md')}
+# The environment \`${environment}\`: its machines and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
     confirm: true # ask before down, off, and an up that removes nodes or stacks; scripts add --yes
-${MACHINES[settings.kind](settings)}
-    volumes:
-      default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
-    build: {} # services with build are built on a node, even if they name an image: ${page('images.md')}
-    stacks:
-      web:
-        compose: stacks/web/compose.yaml
+${lines}
 `;
 }
 
-function existingMachines({ managers, workers, user, sudo, hasOpenSsh }: ProjectSettings): string {
+export function buildLine(): string {
+  return `build: {} # services with build are built on a node, even if they name an image: ${page('images.md')}`;
+}
+
+function exampleSettings(settings: ProjectSettings): string {
+  return `${MACHINES[settings.kind](settings)}
+    volumes:
+      default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
+    ${buildLine()}
+    stacks:
+      web:
+        compose: stacks/web/compose.yaml`;
+}
+
+function existingMachines({ managers, workers, user, key, sudo, hasOpenSsh }: ProjectSettings): string {
   const names = nodeNamesFor([...managers, ...workers]);
   const nodes = [...managers, ...workers].map((at, index) => {
     const role = index < managers.length ? 'manager' : 'worker';
@@ -105,7 +121,8 @@ function existingMachines({ managers, workers, user, sudo, hasOpenSsh }: Project
     ...(hasOpenSsh ? ['client: openssh # this computer’s ssh, with your ~/.ssh/config, keys and agent'] : []),
     ...(user === undefined ? [] : [`user: ${user}`]),
     ...(sudo ? ['sudo: true'] : []),
-    ...(hasOpenSsh
+    ...(key === undefined ? [] : [`privateKeyFile: ${yamlText(key)}`]),
+    ...(hasOpenSsh || key !== undefined
       ? []
       : [
           `privateKeyFile: ~/.ssh/id_ed25519 # copy its public key to each machine: ssh-copy-id ${user ?? 'root'}@<address>`,

@@ -5,15 +5,16 @@ import { createInterface } from 'node:readline/promises';
 import { Option, type Command } from 'commander';
 import { commandLine, PACKAGE, subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
+import { homeFolder } from '../../../core/home-folder';
 import { requireBytes } from '../../../core/read-text';
 import { configuredUsers, hasOpenSsh } from '../local-ssh';
-import { writeAndList } from '../new-files';
+import { type NewFile, writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { setUpCi } from './ci';
 import { completeGitignore } from './gitignore';
-import { KINDS, projectFiles, type ProjectFolder, type ProjectSettings } from './project-files';
+import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
 import { keepTarballIn } from './tarball';
 import { CI_SYSTEMS } from './workflows';
 
@@ -22,10 +23,12 @@ const MANAGERS = '192.0.2.11';
 const WORKERS = '192.0.2.12, 192.0.2.13';
 
 interface InitOptions {
+  from?: string;
   kind?: ProjectSettings['kind'];
   managers?: string;
   workers?: string;
   user?: string;
+  key?: string;
   state?: string;
   ci?: (typeof CI_SYSTEMS)[number];
 }
@@ -38,6 +41,12 @@ export function addInit(program: Command): void {
     .command('init')
     .description('create a project in this folder, interactively or from options; it overwrites no file')
     .argument('[environment]', 'name of the first environment; default: production')
+    .addOption(
+      new Option(
+        '--from <manager>',
+        'write down the nodes and stacks of a swarm that runs, read over SSH from [user@]host[:port]; nothing is changed there',
+      ).conflicts('kind'),
+    )
     .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
     .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
     .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
@@ -45,6 +54,7 @@ export function addInit(program: Command): void {
       '--user <name>',
       'login user of the machines: root, or a user with sudo; default: as in ~/.ssh/config, else root',
     )
+    .option('--key <file>', 'private key to log in with; default: as in ~/.ssh/config', fromHome)
     .option('--state <url>', `keep the state where a team can share it: ${BACKEND_HELP}; default: ${LOCAL_STATE}`)
     .addOption(
       new Option('--ci <system>', 'write CI jobs that review changes; also for an existing project').choices(
@@ -62,6 +72,12 @@ export function addInit(program: Command): void {
     });
 }
 
+/** Takes back the shell's expansion of `~`, so that the path holds for other users too. */
+function fromHome(file: string): string {
+  const home = path.join(homeFolder(), path.sep);
+  return file.startsWith(home) ? `~/${file.slice(home.length)}` : file;
+}
+
 function isProject(folder: string): boolean {
   return existsSync(path.join(folder, 'Pulumi.yaml'));
 }
@@ -72,21 +88,73 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   if (!/^[\w.-]+$/.test(environment))
     throw new UsageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
   const isNew = !isProject(folder);
-  const settings = { environment, ...(await ask(isNew ? options : { state: LOCAL_STATE, ...options })) };
-  checkManagers(settings);
-  const { backend } = settings;
+  const { from } = options;
+  const { backend, files, needed, notice, next } =
+    from === undefined
+      ? await draftFromAnswers(projectFolder, environment, isNew ? options : { state: LOCAL_STATE, ...options })
+      : await draftFromSwarm(projectFolder, environment, { ...options, from });
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
     throw new UsageError(withFix('this project has a place for its state already', subcommandLine('state move <url>')));
   }
-  const kept = writeAndList(folder, projectFiles(settings, projectFolder));
+  const kept = writeAndList(folder, files);
   const added = completeGitignore(folder);
   if (added.length > 0) console.log(`added ${added.join(' and ')} to .gitignore`);
-  checkKept(folder, kept, settings);
-  if (!kept.includes(`Pulumi.${environment}.yaml`)) tellOfPorts(settings);
-  if (!isNew || backend === undefined) return nextSteps(settings);
+  checkKept(folder, kept, { [`Pulumi.${environment}.yaml`]: needed });
+  if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) console.log(notice);
+  if (!isNew || backend === undefined) return next;
   const needsFile = !hasPassphrase(folder);
   if (needsFile) createPassphrase(folder);
-  return `\n${backendNeeds(backend, needsFile)}\n${nextSteps(settings)}`;
+  return `\n${backendNeeds(backend, needsFile)}\n${next}`;
+}
+
+/** A project that is about to be written. */
+interface Draft {
+  /** URL of a shared state. */
+  backend?: string;
+  files: Record<string, string | NewFile>;
+  /** Words that the environment file has to contain if it exists already. */
+  needed: string[];
+  /** What to say about a new environment file. */
+  notice?: string;
+  next: string;
+}
+
+async function draftFromAnswers(folder: ProjectFolder, environment: string, options: InitOptions): Promise<Draft> {
+  const settings = { environment, key: options.key, ...(await ask(options)) };
+  checkManagers(settings);
+  const { kind, managers, workers, backend } = settings;
+  const examples = listed(`${MANAGERS} ${WORKERS}`);
+  return {
+    backend,
+    files: projectFiles(settings, folder),
+    needed: kind === 'existing' ? [...managers, ...workers].filter((at) => !examples.includes(at)) : [kind],
+    notice: portsNotice(kind),
+    next: nextSteps(environment, 'edit', kind),
+  };
+}
+
+async function draftFromSwarm(
+  projectFolder: ProjectFolder,
+  environment: string,
+  { from, managers = '', workers = '', user, key, state = LOCAL_STATE }: InitOptions & { from: string },
+): Promise<Draft> {
+  const folder = process.cwd();
+  const file = `Pulumi.${environment}.yaml`;
+  if (existsSync(path.join(folder, file)))
+    throw new UsageError(withFix(`${file} exists already`, 'name another environment, or move that file away'));
+  const backend = state === LOCAL_STATE ? undefined : backendUrl(state);
+  const project = (isProject(folder) ? readProjectFile(folder).name : undefined) ?? projectFolder.project;
+  // Loaded on demand, as it includes the schema of environments.
+  const { describeSwarm } = await import('./from');
+  const source = { from, others: listed(`${managers} ${workers}`), user, key };
+  const { settings, files, report } = await describeSwarm(source, folder, { project, environment });
+  return {
+    backend,
+    files: { ...projectFrame({ environment, backend }, settings, projectFolder), ...files },
+    needed: [],
+    notice: report,
+    next: nextSteps(environment, 'look through', 'existing'),
+  };
 }
 
 /** Asks for missing options. Without a terminal, uses example values that the user can edit later. */
@@ -193,19 +261,16 @@ function resolvePackage(folder: string): string | undefined {
   }
 }
 
-/** @throws Error if files that existed keep the project from being the one that was asked for */
-function checkKept(
-  folder: string,
-  kept: readonly string[],
-  { environment, kind, managers, workers }: ProjectSettings,
-): void {
-  const examples = listed(`${MANAGERS} ${WORKERS}`);
+/**
+ * @param words what further files have to contain, by name
+ * @throws Error if files that existed keep the project from being the one that was asked for
+ */
+function checkKept(folder: string, kept: readonly string[], words: Record<string, string[]>): void {
   const needed: Record<string, string[]> = {
     'Pulumi.yaml': ['providers'],
     // In an existing project, the program may be the user's own, in any file.
     'index.js': kept.includes('Pulumi.yaml') ? [] : [PACKAGE],
-    [`Pulumi.${environment}.yaml`]:
-      kind !== 'existing' ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
+    ...words,
   };
   for (const file of kept) {
     const text = requireBytes(path.join(folder, file)).toString();
@@ -220,18 +285,17 @@ function checkKept(
   }
 }
 
-function tellOfPorts({ kind }: ProjectSettings): void {
-  if (kind === 'virtualbox') return;
+function portsNotice(kind: ProjectSettings['kind']): string | undefined {
+  if (kind === 'virtualbox') return undefined;
   const list = kind === 'aws' ? 'machines.publish' : 'hosts.firewall.allow';
-  console.log(
-    `\nServices only answer on port 80. To open another port, add a line like \`- port: 8080\` under ${list}.`,
-  );
+  return `\nServices only answer on port 80. To open another port, add a line like \`- port: 8080\` under ${list}.`;
 }
 
-function nextSteps({ environment, kind }: ProjectSettings): string {
+/** @param verb what to do with the environment file */
+function nextSteps(environment: string, verb: string, kind: ProjectSettings['kind']): string {
   const aws = kind === 'aws' ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
   return `
-Next: edit Pulumi.${environment}.yaml, then
+Next: ${verb} Pulumi.${environment}.yaml, then
 ${aws}  npx ${PACKAGE} preview ${environment}
   npx ${PACKAGE} up ${environment}`;
 }

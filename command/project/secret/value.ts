@@ -52,7 +52,8 @@ async function readInput(): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-async function askHidden(questions: readonly string[]): Promise<string[]> {
+/** Asks on the terminal without showing the answers. */
+export async function askHidden(questions: readonly string[]): Promise<string[]> {
   // Without an output, nothing is echoed.
   const terminal = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
   const lines = terminal[Symbol.asyncIterator]();

@@ -90,6 +90,16 @@ export function isVersionOf(name: string, base?: string): boolean {
   return hasHash && (base === undefined || name.slice(0, -HASH_DIGITS) === prefixOf(base));
 }
 
+/** Returns a name without the hash that {@link swarmObjects} has appended, if it has one. */
+export function withoutHash(name: string): string {
+  return isVersionOf(name) ? name.slice(0, -HASH_DIGITS - 1) : name;
+}
+
+/** Returns the labels of an object without that of its stack. */
+export function ownLabels(labels: Readonly<Record<string, string>> | null | undefined): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => key !== STACK_LABEL));
+}
+
 function prefixOf(base: string): string {
   return `${base.slice(0, LONGEST_NAME - HASH_DIGITS - 1)}-`;
 }

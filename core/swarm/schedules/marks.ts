@@ -105,6 +105,21 @@ export function withSchedule(job: ServiceSpec, schedule: string, timeZone = DEFA
   };
 }
 
+/** Returns the job that {@link withSchedule} was given. Other specs stay as they are. */
+export function withoutSchedule(spec: ServiceSpec): ServiceSpec {
+  if (!isScheduled(spec)) return spec;
+  const { Labels = {}, Mode, TaskTemplate } = withoutRuns(spec);
+  const Constraints = TaskTemplate.Placement?.Constraints?.filter((one) => !isRunConstraint(one));
+  const replicas = Mode.Replicated?.Replicas;
+  return {
+    ...spec,
+    Labels: Object.fromEntries(Object.entries(Labels).filter(([key]) => !key.startsWith(SCHEDULE))),
+    Mode: Mode.Global ? { GlobalJob: {} } : { ReplicatedJob: { MaxConcurrent: replicas, TotalCompletions: replicas } },
+    TaskTemplate: { ...TaskTemplate, Placement: { ...TaskTemplate.Placement, Constraints } },
+    UpdateConfig: undefined,
+  };
+}
+
 /** Returns the spec without anything that runs have changed. */
 export function withoutRuns(spec: ServiceSpec): ServiceSpec {
   if (!isScheduled(spec)) return spec;

@@ -1,4 +1,5 @@
 /** What a run would do to things that were there before the environment. */
+import { printable } from '../../printable';
 import { grouped } from '../../records';
 
 export interface Harm {
@@ -22,5 +23,5 @@ export function harmsText(harms: readonly Harm[]): string {
 /** Returns a text as a value in YAML, in quotes unless it would be read as this very text. */
 export function yamlText(text: string): string {
   const isPlain = /^[a-z][\w./-]*$/i.test(text) && !/^(true|false|yes|no|on|off|y|n|null)$/i.test(text);
-  return isPlain ? text : JSON.stringify(text);
+  return isPlain ? text : printable(JSON.stringify(text));
 }

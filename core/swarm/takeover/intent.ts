@@ -1,5 +1,6 @@
 /** What a run is going to do, as the program tells the provider before any machine is changed. It isn't stored. */
 import type { StackModel } from '../../compose/model';
+import type { ConfigDigests } from '../../compose/objects/kept';
 import type { PortRules } from '../../hosts/published-ports';
 import type { EngineInputs } from '../../settings/values';
 import type { DeclaredNode } from './nodes';
@@ -16,6 +17,8 @@ export interface Intent {
   portRules?: PortRules;
   /** By name, the stacks that depend on no output of another resource. */
   stacks: Readonly<Record<string, StackModel>>;
+  /** The contents of the configs of those stacks, by name of the stack. */
+  configDigests: Readonly<Record<string, ConfigDigests>>;
   /** Repositories of the images that the run builds. */
   built: readonly string[];
 }

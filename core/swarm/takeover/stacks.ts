@@ -3,6 +3,7 @@ import { type Change, diffTrees, effectOf } from '../../compose/diff';
 import { hasName, normalImage } from '../../compose/image';
 import type { StackModel } from '../../compose/model';
 import { isVersionOf } from '../../compose/objects';
+import { type ConfigDigests, keptConfigs } from '../../compose/objects/kept';
 import { serviceSpecs } from '../../compose/swarm-spec';
 import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
@@ -22,6 +23,8 @@ export type RunningSwarm = SwarmContents & Pick<SwarmSnapshot, 'tasks'>;
 export interface DeclaredStack {
   name: string;
   model: StackModel;
+  /** Default: none, so that the configs in use count as unchanged. */
+  configDigests?: ConfigDigests;
   /** Repositories of images that are still to be built: the model has them without a tag. Default: none. */
   built?: readonly string[];
   /**
@@ -35,35 +38,53 @@ type Kind = 'configs' | 'secrets';
 
 /** Lists the services that a deployment would remove, or whose tasks it would stop. */
 export function stackHarms(stack: DeclaredStack, swarm: RunningSwarm): Harm[] {
-  const { name, model } = stack;
+  const { name } = stack;
   const running = swarm.services.filter(({ Spec }) => stackOf(Spec) === name);
   const harms = running.flatMap((service): Omit<Harm, 'entry'>[] => {
-    const key = Object.keys(model.services).find((one) => `${name}_${one}` === service.Spec.Name);
-    if (key !== undefined) return serviceHarms(stack, key, service, swarm);
+    const comparison = compare(stack, service, swarm);
+    if (comparison) return serviceHarms(stack, service, comparison, swarm);
     const keep = [`add it to the compose file, or give the stack in the file another name than ${name}`];
     return [{ effect: `remove the service ${service.Spec.Name}`, keep }];
   });
   return harms.map((harm) => ({ entry: `stack ${name}`, ...harm }));
 }
 
+/** Lists all that a deployment would change in a service, by paths of its fingerprint; undefined if it would go. */
+export function differencesOf(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm): Change[] | undefined {
+  return compare(stack, service, swarm)?.changes;
+}
+
+interface Comparison {
+  /** Name of the service in the compose file. */
+  key: string;
+  now: ServiceSpec;
+  wanted: ServiceSpec;
+  changes: Change[];
+}
+
+/** Returns undefined if the compose file lacks the service. */
+function compare(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm): Comparison | undefined {
+  const { name, model } = stack;
+  const now = withoutMarks(service.Spec);
+  const kept = keptConfigs(stack, stack.configDigests ?? {}, swarm);
+  const ids = { configs: idsOf('configs', stack, now, kept), secrets: idsOf('secrets', stack, now) };
+  const [key, declared] =
+    Object.entries(serviceSpecs(model, name, ids)).find(([, { Name }]) => Name === now.Name) ?? [];
+  if (key === undefined || !declared) return undefined;
+  const wanted = withSameImage(declared, now, stack.built?.includes(model.services[key]?.image ?? '') === true);
+  const networkNames = Object.fromEntries(swarm.networks.map(({ Id, Name }) => [Id, Name]));
+  if (changeOf({ ...service, Spec: now }, wanted, networkNames) === 'keep') return { key, now, wanted, changes: [] };
+  const [before, after] = [fingerprintService(now, networkNames), fingerprintService(wanted, networkNames)];
+  return { key, now, wanted, changes: diffTrees(before, after, () => false) };
+}
+
 function serviceHarms(
   stack: DeclaredStack,
-  key: string,
   service: ApiService,
+  { key, now, wanted, changes: all }: Comparison,
   swarm: RunningSwarm,
 ): Omit<Harm, 'entry'>[] {
-  const now = withoutMarks(service.Spec);
-  const ids = { configs: idsOf('configs', stack, now), secrets: idsOf('secrets', stack, now) };
-  const declared = serviceSpecs(stack.model, stack.name, ids)[key];
-  if (!declared) return [];
-  const wanted = withSameImage(declared, now, stack.built?.includes(stack.model.services[key]?.image ?? '') === true);
-  const networkNames = Object.fromEntries(swarm.networks.map(({ Id, Name }) => [Id, Name]));
-  if (changeOf({ ...service, Spec: now }, wanted, networkNames) === 'keep') return [];
-  const changes = diffTrees(
-    fingerprintService(now, networkNames),
-    fingerprintService(wanted, networkNames),
-    () => false,
-  )
+  const changes = all
     .filter(({ keys }) => keys.at(-1) !== IMAGE_LABEL)
     .filter((change) => isJob(now.Mode) || isHarmful(change, service, wanted, swarm));
   if (changes.length === 0) return [];
@@ -116,13 +137,21 @@ function withSameImage(wanted: ServiceSpec, now: ServiceSpec, isUnbuilt: boolean
   };
 }
 
-/** Returns the names that configs or secrets get. Those with a hash of their content are taken to be unchanged. */
-function idsOf(kind: Kind, { name: stack, model, isOwn }: DeclaredStack, now: ServiceSpec): FileIds[Kind] {
+/**
+ * Returns the names that configs or secrets get. Those with a hash of their content are taken to be unchanged.
+ * @param same names of the objects that are known to be unchanged, by key
+ */
+function idsOf(
+  kind: Kind,
+  { name: stack, model, isOwn }: DeclaredStack,
+  now: ServiceSpec,
+  same: ReadonlyMap<string, string> = new Map(),
+): FileIds[Kind] {
   return mapValues(model[kind], ({ external, name }, key) => {
     if (external) return { id: '', name: name ?? key };
     const base = name ?? `${stack}_${key}`;
     const kept = kind === 'configs' || isOwn ? usedBy(kind, now).find((one) => isVersionOf(one, base)) : undefined;
-    return { id: '', name: kept ?? `${base}-new` };
+    return { id: '', name: same.get(key) ?? kept ?? `${base}-new` };
   });
 }
 

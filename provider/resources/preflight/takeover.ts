@@ -109,7 +109,7 @@ export async function assertCarefulTakeover(
       ...(intent.hasFirewall ? firewallHarms(others) : []),
       ...(intent.hasFirewall && !isOwn ? portHarms(swarm.services, intent.portRules) : []),
       ...Object.entries(intent.stacks).flatMap(([name, model]) =>
-        stackHarms({ name, model, built: intent.built, isOwn }, swarm),
+        stackHarms({ name, model, configDigests: intent.configDigests[name], built: intent.built, isOwn }, swarm),
       ),
     );
   }

@@ -24,7 +24,7 @@ import { explainFailures } from './failures';
 import { findImages, loginsFor, type Logins, type ServiceImage, withImage } from './images';
 import { watchingJobs } from './jobs';
 import { createNetworks, removeChangedNetworks } from './networks';
-import { createObjects, findIds, removeUnused } from './objects';
+import { provideObjects, removeUnused } from './objects';
 import { nameInStack, observeStack } from './observe';
 import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './pins';
 import { removeAbandonedNetworks } from './remove';
@@ -50,10 +50,7 @@ export async function deploy(
   const [{ logins, images }, before, ids] = await Promise.all([
     imagesFor(deployment, onManager, context),
     onManager(({ api }) => viewStack(api, name, signal)),
-    onManager(async (manager) => {
-      await createObjects(manager, [...objects.values()], context);
-      return findIds(manager, model, objects, context);
-    }),
+    onManager((manager) => provideObjects(manager, deployment, objects, context)),
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
   const resolved = declared.map(([service, spec]) => withImage(runningOnce(spec), images.get(service)));

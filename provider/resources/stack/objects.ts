@@ -2,16 +2,53 @@
 import { type StackModel } from '../../../core/compose/model';
 import { isVersionOf, type SwarmObject } from '../../../core/compose/objects';
 import { contentBytes } from '../../../core/compose/objects/content';
+import { digestOf, keptConfigs } from '../../../core/compose/objects/kept';
 import { type FileIds } from '../../../core/compose/swarm-spec/service';
 import { isNotFound, type EngineApi } from '../../../core/docker/engine-api';
 import { type ApiSwarmFile } from '../../../core/docker/types';
+import { mapValues } from '../../../core/records';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { stackFilter } from '../../../operations/access/services';
 import { type OperationContext } from '../../protocol/resource';
+import { type Deployment } from './deployment';
 import { ignoreConflict } from './networks';
 
+/**
+ * Creates the configs and secrets of a stack, except for configs that its services have already under another name.
+ * @param objects see `swarmObjects`
+ * @returns the ids of all configs and secrets that the services use, including external ones
+ */
+export async function provideObjects(
+  manager: ConnectedMachine,
+  stack: Pick<Deployment, 'name' | 'model' | 'contents'>,
+  objects: ReadonlyMap<string, SwarmObject>,
+  context: OperationContext,
+): Promise<FileIds> {
+  const named = new Map(objects);
+  for (const [key, name] of await findKept(manager, stack, context)) {
+    const object = objects.get(`configs.${key}`);
+    if (object) named.set(`configs.${key}`, { ...object, name });
+  }
+  await createObjects(manager, [...named.values()], context);
+  return findIds(manager, stack.model, named, context);
+}
+
+async function findKept(
+  { api }: ConnectedMachine,
+  stack: Pick<Deployment, 'name' | 'model' | 'contents'>,
+  { signal }: OperationContext,
+): Promise<ReadonlyMap<string, string>> {
+  if (Object.values(stack.model.configs).every(({ external }) => external)) return new Map();
+  const [services, configs] = await Promise.all([
+    api.services(stackFilter(stack.name), { signal }),
+    api.configs({}, { signal }),
+  ]);
+  const digests = mapValues(stack.contents.configs, (content) => digestOf(content));
+  return keptConfigs(stack, digests, { services, configs });
+}
+
 /** Creates the configs and secrets that don't exist yet. */
-export async function createObjects(
+async function createObjects(
   { api }: ConnectedMachine,
   objects: readonly SwarmObject[],
   context: OperationContext,
@@ -31,8 +68,7 @@ export async function createObjects(
   }
 }
 
-/** Returns the ids of all configs and secrets that the services use, including external ones. */
-export async function findIds(
+async function findIds(
   { api }: ConnectedMachine,
   model: StackModel,
   own: ReadonlyMap<string, SwarmObject>,

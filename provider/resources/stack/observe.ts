@@ -5,7 +5,7 @@ import { type EngineApi } from '../../../core/docker/engine-api';
 import { type ApiNetwork, type ApiService, type ServiceSpec } from '../../../core/docker/types';
 import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { pinOf, withoutMarks } from '../../../core/swarm/volumes/marks';
-import { stackFilter } from '../../../operations/access/services';
+import { stackFilter, withHostNetworks } from '../../../operations/access/services';
 
 const FOREIGN = 'service ';
 const NETWORK = 'network ';
@@ -41,11 +41,21 @@ export interface ServicesView {
 }
 
 export async function viewServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
+  const view = await listServices(api, stack, signal);
+  return { ...view, networkNames: namesOf(await withHostNetworks(api, view, signal)) };
+}
+
+/** Has no name for the network of the host: stored fingerprints have its id. */
+async function listServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
   const [services, networks] = await Promise.all([
     api.services(stackFilter(stack), { signal }),
     api.networks({}, { signal }),
   ]);
-  return { services, networks, networkNames: Object.fromEntries(networks.map(({ Id, Name }) => [Id, Name])) };
+  return { services, networks, networkNames: namesOf(networks) };
+}
+
+function namesOf(networks: readonly ApiNetwork[]): ServicesView['networkNames'] {
+  return Object.fromEntries(networks.map(({ Id, Name }) => [Id, Name]));
 }
 
 /**
@@ -57,7 +67,7 @@ export async function observeStack(
   { name, model }: { name: string; model?: StackModel },
   signal: AbortSignal,
 ): Promise<Record<string, Fingerprint>> {
-  const { services, networks, networkNames } = await viewServices(api, name, signal);
+  const { services, networks, networkNames } = await listServices(api, name, signal);
   if (services.length === 0) return {};
   const own = model ? networksOf(model, name).own : [];
   const prints = [

@@ -1,4 +1,6 @@
 /** Checks a stack that runs already, but isn't in the state. */
+import { digestOf } from '../../../core/compose/objects/kept';
+import { mapValues } from '../../../core/records';
 import { stackHarms } from '../../../core/swarm/takeover/stacks';
 import { readRunningSwarm, stackFilter } from '../../../operations/access/services';
 import { type OperationContext } from '../../protocol/resource';
@@ -13,7 +15,7 @@ import { type StackInputs } from './properties';
  */
 export async function takeOverStack(
   run: Run,
-  { name, model, ...swarm }: StackInputs,
+  { name, model, configs = {}, ...swarm }: StackInputs,
   context: OperationContext,
 ): Promise<boolean> {
   const { firstContact } = run;
@@ -23,7 +25,8 @@ export async function takeOverStack(
   if (services.length === 0 || !model) return false;
   if (!firstContact.isContinued(context.urn)) {
     const running = await run.access.onManager(swarm, context, (manager) => readRunningSwarm(manager, context));
-    const harms = stackHarms({ name, model, isOwn: firstContact.isOwnSwarm }, running);
+    const configDigests = mapValues(configs, (content) => digestOf(content));
+    const harms = stackHarms({ name, model, configDigests, isOwn: firstContact.isOwnSwarm }, running);
     assertHarmless(harms, `the stack ${name} was not changed`, context);
   }
   const found = new Set(services.map(({ Spec }) => nameInStack(name, Spec)));

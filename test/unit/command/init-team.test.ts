@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { CI_SYSTEMS, workflowFiles } from '../../../command/project/init/workflows';
+import { homeFolder } from '../../../core/home-folder';
 import { commandInFolder } from '../../support/command';
 import { projectRoot } from '../../support/plugin';
 
@@ -39,6 +40,14 @@ it.each(['my-bucket', 'postgres://ada:hunter2@db/states'])(
     expect(said.join()).not.toContain(url);
   },
 );
+
+it('--key names the private key, from the home folder', async () => {
+  await init('--key', path.join(homeFolder(), '.ssh/my key'));
+  expect(parse(read('Pulumi.home.yaml'))).toHaveProperty(
+    'config.swarm:environment.ssh.privateKeyFile',
+    '~/.ssh/my key',
+  );
+});
 
 it('--state in an existing project points to state move', async () => {
   await init();

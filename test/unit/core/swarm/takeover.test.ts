@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { parse } from 'yaml';
+import { digestOf } from '../../../../core/compose/objects/kept';
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { FileIds } from '../../../../core/compose/swarm-spec/service';
 import type { ApiService } from '../../../../core/docker/types';
@@ -140,6 +141,17 @@ describe('a stack that runs', () => {
     const declared = file("image: 'localhost:0/app'");
     expect(harms(swarmWith(file("image: 'localhost:0/app:0123'")), declared, more)).toEqual([]);
     expect(harms(swarmWith(file('image: app')), declared, more)).toHaveLength(1);
+  });
+
+  it('keeps a config of docker stack deploy, unless the file has another content, labels or template driver', () => {
+    const text = (more = ''): string => file('image: a, configs: [pw]', `configs: { pw: { file: pw, ${more} } }`);
+    const Spec = { Name: 'shop_pw', Labels: { 'com.docker.stack.namespace': 'shop' }, Data: btoa('one') };
+    const configs = [{ ID: 'id', Version: { Index: 1 }, CreatedAt: '', Spec }];
+    const swarm = { ...swarmWith(text(), { configs: named('shop_pw') }), configs };
+    const count = (content: string, more?: string): number =>
+      harms(swarm, text(more), { configDigests: { pw: digestOf(content) } }).length;
+    const changed = [count('two'), count('one', "labels: { a: '' }"), count('one', 'template_driver: golang')];
+    expect([count('one'), changed]).toEqual([0, [1, 1, 1]]);
   });
 
   it('would get new tasks for a secret, unless only the state was lost', () => {

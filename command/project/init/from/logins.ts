@@ -1,0 +1,238 @@
+/** Finds out how this computer can log in to each node of a swarm. */
+import { lookup } from 'node:dns/promises';
+import type { EnvironmentFile, NodeEntry } from '../../../../config/schema';
+import { Connections, DEFAULT_KEY_FILE, type SshTarget } from '../../../../config/ssh';
+import type { ApiNode } from '../../../../core/docker/types';
+import { messageOf, StepError, withFix } from '../../../../core/errors';
+import { canonicalAddress, isPublicAddress } from '../../../../core/ip-addresses';
+import type { Connection } from '../../../../core/ssh/connection';
+import { readSettings } from '../../../../core/ssh/openssh/settings';
+import { Slots } from '../../../../core/ssh/slots';
+import { asksForPassword } from '../../../../core/ssh/sudo-refusals';
+import { addressOf, hostnameOf } from '../../../../core/swarm/membership/nodes';
+import { checkAddress, checkNodeName } from '../../../../core/swarm/rules';
+import type { Access, AccessContext } from '../../../../operations/access/access';
+import { firstLogin, type Visited } from '../../../../operations/access/first-login';
+import { configuredUsers, hasOpenSsh } from '../../local-ssh';
+import { UsageError } from '../../project';
+import { askHidden } from '../../secret/value';
+
+/** Where a machine answers, as the keys of a node. Without `user`, the shared settings or ~/.ssh/config decide. */
+export interface Place {
+  host: string;
+  port?: number;
+  user?: string;
+}
+
+/** A way to a machine, and the key that it has shown there. */
+export interface Route extends Place {
+  /** Only if it differs from the shared setting. */
+  sudo?: boolean;
+  hostKey?: string;
+  jumpHost?: Route;
+}
+
+/** The section `ssh` of an environment file. */
+export type SharedLogin = Pick<EnvironmentFile['ssh'], 'client' | 'user' | 'sudo' | 'privateKeyFile'>;
+
+/** A login that has worked. */
+export interface Reached {
+  route: Route;
+  machine: Visited;
+}
+
+/** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws UsageError */
+export function parsePlace(text: string): Place {
+  const form =
+    /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
+  const [, user, bracketed, named, port, bare] = form.exec(text) ?? [];
+  const host = bracketed ?? named ?? bare;
+  // Without the text, which may have a password before the @.
+  if (host === undefined || (port !== undefined && (Number(port) < 1 || Number(port) > 65_535)))
+    throw new UsageError(withFix('that is not the address of a machine', 'write it as [user@]host[:port]'));
+  return { host, ...(port !== undefined && { port: Number(port) }), ...(user !== undefined && { user }) };
+}
+
+/** A node that is off shouldn't take long, and there may be other ways to it. */
+const ONE_TRY = { dialErrorLimit: 1, perDialTimeout: 15 };
+
+/** Logins at the same time. By default, sshd begins to drop connections when ten haven't logged in yet. */
+const AT_ONCE = 8;
+
+export class Logins {
+  readonly shared: SharedLogin;
+  private sudoPassword: string | undefined;
+  /** The user that ~/.ssh/config has for the first manager, if the shared settings name none. */
+  private readonly managerUser: string | undefined;
+
+  constructor(
+    private readonly manager: Place,
+    { user = manager.user, key }: { user?: string; key?: string },
+    private readonly access: Access,
+    private readonly context: AccessContext,
+  ) {
+    const isOpenSsh = hasOpenSsh();
+    [this.managerUser] = (isOpenSsh && user === undefined ? configuredUsers([manager.host]) : undefined) ?? [];
+    const login = user ?? this.managerUser ?? 'root';
+    this.shared = {
+      client: isOpenSsh ? 'openssh' : undefined,
+      user: this.managerUser === undefined ? login : undefined,
+      sudo: login !== 'root' || undefined,
+      privateKeyFile: key ?? (isOpenSsh ? undefined : DEFAULT_KEY_FILE),
+    };
+  }
+
+  /** True if sudo has asked for a password. */
+  get needsSudoPassword(): boolean {
+    return this.sudoPassword !== undefined;
+  }
+
+  /** Logs in to the manager that the user has named. Asks on the terminal if sudo needs a password. */
+  async toManager(): Promise<Reached> {
+    const { host, port } = this.manager;
+    const route = { host, port };
+    try {
+      return await this.logIn(host, route);
+    } catch (error) {
+      if (!(error instanceof StepError)) throw error;
+      if (!asksForPassword(error.message)) throw withOptions(error);
+      if (!process.stdin.isTTY) {
+        const fix = 'run this on a terminal, which asks for it; or allow sudo without one (NOPASSWD in /etc/sudoers.d)';
+        throw new StepError({ ...error.parts, cause: 'sudo needs a password', fix });
+      }
+      [this.sudoPassword] = await askHidden([`Password for sudo on ${host}: `]);
+      return this.logIn(host, route);
+    }
+  }
+
+  /**
+   * Logs in to the nodes. A machine only counts if its engine has the node's id.
+   * @param given where the user says that nodes answer
+   * @returns by node id, the login or why there is none
+   * @throws Error if one of the given places is no node of the swarm
+   */
+  async toNodes(
+    nodes: readonly ApiNode[],
+    manager: Reached,
+    given: readonly Place[],
+  ): Promise<Map<string, Reached | { failure: string }>> {
+    const slots = new Slots(AT_ONCE);
+    const limited = async <Result>(work: () => Promise<Result>): Promise<Result> => {
+      const release = await slots.acquire(this.context.signal);
+      return work().finally(release);
+    };
+    const named = await Promise.all(given.map((place) => limited(() => this.logIn(place.host, this.withUser(place)))));
+    const stranger = named.find(({ machine }) => !nodes.some(({ ID }) => ID === machine.info.Swarm.NodeID));
+    if (stranger) {
+      const problem = `${stranger.route.host} is not a node of the swarm of ${manager.route.host}`;
+      throw new UsageError(withFix(problem, 'leave it out, and add it to the environment file after the first `up`'));
+    }
+    const found = new Map<string, Reached | { failure: string }>(
+      [...named, manager].map((one) => [one.machine.info.Swarm.NodeID, one]),
+    );
+    const own = nodes.find(({ ID }) => ID === manager.machine.info.Swarm.NodeID);
+    const isNearby = own !== undefined && (await this.leadsTo(manager.route.host, addressOf(own)));
+    const isByName = own !== undefined && hostnameOf(own).toLowerCase() === manager.route.host.toLowerCase();
+    const others = nodes.filter(({ ID, Status }) => !found.has(ID) && Status.State !== 'down');
+    const search = async (node: ApiNode): Promise<void> => {
+      found.set(node.ID, await this.firstOf(node, await this.routesTo(node, manager.route, { isNearby, isByName })));
+    };
+    await Promise.all(others.map((node) => limited(() => search(node))));
+    return found;
+  }
+
+  /**
+   * Lists the ways that may lead to a node, the most direct one first. A private address is only tried directly if the
+   * manager's has worked: in another network, it would belong to some other machine.
+   */
+  private async routesTo(
+    node: ApiNode,
+    manager: Route,
+    { isNearby, isByName }: { isNearby: boolean; isByName: boolean },
+  ): Promise<Route[]> {
+    const [name, address] = [hostnameOf(node), addressOf(node)];
+    const { port } = manager;
+    const routes: Route[] = [];
+    if (checkNodeName(name, '').length === 0) {
+      if (await this.isConfigured(name)) routes.push({ host: name });
+      else if (isByName) routes.push({ host: name, port });
+    }
+    if (checkAddress(address, '').length === 0) {
+      if (await this.isConfigured(address)) routes.push({ host: address });
+      else if (isNearby || isPublicAddress(address)) routes.push({ host: address, port });
+      // The manager's port may be that of a router in front of it.
+      for (const one of new Set([undefined, port])) routes.push({ host: address, port: one, jumpHost: manager });
+    }
+    return routes.map((route) => this.withUser(route));
+  }
+
+  private async firstOf(node: ApiNode, routes: readonly Route[]): Promise<Reached | { failure: string }> {
+    const failures: string[] = [];
+    for (const route of routes) {
+      const way = `at ${route.host}${route.jumpHost ? ` through ${route.jumpHost.host}` : ''}`;
+      try {
+        const reached = await this.logIn(route.host, route);
+        if (reached.machine.info.Swarm.NodeID === node.ID) return reached;
+        failures.push(`${way}: another machine answers, or its Docker is locked`);
+      } catch (error) {
+        failures.push(`${way}: ${error instanceof StepError ? error.parts.cause : messageOf(error)}`);
+        // Another way would get around the check.
+        if (error instanceof StepError && error.kind === 'host-key') break;
+      }
+    }
+    return { failure: [...new Set(failures)].join('; ') || 'the swarm knows no address of it' };
+  }
+
+  /** Connects as `up` is going to with these settings. */
+  private async logIn(name: string, route: Route): Promise<Reached> {
+    const connections = new Connections({ ...this.shared, sudoPassword: this.sudoPassword }, false);
+    const entry: NodeEntry = { name, role: 'worker', labels: {}, ...route, sudoPassword: this.sudoPassword };
+    const { jumpHost, ...target } = connections.forExisting(entry, 'node');
+    const [problem] = connections.problems;
+    if (problem) throw new UsageError(withFix(problem.message, 'name your key with --key'));
+    const connection = { ...connectionOf(target), proxy: jumpHost && connectionOf(jumpHost) };
+    const machine = await firstLogin(this.access, { name, connection }, this.context);
+    return { route: { ...route, hostKey: machine.hostKey }, machine };
+  }
+
+  /** Gives a machine the manager's user, unless it has one of its own; and sudo for any user but root. */
+  private withUser(route: Route): Route {
+    const { managerUser, shared } = this;
+    const [configured] = (managerUser === undefined ? undefined : configuredUsers([route.host])) ?? [];
+    const user = route.user ?? (configured === undefined ? managerUser : undefined);
+    const sudo = (user ?? configured ?? shared.user) !== 'root';
+    return { ...route, user, sudo: sudo === (shared.sudo ?? false) ? undefined : sudo };
+  }
+
+  /** True if ~/.ssh/config says how to get to a host. */
+  private async isConfigured(host: string): Promise<boolean> {
+    const settings = await this.settingsOf(host);
+    if (!settings) return false;
+    const hasProxy = settings.names.has('proxyjump') || settings.names.has('proxycommand');
+    return hasProxy || settings.hostName.toLowerCase() !== host.toLowerCase();
+  }
+
+  /** True if this computer gets to a host at this address, with nothing in between. */
+  private async leadsTo(host: string, address: string): Promise<boolean> {
+    const settings = await this.settingsOf(host);
+    if (settings?.names.has('proxyjump') === true || settings?.names.has('proxycommand') === true) return false;
+    const found = await lookup(settings?.hostName ?? host, { all: true }).catch(() => []);
+    return found.some((one) => canonicalAddress(one.address) === address);
+  }
+
+  private async settingsOf(host: string): Promise<Awaited<ReturnType<typeof readSettings>> | undefined> {
+    if (this.shared.client !== 'openssh') return undefined;
+    return readSettings({ host }, this.context.signal).catch(() => undefined);
+  }
+}
+
+function connectionOf({ connection, knownHostKeys: [known] }: SshTarget): Connection {
+  // Only the program of an environment has values that are known later.
+  return { hostKey: known, ...ONE_TRY, ...connection } as Connection;
+}
+
+/** The fixes of connection errors speak of the environment file, which doesn't exist yet. */
+function withOptions(error: StepError): StepError {
+  if (error.kind !== 'login') return error;
+  return new StepError({ ...error.parts, fix: 'name the login with --user and --key, or in ~/.ssh/config' });
+}

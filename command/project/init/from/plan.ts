@@ -1,0 +1,121 @@
+/** Decides what the environment file says about a swarm that runs, and what is left for the user. */
+import { stackName } from '../../../../config/schema/stack';
+import type { ApiNode, ApiSwarm } from '../../../../core/docker/types';
+import { type ServicePort, runningPorts } from '../../../../core/hosts/published-ports';
+import { cluster } from '../../../../core/settings/cluster';
+import {
+  checkClusterSettings,
+  CLUSTER_DEFAULTS,
+  type ClusterSettings,
+  clusterSpecFromApi,
+} from '../../../../core/swarm/cluster-settings';
+import { encryptsNetworks } from '../../../../core/swarm/encryption';
+import { checkLabels, userLabels } from '../../../../core/swarm/membership/labels';
+import { addressOf, compareNames, isNameless, nameOf } from '../../../../core/swarm/membership/nodes';
+import { swarmMtu } from '../../../../core/swarm/mtu';
+import { stackOf } from '../../../../core/swarm/services/refusals';
+import { findStacks, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
+import type { RunningSwarm } from '../../../../core/swarm/takeover/stacks';
+import { localNames, volumeMounts, type VolumePolicies } from '../../../../core/swarm/volumes/local';
+import { disposableOf, pinOf } from '../../../../core/swarm/volumes/marks';
+import type { Route } from './logins';
+
+export type FoundSwarm = RunningSwarm & { swarm: ApiSwarm };
+
+export interface PlannedNode {
+  name: string;
+  role: ApiNode['Spec']['Role'];
+  address: string;
+  availability: ApiNode['Spec']['Availability'];
+  labels: Record<string, string>;
+  /** Keys of the labels that an environment file can't have. */
+  otherLabels: string[];
+  /** Undefined if no login has worked. */
+  route?: Route;
+  /** Why no login has worked. */
+  failure?: string;
+  /** True for a worker that is down: `up` would fail on it. */
+  isLeftOut: boolean;
+}
+
+export interface Plan {
+  nodes: PlannedNode[];
+  /** The settings that differ from the defaults. */
+  cluster: ClusterSettings & { encryptNetworks?: true };
+  /** Names of settings whose values an environment file can't have. */
+  otherSettings: string[];
+  /** The policies that an environment has given to volumes before. */
+  volumes: VolumePolicies;
+  stacks: FoundStack[];
+  /** Names of stacks that an environment file can't have. */
+  otherStacks: string[];
+  ports: ServicePort[];
+}
+
+/** @param logins by node id */
+export function planOf(found: FoundSwarm, logins: ReadonlyMap<string, { route: Route } | { failure: string }>): Plan {
+  const members = found.nodes.filter((node) => !isNameless(node));
+  const nodes = members.map((node) => plannedNode(node, logins.get(node.ID)));
+  const settings = settingsOf(found);
+  const otherSettings = checkClusterSettings(settings, (key) => key).map(({ path }) => path.replace(/\[.*/, ''));
+  const declared = members.filter((_, index) => nodes[index]?.isLeftOut === false);
+  const stacks = findStacks({ ...found, nodes: declared }, settings);
+  const hasValidName = ({ name }: FoundStack): boolean => stackName.safeParse(name).success;
+  return {
+    nodes: nodes.sort((one, other) => compareNames(one.role, other.role) || compareNames(one.name, other.name)),
+    cluster: Object.fromEntries(Object.entries(settings).filter(([key]) => !otherSettings.includes(key))),
+    otherSettings,
+    volumes: policiesOf(found),
+    stacks: stacks.filter(hasValidName),
+    otherStacks: stacks.filter((stack) => !hasValidName(stack)).map(({ name }) => name),
+    ports: runningPorts(found.services),
+  };
+}
+
+function plannedNode(node: ApiNode, login: { route: Route } | { failure: string } | undefined): PlannedNode {
+  const { Role: role, Availability: availability, Labels } = node.Spec;
+  const all = Object.entries(userLabels(Labels));
+  const valid = all.filter(([key, value]) => checkLabels({ [key]: value }, '').length === 0);
+  // Pulumi takes a mapping with only this key for an encrypted value.
+  const labels = valid.length === 1 && valid[0]?.[0] === 'secure' ? [] : valid;
+  return {
+    name: nameOf(node),
+    role,
+    address: addressOf(node),
+    availability,
+    labels: Object.fromEntries(labels),
+    otherLabels: all.filter((label) => !labels.includes(label)).map(([key]) => key),
+    ...(login && 'route' in login ? { route: login.route } : { failure: login?.failure ?? 'it is down' }),
+    isLeftOut: role === 'worker' && node.Status.State === 'down',
+  };
+}
+
+function settingsOf({ swarm, networks }: FoundSwarm): Plan['cluster'] {
+  const { defaultAddressPools, subnetSize, dataPathPort } = cluster.echoed;
+  const defaults: Record<string, unknown> = {
+    ...CLUSTER_DEFAULTS,
+    defaultAddressPools: defaultAddressPools.default,
+    subnetSize: subnetSize.default,
+    dataPathPort: dataPathPort.default,
+  };
+  const found = {
+    ...clusterSpecFromApi(swarm.Spec),
+    defaultAddressPools: swarm.DefaultAddrPool?.length ? swarm.DefaultAddrPool : undefined,
+    subnetSize: swarm.SubnetSize,
+    dataPathPort: swarm.DataPathPort,
+    mtu: swarmMtu(networks),
+    encryptNetworks: encryptsNetworks(swarm.Spec) || undefined,
+  };
+  const isSet = ([key, value]: [string, unknown]): boolean =>
+    value !== undefined && JSON.stringify(value) !== JSON.stringify(defaults[key]);
+  return Object.fromEntries(Object.entries(found).filter(isSet));
+}
+
+function policiesOf({ services }: FoundSwarm): VolumePolicies {
+  const specs = services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) !== undefined);
+  const pinned = localNames(specs.filter((spec) => pinOf(spec)?.kind === 'pinned').flatMap(volumeMounts));
+  return Object.fromEntries([
+    ...pinned.map((volume) => [volume, 'pinned'] as const),
+    ...specs.flatMap(disposableOf).map((volume) => [volume, 'disposable'] as const),
+  ]);
+}

@@ -1,0 +1,137 @@
+/** Tells the user what `init --from` has found, what it couldn't write down, and what to do before `up`. */
+import { page, subcommandLine } from '../../../../core/command-line';
+import { looksSecret } from '../../../../core/compose/from-swarm/variables';
+import { isUserDefined } from '../../../../core/compose/swarm-spec';
+import type { ApiSwarmFile } from '../../../../core/docker/types';
+import { printable } from '../../../../core/printable';
+import { blobOf, fingerprint } from '../../../../core/ssh/host-key';
+import { markOf, type Owner, ownerName } from '../../../../core/swarm/owner';
+import { checkNodes } from '../../../../core/swarm/rules';
+import { stackOf } from '../../../../core/swarm/services/refusals';
+import { takeFromHint } from '../../../../operations/access/ownership';
+import type { FoundSwarm, Plan, PlannedNode } from './plan';
+import { isTakenOver } from './settings-text';
+
+export interface Findings {
+  found: FoundSwarm;
+  plan: Plan;
+  /** The folder of each stack, by its name. */
+  folders: ReadonlyMap<string, string>;
+  /** The new environment. */
+  owner: Owner;
+  needsSudoPassword: boolean;
+}
+
+/** Quotes no value of a service, and no content of a config. */
+export function reportOf(findings: Findings): string {
+  const { plan, owner } = findings;
+  const file = `Pulumi.${owner.environment}.yaml`;
+  const leftOut = plan.stacks.filter((stack) => !isTakenOver(stack));
+  const sections: [string, string[]][] = [
+    ['Nodes, with the host keys that are now pinned:', plan.nodes.flatMap(loginLine)],
+    ['Stacks that `up` takes over as they run:', listed(plan.stacks.filter(isTakenOver).map(({ name }) => name))],
+    [
+      `Stacks that go on running, but are commented out in ${file}, as \`up\` would change them or fail (${page('import.md')}):`,
+      leftOut.flatMap(({ name, obstacles }) => obstacles.map((obstacle) => `${name}: ${obstacle}`)),
+    ],
+    ['Not written down; all of this stays as it is:', unwritten(findings)],
+    ['Before you commit:', beforeCommit(findings)],
+    ['Before `up`:', beforeUp(findings)],
+  ];
+  const texts = sections
+    .filter(([, lines]) => lines.length > 0)
+    .map(([title, lines]) => `\n${title}\n${lines.map((line) => `  ${printable(line)}\n`).join('')}`);
+  return `${texts.join('')}\nNothing on the swarm was changed. A firewall and pinned volumes are prepared in ${file}, as comments.`;
+}
+
+function loginLine({ name, route }: PlannedNode): string[] {
+  if (route?.hostKey === undefined) return [];
+  const through = route.jumpHost ? ` through ${route.jumpHost.host}` : '';
+  return [`${name} at ${route.host}${through}: ${fingerprint(blobOf(route.hostKey))}`];
+}
+
+function unwritten({ found, plan }: Findings): string[] {
+  const { services, configs, secrets, networks } = found;
+  const written = services.filter(({ Spec }) => plan.stacks.some(({ name }) => name === stackOf(Spec)));
+  const tasks = written.map(({ Spec }) => Spec.TaskTemplate);
+  const usedConfigs = tasks.flatMap(({ ContainerSpec }) => ContainerSpec?.Configs ?? []).map((one) => one.ConfigName);
+  const isMadeByStack = (network: FoundSwarm['networks'][number]): boolean =>
+    written.some(
+      ({ Spec }) =>
+        stackOf(Spec) === stackOf(network) && Spec.TaskTemplate.Networks?.some(({ Target }) => Target === network.Id),
+    );
+  const otherNetworks = networks.filter(
+    (one) => one.Scope === 'swarm' && !one.Ingress && isUserDefined(one.Name) && !isMadeByStack(one),
+  );
+  const namesOf = (all: readonly Pick<ApiSwarmFile, 'Spec'>[]): string[] => all.map(({ Spec }) => Spec.Name);
+  return [
+    ...listed(namesOf(services.filter(({ Spec }) => stackOf(Spec) === undefined)), 'services outside of stacks'),
+    ...listed(plan.otherStacks, 'stacks whose names have more than small letters, digits, - and _'),
+    ...listed(namesOf(secrets), 'contents of secrets, which a swarm doesn’t reveal'),
+    ...listed(
+      namesOf(configs).filter((name) => !usedConfigs.includes(name)),
+      'configs that no stack uses',
+    ),
+    ...listed(
+      [...otherNetworks.map(({ Name }) => Name), ...plan.stacks.flatMap((stack) => stack.undescribedNetworks)],
+      'networks that no compose file makes',
+    ),
+    ...listed(
+      plan.nodes.filter(({ isLeftOut }) => isLeftOut).map(({ name }) => name),
+      'workers that are down',
+    ),
+    ...plan.nodes.flatMap(({ name, otherLabels }) => listed(otherLabels, `labels of ${name} that the file can’t have`)),
+    ...listed(plan.otherSettings, 'settings of the swarm with values that the file can’t have'),
+    'Docker’s version and daemon.json, logins to registries, and the data in volumes and mounted folders',
+  ];
+}
+
+function beforeCommit({ plan, folders }: Findings): string[] {
+  const pathOf = (stack: string, file: string): string => `${folders.get(stack) ?? ''}/${file}`;
+  const suspects = plan.stacks.flatMap(({ name, configs }) =>
+    [...configs].filter(([, content]) => looksSecret(content.toString())).map(([file]) => pathOf(name, file)),
+  );
+  const hasVariables = plan.stacks.some(({ variables }) => variables !== undefined);
+  return [
+    ...(hasVariables
+      ? ['the values of environments are in the stacks’ .env files, which git ignores: keep a copy']
+      : []),
+    ...listed(suspects, 'these configs may contain passwords'),
+    ...(plan.stacks.length > 0
+      ? ['look through commands, labels and configs for passwords that weren’t recognised']
+      : []),
+  ];
+}
+
+function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[] {
+  const nodes = plan.nodes.filter(({ isLeftOut }) => !isLeftOut);
+  // A node with a user of its own doesn't get the shared password.
+  const withOwnUser = nodes.filter(({ route }) => route?.user !== undefined && route.user !== 'root');
+  const passwords = needsSudoPassword
+    ? ['ssh', ...withOwnUser.map(({ name }) => `nodes.${name}`)].map((at) => `${at}.sudoPassword`)
+    : [];
+  const mark = markOf(found.swarm.Spec);
+  return [
+    ...passwords.map((key) => `store sudo’s password: ${subcommandLine('secret set', owner.environment, key)}`),
+    ...nodes.flatMap(({ name, failure }) =>
+      failure === undefined
+        ? []
+        : `no login to ${name} has worked (${failure}): start it, or set its host, user or jumpHost`,
+    ),
+    ...checkNodes(nodes).map(({ path, message }) => `${path}: ${message}; change that in the swarm and in the file`),
+    ...plan.stacks.filter(isTakenOver).flatMap(({ unready }) => unready.map((line) => `\`up\` waits for ${line}`)),
+    ...(mark === undefined
+      ? []
+      : [
+          'an environment has managed this swarm: write its hosts, backup and https again, or `up` removes its firewall',
+        ]),
+    ...(mark === undefined || mark === ownerName(owner)
+      ? []
+      : [`the swarm belongs to ${mark}; to take it from there, run the first \`up\` with ${takeFromHint(mark)}`]),
+  ];
+}
+
+function listed(names: readonly string[], title?: string): string[] {
+  if (names.length === 0) return [];
+  return [`${title === undefined ? '' : `${title}: `}${names.toSorted().join(', ')}`];
+}

@@ -1,0 +1,111 @@
+/** Writes the settings of an environment for a swarm that runs. */
+import { page } from '../../../../core/command-line';
+import { inRanges, type ServicePort } from '../../../../core/hosts/published-ports';
+import { printable } from '../../../../core/printable';
+import { VARIABLES_FILE, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
+import { yamlText } from '../../../../core/swarm/takeover/harm';
+import { buildLine } from '../project-files';
+import type { Route, SharedLogin } from './logins';
+import type { Plan, PlannedNode } from './plan';
+
+/**
+ * Returns the lines under `swarm:environment`. What `init` writes for a new swarm would change this one, so it is only
+ * there as a comment.
+ * @param folders the folder of each stack, by its name
+ */
+export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMap<string, string>): string {
+  const stacks = plan.stacks.flatMap((stack) => stackLines(stack, folders.get(stack.name) ?? ''));
+  const keepsLabels = plan.nodes.some(({ otherLabels }) => otherLabels.length > 0);
+  const lines = [
+    ...section('machines', ['kind: existing']),
+    ...section('ssh', entries(login)),
+    ...section('cluster', entries(plan.cluster)),
+    ...section('membership', keepsLabels ? ['otherLabels: keep # some labels can’t be written here'] : []),
+    ...section('nodes', plan.nodes.flatMap(nodeLines)),
+    '# Only nodes reach the swarm’s own ports, and services only answer on the ports under allow:',
+    `# ${page('security.md')}`,
+    ...commented(firewallLines(plan.ports)),
+    ...volumeLines(plan),
+    buildLine(),
+    ...(plan.stacks.some(isTakenOver) ? section('stacks', stacks) : withoutStacks(stacks)),
+  ];
+  return indented(indented(lines)).join('\n');
+}
+
+export function isTakenOver({ obstacles }: FoundStack): boolean {
+  return obstacles.length === 0;
+}
+
+function nodeLines({ name, role, address, availability, labels, route, failure, isLeftOut }: PlannedNode): string[] {
+  const { jumpHost, host, ...reach } = route ?? {};
+  const lines = [
+    ...entries({ name, role, address, host: host === address ? undefined : host, ...reach }),
+    ...section('jumpHost', jumpHost ? entries(jumpHost satisfies Route) : []),
+    ...entries({ availability: availability === 'active' ? undefined : availability }),
+    ...section('labels', entries(labels)),
+  ].map((line, index) => `${index === 0 ? '-' : ' '} ${line}`);
+  if (isLeftOut) return ['# This node was down:', ...commented(lines)];
+  return failure === undefined ? lines : ['# No login has worked. Set host to where its SSH server answers:', ...lines];
+}
+
+function firewallLines(ports: readonly ServicePort[]): string[] {
+  const numbered = ports.filter(({ published, protocol }) => published !== undefined && protocol !== 'sctp');
+  const rules = inRanges(numbered).map(
+    ({ first: { protocol }, numbers }) =>
+      `- { port: ${numbers}${protocol === 'tcp' ? '' : `, protocol: ${protocol}`} }`,
+  );
+  return section('hosts', section('firewall', ['publishedPorts: closed', ...section('allow', rules)]));
+}
+
+function volumeLines({ volumes }: Plan): string[] {
+  const advice = `default: pinned # a service stays on the node that has its data: ${page('volumes.md')}`;
+  const lines = entries(volumes);
+  return lines.length === 0
+    ? commented(section('volumes', [advice]))
+    : section('volumes', [...commented([advice]), ...lines]);
+}
+
+function stackLines(stack: FoundStack, folder: string): string[] {
+  const { name, variables, overrides, obstacles } = stack;
+  const lines = section(name, [
+    ...entries({
+      compose: `${folder}/compose.yaml`,
+      variablesFrom: variables === undefined ? undefined : `${folder}/${VARIABLES_FILE}`,
+    }),
+    ...section(
+      'services',
+      Object.entries(overrides).flatMap(([service, override]) => section(service, entries(override))),
+    ),
+  ]);
+  return isTakenOver(stack) ? lines : commented([...obstacles.map((text) => `# ${printable(text)}`), ...lines]);
+}
+
+/** A key with nothing but comments below it would have no value. */
+function withoutStacks(comments: readonly string[]): string[] {
+  return comments.length === 0 ? [] : ['# stacks:', ...comments.map((line) => line.replace('# ', '#   '))];
+}
+
+function section(key: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [`${yamlText(key)}:`, ...indented(lines)];
+}
+
+function entries(values: object): string[] {
+  return Object.entries(values).flatMap(([key, value]: [string, unknown]) =>
+    value === undefined ? [] : `${yamlText(key)}: ${valueText(value)}`,
+  );
+}
+
+function valueText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`;
+  if (typeof value !== 'string') return JSON.stringify(value);
+  // IPv4 addresses and networks, and host keys.
+  return /^(?:\d+(?:\.\d+){3}(?:\/\d+)?|[a-z][\w@.-]+ [\w+/]+=*)$/.test(value) ? value : yamlText(value);
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`);
+}
+
+function commented(lines: readonly string[]): string[] {
+  return lines.map((line) => `# ${line}`);
+}

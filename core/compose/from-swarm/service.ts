@@ -1,0 +1,261 @@
+/** Converts the spec of a service to its entry in a compose file: the opposite of swarm-spec/service.ts. */
+import type { ApiMount, ApiPort, ApiResources, ContainerSpec, ServiceSpec, TaskSpec } from '../../docker/types';
+import { isRecord, mapValues } from '../../records';
+import { fingerprintService } from '../../swarm/services/fingerprint';
+import { isJob } from '../../swarm/services/mode';
+import { hasName, isImageReference, normalImage } from '../image';
+import { ownLabels } from '../objects';
+import { IMAGE_LABEL } from '../swarm-spec/service';
+import type { Declarations } from './declarations';
+import { FileMode, pruned } from './text';
+import type { Variables } from './variables';
+
+/** What the services of a stack share. */
+export interface StackParts {
+  declarations: Declarations;
+  variables: Variables;
+}
+
+/** The parts of a fingerprint that need more than a change of type. */
+interface Print {
+  entrypoint?: string[];
+  command?: string[];
+  extra_hosts?: string[];
+  healthcheck?: { test?: string[] };
+  logging?: { driver?: string; options?: Record<string, string> };
+  deploy: {
+    mode: string;
+    placement?: object;
+    resources?: { limits?: object; reservations?: object };
+    restart_policy?: object;
+  };
+}
+
+/** Keys that a fingerprint has as a compose file does, in the order of the file. */
+const AS_IN_FINGERPRINT = [
+  'hostname',
+  'user',
+  'working_dir',
+  'init',
+  'read_only',
+  'tty',
+  'stdin_open',
+  'stop_signal',
+  'stop_grace_period',
+  'oom_score_adj',
+  'dns',
+  'dns_search',
+  'cap_add',
+  'cap_drop',
+];
+
+/** Settings that a compose file has no key for are left out. @param key the service's name in the file */
+export function serviceEntry(key: string, spec: ServiceSpec, parts: StackParts): Record<string, unknown> {
+  const { declarations, variables } = parts;
+  const container: ContainerSpec = spec.TaskTemplate.ContainerSpec ?? { Image: '' };
+  // A fingerprint has most settings under their keys in a compose file, without swarm's defaults.
+  const whole = fingerprintService(spec, {});
+  const print = whole as unknown as Print;
+  const mounts = container.Mounts ?? [];
+  const { test } = print.healthcheck ?? {};
+  return pruned({
+    image: imageOf(container.Image, spec.Labels?.[IMAGE_LABEL]),
+    entrypoint: variables.inCommand([key, 'entrypoint'], print.entrypoint),
+    command: variables.inCommand([key, 'command'], print.command),
+    environment: Object.fromEntries(
+      environmentOf(spec).map(([name, text]) => [name, variables.hide([key, name], text)]),
+    ),
+    ports: spec.EndpointSpec?.Ports?.map(portEntry),
+    networks: networksEntry(key, spec.TaskTemplate, declarations),
+    volumes: mounts.filter((mount) => !isExecutable(mount)).map((mount) => mountEntry(mount, declarations)),
+    tmpfs: mounts.filter(isExecutable).map(tmpfsEntry),
+    configs: container.Configs?.map(({ ConfigName, File }) => fileEntry(declarations.config(ConfigName), File)),
+    secrets: container.Secrets?.map(({ SecretName, File }) => fileEntry(declarations.secret(SecretName), File)),
+    healthcheck:
+      test?.[0] === 'NONE'
+        ? { disable: true }
+        : { ...typed(print.healthcheck), test: variables.inCommand([key, 'healthcheck'], test) },
+    ...typed(Object.fromEntries(AS_IN_FINGERPRINT.map((name) => [name, whole[name]]))),
+    dns_opt: (container.DNSConfig as { Options?: string[] } | undefined)?.Options,
+    group_add: container.Groups,
+    security_opt: securityEntry(container),
+    extra_hosts: print.extra_hosts?.map((line) => line.replace(/^(\S+) (.*)$/s, '$2:$1')),
+    memswap_limit: swapLimit(spec.TaskTemplate),
+    sysctls: container.Sysctls,
+    ulimits: ulimitsEntry(container),
+    logging: { driver: print.logging?.driver, options: variables.inRecord(key, print.logging?.options) },
+    labels: variables.inRecord(key, ownLabels(container.Labels)),
+    deploy: deployEntry(key, spec, print.deploy, variables),
+  });
+}
+
+/** Lists the names and values of a service's environment. A name alone, which removes a variable, has no compose key. */
+export function environmentOf({ TaskTemplate }: ServiceSpec): [string, string][] {
+  const pairs = (TaskTemplate.ContainerSpec?.Env ?? []).flatMap((pair): [string, string][] => {
+    const equals = pair.indexOf('=');
+    return equals === -1 ? [] : [[pair.slice(0, equals), pair.slice(equals + 1)]];
+  });
+  return [...new Map(pairs)];
+}
+
+/**
+ * Returns the image as the original compose file had it. After `docker service update --image`, the label is out of
+ * date. A digest behind a tag is left out then: a service keeps its digest while its tag stays.
+ */
+function imageOf(running: string, label: string | undefined): string {
+  if (label !== undefined && isImageReference(label) && hasName(running, normalImage(label))) return label;
+  return running.replace(/(:[^/@]+)@.*$/, '$1');
+}
+
+function deployEntry(key: string, spec: ServiceSpec, print: Print['deploy'], variables: Variables): object {
+  const { Placement, Resources, RestartPolicy } = spec.TaskTemplate;
+  const { [IMAGE_LABEL]: _image, ...labels } = ownLabels(spec.Labels);
+  const preferences = (Placement?.Preferences ?? []) as { Spread?: { SpreadDescriptor?: string } }[];
+  const generic = (Resources?.Reservations?.GenericResources ?? []) as {
+    DiscreteResourceSpec?: { Kind: string; Value: number };
+  }[];
+  const { labels: _labels, max_concurrent: _concurrent, ...rest } = print as Record<string, unknown>;
+  // Without a policy, a job would run once.
+  const condition = isJob(spec.Mode) && RestartPolicy ? { condition: RestartPolicy.Condition ?? 'any' } : {};
+  return {
+    mode: undefined,
+    replicas: undefined,
+    ...typed({ ...rest, mode: print.mode === 'replicated' ? undefined : print.mode }),
+    placement: {
+      ...typed(print.placement),
+      preferences: preferences.map(({ Spread }) => ({ spread: Spread?.SpreadDescriptor })),
+    },
+    resources: {
+      limits: { ...typed(print.resources?.limits), swap: undefined },
+      reservations: {
+        ...typed(print.resources?.reservations),
+        generic_resources: generic.flatMap(({ DiscreteResourceSpec: resource }) =>
+          resource ? [{ discrete_resource_spec: { kind: resource.Kind, value: resource.Value } }] : [],
+        ),
+      },
+    },
+    restart_policy: { ...condition, ...typed(print.restart_policy) },
+    labels: variables.inRecord(key, labels),
+  };
+}
+
+const NUMBERS =
+  /^(replicas|retries|pids|max_attempts|max_replicas_per_node|parallelism|max_failure_ratio|oom_score_adj)$/;
+const FLAGS = /^(init|read_only|tty|stdin_open)$/;
+
+/** Gives the texts of a fingerprint the types that their keys have in a compose file. */
+function typed(print: object = {}): Record<string, unknown> {
+  return mapValues(print as Record<string, unknown>, (value, key) => {
+    if (isRecord(value)) return typed(value);
+    if (typeof value !== 'string') return value;
+    if (key === 'memory') return sizeText(Number(value));
+    if (NUMBERS.test(key)) return Number(value);
+    return FLAGS.test(key) ? value === 'true' : value;
+  });
+}
+
+/** Returns a number of bytes in the largest unit that divides it. */
+function sizeText(bytes: number): string {
+  const power = [3, 2, 1].find((one) => bytes % 1024 ** one === 0) ?? 0;
+  return `${bytes / 1024 ** power}${['', 'K', 'M', 'G'][power] ?? ''}`;
+}
+
+/** The key counts memory and swap together. */
+function swapLimit({ Resources }: TaskSpec): unknown {
+  const { SwapBytes: swap, Limits } = (Resources ?? {}) as { SwapBytes?: number | null; Limits?: ApiResources };
+  if (typeof swap !== 'number') return undefined;
+  return swap < 0 ? swap : sizeText(swap + (Limits?.MemoryBytes ?? 0));
+}
+
+function portEntry({ TargetPort, PublishedPort, Protocol, PublishMode }: ApiPort): unknown {
+  const published = PublishedPort === 0 ? undefined : PublishedPort;
+  if (PublishMode === 'host') return pruned({ target: TargetPort, published, protocol: Protocol, mode: 'host' });
+  return `${published === undefined ? '' : `${published}:`}${TargetPort}${Protocol === 'tcp' ? '' : `/${Protocol}`}`;
+}
+
+function networksEntry(service: string, { Networks = [] }: TaskSpec, declarations: Declarations): unknown {
+  const entries = Networks.map(({ Target, Aliases = [], DriverOpts }) => {
+    // Every service gets its own name as an alias, so only a second one is written.
+    const aliases = Aliases.filter((_, index) => index !== Aliases.lastIndexOf(service));
+    const settings = pruned({ aliases, driver_opts: DriverOpts });
+    return [declarations.network(Target), Object.keys(settings).length > 0 ? settings : null] as const;
+  });
+  if (entries.some(([, settings]) => settings !== null)) return Object.fromEntries(entries);
+  const keys = entries.map(([key]) => key);
+  return keys.join() === 'default' ? undefined : keys;
+}
+
+function mountEntry(mount: ApiMount, declarations: Declarations): unknown {
+  const { Type: type, Source = '', Target: target, ReadOnly, BindOptions, VolumeOptions, TmpfsOptions } = mount;
+  const named = type === 'volume' && Source !== '' ? declarations.volume(Source, VolumeOptions) : Source;
+  const source = named === '' ? undefined : named;
+  const options = pruned({
+    bind: { propagation: unlessEmpty(BindOptions?.Propagation) },
+    volume: { nocopy: unlessEmpty(VolumeOptions?.NoCopy), subpath: unlessEmpty(VolumeOptions?.Subpath) },
+    tmpfs: {
+      size: unlessEmpty(TmpfsOptions?.SizeBytes),
+      mode: TmpfsOptions?.Mode ? new FileMode(TmpfsOptions.Mode) : undefined,
+    },
+  });
+  const isShort = ['bind', 'volume'].includes(type) && Object.keys(options).length === 0;
+  if (isShort && source !== undefined && !(source + target).includes(':'))
+    return `${source}:${target}${ReadOnly === true ? ':ro' : ''}`;
+  return { ...pruned({ type, source, target, read_only: unlessEmpty(ReadOnly) }), ...options };
+}
+
+/** The long syntax of mounts has no key for this option. */
+function isExecutable({ TmpfsOptions }: ApiMount): boolean {
+  return TmpfsOptions?.Options?.some(([option]) => option === 'exec') ?? false;
+}
+
+function tmpfsEntry({ Target, ReadOnly, TmpfsOptions: { SizeBytes, Mode } = {} }: ApiMount): string {
+  const options = [SizeBytes && `size=${SizeBytes}`, Mode && `mode=${Mode.toString(8)}`, ReadOnly && 'ro', 'exec'];
+  return `${Target}:${options.filter(Boolean).join()}`;
+}
+
+interface Privileges {
+  NoNewPrivileges?: boolean;
+  Seccomp?: { Mode?: string };
+  AppArmor?: { Mode?: string };
+  SELinuxContext?: ({ Disable?: boolean } & Partial<Record<'User' | 'Role' | 'Type' | 'Level', string>>) | null;
+}
+
+function securityEntry({ Privileges }: ContainerSpec): unknown[] {
+  const { NoNewPrivileges, Seccomp, AppArmor, SELinuxContext: label } = (Privileges ?? {}) as Privileges;
+  const parts = (['User', 'Role', 'Type', 'Level'] as const).map(
+    (part) => label?.[part] && `label=${part.toLowerCase()}:${label[part]}`,
+  );
+  return [
+    NoNewPrivileges && 'no-new-privileges=true',
+    Seccomp?.Mode === 'unconfined' && 'seccomp=unconfined',
+    AppArmor?.Mode === 'disabled' && 'apparmor=unconfined',
+    label?.Disable && 'label=disable',
+    ...parts,
+  ].filter(Boolean);
+}
+
+/** Returns undefined for the values that the Engine API treats as absent. */
+function unlessEmpty<Value>(value: Value): Value | undefined {
+  return value === '' || value === 0 || value === false ? undefined : value;
+}
+
+/** Docker's default for the file of a config or secret. */
+const DEFAULT_MODE = 0o444;
+
+function fileEntry(source: string, file: { Name?: string; UID?: string; GID?: string; Mode?: number } = {}): unknown {
+  const { Name, UID = '0', GID = '0', Mode = 0 } = file;
+  const settings = pruned({
+    target: Name === source ? undefined : Name,
+    uid: UID === '0' ? undefined : UID,
+    gid: GID === '0' ? undefined : GID,
+    mode: Mode === DEFAULT_MODE ? undefined : new FileMode(Mode),
+  });
+  return Object.keys(settings).length === 0 ? source : { source, ...settings };
+}
+
+function ulimitsEntry({ Ulimits }: ContainerSpec): object {
+  const limits = (Ulimits ?? []) as { Name: string; Soft: number; Hard: number }[];
+  return Object.fromEntries(
+    limits.map(({ Name, Soft, Hard }) => [Name, Soft === Hard ? Soft : { soft: Soft, hard: Hard }]),
+  );
+}

@@ -1,0 +1,86 @@
+/** Keeps values that may be secret out of a compose file: it gets variables, and a `.env` file their values. */
+import { mapValues } from '../../records';
+import { Names } from './names';
+
+/** A reference to a variable. Unlike other text, its dollar sign isn't doubled in the file. */
+export class Variable {
+  constructor(readonly name: string) {}
+}
+
+export type Text = string | Variable;
+
+/** Words in the names of settings and options that have a secret as their value. */
+const SECRET_WORD =
+  /passw|pass\b|pwd\b|secret|token|credential|basicauth|authorization|(?:api|access|private)[_.-]?key/i;
+
+/** A URL with a password, and the option -p of the MySQL clients. */
+const SECRET_FORM = /:\/\/[^\s/:@]*:[^\s/@]+@|\b(?:mysql|mariadb)\w*\s(?:.*\s)?-p\S/;
+
+/** Shorter values are too likely to be part of an ordinary word. */
+const SHORTEST_SECRET = 4;
+
+/** True if a text seems to contain a password or key. A path under /run/secrets is none. */
+export function looksSecret(text: string): boolean {
+  return SECRET_WORD.test(text.replaceAll(/\/run\/secrets\b\S*/g, '')) || SECRET_FORM.test(text);
+}
+
+export class Variables {
+  private readonly values = new Map<string, string>();
+  private readonly names: Names;
+  private readonly passwords: string[];
+
+  /** @param environment names and values in the environments of all services of the stack */
+  constructor(environment: readonly (readonly [string, string])[]) {
+    // An empty value in `environment` would be replaced by a variable of the same name.
+    this.names = new Names(environment.filter(([, value]) => value === '').map(([name]) => name));
+    this.passwords = environment
+      .filter(([name, value]) => looksSecret(name) && value.length >= SHORTEST_SECRET && !value.startsWith('/'))
+      .map(([, value]) => value);
+  }
+
+  /** Returns a new variable for a value, unless it is empty. @param place the words of its name */
+  hide(place: readonly string[], value: string): Text {
+    if (value === '') return value;
+    const words = place.join('_').toUpperCase();
+    const name = this.names.take(words.replaceAll(/\W+/g, '_').replace(/^(?=\d)/, '_'));
+    this.values.set(name, value);
+    return new Variable(name);
+  }
+
+  /** Hides the values of labels or options that look secret. */
+  inRecord(owner: string, record: Readonly<Record<string, string>> = {}): Record<string, Text> {
+    return mapValues(record, (value, key) =>
+      looksSecret(key) || this.isSecret(value) ? this.hide([owner, key], value) : value,
+    );
+  }
+
+  /** Hides the words of a command that look secret, or follow an option such as --password. */
+  inCommand(place: readonly string[], words: readonly string[] = []): Text[] {
+    return words.map((word, index) => {
+      const before = words[index - 1] ?? '';
+      const isOption = (text: string): boolean => /^--?[a-z][a-z-]*$/.test(text);
+      const isValue = isOption(before) && (looksSecret(before) || (before === '-a' && words.includes('redis-cli')));
+      const isAttached = /^-p./.test(word) && words.some((other) => /^(?:mysql|mariadb)/.test(other));
+      return isValue || isAttached || (!isOption(word) && this.isSecret(word)) ? this.hide(place, word) : word;
+    });
+  }
+
+  /** The text of the `.env` file; undefined if there are no variables. */
+  get file(): string | undefined {
+    if (this.values.size === 0) return undefined;
+    return [...this.values].map(([name, value]) => `${name}=${quoted(value)}\n`).join('');
+  }
+
+  private isSecret(text: string): boolean {
+    return looksSecret(text) || this.passwords.some((password) => text.includes(password));
+  }
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r' };
+
+/** Returns a value in the syntax of `.env` files; see load/dotenv.ts. */
+function quoted(value: string): string {
+  if (/^[\w./:@,+=-]+$/.test(value)) return value;
+  if (!/['\\\n\r]/.test(value)) return `'${value}'`;
+  return `"${value.replaceAll(/["\\$\n\r]/g, (character) => ESCAPES[character] ?? `\\${character}`)}"`;
+}

@@ -1,0 +1,112 @@
+/** Writes down the stacks of a swarm, and finds out whether each can be deployed from its files without any effect. */
+import { composeFromSwarm, type WrittenStack } from '../../compose/from-swarm';
+import { withoutStack } from '../../compose/from-swarm/names';
+import type { Overrides } from '../../compose/merge/overrides';
+import { digestOf } from '../../compose/objects/kept';
+import { asRead, parseCompose } from '../../compose/parse';
+import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
+import { formatProblem } from '../../compose/yaml/source';
+import type { ApiService } from '../../docker/types';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../https/sites';
+import { overlap, parseNetwork } from '../../ip-addresses';
+import { grouped } from '../../records';
+import { cluster } from '../../settings/cluster';
+import { type ClusterSettings, firstOverlayNetworks } from '../cluster-settings';
+import { isScheduled, jobStateOf, withoutSchedule } from '../schedules/marks';
+import { judgeConvergence } from '../services/convergence';
+import { isJob } from '../services/mode';
+import { refusalsOf, stackOf } from '../services/refusals';
+import { withoutMarks } from '../volumes/marks';
+import { differencesOf, type RunningSwarm } from './stacks';
+
+export interface FoundStack extends WrittenStack {
+  name: string;
+  /** The schedules of its jobs. */
+  overrides: Overrides;
+  /** Why a deployment would change its tasks, or fail. They quote no value of a service. */
+  obstacles: string[];
+  /** Services with fewer running tasks than they should have, which a deployment waits for: `shop_web 1/2 running`. */
+  unready: string[];
+}
+
+/** Name of the file with a stack's variables. */
+export const VARIABLES_FILE = '.env';
+
+/** Returns the stacks of a swarm, sorted by name. */
+export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): FoundStack[] {
+  const inStacks = swarm.services.filter(({ Spec }) => stackOf(Spec) !== undefined);
+  const objects = { ...swarm, isAssigned: (subnet: string) => mayBeAssigned(subnet, settings) };
+  return [...grouped(inStacks, ({ Spec }) => stackOf(Spec) ?? '')]
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .map(([name, services]) => {
+      const specs = services.map(({ Spec }) => withoutSchedule(withoutMarks(Spec)));
+      const stack = { name, overrides: schedulesOf(name, services), ...composeFromSwarm(name, specs, objects) };
+      const states = judgeConvergence(services, swarm.tasks, swarm.nodes).services;
+      const stopped = states.filter(
+        ({ ended, converged, failed, lastFailed }) => ended || (!converged && failed && lastFailed !== undefined),
+      );
+      return {
+        ...stack,
+        obstacles: [
+          ...obstaclesOf(stack, services, swarm),
+          ...stopped.map(
+            ({ name: service }) => `${service} has failed or ended, and a deployment would start it again`,
+          ),
+        ],
+        unready: states.filter((state) => !state.converged && !stopped.includes(state)).map(({ line }) => line),
+      };
+    });
+}
+
+/** Swarm doesn't record who chose a subnet. It assigns those of one size, from the start of its pools. */
+function mayBeAssigned(subnet: string, settings: ClusterSettings): boolean {
+  const network = parseNetwork(subnet);
+  if (network?.prefix !== (settings.subnetSize ?? cluster.echoed.subnetSize.default)) return false;
+  return firstOverlayNetworks(settings).some((range) => overlap(range, network));
+}
+
+function schedulesOf(stack: string, services: readonly ApiService[]): Overrides {
+  const scheduled = services.map(({ Spec }) => Spec).filter(isScheduled);
+  return Object.fromEntries(
+    scheduled.map((spec) => {
+      const { schedule, timeZone } = jobStateOf(spec);
+      return [withoutStack(stack, spec.Name), { schedule, timeZone }];
+    }),
+  );
+}
+
+/** Reads the files as a deployment would, and compares the result with the services. */
+function obstaclesOf(
+  { name, compose, variables = '', configs, overrides }: Omit<FoundStack, 'obstacles' | 'unready'>,
+  services: readonly ApiService[],
+  swarm: RunningSwarm,
+): string[] {
+  if (services.some(({ Spec }) => Spec.Name === `${HTTPS_STACK}_${PROXY_SERVICE}`))
+    return ['these are the proxies of the section `https` of an environment file: write that section again'];
+  const { model, problems } = parseCompose({
+    text: compose,
+    file: 'compose.yaml',
+    stack: name,
+    overrides,
+    variablesFrom: [VARIABLES_FILE],
+    envFiles: asRead({ [VARIABLES_FILE]: variables }),
+  });
+  if (!model) return problems.map(formatProblem);
+  const digests = Object.entries(model.configs).flatMap(([key, { file = '' }]) => {
+    const content = configs.get(file.replace(/^\.\//, ''));
+    return content ? [[key, digestOf(content)] as const] : [];
+  });
+  const declared = { name, model, configDigests: Object.fromEntries(digests), isOwn: false };
+  const differences = services.flatMap((service) => {
+    const { Name, Mode } = service.Spec;
+    const changes = differencesOf(declared, service, swarm);
+    if (!changes) return [`${Name} has the label of the stack, but no compose file of it can have that service`];
+    // A new label leaves the tasks of a service alone, but every update runs a job again.
+    const paths = changes
+      .filter(({ keys }) => isJob(Mode) || keys.at(-1) !== IMAGE_LABEL)
+      .map(({ keys }) => (keys[0] === 'other' ? keys.slice(1) : keys).join('.'));
+    return paths.length === 0 ? [] : [`${Name} has settings that no compose file results in: ${paths.join(', ')}`];
+  });
+  const refusals = refusalsOf(model, name, swarm).map(({ path, message }) => `${path.join('.')}: ${message}`);
+  return [...differences, ...refusals];
+}
