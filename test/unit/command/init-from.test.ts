@@ -75,6 +75,40 @@ it('finds a node by its name in ~/.ssh/config, and pins the host keys', async ()
   expect(said.join('\n')).not.toContain('Before `up`');
 });
 
+it.each([
+  ['', { user: 'ada' }],
+  ['root@', { user: 'root', sudo: false }],
+])('takes the manager’s user from ~/.ssh/config, and gives %sn2 the login %j', async (user, login) => {
+  ssh.write(`Host ${machine('n1').host}\nUser ada`);
+  expect(await initFrom('n1', '--workers', user + at('n2'))).toBe(0);
+  const { ssh: shared, nodes } = written();
+  expect([shared.user, shared.sudo, nodes[0]?.user]).toEqual([undefined, true, undefined]);
+  expect(nodes[1]).toMatchObject(login);
+});
+
+it('logs in with the built-in client on a computer without ssh, and checks known_hosts', async () => {
+  jest.replaceProperty(process, 'env', { ...process.env, PATH: folder(), HOME: folder() });
+  write('.ssh/known_hosts', `[${machine('n1').host}]:${machine('n1').port} ${machine('n3').hostKey}\n`);
+  expect([await initFrom('n1'), said.at(-1)]).toEqual([1, expect.stringContaining('ssh-keygen -R')]);
+  write('.ssh/known_hosts', '');
+  expect(await initFrom('n1', '--workers', at('n2'))).toBe(0);
+  expect(written()).toMatchObject({
+    ssh: { user: 'root', privateKeyFile: key.path },
+    nodes: [machine('n1'), machine('n2')],
+  });
+  expect(written().ssh.client).toBeUndefined();
+});
+
+it('comments out a worker that is down, and says that two managers are one too many', async () => {
+  const [n2, n3] = [simulation.machine('n2'), simulation.machine('n3')];
+  join(simulation, n3, { RemoteAddrs: [`${machine('n1').address}:2377`], JoinToken: simulation.swarm.tokens.Manager });
+  if (n2.membership) jest.spyOn(n2.membership.member, 'state', 'get').mockReturnValue('down');
+  expect(await initFrom('n1', '--managers', at('n3'))).toBe(0);
+  expect(written().nodes.map(({ name }) => name)).toEqual(['n1', 'n3']);
+  expect(read('Pulumi.production.yaml')).toContain('# - name: n2');
+  expect(said.join('\n')).toMatch(/workers that are down: n2\n[^]*2 managers: an odd number is needed/);
+});
+
 it('writes a node without a login, and says so, also if another machine answers under its name', async () => {
   ssh.write(`Host n2\nHostName ${machine('n3').host}\nPort ${machine('n3').port}`);
   expect(await initFrom('n1')).toBe(0);

@@ -39,6 +39,20 @@ describe('a stack', () => {
     expect(scene.service('app_web').Spec.TaskTemplate.ContainerSpec?.Image).toBe('web:2');
   });
 
+  it('keeps a config that was made by hand, until its content changes', async () => {
+    const { configs } = scene.simulation.swarm.objects;
+    scene.simulation.swarm.objects.createFile('configs', { Name: 'app_site', Data: btoa('one') });
+    const text = (config: string): string =>
+      `services: {web: {image: web, configs: [site]}}\nconfigs: {site: ${config}}`;
+    await scene.deploy(text('{external: true, name: app_site}'));
+    const { Version } = scene.service('app_web');
+    await scene.deploy(text('{}'), { configs: { site: 'one' } });
+    expect([scene.service('app_web').Version, configs.size]).toEqual([Version, 1]);
+    await scene.deploy(text('{}'), { configs: { site: 'two' } });
+    const [used] = scene.service('app_web').Spec.TaskTemplate.ContainerSpec?.Configs ?? [];
+    expect([used?.ConfigName, configs.size]).toEqual([expect.stringMatching(/^app_site-[\da-f]{12}$/), 2]);
+  });
+
   it('moves to new contents of its configs, and leaves none of the old ones', async () => {
     const text = 'services: {web: {image: web, configs: [site]}}\nconfigs: {site: {}}';
     await scene.deploy(text, { configs: { site: 'one' } });

@@ -233,6 +233,11 @@ function connectionOf({ connection, knownHostKeys: [known] }: SshTarget): Connec
 
 /** The fixes of connection errors speak of the environment file, which doesn't exist yet. */
 function withOptions(error: StepError): StepError {
+  if (error.kind === 'host-key' && error.parts.fix?.includes('hostKey')) {
+    const fix =
+      'if the machine was reinstalled, remove its old key with `ssh-keygen -R`; otherwise this may be an attack';
+    return new StepError({ ...error.parts, fix });
+  }
   if (error.kind !== 'login') return error;
   return new StepError({ ...error.parts, fix: 'name the login with --user and --key, or in ~/.ssh/config' });
 }
