@@ -21,6 +21,8 @@ const LOGIN = { username: 'puller', password: 'of-a-test' };
 const TOKEN = 'token-of-a-build';
 const MEGABYTE = 1e6;
 const LARGE = 200 * MEGABYTE;
+/** For the later tests: faster, and still more than may travel. */
+const MEDIUM = 8 * MEGABYTE;
 const NODES = [1, 2, 3];
 
 const ADD_USER = `set -e
@@ -157,6 +159,7 @@ describe('a service with build', () => {
   });
 
   it('is refused by a builder that can’t get BuildKit, and the services keep running', async () => {
+    write('large', randomBytes(MEDIUM));
     write('page', 'new');
     const { succeeded, text } = await up({ build: { platforms: { 'linux/amd64': 'node2' } } });
     expect(succeeded).toBe(false);
@@ -176,7 +179,7 @@ describe('a service with build', () => {
 
   it('is whole on every node, so that a reinstalled node can get it from any', async () => {
     const image = '"$(docker ps -f name=shop_web --format {{.Image}} | head -n 1)"';
-    for (const size of await onAll(`docker save ${image} | wc -c`)) expect(Number(size)).toBeGreaterThan(LARGE);
+    for (const size of await onAll(`docker save ${image} | wc -c`)) expect(Number(size)).toBeGreaterThan(MEDIUM);
   });
 
   it('says why a step or the pull of a base fails', async () => {

@@ -11,7 +11,7 @@ export const IMAGE_SCRIPTS: Script[] = [
   {
     name: 'images',
     matches: (command) => command.startsWith("docker version --format '{{.Server.Arch}}' "),
-    run: (machine, _stdin, command) => `amd64\nx86_64\n${tagsOf(machine, command)}`,
+    run: (machine, _stdin, command) => `${machine.engineArchitecture}\nx86_64\n${tagsOf(machine, command)}`,
   },
   { name: 'layers', matches: (command) => command.includes('.RootFS.Layers'), run: () => '' },
   // Only earlier releases list images like this.

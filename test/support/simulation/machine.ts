@@ -61,6 +61,8 @@ export class SimulatedMachine {
   readonly emptyVolumes = new Set<string>();
   /** Images that it has built, with their tags. */
   readonly images = new Set<string>();
+  /** What the engine builds images for. */
+  engineArchitecture = 'amd64';
   /** Number of running containers that are no tasks. */
   containers = 0;
   /** Open connections. */

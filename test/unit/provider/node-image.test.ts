@@ -49,6 +49,16 @@ it('is built on the chosen machine', async () => {
   expect(await deploy(NAMES, { builders: { 'linux/arm64': 'n1', 'linux/amd64': 'n3' } })).toEqual(['n3']);
 });
 
+it('is built once for each architecture, and only by a machine that has it', async () => {
+  for (const name of ['n1', 'n3']) simulation.machine(name).engineArchitecture = 'arm64';
+  const builders = { 'linux/arm64': 'n2' };
+  await expect(deploy(['n1'], { builders })).rejects.toThrow(
+    'n2: building for linux/arm64 failed: the machine is linux/amd64',
+  );
+  expect((await deploy(NAMES)).sort().join()).toMatch(/^(n1,n2|n2,n3)$/);
+  expect(holders()).toEqual(NAMES);
+});
+
 it('is not built again for a builder that has lost it, as long as another machine that answers has it', async () => {
   await deploy(NAMES);
   simulation.machine('n2').images.clear();
