@@ -137,7 +137,9 @@ describe('a service with build', () => {
     const places = '/dev/shm /tmp /root /home /var/lib/pulumi-swarm /var/lib/docker/buildkit /var/log';
     const login = Buffer.from(`${LOGIN.username}:${LOGIN.password}`).toString('base64');
     expect(await machines.run(1, `grep -rlsF -e ${TOKEN} -e ${login} ${places} || true`)).toEqual([]);
-    for (const secret of [TOKEN, LOGIN.password]) expect(environment.stateFiles()).not.toContain(secret);
+    const state = JSON.stringify(await environment.state());
+    expect(state).toContain('NodeImage');
+    for (const secret of [TOKEN, LOGIN.password]) expect(state).not.toContain(secret);
   });
 
   it('is copied to a node that is added, before that joins', async () => {
