@@ -23,15 +23,19 @@ export function buildKitFeatures(dockerfile: string): string[] {
   return [...new Set(features)];
 }
 
-/** Lists the images of a Dockerfile's FROM lines, with its build arguments filled in. */
+/** Lists the images of a Dockerfile's FROM lines, with its build arguments filled in. Unresolved ones are left out. */
 export function basesOf(dockerfile: string, args: Readonly<Record<string, string>> = {}): string[] {
   const defaults = [...dockerfile.matchAll(/^ARG +(\w+)="?([^\s"]*)/gim)].map(
     ([, name = '', value]) => [name, value] as const,
   );
   const values = new Map([...defaults.reverse(), ...Object.entries(args)]);
-  return [...dockerfile.matchAll(/^FROM +(?:--\S+ +)*(\S+)/gim)].map(([, base = '']) =>
-    base.replaceAll(/\$\{?(\w+)\}?/g, (written, name: string) => values.get(name) ?? written),
-  );
+  const stages = new Set(['scratch']);
+  return [...dockerfile.matchAll(/^FROM +(?:--\S+ +)*(\S+)(?: +AS +(\S+))?/gim)].flatMap(([, written = '', stage]) => {
+    const base = written.replaceAll(/\$\{?(\w+)\}?/g, (variable, name: string) => values.get(name) ?? variable);
+    const isImage = !stages.has(base.toLowerCase()) && !base.includes('$');
+    if (stage !== undefined) stages.add(stage.toLowerCase());
+    return isImage ? [base] : [];
+  });
 }
 
 /** Returns the instructions without comments, each on one line. */

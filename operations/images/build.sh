@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Builds the context in FOLDER; the parameters are options of `docker build`. BUILDKIT: 1 or 0. LOGINS: the text of a
 # config.json to use in place of the user's; empty for that one. SECRETS: a line for each, with its id and its content in
-# base64. Logins and secrets are only in memory, for the time of the build.
+# base64. Logins and secrets are only in memory, for the time of the build. BASES: the images of FROM. PULL: not empty
+# to pull those that the machine has.
 set -euo pipefail
 exec 2>&1
 umask 077
@@ -24,6 +25,15 @@ while read -r id content; do
   printf '%s' "$content" | base64 -d >"$private/secret-$id"
   set -- "$@" "--secret=id=$id,src=$private/secret-$id"
 done < <(printf '%s\n' "$SECRETS")
+
+# The BuildKit of Docker 20.10 can't pull from a registry without TLS, but the engine can.
+if docker --version | grep -Eq '^Docker version (19|20)\.'; then
+  for base in $BASES; do
+    { [ -z "$PULL" ] && docker image inspect "$base" >/dev/null 2>&1; } || docker pull --quiet "$base" || [ -z "$PULL" ]
+  done
+elif [ -n "$PULL" ]; then
+  set -- "$@" --pull
+fi
 
 cd "$FOLDER"
 # An attestation would make the image a list of images, which not every engine can load.

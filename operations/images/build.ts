@@ -3,7 +3,7 @@ import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { contentBytes } from '../../core/compose/objects/content';
 import { contextPaths } from '../../core/docker/build-context';
-import { buildKitFeatures } from '../../core/docker/dockerfile';
+import { basesOf, buildKitFeatures } from '../../core/docker/dockerfile';
 import { EngineApi } from '../../core/docker/engine-api';
 import { DOCKERFILE, type ImageSource, tagOfSource } from '../../core/docker/image-source';
 import { messageOf, StepError } from '../../core/errors';
@@ -79,6 +79,8 @@ export async function buildImage(
   const variables = {
     FOLDER: folder,
     BUILDKIT: withoutBuildKit === undefined ? '1' : '0',
+    BASES: basesOf(requireBytes(join(context, dockerfile)).toString(), build.args).join(' '),
+    PULL: build.pull === true || build.rebuild !== undefined ? 'yes' : '',
     LOGINS: await clientConfiguration(ssh, build, signal),
     SECRETS: Object.entries(secrets)
       .map(([id, content]) => `${id} ${contentBytes(content).toString('base64')}`)
@@ -112,7 +114,6 @@ function optionsOf(build: Build): string[] {
     `--label=${BUILT_LABEL}=true`,
     ...Object.entries(args).map(([name, value]) => `--build-arg=${name}=${value}`),
     ...extraHosts.map((host) => `--add-host=${host}`),
-    ...(build.pull === true || build.rebuild !== undefined ? ['--pull'] : []),
   ];
 }
 

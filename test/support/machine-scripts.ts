@@ -7,6 +7,12 @@ import { type Access } from '../../operations/access/access';
 import { PROGRAM_TEXT as backupProgram } from '../../operations/backup/program';
 import startBackup from '../../operations/backup/start.sh';
 import backupState from '../../operations/health/backup-state.sh';
+import { provideBuildKit } from '../../operations/images/build';
+import buildImage from '../../operations/images/build.sh';
+import listContext from '../../operations/images/list-context.sh';
+import loadImage from '../../operations/images/load.sh';
+import removeImages from '../../operations/images/remove.sh';
+import saveImage from '../../operations/images/save.sh';
 import { PROGRAM_TEXT as scheduler } from '../../operations/schedules/program';
 import relay from '../../operations/tunnel/relay.sh';
 import { validateDaemonFile } from '../../operations/update/daemon';
@@ -84,6 +90,12 @@ export async function machineScripts(): Promise<Record<string, string>> {
       empty('ACTION', 'MANAGER', 'FILE', 'TEXT', 'KEY', 'KEY_FILE', 'KEY_URL'),
       REPOSITORY_SCRIPT,
     ),
+    BuildKit: await sentBy((ssh) => provideBuildKit(ssh, 1, context)),
+    'copy of a build context': withVariables(empty('NAME'), listContext),
+    'building an image': withVariables(empty('FOLDER', 'BUILDKIT', 'BASES', 'PULL', 'LOGINS', 'SECRETS'), buildImage),
+    'saving an image': withVariables(empty('IMAGE', 'LEFT_OUT'), saveImage),
+    'loading an image': loadImage,
+    'removing images': removeImages,
     'raft state': withVariables(empty('ROOT'), raftState),
     // The program reads its settings from a file.
     'backup program': `${trySettings(backup).variables?.SETTINGS ?? ''}\n${backupProgram}\n`,

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { buildKitFeatures } from '../../../core/docker/dockerfile';
+import { basesOf, buildKitFeatures } from '../../../core/docker/dockerfile';
 
 it.each([
   ['RUN <<EOF\nmake\nEOF', ['a heredoc']],
@@ -21,4 +21,10 @@ it('finds a heredoc whatever follows it', () => {
     fc.property(fc.array(part), (parts) => buildKitFeatures(`RUN <<EOF\n${parts.join('')}`).includes('a heredoc')),
     { seed: 1, numRuns: 500 },
   );
+});
+
+it('has the images of FROM as its bases, but not its own stages', () => {
+  const dockerfile =
+    'ARG V=1\nFROM node AS node\nFROM --platform=a go:${V} as Build\nFROM build\nFROM scratch\nFROM $UNSET';
+  expect(basesOf(dockerfile, { V: '2' })).toEqual(['node', 'go:2']);
 });
