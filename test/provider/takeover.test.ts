@@ -3,6 +3,7 @@
  * before has ended. test/matrix/takeover.test.ts does the same on the lab.
  */
 import { serviceSpecs } from '../../core/compose/swarm-spec';
+import { mapValues } from '../../core/records';
 import { Environment, succeed } from '../support/environment';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
@@ -64,7 +65,12 @@ function deployByHand(stack: string, compose: string): void {
     Internal: false,
     Attachable: false,
   });
-  for (const spec of Object.values(serviceSpecs(modelOf(compose), stack, { configs: {}, secrets: {} }))) {
+  const model = modelOf(compose);
+  const configs = mapValues(model.configs, ({ content = '' }, key) => {
+    const name = `${stack}_${key}`;
+    return { name, id: swarm.objects.createFile('configs', { Name: name, Labels, Data: btoa(content) }).ID };
+  });
+  for (const spec of Object.values(serviceSpecs(model, stack, { configs, secrets: {} }))) {
     swarm.workload.deploy(swarm.objects.resolve(spec), swarm.nextVersion());
   }
 }
@@ -84,7 +90,10 @@ beforeAll(async () => {
     'data',
     'services: { db: { image: db, deploy: { placement: { constraints: [node.labels.disk == ssd] } } } }',
   );
-  deployByHand('blog', 'services: { front: { image: front } }');
+  deployByHand(
+    'blog',
+    '{ services: { front: { image: front, configs: [page] } }, configs: { page: { content: old } } }',
+  );
   deployByHand(
     'web',
     "services: { web: { image: 'registry.lab:5000/swarm/httpd:1', ports: ['8080:80'], deploy: { replicas: 2 } } }",
@@ -116,6 +125,13 @@ it('a first up that would harm the swarm is refused with all that it would do, a
   ]) {
     expect(text).toMatch(line);
   }
+});
+
+it('a config with another content in its file is refused before any machine is changed', async () => {
+  production.configure(fileOf(CAREFUL, { stacks: { blog: { compose: 'test/support/compose/blog.yaml' } } }));
+  expect(await refusal(() => production.up())).toMatch(
+    /no machine was changed[^]*tasks of the service blog_front once/,
+  );
 });
 
 it('encryption, which would pause its services, is refused until the swarm has been taken over', async () => {

@@ -32,7 +32,7 @@ export const DURATIONS: Durations = {
   events: 480,
   existing: 80,
   takeover: 300,
-  'init-from': 480,
+  'init-from': 600,
   'cluster-keys': 400,
   faults: 80,
   hosts: 90,

@@ -1,0 +1,6 @@
+services:
+  front:
+    image: front
+    configs: [page]
+configs:
+  page: { file: ./blog.yaml }
