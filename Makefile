@@ -72,7 +72,7 @@ down: ## delete the environment, its state and the machines created for it; ARGS
 status: ## show nodes, quorum and services, with the reasons for problems, which make it fail; JSON=1, WATCH=1
 	@exec setup/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)
 
-logs: ## print the logs of a service: SERVICE=home_httpd; SINCE=10m, TAIL=100, FOLLOW=1
+logs: ## print the logs of a service or stack: SERVICE=home_httpd; SINCE=10m, TAIL=100, FOLLOW=1
 	@exec setup/command logs '$(ENV)' "$$SERVICE" $(if $(FOLLOW),--follow) $(if $(SINCE),--since "$$SINCE") $(if $(TAIL),--tail "$$TAIL")
 
 tasks: ## show current and earlier tasks of a service, with the reasons for failures: SERVICE=home_httpd

@@ -1,14 +1,17 @@
-/** Prints the logs of all tasks of a service. */
+/** Prints the logs of all tasks of a service, or of all services of a stack. */
 import type { Command } from 'commander';
+import { byText } from '../../core/compose/yaml/cursor';
 import type { LogLine } from '../../core/docker/service-log';
-import { withFix } from '../../core/errors';
+import type { ApiService } from '../../core/docker/types';
+import { messageOf, withFix } from '../../core/errors';
 import { hostnameOf, isReady } from '../../core/swarm/membership/nodes';
+import { stackOf } from '../../core/swarm/services/refusals';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { withEnvironment } from '../open';
 import { UsageError } from '../project/project';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
-import { serviceCommand, serviceNamed } from './services';
+import { noSuchService, serviceCommand } from './services';
 
 interface LogsOptions {
   follow?: true;
@@ -17,7 +20,12 @@ interface LogsOptions {
 }
 
 export function addLogs(program: Command): void {
-  serviceCommand(program, 'logs', 'print the logs of all tasks of a service, with the node of each line')
+  serviceCommand(
+    program,
+    'logs',
+    'print the logs of a service or a stack, with the node of each line',
+    ', or of a stack',
+  )
     .option('--follow', 'keep printing new lines')
     .option('--since <time>', 'only newer lines: a duration such as 10m or 2h, or a date', (text) =>
       parseSince(text, Date.now()),
@@ -35,35 +43,55 @@ function parseLines(text: string): number {
   throw new UsageError(`'${text}' is not a number of lines`);
 }
 
-async function printLog(
-  manager: ConnectedMachine,
+/** @param name of a service, or of a stack: then each line also has its service */
+export async function printLog(
+  { api }: Pick<ConnectedMachine, 'api'>,
   name: string,
   options: LogsOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const { api } = manager;
-  const { ID: id } = await serviceNamed(manager, name);
-  const [nodes, tasks] = await Promise.all([api.nodes(), api.tasks({ service: [id] })]);
+  const services = servicesNamed(await api.services(), name);
+  const [nodes, tasks] = await Promise.all([api.nodes(), api.tasks({ service: services.map(({ ID }) => ID) })]);
   const names = new Map(nodes.map((node) => [node.ID, hostnameOf(node)]));
   const slots = new Map(tasks.map((task) => [task.ID, task.Slot]));
   const width = Math.max(
     0,
     ...tasks.map(({ ID, NodeID = '' }) => placeOf({ task: ID, node: NodeID }, names, slots).length),
   );
+  const nameWidth = Math.max(...services.map(({ Spec }) => Spec.Name.length));
   // Each node keeps the logs of its own tasks. This comes first, as the engine may wait for such a node.
   const down = nodes.filter((node) => !isReady(node) && tasks.some(({ NodeID }) => NodeID === node.ID));
   if (down.length > 0) {
     console.error(`error: the log lacks the lines of nodes that are down: ${down.map(hostnameOf).join(', ')}`);
     process.exitCode = 1;
   }
-  try {
-    for await (const line of api.serviceLog(id, options, signal)) {
-      console.log(`${placeOf(line, names, slots).padEnd(width)}  ${line.text}`);
+  const print = async ({ ID, Spec }: ApiService): Promise<void> => {
+    const isOfStack = Spec.Name !== name;
+    const service = isOfStack ? `${Spec.Name.padEnd(nameWidth)}  ` : '';
+    try {
+      for await (const line of api.serviceLog(ID, options, signal))
+        console.log(`${service}${placeOf(line, names, slots).padEnd(width)}  ${line.text}`);
+    } catch (error) {
+      // After Ctrl-C, errors of the closed connection don't matter.
+      if (signal.aborted) return;
+      if (!isOfStack) throw error;
+      // The other services go on: this one may have a logging driver that can't be read.
+      console.error(`error: ${Spec.Name}: ${messageOf(error)}`);
+      process.exitCode = 1;
     }
-  } catch (error) {
-    // After Ctrl-C, errors of the closed connection don't matter.
-    if (!signal.aborted) throw error;
-  }
+  };
+  if (options.follow) await Promise.all(services.map(print));
+  else for (const service of services) await print(service);
+}
+
+/** Returns the service of that name, else those of the stack. @throws UsageError with the existing names */
+function servicesNamed(all: readonly ApiService[], name: string): ApiService[] {
+  const sorted = all.toSorted((one, other) => byText(one.Spec.Name, other.Spec.Name));
+  const named = sorted.filter(({ Spec }) => Spec.Name === name);
+  const found = named.length > 0 ? named : sorted.filter(({ Spec }) => stackOf(Spec) === name);
+  if (found.length > 0) return found;
+  const known = sorted.flatMap(({ Spec }) => [stackOf(Spec) ?? [], Spec.Name].flat());
+  throw noSuchService(`service or stack '${name}'`, [...new Set(known)]);
 }
 
 /** Returns the node and replica number of a line, as in `node4 2`. Global services have no replica numbers. */

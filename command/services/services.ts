@@ -6,12 +6,12 @@ import type { ConnectedMachine } from '../../operations/access/access';
 import { UsageError } from '../project/project';
 
 /** Adds a subcommand for a service of an environment. */
-export function serviceCommand(program: Command, name: string, description: string): Command {
+export function serviceCommand(program: Command, name: string, description: string, alternative = ''): Command {
   return program
     .command(name)
     .description(description)
     .argument('<environment>', 'name of the environment')
-    .argument('<service>', 'name of the service, including its stack, as in home_httpd');
+    .argument('<service>', `name of the service, including its stack, as in home_httpd${alternative}`);
 }
 
 /** @param name as shown by `docker service ls`, such as home_httpd @throws UsageError with the existing names */
@@ -19,8 +19,12 @@ export async function serviceNamed({ api }: ConnectedMachine, name: string): Pro
   const services = await api.services();
   const found = services.find(({ Spec }) => Spec.Name === name);
   if (found) return found;
-  const names = services.map(({ Spec }) => Spec.Name).sort();
+  throw noSuchService(`service '${name}'`, services.map(({ Spec }) => Spec.Name).sort());
+}
+
+/** @param names what could have been meant */
+export function noSuchService(missing: string, names: readonly string[]): UsageError {
   const fix =
     names.length > 0 ? `use one of: ${names.join(', ')}` : 'deploy a stack first, as the swarm has no services';
-  throw new UsageError(withFix(`there is no service '${name}'`, fix));
+  return new UsageError(withFix(`there is no ${missing}`, fix));
 }

@@ -42,6 +42,7 @@ describe('make up', () => {
     expect(text).toMatch(/^home_httpd +3\/3 +node\d node\d node\d$/m);
     const log = await swarm.environment.make('logs', 'SERVICE=home_visualizer', 'TAIL=5');
     expect(log).toMatch(/^node\d 1 +visualizer: serving on /m);
+    expect(await swarm.environment.make('logs', 'SERVICE=home')).toMatch(/^home_visualizer +node\d 1 +visualizer: /m);
     const tasks = await swarm.environment.make('tasks', 'SERVICE=home_httpd');
     expect(tasks.match(/^[123] +node\d +running +\d+ [sm] +registry\.lab:5000\/swarm\/httpd:1$/gm)).toHaveLength(3);
   });
