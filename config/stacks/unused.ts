@@ -2,7 +2,7 @@
 import { areMountsOpen } from '../../core/compose/files';
 import { ALL_PROFILES } from '../../core/compose/load/profiles';
 import { textsOf } from '../../core/compose/load/reading';
-import { bindMounts, normalPath } from '../../core/compose/mounted';
+import { normalPath, pathMounts } from '../../core/compose/mounted';
 import type { ComposeFile } from '../../core/compose/parse';
 import type { Problem } from '../../core/problem';
 import { registryOf } from '../../core/registries';
@@ -38,7 +38,7 @@ export function unusedProfiles(stack: string, { profiles = [] }: StackEntry, dec
 /** Lists the paths under `mounts` that no service mounts. */
 export function unusedMounts({ name: stack, root }: ParsedStack, { mounts = {} }: StackEntry): Problem[] {
   if (Object.keys(mounts).length === 0 || areMountsOpen({ root })) return [];
-  const mounted = [...new Set(bindMounts(root.at('services')).map(({ path }) => path))];
+  const mounted = [...new Set(pathMounts(root.at('services')).map(({ path }) => path))];
   return Object.keys(mounts)
     .filter((path) => !mounted.includes(normalPath(path)))
     .map((path) => ({

@@ -1,4 +1,5 @@
 /** Reads what the project has to know of a Dockerfile. Source: Docker documentation, "Dockerfile reference". */
+import { posix } from 'node:path';
 
 /** What {@link buildKitFeatures} calls `RUN <<EOF` and `COPY <<EOF`. */
 export const HEREDOC = 'a heredoc';
@@ -35,6 +36,19 @@ export function basesOf(dockerfile: string, args: Readonly<Record<string, string
     const isImage = !stages.has(base.toLowerCase()) && !base.includes('$');
     if (stage !== undefined) stages.add(stage.toLowerCase());
     return isImage ? [base] : [];
+  });
+}
+
+/** Lists the paths of the context that COPY and ADD name, each with its absolute destination. Variables stay as they are. */
+export function copiesOf(dockerfile: string): { source: string; destination: string }[] {
+  let folder = '/';
+  return instructionsOf(dockerfile).flatMap((line) => {
+    const [name = '', ...words] = line.match(/[^\s"',[\]]+/g) ?? [];
+    const paths = words.filter((word) => !word.startsWith('--'));
+    const destination = posix.resolve(folder, paths.at(-1) ?? '');
+    if (/^WORKDIR$/i.test(name)) folder = destination;
+    if (!/^(COPY|ADD)$/i.test(name) || words.some((word) => word.startsWith('--from'))) return [];
+    return paths.slice(0, -1).map((source) => ({ source, destination }));
   });
 }
 

@@ -44,7 +44,7 @@ computer.
 Defaults and messages can contain variables. A dollar sign that doesn't begin a variable, as in a password hash, is
 kept. A variable without value and default is an error, where Docker would print a warning and insert nothing. A key of
 \`environment\` without a value gets the value of the variable with its name, which must exist. An empty value is
-replaced by the variable, too, if it exists.
+replaced by the variable, too, if it exists, unless the stack has \`envFileFormat: compose\`.
 
 ## Variables from files
 
@@ -78,6 +78,8 @@ stacks:
 
 - \`data\` becomes the volume \`shop_folder-uploads\`. It is [pinned](volumes.md) and can be [backed up](backups.md). It starts
   with what the image has at that place, never with the files on this computer. A folder can't be data inside another that is.
+  A new volume belongs to root unless the image has the folder; for a service with another \`user\`, change that once with
+  \`pulumi-swarm exec --user root\` and \`chown\`.
 - \`content\` sends each file as a config, and hides what the image has in the folder. A change replaces the tasks. The limits are
   200 entries and 10 MB, and 1000 KB for a file; put more into an [image](images.md). Empty folders, \`.git\` and \`.state\`
   are left out, and links must lead to a file in the folder. For a file without \`:ro\`, the line confirms that it is only read.
@@ -86,6 +88,9 @@ stacks:
 - \`source\` leaves the mount out. It is for sources that are mounted during development, and that the image has too.
 
 An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data.
+
+A volume without a name is new and empty for each task, where docker compose keeps it. To keep it, call it \`data\` by its
+service and target, as in \`db:/var/lib/mysql: data\`.
 
 ## Configs and secrets
 

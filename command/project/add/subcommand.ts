@@ -45,6 +45,10 @@ export function addAdd(program: Command): void {
     .option('--source <path>', 'a mount for development, which is left out; repeatable', collect)
     .action(async (name: string, environment: string | undefined, { alarms, ...own }: AddOptions) => {
       if (alarms && name !== 'visualizer') throw new UsageError('only the visualizer sends alarms');
+      if (/\.ya?ml$/.test(environment ?? ''))
+        throw new UsageError(
+          withFix('add takes one compose file', 'add the first, then list both under compose of the stack'),
+        );
       const target = targetOf(environment);
       if (!isShipped(name)) {
         if (!/[./]/.test(name) && !existsSync(name))

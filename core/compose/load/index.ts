@@ -51,9 +51,17 @@ export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { pr
   return stack;
 }
 
-function scopeOf({ variables = {}, unknown = [], variablesFrom = [] }: ComposeFile, reading: Reading): Scope {
+function scopeOf(
+  { variables = {}, unknown = [], variablesFrom = [], envFileFormat }: ComposeFile,
+  reading: Reading,
+): Scope {
   const standIns = Object.fromEntries(unknown.map((name) => [name, STAND_IN]));
-  const scope: Scope = { variables: { ...variables, ...standIns }, origins: new Map(), folder: '' };
+  const scope: Scope = {
+    variables: { ...variables, ...standIns },
+    origins: new Map(),
+    folder: '',
+    keepsEmpty: envFileFormat === 'compose',
+  };
   const at = new Cursor(reading.add(new Source('', scope)), [VARIABLES_FROM], null);
   const files = variablesFrom.map((file) => ({ path: file, at, required: true }));
   return withVariableFiles(scope, files, reading);

@@ -13,10 +13,10 @@ export type { MountKind };
 /** What mounted paths stand for, by their paths from the folder of the first compose file, in any spelling. */
 export type MountKinds = Readonly<Record<string, MountKind>>;
 
-/** A bind mount of a service. */
-export interface BindMount {
+/** A bind mount of a service, or a volume without a name. */
+export interface PathMount {
   service: string;
-  /** Its source, as {@link normalPath} spells it. */
+  /** Its source, as {@link normalPath} spells it; `service:/target` for a volume. */
   path: string;
   mount: MountModel;
   at: Cursor;
@@ -33,15 +33,21 @@ export function dataVolumeKey(path: string): string {
   return ['folder', ...parts.filter((part) => part !== '' && part !== '.')].join('-');
 }
 
-/** Lists the bind mounts of all services. */
-export function bindMounts(services: Cursor): BindMount[] {
+export function isAnonymous({ type, source }: MountModel): boolean {
+  return type === 'volume' && source === undefined;
+}
+
+/** Lists the bind mounts of all services, and their volumes without a name. */
+export function pathMounts(services: Cursor): PathMount[] {
   return services.records().flatMap(([service, keys]) =>
     keys
       .at('volumes')
       .items()
-      .flatMap((at): BindMount[] => {
+      .flatMap((at): PathMount[] => {
         const mount = readMount(at);
-        if (mount?.type !== 'bind' || mount.source === undefined || at.source.dependsOnUnknown(at.path)) return [];
+        if (!mount || at.source.dependsOnUnknown(at.path)) return [];
+        if (isAnonymous(mount)) return [{ service, path: normalPath(`${service}:${mount.target}`), mount, at }];
+        if (mount.type !== 'bind' || mount.source === undefined) return [];
         const path = mount.source.startsWith('~') ? mount.source : fileIn(at.scope, mount.source);
         return [{ service, path: normalPath(path), mount, at }];
       }),
@@ -54,7 +60,9 @@ export function bindMounts(services: Cursor): BindMount[] {
  */
 export function withMounts(model: StackModel, services: Cursor, kinds: MountKinds, reading: Reading): StackModel {
   const kindOf = new Map(Object.entries(kinds).map(([path, kind]) => [normalPath(path), kind]));
-  const mounts = bindMounts(services).filter(({ path }) => kindOf.has(path) || !path.startsWith('/'));
+  const mounts = pathMounts(services).filter(
+    ({ path, mount }) => kindOf.has(path) || (mount.type === 'bind' && !path.startsWith('/')),
+  );
   if (mounts.length === 0) return model;
   const stack = new Replacement(model);
   for (const one of mounts) {
@@ -62,14 +70,14 @@ export function withMounts(model: StackModel, services: Cursor, kinds: MountKind
     if (kind === 'data') stack.addVolume(one);
     else if (kind !== 'source') ship(one, kind, stack, reading);
   }
-  checkNesting(mounts.filter(({ path }) => kindOf.get(path) === 'data'));
+  checkNesting(mounts.filter(({ path, mount }) => mount.type === 'bind' && kindOf.get(path) === 'data'));
   return stack.without(mounts);
 }
 
 const KINDS_HINT =
   'say under `mounts` of the stack whether it is data (kept in a volume), content (sent to the nodes) or source (left out)';
 
-function ship(one: BindMount, kind: 'content' | 'secret' | undefined, stack: Replacement, reading: Reading): void {
+function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Replacement, reading: Reading): void {
   const { path, mount, at } = one;
   if (path.startsWith('~')) {
     at.report(
@@ -96,7 +104,7 @@ function ship(one: BindMount, kind: 'content' | 'secret' | undefined, stack: Rep
 }
 
 /** Two volumes share nothing, unlike a folder and one inside it. */
-function checkNesting(mounts: readonly BindMount[]): void {
+function checkNesting(mounts: readonly PathMount[]): void {
   const paths = new Set(mounts.map(({ path }) => path));
   for (const { path, at } of mounts) {
     const above = path
@@ -128,7 +136,7 @@ class Replacement {
     this.model.services[service]?.volumes.push(mount);
   }
 
-  addVolume({ service, path, mount: { target, read_only }, at }: BindMount): void {
+  addVolume({ service, path, mount: { target, read_only }, at }: PathMount): void {
     const key = dataVolumeKey(path);
     if (Object.hasOwn(this.declared.volumes, key) || (this.folders.get(key) ?? path) !== path)
       at.report(`the volume for ${path} would have the name ${key}, as another one has; rename one of the two`);
@@ -146,10 +154,12 @@ class Replacement {
   }
 
   /** Returns the model without the mounts that were replaced or left out. */
-  without(mounts: readonly BindMount[]): StackModel {
+  without(mounts: readonly PathMount[]): StackModel {
     const gone = new Set(mounts.map(({ service, mount }) => `${service} ${mount.target}`));
     for (const [name, service] of Object.entries(this.model.services)) {
-      service.volumes = service.volumes.filter(({ type, target }) => type !== 'bind' || !gone.has(`${name} ${target}`));
+      service.volumes = service.volumes.filter(
+        (mount) => (mount.type !== 'bind' && !isAnonymous(mount)) || !gone.has(`${name} ${mount.target}`),
+      );
       tidy(service);
     }
     const { volumes, configs, secrets } = this.model;

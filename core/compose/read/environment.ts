@@ -2,13 +2,13 @@ import { ownValue } from '../../records';
 import type { Cursor } from '../yaml/cursor';
 
 /**
- * Returns the environment variables of a service. As in docker, a variable of the stack replaces an empty value.
+ * Returns the environment variables of a service. As in docker stack deploy, a variable of the stack replaces an empty value.
  * Source: docker/cli, cli/compose/loader, updateEnvironment.
  */
 export function readEnvironment(environment: Cursor): Record<string, string> {
   const { source, path } = environment;
   const values = Object.entries(environment.textMap(valueOfVariable)).map(([key, value]) => {
-    if (value !== '') return [key, value];
+    if (value !== '' || environment.scope.keepsEmpty) return [key, value];
     source.use([...path, key], [key]);
     return [key, ownValue(source.scopeAt([...path, key]).variables, key) ?? ''];
   });

@@ -8,7 +8,7 @@ export const SERVICE_KEYS: SupportTable = {
   image: 'honoured',
   command: honoured('text is split into words, without a shell'),
   entrypoint: honoured('text is split into words, without a shell'),
-  environment: honoured('a key without a value, or with an empty one, gets that of the variable with the same name'),
+  environment: honoured('a key without a value gets that of the variable with the same name'),
   env_file: honoured('`environment` takes precedence; see [Variables from files](#variables-from-files)'),
   labels: honoured('labels of the containers; those of the service are under deploy'),
   deploy: 'honoured',

@@ -45,6 +45,8 @@ export interface Scope {
   origins: ReadonlyMap<string, readonly string[]>;
   /** Where relative paths start, from the folder of the first compose file; empty for that folder. */
   folder: string;
+  /** True if an empty value under `environment` stays empty, as in docker compose. */
+  keepsEmpty?: boolean;
 }
 
 /** Returns a path from the folder of the first compose file. */

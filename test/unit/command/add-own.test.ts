@@ -139,3 +139,45 @@ it.each([
   web('');
   expect([await add(), Object.keys(settings().stacks)]).toEqual([0, stacks]);
 });
+
+it.each([
+  ['./src:/app/src', '--source'],
+  ['.:/app', '--source'],
+  ['./uploads:/app/uploads', '--data'],
+  ['./pg:/var/lib/postgresql/16', '--data'],
+  ['./src:/elsewhere', '--content'],
+  ['./ignored:/app/ignored', '--content'],
+])('with all of the context in the image, suggests for %s: %s', async (mount, flag) => {
+  write('shop/Dockerfile', 'FROM a\nWORKDIR /app\nCOPY package.json ./\nCOPY . \\\n .\n');
+  write('shop/.dockerignore', 'ignored\n');
+  for (const name of ['src', 'uploads', 'pg', 'ignored']) write(`shop/${name}/a`, 'a');
+  web(`build: ., volumes: ["${mount}"]`);
+  expect([await add(), said[0]]).toEqual([1, expect.stringContaining(`again with: ${flag} '${mount.split(':')[0]}'`)]);
+});
+
+it('keeps the data of a volume without a name, unless that only hides a folder of the image from a mount', async () => {
+  web('user: "1000", volumes: [/var/lib/mysql, /app/node_modules]');
+  expect([await add(), settings().stacks.shop]).toMatchObject([0, { mounts: { 'web:/var/lib/mysql': 'data' } }]);
+  expect(said.join()).toMatch(
+    /belong to root.*\n {2}shop_web:\/var\/lib\/mysql\n\nVolumes.*\n {2}shop_folder-web-var-lib-mysql\n\n/,
+  );
+});
+
+it('refuses a file that a service seems to write to, until it is called content', async () => {
+  write('shop/db.sqlite3', 'SQLite format 3\0');
+  web('volumes: [./db.sqlite3:/app/db]');
+  expect([await add(), await add('--data', 'db.sqlite3'), await add('--content', 'db.sqlite3')]).toEqual([1, 1, 0]);
+  expect(said.slice(0, 2)).toEqual([
+    expect.stringContaining('can only keep folders'),
+    expect.stringContaining('it is a file'),
+  ]);
+  expect(await add('--source', 'db.sqlite3')).toBe(1);
+});
+
+it('gives the variables that docker compose has by itself, and those that a build needs', async () => {
+  write('shop/.env', 'COMPOSE_PROJECT_NAME=store\nNODE=22\nNPM_TOKEN=x\n');
+  web('volumes: ["${PWD}/state:/s"], build: { args: [NODE, "TOKEN=${NPM_TOKEN}"] }');
+  expect(await add()).toBe(0);
+  expect(settings().stacks.store).toMatchObject({ mounts: { './state': 'data' } });
+  expect(settings().stacks.store).toHaveProperty('variables', { PWD: '.', NODE: '22' });
+});

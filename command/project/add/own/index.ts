@@ -5,12 +5,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { valueAt, withoutKey, withValue } from '../../../../config/file/edit';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
 import { secretSetLine } from '../../../../config/file/secret-names';
-import { commandLine, page } from '../../../../core/command-line';
+import { commandLine, page, subcommandLine } from '../../../../core/command-line';
 import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';
 import type { MountKind } from '../../../../core/compose/mounted';
 import { neededContents } from '../../../../core/compose/objects';
 import type { ComposeFile, ParsedCompose } from '../../../../core/compose/parse';
-import { unsetVariableIn } from '../../../../core/compose/yaml/interpolate';
 import { formatProblem } from '../../../../core/compose/yaml/source';
 import { withFix } from '../../../../core/errors';
 import { isRegularFile, readSource } from '../../../../core/read-text';
@@ -25,18 +24,19 @@ import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
 import { dataNotes, portNotes, section } from './notes';
+import { variablesFor } from './variables';
 
 /** The flags of `add`: a name for the stack, and the paths of each kind. */
 export type OwnOptions = { name?: string } & Partial<Record<MountKind, string[]>>;
 
 /** The settings of a stack that `add` writes, as the parser takes them. */
-type Settings = Pick<ComposeFile, 'stack' | 'variablesFrom' | 'envFileFormat' | 'mounts' | 'unknown'>;
+type Settings = Pick<ComposeFile, 'stack' | 'variables' | 'variablesFrom' | 'envFileFormat' | 'mounts' | 'unknown'>;
 
 const MEANINGS: Readonly<Record<MountKind, string>> = {
   data: 'a volume, which starts without the files on this computer',
   content: 'sent to the nodes, read-only',
   secret: 'sent to the nodes as a secret, read-only',
-  source: 'left out, as the image has the files',
+  source: 'left out, so the image must have the files',
 };
 
 /** @param place a compose file or its folder, from the current folder */
@@ -51,12 +51,20 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const inProject = (name: string): string => path.relative(project.folder, path.join(folder, name));
   const compose = inProject(path.basename(files.file));
   const hasVariables = isRegularFile(path.join(folder, '.env'));
-  const reading: Settings = { envFileFormat: 'compose', ...(hasVariables && { variablesFrom: ['.env'] }) };
-  const unknown = unsetVariables(files, reading);
+  const withFile: Settings = { envFileFormat: 'compose', ...(hasVariables && { variablesFrom: ['.env'] }) };
+  const asItIs = parse(files, withFile);
+  const stack = options.name ?? nameFor(asItIs, folder, settings, compose);
+  const { known: variables, unknown, copied } = variablesFor(asItIs, stack);
+  const reading = { ...withFile, variables };
   const first = parse(files, { ...reading, unknown });
-  const stack = options.name ?? nameFor(first, folder, settings, compose);
   const isExample = hasUnchangedExample(project.folder, settings) && compose !== EXAMPLE.file;
-  if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, path.basename(file))) return;
+  if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, path.basename(file))) {
+    const kept = `${path.basename(file)} has stacks.${stack} already`;
+    if (Object.keys(options).some((flag) => flag !== 'name'))
+      throw new Error(withFix(kept, `change stacks.${stack}.mounts there`));
+    console.log(`${kept}; change its settings there`);
+    return;
+  }
 
   const paths = withAnswers(mountedPaths(files.file, first.root), options);
   const kindsOf = (all: MountedPath[]) =>
@@ -75,7 +83,8 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const entry = {
     compose,
     ...(hasVariables && { variablesFrom: inProject('.env') }),
-    ...(hasEnvFiles && { envFileFormat: 'compose' }),
+    ...(Object.keys(variables).length > 0 && { variables }),
+    ...((hasEnvFiles || hasVariables) && { envFileFormat: 'compose' }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
@@ -94,12 +103,14 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       `Mounts (${page('compose.md')}):`,
       decided.flatMap(({ path: one, kind }) => (kind ? `${one} is ${kind}: ${MEANINGS[kind]}` : [])),
     ),
+    ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
     ...section('Not deployed:', leftOut(files, parsed, stack)),
     ...portNotes(settings, stack, parsed.model),
     ...dataNotes(settings, stack, parsed.model),
     ...section('Next:', [
       ...unknown.map((name) => secretSetLine(environment, ['stacks', stack, 'variables', name])),
       ...secrets.map(({ key }) => secretSetLine(environment, ['stacks', stack, 'secrets', key])),
+      subcommandLine('preview', environment),
       commandLine('up', environment),
     ]),
   ];
@@ -110,21 +121,20 @@ function parse(files: ComposeFiles, settings: Settings): ParsedCompose {
   return parseWithFiles({ ...files, ...settings, builds: true }, readSource);
 }
 
-function unsetVariables(files: ComposeFiles, settings: Settings): string[] {
-  return [...new Set(parse(files, settings).problems.flatMap(({ message }) => unsetVariableIn(message) ?? []))];
-}
-
 function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems: [] }> {
   if (parsed.model) return parsed;
-  const fix = `change the file, then run this again; ${page('compose.md')} says what swarm can do`;
-  throw new Error(withFix(parsed.problems.map(formatProblem).join('\n'), fix));
+  const cause = parsed.problems.map(formatProblem).join('\n');
+  const flags = cause.includes('`mounts`')
+    ? ['for a line under `mounts`, add --data, --content or --source and the path']
+    : [];
+  throw new Error(withFix(cause, `correct that, then run this again; see ${page('compose.md')}`, ...flags));
 }
 
 /** Returns the name that the file has in the environment already, else the one that docker compose gives its project. */
 function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, compose: string): string {
   const stacks = valueAt(settings, ['stacks']);
   const present = Object.keys(isRecord(stacks) ? stacks : {}).find((name) => hasFile(settings, name, compose));
-  const wanted = root.at('name').text() ?? path.basename(folder);
+  const wanted = root.scope.variables.COMPOSE_PROJECT_NAME ?? root.at('name').text() ?? path.basename(folder);
   return (
     present ??
     wanted
@@ -150,7 +160,6 @@ function isThere(settings: unknown, stack: string, compose: string, file: string
   if (valueAt(settings, ['stacks', stack]) === undefined) return false;
   if (!hasFile(settings, stack, compose))
     throw new Error(withFix(`${file} has another stacks.${stack} already`, 'choose another name with --name'));
-  console.log(`kept  stacks.${stack}, which ${file} has already; change its settings there`);
   return true;
 }
 
@@ -175,6 +184,17 @@ function withAnswers(paths: readonly MountedPath[], options: OwnOptions): Mounte
       answers.set(one, kind);
     }
   }
+  const refused = paths.flatMap(({ path: one, problem, isFile }) => {
+    if (isFile && answers.get(one) === 'data') return `${one}: it is a file, and a volume is a folder`;
+    return problem === undefined || answers.has(one) ? [] : `${one}: ${problem}`;
+  });
+  if (refused.length > 0)
+    throw new Error(
+      withFix(
+        refused.join('\n'),
+        'mount a folder that has the file; or, if it is only read, add --content and its path',
+      ),
+    );
   return paths.map((one) => (answers.has(one.path) ? { ...one, kind: answers.get(one.path), isGuess: false } : one));
 }
 
@@ -199,11 +219,14 @@ async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath
 }
 
 /** Lists what docker compose may run on this computer, and the stack doesn't. */
-function leftOut(files: ComposeFiles, { profiles }: ParsedCompose, stack: string): string[] {
+function leftOut(files: ComposeFiles, { profiles, root }: ParsedCompose, stack: string): string[] {
   const overrides = ['yaml', 'yml']
     .map((ending) => `${path.parse(files.file).name}.override.${ending}`)
     .filter((name) => existsSync(besideCompose(files, name)));
   return [
+    ...('COMPOSE_FILE' in root.scope.variables
+      ? [`further files in COMPOSE_FILE; list them under stacks.${stack}.compose`]
+      : []),
     ...overrides.map((name) => `${name}; to merge it over the file, list both under stacks.${stack}.compose`),
     ...(profiles.size === 0
       ? []

@@ -2,6 +2,7 @@
 import { valueAt } from '../../../../config/file/edit';
 import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
+import { dataVolumeKey } from '../../../../core/compose/mounted';
 import { networkName } from '../../../../core/compose/swarm-spec';
 import {
   describePort,
@@ -62,7 +63,18 @@ export function dataNotes(settings: unknown, stack: string, model: StackModel): 
   const unsaved = localNames(written).filter((name) => valueAt(settings, ['backup', 'volumes', name]) === undefined);
   const binds = services.flatMap(({ volumes }) => volumes.filter(({ type }) => type === 'bind'));
   const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter((source) => !OF_SYSTEM.test(source));
+  const withUser = Object.entries(model.services).flatMap(([name, { user = 'root', volumes }]) =>
+    /^(root|0)(:|$)/.test(user)
+      ? []
+      : volumes
+          .filter((one) => one.source?.startsWith(dataVolumeKey('.')) && !one.read_only)
+          .map(({ target }) => `${stack}_${name}:${target}`),
+  );
   return [
+    ...section(
+      `New volumes belong to root unless the image has the folder, but these services run as another user (${page('compose.md')}):`,
+      withUser,
+    ),
     ...section(`Volumes without a backup; name them under backup.volumes (${page('backups.md')}):`, unsaved),
     ...section(
       'Paths that must exist on the nodes, as swarm creates none. Nothing backs them up, or keeps a service on their node.\n' +

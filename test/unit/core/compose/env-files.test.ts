@@ -206,6 +206,11 @@ describe('with envFileFormat: compose', () => {
     expect(dependents(['KEY']).map((place) => place.at(-1))).toEqual(['B', 'KEY', 'C']);
   });
 
+  it('an empty value stays empty, although a variable has its name', () => {
+    const { model } = parse({ 'a.env': 'A=' }, '[a.env], environment: {B: ""}', { variables: { A: 'a', B: 'b' } });
+    expect(model?.services.web?.environment).toEqual({ A: '', B: '' });
+  });
+
   it('a file with format: raw stays literal', () => {
     const { model } = parse({ 'a.env': 'A="a"' }, '[{path: a.env, format: raw}]');
     expect(model?.services.web?.environment).toEqual({ A: '"a"' });
