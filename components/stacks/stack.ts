@@ -244,7 +244,8 @@ export function urlsOf(
     const meshed = ports.filter(({ protocol, mode }) => protocol === 'tcp' && mode === 'ingress');
     const numbers = meshed
       .filter(isForOthers)
-      .map(({ published }) => published)
+      // The compose file may leave the number to swarm.
+      .flatMap(({ published }: Partial<PublishedPort>) => published ?? [])
       .sort((one, other) => one - other);
     return [
       service,

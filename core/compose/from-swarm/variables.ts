@@ -11,17 +11,23 @@ export type Text = string | Variable;
 
 /** Words in the names of settings and options that have a secret as their value. */
 const SECRET_WORD =
-  /passw|pass\b|pwd\b|secret|token|credential|basicauth|authorization|(?:api|access|private)[_.-]?key/i;
+  /passw|pass\b|pwd\b|secret|token|credential|basicauth|authorization|(?:api|access|private)[ _.-]?key/i;
 
-/** A URL with a password, and the option -p of the MySQL clients. */
-const SECRET_FORM = /:\/\/[^\s/:@]*:[^\s/@]+@|\b(?:mysql|mariadb)\w*\s(?:.*\s)?-p\S/;
+const SECRET_FORMS = [
+  // A URL with a login or a token, and a connection string of Go's MySQL driver.
+  /:\/\/[^\s/@]+@|@(?:tcp|unix)\(/,
+  /\b(?:mysql|mariadb)\w*\s(?:.*\s)?-p\S/,
+  /\bredis-cli\s(?:.*\s)?-a\s/,
+  // Whoever has the address of a webhook may use it.
+  /:\/\/hooks\.|\/webhooks?\/\S/,
+];
 
 /** Shorter values are too likely to be part of an ordinary word. */
 const SHORTEST_SECRET = 4;
 
 /** True if a text seems to contain a password or key. A path under /run/secrets is none. */
 export function looksSecret(text: string): boolean {
-  return SECRET_WORD.test(text.replaceAll(/\/run\/secrets\b\S*/g, '')) || SECRET_FORM.test(text);
+  return SECRET_WORD.test(text.replaceAll(/\/run\/secrets\b\S*/g, '')) || SECRET_FORMS.some((form) => form.test(text));
 }
 
 export class Variables {

@@ -181,3 +181,12 @@ it('gives the variables that docker compose has by itself, and those that a buil
   expect(settings().stacks.store).toMatchObject({ mounts: { './state': 'data' } });
   expect(settings().stacks.store).toHaveProperty('variables', { PWD: '.', NODE: '22' });
 });
+
+it.each([
+  ['', {}],
+  ['    stacks: { other: { compose: other.yaml } }\n', undefined],
+])('has a service with both build and image built, unless that could change other stacks', async (more, build) => {
+  write('Pulumi.home.yaml', FILE + more);
+  web('build: .');
+  expect([await add(), (settings() as { build?: object }).build]).toEqual([0, build]);
+});

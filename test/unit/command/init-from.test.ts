@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { parsePlace } from '../../../command/project/init/from/logins';
 import { environmentSchema, type EnvironmentFile } from '../../../config/schema';
 import { serviceSpecs } from '../../../core/compose/swarm-spec';
+import { mapValues } from '../../../core/records';
 import { commandInFolder } from '../../support/command';
 import { KeyFile } from '../../support/simulation/environment';
 import { Lan, type ReachableMachine } from '../../support/simulation/lan';
@@ -33,7 +34,8 @@ const written = (): EnvironmentFile => {
 };
 const specOf = (name: string): object => simulation.machine(name).membership?.member.spec ?? {};
 
-function deployByHand(stack: string, compose: string): void {
+/** @param configs contents by key */
+function deployByHand(stack: string, compose: string, configs: Record<string, string> = {}): void {
   const { swarm } = simulation;
   const Labels = { 'com.docker.stack.namespace': stack };
   swarm.objects.createNetwork({
@@ -43,7 +45,11 @@ function deployByHand(stack: string, compose: string): void {
     Internal: false,
     Attachable: false,
   });
-  for (const spec of Object.values(serviceSpecs(modelOf(compose), stack, { configs: {}, secrets: {} })))
+  const ids = mapValues(configs, (content, config) => {
+    const name = `${stack}_${config}`;
+    return { name, id: swarm.objects.createFile('configs', { Name: name, Labels, Data: btoa(content) }).ID };
+  });
+  for (const spec of Object.values(serviceSpecs(modelOf(compose), stack, { configs: ids, secrets: {} })))
     swarm.workload.deploy(swarm.objects.resolve(spec), swarm.nextVersion());
 }
 
@@ -181,4 +187,11 @@ it.each([
   ['ada@[2001:db8::1]:22', { user: 'ada', host: '2001:db8::1', port: 22 }],
 ])('reads the place %s', (text, place) => {
   expect(parsePlace(text)).toEqual(place);
+});
+
+it('has git ignore a config with a private key, and no other', async () => {
+  const compose = 'services: {web: {image: web, configs: [tls, page]}}\nconfigs: {tls: {file: a}, page: {file: b}}';
+  deployByHand('shop', compose, { tls: '-----BEGIN PRIVATE KEY-----', page: 'hello' });
+  expect(await initFrom('n1', '--workers', at('n2'))).toBe(0);
+  expect(read('stacks/shop/.gitignore')).toBe('/configs/tls\n');
 });

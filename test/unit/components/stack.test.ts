@@ -139,7 +139,7 @@ describe('the URLs of services', () => {
   });
 
   it('leave out ports that a browser wouldn’t reach at a node’s address', () => {
-    const ports = [port(53, { protocol: 'udp' }), port(9100, { mode: 'host' })];
+    const ports = [port(53, { protocol: 'udp' }), port(9100, { mode: 'host' }), port(80, { published: undefined })];
     expect(urlsOf({ dns: { ports }, worker: { ports: [] } }, at('10.0.0.1'))).toEqual({});
   });
 

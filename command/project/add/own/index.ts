@@ -10,6 +10,7 @@ import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } fr
 import type { MountKind } from '../../../../core/compose/mounted';
 import { neededContents } from '../../../../core/compose/objects';
 import type { ComposeFile, ParsedCompose } from '../../../../core/compose/parse';
+import { buildsOf } from '../../../../core/compose/read/build';
 import { formatProblem } from '../../../../core/compose/yaml/source';
 import { withFix } from '../../../../core/errors';
 import { isRegularFile, readSource } from '../../../../core/read-text';
@@ -87,9 +88,16 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...((hasEnvFiles || hasVariables) && { envFileFormat: 'compose' }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
+  // The key would also change what other stacks run. Then the preview warns of the services that aren't built.
+  const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
+  const enablesBuilds =
+    others.length === 0 &&
+    valueAt(settings, ['build']) === undefined &&
+    buildsOf(parsed.root).some(({ image }) => image !== '');
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
   editFile(file, (text) => {
-    const added = withValue(text, keysOf(stack), entry);
+    const withStack = withValue(text, keysOf(stack), entry);
+    const added = enablesBuilds ? withValue(withStack, ['config', CONFIG_KEY, 'build'], {}) : withStack;
     return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
   });
 
@@ -97,7 +105,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ({ kind, file: from }) => kind === 'secret' && from === undefined,
   );
   const lines = [
-    `added stacks.${stack} to ${path.basename(file)}`,
+    `added stacks.${stack}${enablesBuilds ? ' and build' : ''} to ${path.basename(file)}`,
     ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
     ...section(
       `Mounts (${page('compose.md')}):`,
@@ -132,8 +140,7 @@ function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems:
 
 /** Returns the name that the file has in the environment already, else the one that docker compose gives its project. */
 function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, compose: string): string {
-  const stacks = valueAt(settings, ['stacks']);
-  const present = Object.keys(isRecord(stacks) ? stacks : {}).find((name) => hasFile(settings, name, compose));
+  const present = stackNames(settings).find((name) => hasFile(settings, name, compose));
   const wanted = root.scope.variables.COMPOSE_PROJECT_NAME ?? root.at('name').text() ?? path.basename(folder);
   return (
     present ??
@@ -142,6 +149,11 @@ function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, com
       .replaceAll(/[^a-z0-9_-]/g, '')
       .replace(/^[_-]+/, '')
   );
+}
+
+function stackNames(settings: unknown): string[] {
+  const stacks = valueAt(settings, ['stacks']);
+  return Object.keys(isRecord(stacks) ? stacks : {});
 }
 
 function hasFile(settings: unknown, stack: string, compose: string): boolean {

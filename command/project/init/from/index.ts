@@ -9,7 +9,7 @@ import { readWholeSwarm } from '../../../../operations/access/first-login';
 import type { NewFile } from '../../new-files';
 import { Logins, parsePlace } from './logins';
 import { planOf } from './plan';
-import { reportOf } from './report';
+import { reportOf, suspectConfigs } from './report';
 import { settingsText } from './settings-text';
 
 export interface SwarmSource {
@@ -62,10 +62,9 @@ const PRIVATE = 0o600;
 /** Lists the files of a stack, by their paths from its folder. Git is told to ignore a file before it is written. */
 function filesOf({ compose, variables, configs }: FoundStack): [string, NewFile][] {
   const files: [string, NewFile][] = [['compose.yaml', { content: compose }]];
-  if (variables !== undefined) {
-    files.push(['.gitignore', { content: `/${VARIABLES_FILE}\n` }]);
-    files.push([VARIABLES_FILE, { content: variables, mode: PRIVATE }]);
-  }
+  const ignored = [...(variables === undefined ? [] : [VARIABLES_FILE]), ...suspectConfigs({ configs })];
+  if (ignored.length > 0) files.push(['.gitignore', { content: ignored.map((file) => `/${file}\n`).join('') }]);
+  if (variables !== undefined) files.push([VARIABLES_FILE, { content: variables, mode: PRIVATE }]);
   for (const [file, content] of configs) files.push([file, { content, mode: PRIVATE }]);
   return files;
 }

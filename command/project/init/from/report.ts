@@ -86,17 +86,20 @@ function unwritten({ found, plan }: Findings): string[] {
   ];
 }
 
+/** Lists the files of a stack's configs that seem to contain a password or key. */
+export function suspectConfigs({ configs }: Pick<Plan['stacks'][number], 'configs'>): string[] {
+  return [...configs].filter(([, content]) => looksSecret(content.toString())).map(([file]) => file);
+}
+
 function beforeCommit({ plan, folders }: Findings): string[] {
   const pathOf = (stack: string, file: string): string => `${folders.get(stack) ?? ''}/${file}`;
-  const suspects = plan.stacks.flatMap(({ name, configs }) =>
-    [...configs].filter(([, content]) => looksSecret(content.toString())).map(([file]) => pathOf(name, file)),
-  );
+  const suspects = plan.stacks.flatMap((stack) => suspectConfigs(stack).map((file) => pathOf(stack.name, file)));
   const hasVariables = plan.stacks.some(({ variables }) => variables !== undefined);
   return [
     ...(hasVariables
       ? ['the values of environments are in the stacks’ .env files, which git ignores: keep a copy']
       : []),
-    ...listed(suspects, 'these configs may contain passwords'),
+    ...listed(suspects, 'these configs may contain passwords or keys, so git ignores them: keep a copy'),
     ...(plan.stacks.length > 0
       ? ['look through commands, labels and configs for passwords that weren’t recognised']
       : []),
