@@ -153,6 +153,8 @@ it('comments out a stack that up would change, and uses no folder with other fil
   write('stacks/web/compose.yaml', 'mine');
   expect(await initFrom('n1', '--workers', at('n2'))).toBe(0);
   expect([written().stacks, read('stacks/web/compose.yaml')]).toEqual([{}, 'mine']);
+  // Pulumi adds its own keys after the last line that is no comment.
+  expect(read('Pulumi.production.yaml')).toMatch(/\n +build: .*\n$/);
   write('Pulumi.production.yaml', read('Pulumi.production.yaml').replaceAll(/# (?=stacks:| +(web|compose):)/g, ''));
   expect(written().stacks).toMatchObject({ web: { compose: 'stacks/web.production/compose.yaml' } });
   expect(read('stacks/web.production/compose.yaml')).toContain('node.labels.gone == 1');

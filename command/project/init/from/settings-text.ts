@@ -26,8 +26,9 @@ export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMa
     `# ${page('security.md')}`,
     ...commented(firewallLines(plan.ports)),
     ...volumeLines(plan),
-    buildLine(),
     ...(plan.stacks.some(isTakenOver) ? section('stacks', stacks) : withoutStacks(stacks)),
+    // No comment may come last: Pulumi would add its `encryptionsalt` above it, and so cut it off from the settings.
+    buildLine(),
   ];
   return indented(indented(lines)).join('\n');
 }
