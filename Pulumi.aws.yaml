@@ -41,7 +41,7 @@ config:
         role: worker
         labels:
           zone: b
-    # Every node builds these for itself, so there is no registry to set up (docs/images.md).
+    # One node builds these and the others get a copy, so there is no registry to set up (docs/images.md).
     images:
       httpd:
         context: stacks/home/httpd

@@ -48,7 +48,7 @@ config:
       - name: c2-swarm-04
         role: worker
         address: 192.168.1.104
-    # Every node builds these for itself, so there is no registry to set up (docs/images.md).
+    # One node builds these and the others get a copy, so there is no registry to set up (docs/images.md).
     images:
       httpd:
         context: stacks/home/httpd
