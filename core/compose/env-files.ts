@@ -1,6 +1,5 @@
 /** Reads the `env_file` of services, with the rules of `docker stack deploy` or of docker compose. */
 import { grouped, isRecord, ownValue } from '../records';
-import type { EnvFileFormat } from '../settings/values';
 import { parseWithBareNames } from './load/dotenv';
 import { ANY_FILE, envFileName, type Reading } from './load/reading';
 import { NO_VALUE } from './load/variables';
@@ -48,11 +47,11 @@ function readReference(at: Cursor): EnvFileReference | undefined {
  * Adds the variables of env files to the services' `environment`, which takes precedence. Docker does so in each
  * compose file separately, before it merges them (docker/cli, cli/compose/loader, resolveEnvironment).
  */
-export function withEnvFiles(layer: Layer, reading: Reading, format: EnvFileFormat = 'raw'): Layer {
+export function withEnvFiles(layer: Layer, reading: Reading): Layer {
   const { source, value } = layer;
   const services = new Cursor(source, [], value).at('services');
   const trees = services.records().flatMap(([name, service]): [string, Tree][] => {
-    const variables = readVariables(service, reading, format);
+    const variables = readVariables(service, reading);
     if (variables.length === 0) return [];
     const own = ownNames(service.at('environment'));
     for (const { name: key, names, scope } of variables.filter((variable) => !own.has(variable.name)))
@@ -87,7 +86,7 @@ type ReadLine = { line: number; warning?: string } & (
 );
 
 /** Reads the env files of a service. */
-function readVariables(service: Cursor, reading: Reading, format: EnvFileFormat): EnvVariable[] {
+function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
   const earlier = new Map<string, EnvVariable>();
   for (const reference of envFileReferences(service)) {
     const { at, path, required, raw } = reference;
@@ -96,7 +95,7 @@ function readVariables(service: Cursor, reading: Reading, format: EnvFileFormat)
     else if ('failure' in read && (required || read.kind !== 'missing')) at.report(`${path}: ${read.failure}`);
     if (!read || 'failure' in read) continue;
     const lines =
-      format === 'compose' && !raw
+      scope.envFileFormat === 'compose' && !raw
         ? composeLines(at, read.text, reading, earlier)
         : rawLines(reference, read.text, reading);
     reportLines(at, path, lines);

@@ -25,7 +25,7 @@ const SECRET_FORMS = [
 /** Shorter values are too likely to be part of an ordinary word. */
 const SHORTEST_SECRET = 4;
 
-/** True if a text seems to contain a password or key. A path under /run/secrets is none. */
+/** True if a text seems to contain a password or key. A path under /run/secrets doesn't count. */
 export function looksSecret(text: string): boolean {
   return SECRET_WORD.test(text.replaceAll(/\/run\/secrets\b\S*/g, '')) || SECRET_FORMS.some((form) => form.test(text));
 }

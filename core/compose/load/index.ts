@@ -37,7 +37,7 @@ export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { pr
   // Removed before env files are read: a later file may remove `env_file` itself, or only `environment`.
   const read = documents.map((document, index) => {
     const removed = documents.slice(index + 1).flatMap((later) => later.removed);
-    return withEnvFiles(withoutValues(document, removed), reading, compose.envFileFormat);
+    return withEnvFiles(withoutValues(document, removed), reading);
   });
   if (!isComplete()) return undefined;
   const merged = layers.length === 0 && read[0] ? read[0] : mergeLayers(read);
@@ -60,7 +60,7 @@ function scopeOf(
     variables: { ...variables, ...standIns },
     origins: new Map(),
     folder: '',
-    keepsEmpty: envFileFormat === 'compose',
+    envFileFormat,
   };
   const at = new Cursor(reading.add(new Source('', scope)), [VARIABLES_FROM], null);
   const files = variablesFrom.map((file) => ({ path: file, at, required: true }));

@@ -4,6 +4,7 @@ import type { MountKind } from '../../settings/values';
 import type { Reading } from '../load/reading';
 import type { FileObjectModel, MountModel, ServiceModel, StackModel } from '../model';
 import { readMount } from '../read/mounts';
+import { bySourceAndTarget, FILE_DEFAULTS } from '../read/service';
 import { byText, type Cursor, sorted } from '../yaml/cursor';
 import { fileIn } from '../yaml/source';
 import { type FileKind, ITSELF } from './listing';
@@ -149,8 +150,8 @@ class Replacement {
     const source = Object.hasOwn(this.declared[section], file) || file === '__proto__' ? `./${file}` : file;
     const object: FileObjectModel = { external: false, ...(kind === 'empty' ? EMPTY_FILE : { file }), labels: {} };
     this.model[section][source] = object;
-    const mode = kind === 'executable' ? 0o555 : 0o444;
-    this.model.services[service]?.[section].push({ source, target, uid: '0', gid: '0', mode });
+    const mode = kind === 'executable' ? 0o555 : FILE_DEFAULTS.mode;
+    this.model.services[service]?.[section].push({ source, target, ...FILE_DEFAULTS, mode });
   }
 
   /** Returns the model without the mounts that were replaced or left out. */
@@ -169,6 +170,5 @@ class Replacement {
 
 function tidy(service: ServiceModel): void {
   service.volumes.sort((one, other) => byText(one.target, other.target));
-  for (const files of [service.configs, service.secrets])
-    files.sort((one, other) => byText(one.source, other.source) || byText(one.target, other.target));
+  for (const files of [service.configs, service.secrets]) files.sort(bySourceAndTarget);
 }

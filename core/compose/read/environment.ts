@@ -8,7 +8,7 @@ import type { Cursor } from '../yaml/cursor';
 export function readEnvironment(environment: Cursor): Record<string, string> {
   const { source, path } = environment;
   const values = Object.entries(environment.textMap(valueOfVariable)).map(([key, value]) => {
-    if (value !== '' || environment.scope.keepsEmpty) return [key, value];
+    if (value !== '' || environment.scope.envFileFormat === 'compose') return [key, value];
     source.use([...path, key], [key]);
     return [key, ownValue(source.scopeAt([...path, key]).variables, key) ?? ''];
   });

@@ -18,7 +18,7 @@ import { readSecurity } from './security';
 import { readTmpfs } from './tmpfs';
 
 /** Docker's defaults for the file of a config or secret. */
-const FILE_DEFAULTS = { mode: 0o444, uid: '0', gid: '0' };
+export const FILE_DEFAULTS = { mode: 0o444, uid: '0', gid: '0' };
 
 /**
  * Reads a service. Returns undefined if it is empty, which is reported.
@@ -105,8 +105,12 @@ function readScalars(service: Cursor): Partial<ServiceModel> {
 }
 
 function readFiles(files: Cursor): FileReferenceModel[] {
-  const references = present(files.items().map(readFile));
-  return references.sort((one, other) => byText(one.source, other.source) || byText(one.target, other.target));
+  return present(files.items().map(readFile)).sort(bySourceAndTarget);
+}
+
+/** The order of a service's configs and secrets in the model. */
+export function bySourceAndTarget(one: FileReferenceModel, other: FileReferenceModel): number {
+  return byText(one.source, other.source) || byText(one.target, other.target);
 }
 
 function readFile(file: Cursor): FileReferenceModel | undefined {

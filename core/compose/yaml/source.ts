@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { EnvFileFormat } from '../../settings/values';
 import { PathSet } from './paths';
 
 /** A path in a compose file: keys and list indices. */
@@ -45,8 +46,8 @@ export interface Scope {
   origins: ReadonlyMap<string, readonly string[]>;
   /** Where relative paths start, from the folder of the first compose file; empty for that folder. */
   folder: string;
-  /** True if an empty value under `environment` stays empty, as in docker compose. */
-  keepsEmpty?: boolean;
+  /** With `compose`, env files and empty values under `environment` are read as in docker compose. Default: `raw`. */
+  envFileFormat?: EnvFileFormat;
 }
 
 /** Returns a path from the folder of the first compose file. */

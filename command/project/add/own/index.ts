@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { valueAt, withoutKey, withValue } from '../../../../config/file/edit';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
 import { secretSetLine } from '../../../../config/file/secret-names';
+import { stackName } from '../../../../config/schema/stack';
 import { commandLine, page, subcommandLine } from '../../../../core/command-line';
 import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';
 import type { MountKind } from '../../../../core/compose/mounted';
@@ -165,7 +166,7 @@ function hasFile(settings: unknown, stack: string, compose: string): boolean {
 
 /** Returns true if an earlier run has added the stack. @throws Error if the name is invalid or taken */
 function isThere(settings: unknown, stack: string, compose: string, file: string): boolean {
-  if (!/^[a-z0-9][a-z0-9_-]*$/.test(stack))
+  if (!stackName.safeParse(stack).success)
     throw new UsageError(
       withFix(`"${stack}" is no name for a stack`, 'add --name, with small letters, digits, - and _'),
     );
