@@ -1,5 +1,4 @@
 import * as pulumi from '@pulumi/pulumi';
-import type { Problem } from '../core/problem';
 import { readSource } from '../core/read-text';
 import type { Environment } from './environment';
 import { CONFIG_KEY } from './file/environment-file';
@@ -7,8 +6,8 @@ import { labProblems } from './lab';
 import { exampleProblems } from './machines/aws';
 import { packageProblems } from './package';
 import { agentWarnings, pluginProblems } from './plugins';
-import { EnvironmentError, problemLine } from './problems';
-import { readEnvironment } from './read';
+import { EnvironmentError } from './problems';
+import { readEnvironment, type Check, type EnvironmentSource } from './read';
 import { environmentSchema } from './schema';
 
 /**
@@ -34,13 +33,12 @@ export function loadEnvironment(): Environment {
       misplaced.map((other) => `${file}: ${other}: has no effect here; put it under config, ${CONFIG_KEY}`),
     );
   }
-  const environment = readEnvironment({
+  return readHere({
     name,
     file,
     fileText: 'text' in onDisk ? onDisk.text : undefined,
     value: parseJson(new pulumi.Config(namespace).get(key)),
   });
-  return checkedHere(environment, file);
 }
 
 /**
@@ -48,20 +46,22 @@ export function loadEnvironment(): Environment {
  * @throws EnvironmentError with every problem found, one a line, before any resource is registered
  */
 export function environmentOf(name: string, value: unknown): Environment {
-  const source = `environment ${name}`;
-  return checkedHere(readEnvironment({ name, file: source, value }), source);
+  return readHere({ name, file: `environment ${name}`, value });
 }
 
-/** Checks that this computer can run the environment, and logs its warnings. */
-function checkedHere(environment: Environment, source: string): Environment {
-  const problems = [...packageProblems(environment), ...pluginProblems(environment), ...labProblems(environment)];
-  // A preview creates nothing, and may show what an example would make.
-  const doubts: Problem[] = [];
-  (pulumi.runtime.isDryRun() ? doubts : problems).push(...exampleProblems(environment));
-  if (problems.length > 0) throw new EnvironmentError(problems.map((problem) => problemLine(source, problem)));
-  const warnings = [...doubts.map((doubt) => problemLine(source, doubt)), ...environment.warnings, ...agentWarnings()];
-  for (const warning of warnings) void pulumi.log.warn(warning);
+/** Reads an environment, checks that this computer can run it, and logs its warnings. */
+function readHere(source: EnvironmentSource): Environment {
+  const environment = readEnvironment(source, checkHere);
+  for (const warning of [...environment.warnings, ...agentWarnings()]) void pulumi.log.warn(warning);
   return environment;
+}
+
+function checkHere(environment: Environment): ReturnType<Check> {
+  const problems = [...packageProblems(environment), ...pluginProblems(environment), ...labProblems(environment)];
+  const examples = exampleProblems(environment);
+  // A preview creates nothing, and may show what an example would make.
+  if (pulumi.runtime.isDryRun()) return { problems, warnings: examples };
+  return { problems: [...problems, ...examples], warnings: [] };
 }
 
 /** Lists environment keys at the top level of the file, where Pulumi ignores them silently. */

@@ -4,7 +4,7 @@ import { isDeferred } from '../components/deferred';
 import type { Problem } from '../core/problem';
 import { isRecord } from '../core/records';
 import { suggest } from '../core/suggest';
-import { CONFIG_KEY } from './file/environment-file';
+import { pathText } from './file/places';
 import { NOT_DEFERRED } from './schema/values';
 
 /** The environment is invalid. Pulumi prints the message without a stack trace. */
@@ -13,32 +13,6 @@ export class EnvironmentError extends RunError {
     super(problems.join('\n'));
     this.name = 'EnvironmentError';
   }
-}
-
-/**
- * Formats a problem of an environment as one line.
- * @param source the environment file, or `environment <name>` if the program passes the environment itself
- */
-export function problemLine(source: string, { path, message }: Problem): string {
-  return `${placeIn(source, path)}: ${message}`;
-}
-
-/** Formats a place in an environment. In a file, places are relative to the value of `swarm:environment`. */
-export function placeIn(source: string, path: string): string {
-  const isFile = source.endsWith('.yaml');
-  const above = isFile ? [source, CONFIG_KEY] : [source];
-  if (path === '') return above.join(': ');
-  return isFile ? `${above.join(': ')}.${path}` : `${source}: ${path}`;
-}
-
-/** Formats a path: `nodes[2].labels`. */
-export function pathText(path: readonly PropertyKey[]): string {
-  return path.reduce<string>((text, part) => {
-    if (typeof part === 'number') return `${text}[${part}]`;
-    // As `pulumi config set --path` takes a domain.
-    if (text === 'https.sites') return `${text}["${String(part)}"]`;
-    return text === '' ? String(part) : `${text}.${String(part)}`;
-  }, '');
 }
 
 /**

@@ -10,16 +10,18 @@ import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
 import type { Environment, NodeSettings } from './environment';
 import { withDatesAsWritten } from './file/dates';
-import { encryptedPaths, encryptedProblems, missingSecret, withSecretFix } from './file/encrypted';
+import { asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
+import { placeIn } from './file/places';
+import { MergedSettings, SharedFileError } from './file/shared';
 import { dockerDiskOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
 import { declareMachine } from './machines';
 import { AWS_PREFLIGHT } from './machines/aws';
 import { declarePorts } from './ports';
-import { EnvironmentError, placeIn, problemLine, schemaProblems } from './problems';
+import { EnvironmentError, schemaProblems } from './problems';
 import { ruleProblems } from './rules';
 import { environmentSchema, type EnvironmentFile } from './schema';
 import type { StackEntry } from './schema/stack';
@@ -52,14 +54,22 @@ export interface EnvironmentSource {
   value: unknown;
 }
 
-/** Validates an environment and fills in its defaults. @throws EnvironmentError */
-export function readEnvironment({ name, file, fileText, value }: EnvironmentSource): Environment {
+/** Finds further problems of a valid environment. */
+export type Check = (environment: Environment) => { problems: Problem[]; warnings: Problem[] };
+
+/** Validates an environment, with the settings of its shared files, and fills in its defaults. @throws EnvironmentError */
+export function readEnvironment({ name, file, fileText, value }: EnvironmentSource, check?: Check): Environment {
   const onDisk = fileText === undefined ? undefined : environmentOnDisk(file, fileText);
   const encrypted = fileText === undefined ? undefined : encryptedPaths(onDisk);
-  const given = withDatesAsWritten(value, onDisk);
+  const settings = withSharedFiles(file, withDatesAsWritten(value, onDisk));
+  const given = settings.value;
   const invalid = [...schemaProblems(environmentSchema, given), ...encryptedProblems(encrypted ?? [])];
-  const lineOf = (problem: Problem): string =>
-    problemLine(file, fileText === undefined ? problem : withSecretFix(name, problem));
+  // A missing secret belongs in the environment's own file, wherever the keys above it are.
+  const secretLine = ({ path, message }: Problem): string => `${placeIn(file, path)}: ${message}`;
+  const lineOf = (problem: Problem): string => {
+    const secret = fileText === undefined ? undefined : asMissingSecret(name, problem);
+    return secret ? secretLine(secret) : settings.problemLine(problem);
+  };
   if (invalid.length > 0) throw new EnvironmentError(invalid.map(lineOf));
 
   const written = withHomeFolder(environmentSchema.parse(given));
@@ -110,19 +120,19 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     ...found.problems,
     ...proxies.problems,
     ...ports.problems,
-    // A program's own environment has no file to put them in; the provider reports those.
-    ...(fileText === undefined ? [] : found.missingSecrets.map((keys) => missingSecret(name, keys))),
   ];
-  const lines = [...broken.map(lineOf), ...found.composeProblems, ...builds.problems];
+  // A program's own environment has no file to put them in; the provider reports those.
+  const missing = fileText === undefined ? [] : found.missingSecrets.map((keys) => missingSecret(name, keys));
+  const lines = [...broken.map(lineOf), ...missing.map(secretLine), ...found.composeProblems, ...builds.problems];
   if (lines.length > 0) throw new EnvironmentError(lines);
 
   const stacks = Object.entries(entries.stacks).map(([stack, entry]) =>
-    stackSettings(stack, entry, { file, load, images: entries.images, claims: found.claims[stack], encrypted }),
+    stackSettings(stack, entry, { settings, load, images: entries.images, claims: found.claims[stack], encrypted }),
   );
   const { protect, rotateJoinTokens, rotateUnlockKey, encryptNetworks, ...others } = entries.cluster;
   const { defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } = others;
   const [first] = nodes.sort(byName).map(({ machine }) => machine);
-  return {
+  const environment: Environment = {
     name,
     // Keys of created machines aren't known in time.
     login: first?.kind === 'existing' ? secrets.knownKeyOf(first.connection) : undefined,
@@ -176,9 +186,20 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
         ...addressWarnings(entries),
         ...(fileText === undefined ? [] : checkpointWarnings(entries)),
         ...connections.warnings,
-      ].map((problem) => problemLine(file, problem)),
+      ].map((problem) => settings.problemLine(problem)),
     ],
   };
+  const { problems = [], warnings = [] } = check?.(environment) ?? {};
+  if (problems.length > 0) throw new EnvironmentError(problems.map(lineOf));
+  return { ...environment, warnings: [...warnings.map(lineOf), ...environment.warnings] };
+}
+
+function withSharedFiles(file: string, value: unknown): MergedSettings {
+  try {
+    return new MergedSettings(file, value);
+  } catch (error) {
+    throw error instanceof SharedFileError ? new EnvironmentError([error.message]) : error;
+  }
 }
 
 function environmentOnDisk(file: string, fileText: string): unknown {
@@ -196,7 +217,7 @@ function expectedArchitecture({ machines }: EnvironmentFile): string | undefined
 }
 
 interface StackContext {
-  file: string;
+  settings: MergedSettings;
   load: LoadCompose;
   images: BuiltEnvironment['images'];
   claims: StackDeclaration['claims'];
@@ -207,7 +228,7 @@ interface StackContext {
 function stackSettings(
   name: string,
   entry: StackEntry,
-  { file, load, images, claims, encrypted }: StackContext,
+  { settings, load, images, claims, encrypted }: StackContext,
 ): StackDeclaration {
   const secretVariables = encrypted
     ?.filter(([room, stack, kind]) => room === 'stacks' && stack === name && kind === 'variables')
@@ -230,7 +251,7 @@ function stackSettings(
     images: entry.images,
     serviceImages,
     overrides: overridesOf(entry, serviceImages),
-    overridesPlace: placeIn(file, overridesPlaceOf(name)),
+    overridesPlace: settings.placeOf(overridesPlaceOf(name), { lines: false }),
     dependsOn: entry.dependsOn,
     rebalance: entry.rebalance,
     ...pickUnchanged(entry),

@@ -3,6 +3,7 @@
  * described in the environment file, which Pulumi passes to the provider as configuration. Loaded only for imports.
  */
 import { knownTexts } from '../components/deferred';
+import { MergedSettings, SharedFileError } from '../config/file/shared';
 import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
@@ -16,7 +17,7 @@ import { type ImportSource, refused } from '../core/state/import-source';
  * @throws StepError if the value is missing or describes machines that pulumi up creates
  */
 export function importSource(configuration: string | undefined, what: string): ImportSource {
-  const file = environmentSchema.safeParse(parse(configuration));
+  const file = environmentSchema.safeParse(withSharedFiles(parse(configuration), what));
   if (!file.success) {
     throw refused(what, 'the environment file is missing or invalid', 'describe the machines there first');
   }
@@ -85,6 +86,14 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
       ];
     }),
   );
+}
+
+function withSharedFiles(own: unknown, what: string): unknown {
+  try {
+    return new MergedSettings('the environment file', own).value;
+  } catch (error) {
+    throw error instanceof SharedFileError ? refused(what, error.message, 'correct that file') : error;
+  }
 }
 
 function parse(configuration: string | undefined): unknown {

@@ -1,6 +1,5 @@
-import * as path from 'node:path';
 import type { Command } from 'commander';
-import { wantsConfirmation, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
+import { wantsConfirmation } from '../../config/file/environment-file';
 import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
@@ -18,6 +17,7 @@ import { stopOrder } from '../../operations/power/stop-order';
 import { stopServices } from '../../operations/services/stop';
 import { hold, servicesToHold } from '../../operations/volumes/holds';
 import { withEnvironment, type RunningEnvironment } from '../open';
+import { environmentFile, mergedSettingsIn } from '../project/environment-file';
 import { exclusively } from '../project/state/exclusive';
 import { stackOrders, resourcesOf, type StoredResource, nodesAmong } from '../stored';
 import { environmentCommand, targetOf, type Target } from '../target';
@@ -51,13 +51,14 @@ export function addOff(program: Command): void {
 }
 
 function mustAsk({ project, environment }: Target): boolean {
-  const read = readText(path.join(project.folder, `Pulumi.${environment}.yaml`));
+  const file = environmentFile(project, environment);
+  const read = readText(file);
   if ('failure' in read) return false;
   try {
-    return wantsConfirmation(environmentIn(parseEnvironmentFile(read.text)));
+    return wantsConfirmation(mergedSettingsIn(read.text, file).value);
   } catch {
     // A shutdown needs only the state, and must work in an emergency while the file is being edited.
-    return /\bconfirm\b/.test(read.text);
+    return /\b(confirm|extends)\b/.test(read.text);
   }
 }
 

@@ -8,6 +8,7 @@ import {
   EnvironmentFileError,
   parseEnvironmentFile,
 } from '../../config/file/environment-file';
+import { filesIn, MergedSettings, SharedFileError } from '../../config/file/shared';
 import { umlMachines } from '../../config/schema/machines';
 import { messageOf, withFix } from '../../core/errors';
 import { readSource } from '../../core/read-text';
@@ -43,10 +44,20 @@ function assertFits(environment: unknown): void {
   );
 }
 
-/** @throws EnvironmentFileError */
-export function settingsIn(text: string): CommandSettings {
-  const environment = environmentIn(parseEnvironmentFile(text));
-  assertFits(environment);
+/**
+ * Returns the settings in the text of an environment file, with those of its shared files.
+ * @param file path of the environment file, beside which shared files are looked for
+ * @throws EnvironmentFileError, SharedFileError
+ */
+export function mergedSettingsIn(text: string, file: string): MergedSettings {
+  const own = environmentIn(parseEnvironmentFile(text));
+  return new MergedSettings(path.basename(file), own, filesIn(path.dirname(file)));
+}
+
+/** @throws EnvironmentFileError, SharedFileError */
+export function settingsIn(text: string, file: string): CommandSettings {
+  const { own, value: environment } = mergedSettingsIn(text, file);
+  assertFits(own);
   const section = (name: string): Record<string, unknown> => {
     const value = isRecord(environment) ? environment[name] : undefined;
     return isRecord(value) ? value : {};
@@ -64,10 +75,10 @@ export function settingsIn(text: string): CommandSettings {
 
 /**
  * Lists the parts of an environment that a run removes from the machines when they leave the file, such as `node n1`.
- * @throws EnvironmentFileError
+ * @throws EnvironmentFileError, SharedFileError
  */
-export function removablePartsIn(text: string): string[] {
-  const environment = environmentIn(parseEnvironmentFile(text));
+export function removablePartsIn(text: string, file: string): string[] {
+  const environment = mergedSettingsIn(text, file).value;
   const { nodes, stacks, backup } = isRecord(environment) ? environment : {};
   return [
     ...(Array.isArray(nodes) ? nodes : []).filter(isRecord).map(({ name }) => `node ${String(name)}`),
@@ -81,7 +92,7 @@ export function environmentFile(project: Project, environment: string): string {
 }
 
 /** Reads and parses an environment's file. @throws Error if there is none, or it is invalid */
-export function readEnvironment<T>(project: Project, environment: string, parse: (text: string) => T): T {
+export function readEnvironment<T>(project: Project, environment: string, parse: (text: string, file: string) => T): T {
   const file = environmentFile(project, environment);
   if (!existsSync(file)) {
     throw new Error(
@@ -94,8 +105,9 @@ export function readEnvironment<T>(project: Project, environment: string, parse:
   try {
     const read = readSource(file);
     if ('failure' in read) throw new EnvironmentFileError(read.failure);
-    return parse(read.text);
+    return parse(read.text, file);
   } catch (error) {
+    if (error instanceof SharedFileError) throw error;
     const fix = 'correct the file, then run this again';
     throw new Error(withFix(`Pulumi.${environment}.yaml: ${messageOf(error)}`, fix), { cause: error });
   }

@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { environmentsAmong } from '../../config/file/environment-file';
+import { filesIn } from '../../config/file/shared';
 import { messageOf, withFix } from '../../core/errors';
-import { readText } from '../../core/read-text';
 import type { Project } from '../project/project';
 import { hasOwnBackend } from '../project/pulumi/settings';
 import { failedBefore, renderComment, renderFailure, type Reviewed } from './comment';
@@ -16,7 +16,7 @@ import { planBetween } from './compare';
 import { NO_PLAN } from './plan';
 import { declaredIn, preview } from './preview';
 import { affectedBy, environmentsIn, prepareCopy, GitRepository } from './revisions';
-import { changedSecrets, changedSettings } from './settings';
+import { changedSecrets, changedSettings, settingsOf } from './settings';
 
 async function withState(folder: string, environments: readonly string[]): Promise<Reviewed[]> {
   const reviewed: Reviewed[] = [];
@@ -60,10 +60,9 @@ async function review(folder: string, revision: string, hasState: boolean): Prom
   const forgotten = environmentsAmong(changed).filter((name) => !affected.includes(name));
   const previewed = await (hasState ? withState(folder, affected) : withoutState(repository, fork, affected));
   const withSettings = (one: Reviewed): Reviewed => {
-    const file = `Pulumi.${one.environment}.yaml`;
-    const read = readText(path.join(folder, file));
-    const texts = [repository.textAt(fork, file), 'text' in read ? read.text : ''] as const;
-    return { ...one, settings: changedSettings(...texts), secrets: changedSecrets(...texts) };
+    const before = settingsOf(one.environment, (file) => ({ text: repository.textAt(fork, file) }));
+    const after = settingsOf(one.environment, filesIn(folder));
+    return { ...one, settings: changedSettings(before, after), secrets: changedSecrets(before, after) };
   };
   return [
     ...previewed.map(withSettings),

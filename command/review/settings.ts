@@ -1,23 +1,22 @@
-/** Compares two revisions of an environment file. Some settings change no resource, but what later commands do. */
+/** Compares two revisions of an environment. Some settings change no resource, but what later commands do. */
 import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
-import { pathText } from '../../config/problems';
+import { pathText } from '../../config/file/places';
+import { MergedSettings, SharedFileError, type ReadFile } from '../../config/file/shared';
 import { diffTrees } from '../../core/compose/diff';
 import { isRecord } from '../../core/records';
 
-/** Lists the places of settings that are added, changed or removed, without their values. Nodes go by their names. */
-export function changedSettings(before: string, after: string): string[] {
-  const changes = diffTrees(settingsIn(before), settingsIn(after), () => true);
+/** Lists the places of settings that are added, changed or removed, without their values. */
+export function changedSettings(before: object, after: object): string[] {
+  const changes = diffTrees(before, after, () => true);
   return changes.map(({ keys }) => pathText(keys).replace(/\.secure$/, ''));
 }
 
 /** Lists places whose encrypted value is new or has changed. */
-export function changedSecrets(before: string, after: string): string[] {
-  const old = secretsIn(settingsIn(before));
-  return [...secretsIn(settingsIn(after))]
-    .filter(([place, encrypted]) => old.get(place) !== encrypted)
-    .map(([place]) => place);
+export function changedSecrets(before: object, after: object): string[] {
+  const old = secretsIn(before);
+  return [...secretsIn(after)].filter(([place, encrypted]) => old.get(place) !== encrypted).map(([place]) => place);
 }
 
 function secretsIn(settings: object): Map<string, string> {
@@ -26,15 +25,22 @@ function secretsIn(settings: object): Map<string, string> {
   );
 }
 
-/** An invalid file has no settings; its preview reports it. */
-function settingsIn(text: string): object {
+/**
+ * Returns the settings of an environment at one revision, with those of its shared files. An invalid file has no
+ * settings; its preview reports it.
+ */
+export function settingsOf(environment: string, read: ReadFile): object {
+  const file = `Pulumi.${environment}.yaml`;
+  const own = read(file);
+  if ('failure' in own) return {};
   try {
-    const settings = environmentIn(parseEnvironmentFile(text));
+    const settings = new MergedSettings(file, environmentIn(parseEnvironmentFile(own.text)), read).value;
     if (!isRecord(settings)) return {};
+    // Nodes are compared by their names.
     const nodes = Array.isArray(settings.nodes) ? settings.nodes.filter(isRecord) : [];
     return { ...settings, nodes: Object.fromEntries(nodes.map((node) => [String(node.name), node])) };
   } catch (error) {
-    if (error instanceof EnvironmentFileError) return {};
+    if (error instanceof EnvironmentFileError || error instanceof SharedFileError) return {};
     throw error;
   }
 }

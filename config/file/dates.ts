@@ -7,6 +7,21 @@ const AS_WRITTEN = /^\d{4}-\d\d?-\d\d?([Tt ]|$)/;
 /** Values that trigger an action when they change. They keep Pulumi's form: another text would repeat the action. */
 const TRIGGERS = ['pull', 'rebalance', 'rotateJoinTokens', 'rotateUnlockKey'];
 
+/** Source: `allowedTimestampFormats` of go-yaml v3. A time after T needs a zone, and one after a space has none. */
+const TIMESTAMP =
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](?=.*(?:Z|[+-]\d\d:\d\d)$)| (?=[\d:.]+$))(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(?:Z|([+-]\d\d:\d\d))?)?$/;
+
+/** Returns Pulumi's form of a trigger that is an unquoted date, so that moving it to a shared file triggers nothing. */
+export function asTrigger(key: string, written: string): string | undefined {
+  const match = TRIGGERS.includes(key) ? TIMESTAMP.exec(written) : null;
+  if (!match) return undefined;
+  const [, year, month, day, hours, minutes, seconds, fraction = '', offset = '+00:00'] = match;
+  const padded = (...parts: (string | undefined)[]): string[] => parts.map((part = '') => part.padStart(2, '0'));
+  const time = padded(hours, minutes, seconds).join(':') + fraction.replace(/\.?0*$/, '');
+  const zone = offset.replace(':', '');
+  return `${padded(year, month, day).join('-')} ${time} ${zone} ${zone === '+0000' ? 'UTC' : zone}`;
+}
+
 /**
  * Returns the value with dates as they are written in the file.
  * @param written the same value as it stands in the file

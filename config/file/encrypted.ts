@@ -1,10 +1,10 @@
 import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
-import { isRecord } from '../../core/records';
 import { backup } from '../../core/settings/backup';
 import type { Properties } from '../../core/settings/definition';
-import { pathText } from '../problems';
 import { placesOf, type Keys } from './edit';
+import { isEncrypted } from './environment-file';
+import { pathText } from './places';
 import { keysOfSecret, secretSetLine } from './secret-names';
 
 /** Settings of `backup` that may be encrypted, each as a whole or in its parts. */
@@ -16,7 +16,7 @@ const SECRETS_OF_BACKUPS = Object.keys(backup.inputs).filter((name) => (backup.i
  * @param value of `swarm:environment`, as it stands in the file
  */
 export function encryptedPaths(value: unknown): Keys[] {
-  return placesOf(value, (one) => isRecord(one) && Object.keys(one).length === 1 && typeof one.secure === 'string');
+  return placesOf(value, isEncrypted);
 }
 
 /** Reports encrypted values in places where they would be stored and shown as plain text. */
@@ -34,10 +34,10 @@ export function missingSecret(environment: string, keys: Keys): Problem {
   return { path: pathText(keys), message: withFix('missing', secretSetLine(environment, keys)) };
 }
 
-/** Adds the command that sets it to the problem of a missing password or key. */
-export function withSecretFix(environment: string, problem: Problem): Problem {
+/** If the problem is a missing password or key, returns it with the command that sets it. */
+export function asMissingSecret(environment: string, problem: Problem): Problem | undefined {
   const keys = problem.message === 'missing' ? keysOfSecret(problem.path, undefined) : undefined;
-  return keys && canBeSecret(keys) ? missingSecret(environment, keys) : problem;
+  return keys && canBeSecret(keys) ? missingSecret(environment, keys) : undefined;
 }
 
 /** Returns true if the value at this path is kept secret everywhere, so that it may be encrypted in the file. */

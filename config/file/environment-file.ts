@@ -1,7 +1,8 @@
 /** Parses an environment file, for information that Pulumi doesn't pass on and for scripts that run before Pulumi. */
-import { type Document, isAlias, isMap, isScalar, isSeq, type YAMLMap } from 'yaml';
+import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type Scalar, type YAMLMap } from 'yaml';
 import { isRecord, isRecordOrList } from '../../core/records';
 import { parseYaml, YamlError, type ParsedYaml } from '../../core/yaml-documents';
+import { asTrigger } from './dates';
 
 /** The one key of an environment file that the project reads. */
 export const CONFIG_KEY = 'swarm:environment';
@@ -22,11 +23,18 @@ export function parseEnvironmentFile(text: string): Record<string, unknown> {
   return parseEnvironmentDocument(text).value;
 }
 
+export interface EnvironmentDocument {
+  document?: Document;
+  value: Record<string, unknown>;
+  /** Returns the line of a key or an item; of the nearest one above it if the text lacks it. */
+  lineOf: (keys: readonly (string | number)[]) => number;
+}
+
 /**
- * Parses the text of an environment file, also to a document that can be changed.
+ * Parses the text of an environment file or a shared file, also to a document that can be changed.
  * @throws EnvironmentFileError with the line number, but no content
  */
-export function parseEnvironmentDocument(text: string): { document?: Document; value: Record<string, unknown> } {
+export function parseEnvironmentDocument(text: string): EnvironmentDocument {
   try {
     // Merges keys as Pulumi does.
     const parsed = parseYaml(text, { merge: true });
@@ -37,7 +45,11 @@ export function parseEnvironmentDocument(text: string): { document?: Document; v
     const [first, second] = documents;
     if (second) throw new YamlError(SECOND_DOCUMENT, lineOf(second.range?.[0] ?? 0));
     const value = valueOf(first?.contents, parsed);
-    return { document: first, value: isRecord(value) ? value : {} };
+    return {
+      document: first,
+      value: isRecord(value) ? value : {},
+      lineOf: (keys) => lineOf(offsetOf(first?.contents, keys, parsed) ?? 0),
+    };
   } catch (error) {
     throw error instanceof YamlError ? new EnvironmentFileError(`line ${error.line}: ${error.message}`) : error;
   }
@@ -50,18 +62,36 @@ export function environmentIn(file: Record<string, unknown>): unknown {
   return isRecord(file.config) ? file.config[CONFIG_KEY] : undefined;
 }
 
+/** Returns true for what `secret set` and `pulumi config set --secret` write in place of a value. */
+export function isEncrypted(value: unknown): boolean {
+  return isRecord(value) && Object.keys(value).length === 1 && typeof value.secure === 'string';
+}
+
 /** Returns the value of a node. @throws YamlError if an alias has no anchor */
-export function valueOf(node: unknown, yaml: ParsedYaml): unknown {
+function valueOf(node: unknown, yaml: ParsedYaml, key = ''): unknown {
   if (isAlias(node)) {
     const target = yaml.targets.get(node);
-    if (target) return valueOf(target, yaml);
+    if (target) return valueOf(target, yaml, key);
     const message = 'an alias has no anchor before it; put text that begins with * in quotes';
     throw new YamlError(message, yaml.lineOf(node.range?.[0] ?? 0));
   }
   if (isMap(node)) return mapping(node, yaml);
   if (isSeq(node)) return node.items.map((item) => valueOf(item, yaml));
-  return isScalar(node) ? node.value : node;
+  return isScalar(node) ? scalarOf(node, key) : node;
 }
+
+/** Reads a scalar as the program gets it from Pulumi, whose parser (go-yaml v3) also knows the numbers of YAML 1.1. */
+function scalarOf({ type, tag, source = '', value }: Scalar, key: string): unknown {
+  if (type !== 'PLAIN' || tag !== undefined || !/^[-+\d]/.test(source)) return value;
+  const digits = source
+    .replaceAll('_', '')
+    .replace(/^[-+]/, '')
+    .replace(/^0(?=[0-7]+$)/, '0o');
+  if (!NUMBER.test(digits)) return asTrigger(key, source) ?? value;
+  return source.startsWith('-') ? 0 - Number(digits) : Number(digits);
+}
+
+const NUMBER = /^(0b[01]+|0o[0-7]+|0x[\da-f]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i;
 
 function mapping({ items }: YAMLMap, yaml: ParsedYaml): Record<string, unknown> {
   const values = new Map<string, unknown>();
@@ -71,9 +101,30 @@ function mapping({ items }: YAMLMap, yaml: ParsedYaml): Record<string, unknown> 
     if (typeof name === 'symbol') {
       const merged = [valueOf(value, yaml)].flat().filter(isRecord);
       for (const [other, taken] of merged.flatMap(Object.entries)) if (!values.has(other)) values.set(other, taken);
-    } else values.set(isRecordOrList(name) ? '' : String(name), valueOf(value, yaml));
+    } else
+      values.set(isRecordOrList(name) ? '' : String(name), valueOf(value, yaml, typeof name === 'string' ? name : ''));
   }
   return Object.fromEntries(values);
+}
+
+/** Returns where a key or an item is written, also behind aliases and merge keys; undefined if the first key is missing. */
+function offsetOf(at: unknown, keys: readonly (string | number)[], yaml: ParsedYaml): number | undefined {
+  const [key, ...rest] = keys;
+  if (key === undefined) return undefined;
+  const resolved = (node: unknown): unknown => (isAlias(node) ? yaml.targets.get(node) : node);
+  const within = (start: unknown, value: unknown): number | undefined =>
+    offsetOf(value, rest, yaml) ?? (isNode(start) ? start.range?.[0] : undefined);
+  const node = resolved(at);
+  if (isSeq(node)) return within(node.items[Number(key)], node.items[Number(key)]);
+  const pairs = isMap(node) ? node.items : [];
+  const pair = pairs.find((one) => String(valueOf(one.key, yaml)) === key);
+  if (pair) return within(pair.key, pair.value);
+  return pairs
+    .filter((one) => typeof valueOf(one.key, yaml) === 'symbol')
+    .map(({ value }) => resolved(value))
+    .flatMap((merged) => (isSeq(merged) ? merged.items : [merged]))
+    .map((merged) => offsetOf(merged, keys, yaml))
+    .find((offset) => offset !== undefined);
 }
 
 /**

@@ -24,6 +24,23 @@ export type { NodeEntry } from './node';
 
 /** The value of `swarm:environment` in an environment file. Keys it doesn't know are errors. */
 export const environmentSchema = z.strictObject({
+  // config/file/shared.ts checks and removes these two before the schema is applied.
+  extends: z
+    .union([text, z.array(text)])
+    .optional()
+    .meta({
+      description:
+        'Path of a shared file with further settings, relative to the project’s folder, or a list of them. Later files and ' +
+        'the environment override: mappings are merged, lists and other values are replaced. Default: none.',
+      examples: ['shared.yaml'],
+    }),
+  without: z
+    .union([text, z.array(text)])
+    .optional()
+    .meta({
+      description: 'Keys of the shared files that this environment doesn’t take. Default: none.',
+      examples: [['stacks.mail', 'backup']],
+    }),
   machines: z
     .discriminatedUnion('kind', [umlMachines, existingMachines, virtualBoxMachines, awsMachines])
     .meta({ description: 'The machines: who creates them. All are of one kind.' }),

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import dockerignore from '@balena/dockerignore';
 import { chunksOf, requireBytes } from '../read-text';
-import { placesIn, stateIn, STATE_FOLDER, writtenByRuns } from './withheld';
+import { ownFiles, placesIn, stateIn, STATE_FOLDER } from './withheld';
 
 /** A file or symbolic link of a build context. */
 export interface ContextFile {
@@ -96,7 +96,7 @@ function select(folder: string, dockerfile: string): { included: string[]; atRis
   const hasExceptions = /^!/m.test(rules);
   const root = fs.realpathSync(folder);
   if (placesIn(root, STATE_FOLDER).includes('')) throw new Error('is the folder of the state; choose another one');
-  const withheld = new Set(writtenByRuns().flatMap((file) => placesIn(root, file)));
+  const withheld = new Set(ownFiles().flatMap((file) => placesIn(root, file)));
   const walk = (below: string): string[] => {
     const here = path.join(root, below);
     const entries = fs.readdirSync(here, { withFileTypes: true });

@@ -1,20 +1,45 @@
 /**
- * Files that are in no build context, whatever its ignore file says. They have secrets, and runs change them, which would
- * give the image a new tag each time.
+ * Files that are in no build context, whatever its ignore file says. They have secrets, and runs or new settings change
+ * them, which would give the image a new tag each time.
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
+import { isNode } from 'yaml';
+import { isRegularFile, readSource } from '../read-text';
+import { parseYaml, YamlError } from '../yaml-documents';
 
 export const STATE_FOLDER = '.state';
 
 /** A folder `.state` with one of these is a project's, not the application's own. */
 const STATE_CONTENTS = ['passphrase', '.pulumi', 'ssh'];
 
-/** Lists what runs write outside of temporary folders. Program and provider both run in the project's folder. */
-export function writtenByRuns(): string[] {
+/**
+ * Lists the project's settings, and what runs write outside of temporary folders. Program and provider both run in the
+ * project's folder.
+ */
+export function ownFiles(): string[] {
   const { SWARM_CACHE = '', PULUMI_HOME = '' } = process.env;
   const environmentFiles = fs.readdirSync(process.cwd()).filter((name) => /^Pulumi\..+\.yaml$/.test(name));
-  return [STATE_FOLDER, ...environmentFiles, SWARM_CACHE, PULUMI_HOME].filter((file) => file !== '');
+  const settings = [...environmentFiles, ...environmentFiles.flatMap(sharedFilesOf)];
+  return [STATE_FOLDER, ...settings, SWARM_CACHE, PULUMI_HOME].filter((file) => file !== '');
+}
+
+/** Lists the files under `extends`. An invalid environment file has none, and is reported by its own runs. */
+function sharedFilesOf(environmentFile: string): string[] {
+  const read = readSource(path.resolve(process.cwd(), environmentFile));
+  if ('failure' in read || !read.text.includes('extends')) return [];
+  try {
+    const [document] = parseYaml(read.text, { merge: true }).documents;
+    const named = document?.getIn(['config', 'swarm:environment', 'extends'], true);
+    const files: unknown[] = document && isNode(named) ? [named.toJS(document)].flat() : [];
+    return files.filter(
+      (file): file is string => typeof file === 'string' && isRegularFile(path.resolve(process.cwd(), file)),
+    );
+  } catch (error) {
+    // The library throws a ReferenceError for an alias without an anchor.
+    if (error instanceof YamlError || error instanceof ReferenceError) return [];
+    throw error;
+  }
 }
 
 /** Lists the states of any project in a folder; `.pulumi` is that of a file backend. @param names the folder's entries */

@@ -1,17 +1,18 @@
 /** Runs `pulumi` as a user does who knows nothing of the project's command: with a backend, a passphrase and a new home. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import type { Simulation } from './simulation/simulation';
 
 /**
- * Previews, creates and destroys an environment in a project's folder.
+ * Previews, creates and destroys an environment in a project's folder. In between, its settings move to a shared file,
+ * which must change nothing.
  * @param environment value of `swarm:environment`, with the simulated machines n1 and n2
  * @returns the outputs that the environment had
  */
@@ -37,13 +38,20 @@ export async function expectPlainPulumiToWork(
     (await promisify(execFile)('pulumi', args, { cwd: folder, env })).stdout;
   const members = (): string[] => simulation.machines.filter(({ membership }) => membership).map(({ name }) => name);
   const file = path.join(folder, 'Pulumi.plain.yaml');
+  const shared = path.join(folder, 'plain-shared.yaml');
+  // Pulumi has its own form for a date without quotes, and another form would rotate the tokens.
+  const settings: Record<string, unknown> = { ...environment, cluster: { rotateJoinTokens: '2026-11-21' } };
   try {
-    writeFileSync(file, stringify({ config: { 'swarm:environment': environment } }));
+    writeFileSync(file, stringify({ config: { 'swarm:environment': settings } }));
     await pulumi('stack', 'init', 'plain');
     expect(await pulumi('preview')).toMatch(/swarm:index:Node \S*n2 create/);
     expect(members()).toEqual([]);
     await pulumi('up', '--yes');
     expect(members()).toEqual(['n1', 'n2']);
+    const { nodes, ...common } = settings;
+    writeFileSync(shared, stringify(common));
+    const config = { 'swarm:environment': { extends: path.basename(shared), nodes } };
+    writeFileSync(file, stringify({ ...(parse(readFileSync(file, 'utf8')) as object), config }));
     await pulumi('preview', '--expect-no-changes');
     const outputs = JSON.parse(await pulumi('stack', 'output', '--json')) as Record<string, unknown>;
     expect(outputs).toHaveProperty('nodes');
@@ -52,6 +60,6 @@ export async function expectPlainPulumiToWork(
     return outputs;
   } finally {
     proxy.close();
-    for (const made of [home, file]) rmSync(made, { recursive: true, force: true });
+    for (const made of [home, file, shared]) rmSync(made, { recursive: true, force: true });
   }
 }

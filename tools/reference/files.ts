@@ -6,7 +6,7 @@ import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { renderComposeReference } from './compose';
 import { renderReference } from './markdown';
-import { environmentJsonSchema, fileJsonSchema } from './schema';
+import { environmentJsonSchema, fileJsonSchema, sharedJsonSchema } from './schema';
 import { renderArguments, renderValues } from './settings';
 
 const root = path.resolve(__dirname, '../..');
@@ -18,7 +18,7 @@ Generated from \`config/schema\` and \`core/settings\`. Manual changes will be o
 
 An environment is described by one file, \`Pulumi.<name>.yaml\`, under \`swarm:environment\`. This page lists all its keys.
 An unknown key is an error in a preview. The YAML on other pages goes under \`swarm:environment\`, too; where a key is there
-already, add to it.
+already, add to it. Several environments can take settings from a [shared file](staging.md).
 
 Editors can check and complete the file with \`environment.schema.json\`. For Visual Studio Code and other editors with
 the YAML language server, \`init\` makes this the first line of the file:
@@ -37,6 +37,7 @@ Passwords, keys, and the secrets and variables of stacks can stand in the file e
 /** Returns the text of each generated file, by path. */
 export async function referenceFiles(): Promise<Record<string, string>> {
   const [reference, schema] = [path.join(docs, 'environments.md'), path.join(docs, 'environment.schema.json')];
+  const shared = path.join(docs, 'shared.schema.json');
   const compose = path.join(docs, 'compose.md');
   const values = path.join(root, 'core/settings/values.ts');
   const args = path.join(root, 'components/resources/arguments.ts');
@@ -46,6 +47,7 @@ export async function referenceFiles(): Promise<Record<string, string>> {
     [compose]: await styled(compose, 'markdown', renderComposeReference()),
     [reference]: await styled(reference, 'markdown', `${HEAD}\n${renderReference(environmentJsonSchema())}\n`),
     [schema]: await styled(schema, 'json', JSON.stringify(fileJsonSchema())),
+    [shared]: await styled(shared, 'json', JSON.stringify(sharedJsonSchema())),
   };
 }
 

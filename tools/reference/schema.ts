@@ -2,7 +2,9 @@
 import * as z from 'zod';
 import { canBeSecret } from '../../config/file/encrypted';
 import { CONFIG_KEY } from '../../config/file/environment-file';
+import { NOT_SHARED } from '../../config/file/shared';
 import { environmentSchema } from '../../config/schema';
+import { mapValues } from '../../core/records';
 
 /** The subset of JSON Schema (draft 2020-12) that zod generates for environment files. */
 export interface JsonSchema {
@@ -51,13 +53,72 @@ export function argumentsJsonSchema(): JsonSchema {
 /** Returns the schema of a whole file, for editors. */
 export function fileJsonSchema(): object {
   const { $schema, $defs, ...environment } = environmentJsonSchema() as JsonSchema & Record<string, unknown>;
+  const settings = {
+    ...allowEncrypted(partial(environment), []),
+    required: ['nodes'],
+    anyOf: [requiredKeys(environment), { required: ['extends'] }],
+  };
   return {
     $schema,
     title: 'An environment: Pulumi.<name>.yaml',
     type: 'object',
-    properties: { config: { type: 'object', properties: { [CONFIG_KEY]: allowEncrypted(environment, []) } } },
+    properties: { config: { type: 'object', properties: { [CONFIG_KEY]: settings } } },
     $defs,
   };
+}
+
+/** Returns the schema of a shared file, for editors. */
+export function sharedJsonSchema(): object {
+  const { $schema, properties = {} } = environmentJsonSchema() as JsonSchema & Record<string, unknown>;
+  const keys = Object.keys(properties).filter((key) => !Object.hasOwn(NOT_SHARED, key));
+  const settings = `environment.schema.json#/properties/config/properties/${CONFIG_KEY}/properties`;
+  return {
+    $schema,
+    title: 'Settings that environments share by extends',
+    type: 'object',
+    properties: Object.fromEntries(keys.map((key) => [key, { $ref: `${settings}/${key}` }])),
+    additionalProperties: false,
+  };
+}
+
+/** Lets mappings lack keys, which another file may have. Lists aren't merged, so their items stay complete. */
+function partial({
+  required: _,
+  properties,
+  additionalProperties: others,
+  oneOf,
+  anyOf,
+  ...rest
+}: JsonSchema): JsonSchema {
+  const choices = oneOf ?? anyOf;
+  return {
+    ...rest,
+    ...(properties && { properties: mapValues(properties, partial) }),
+    ...(others !== undefined && { additionalProperties: typeof others === 'object' ? partial(others) : others }),
+    // Without its kind, a mapping may match several choices.
+    ...(choices && { anyOf: choices.map(partial) }),
+  };
+}
+
+/** Returns a schema that only demands the keys which {@link partial} makes optional; undefined if there are none. */
+function requiredKeys({
+  required,
+  properties = {},
+  additionalProperties: others,
+  const: only,
+  ...rest
+}: JsonSchema): JsonSchema | undefined {
+  const inner = Object.entries(mapValues(properties, requiredKeys)).filter(([, child]) => child);
+  const ofOthers = typeof others === 'object' ? requiredKeys(others) : undefined;
+  const choices = (rest.oneOf ?? rest.anyOf ?? []).flatMap((choice) => requiredKeys(choice) ?? []);
+  const schema = {
+    ...(required && { required }),
+    ...(only !== undefined && { const: only }),
+    ...(inner.length > 0 && { properties: Object.fromEntries(inner) as Record<string, JsonSchema> }),
+    ...(ofOthers && { additionalProperties: ofOthers }),
+    ...(choices.length > 0 && { anyOf: choices }),
+  };
+  return Object.keys(schema).length > 0 ? schema : undefined;
 }
 
 /** The object that `pulumi config set --secret --path` writes instead of a value. */

@@ -1,5 +1,6 @@
 /** Decides which rule an environment needs for the port of a ready-made stack. */
 import { valueAt, type Keys } from '../../../config/file/edit';
+import type { MergedSettings } from '../../../config/file/shared';
 import { withFix } from '../../../core/errors';
 import { namesPort, type PortRule } from '../../../core/hosts/published-ports';
 
@@ -22,10 +23,10 @@ const PUBLISH = ['machines', 'publish'];
 
 /**
  * Leaves the rules that the file has for the port as they are.
- * @param settings the value of `swarm:environment`
  * @throws Error if a rule opens a port to everybody that is for members only
  */
-export function planPort(settings: unknown, { port, audience }: StackPort, file: string): PortPlan {
+export function planPort(merged: MergedSettings, { port, audience }: StackPort): PortPlan {
+  const settings = merged.value;
   const isAws = valueAt(settings, ['machines', 'kind']) === 'aws';
   const keys = isAws ? PUBLISH : ALLOW;
   const list = keys.join('.');
@@ -44,7 +45,7 @@ export function planPort(settings: unknown, { port, audience }: StackPort, file:
   if (isOpen) {
     throw new Error(
       withFix(
-        `${list} in ${file} opens port ${port} to everybody, and this stack has no login`,
+        `${list} in ${merged.fileOf(keys)} opens port ${port} to everybody, and this stack has no login`,
         'take the port out of that rule, or limit the rule by `from`, then run this again',
       ),
     );

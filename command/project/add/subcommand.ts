@@ -3,15 +3,16 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Option, type Command } from 'commander';
-import { valueAt, withItem, withValue } from '../../../config/file/edit';
-import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { valueAt, withItem, withValue, type Keys } from '../../../config/file/edit';
+import { CONFIG_KEY } from '../../../config/file/environment-file';
+import type { MergedSettings } from '../../../config/file/shared';
 import { commandLine, isPackaged, home } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { hintAt } from '../../../core/suggest';
 import { ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { editFile } from '../edit-file';
-import { environmentFile, readEnvironment } from '../environment-file';
+import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
 import { writeNewFiles, type NewFile } from '../new-files';
 import { UsageError } from '../project';
 import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
@@ -72,11 +73,16 @@ export function addAdd(program: Command): void {
 }
 
 function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
-  const settings = environmentIn(readEnvironment(project, environment, parseEnvironmentFile));
+  const merged = readEnvironment(project, environment, mergedSettingsIn);
+  const settings = merged.value;
   const stack = CATALOG[name]({ environment, manager: firstManager(settings, environment), alarms });
   const file = environmentFile(project, environment);
-  const entries = newEntries(settings, name, stack, path.basename(file));
-  const { addition, note } = stack.published ? planPort(settings, stack.published, path.basename(file)) : {};
+  const entries = newEntries(merged, name, stack);
+  const { addition, note } = stack.published ? planPort(merged, stack.published) : {};
+  // A list in the environment file replaces that of a shared file, so it has to begin with the inherited rules.
+  const rulesFile = addition ? merged.fileOf(addition.keys) : merged.source;
+  const isInherited = addition !== undefined && rulesFile !== merged.source;
+  const copies: [Keys, unknown][] = isInherited ? [[addition.keys, valueAt(settings, addition.keys)]] : [];
   const files = filesOf(stack);
   const folder = `stacks/${name}`;
   checkProtection(project.folder, folder, stack);
@@ -84,10 +90,15 @@ function add({ project, environment }: Target, name: keyof typeof CATALOG, alarm
   if (kept.length < Object.keys(files).length) console.log(`wrote ${folder}`);
   if (kept.length > 0) console.log(`kept  ${folder}: ${kept.length} of its files exist already`);
   editFile(file, (text) => {
-    const changed = entries.reduce((at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value), text);
+    const changed = [...entries, ...copies].reduce(
+      (at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value),
+      text,
+    );
     return addition ? withItem(changed, ['config', CONFIG_KEY, ...addition.keys], addition.rule) : changed;
   });
   for (const [keys] of entries) console.log(`added ${keys.join('.')} to ${path.basename(file)}`);
+  for (const [keys] of copies)
+    console.log(`copied ${keys.join('.')} from ${rulesFile}; later changes of that list don't reach ${environment}`);
   if (addition) console.log(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file)}`);
   const next = [...stack.before, commandLine('up', environment), ...stack.after];
   console.log(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
@@ -118,14 +129,15 @@ function firstManager(settings: unknown, environment: string): string {
 }
 
 /** Lists what the environment lacks of a stack. @throws Error if one of its names stands for something else */
-function newEntries(
-  settings: unknown,
-  name: string,
-  { images, entry }: ShippedStack,
-  file: string,
-): [string[], unknown][] {
+function newEntries(merged: MergedSettings, name: string, { images, entry }: ShippedStack): [string[], unknown][] {
+  const settings = merged.value;
   const taken = (keys: string[]): Error =>
-    new Error(withFix(`${file} has another ${keys.join('.')} already`, 'rename or remove that, then run this again'));
+    new Error(
+      withFix(
+        `${merged.fileOf(keys)} has another ${keys.join('.')} already`,
+        'rename or remove that, then run this again',
+      ),
+    );
   const lacking = Object.entries(images).flatMap(([image, value]): [string[], unknown][] => {
     const context = valueAt(settings, ['images', image, 'context']);
     if (valueAt(settings, ['images', image]) === undefined) return [[['images', image], value]];

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Option, type Command } from 'commander';
-import { commandLine, PACKAGE, subcommandLine } from '../../../core/command-line';
+import { commandLine, PACKAGE, page, subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireBytes } from '../../../core/read-text';
@@ -101,6 +101,8 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   if (added.length > 0) console.log(`added ${added.join(' and ')} to .gitignore`);
   checkKept(folder, kept, { [`Pulumi.${environment}.yaml`]: needed });
   if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) console.log(notice);
+  if (!isNew && new Project(folder).environments.length > 1 && !kept.includes(`Pulumi.${environment}.yaml`))
+    console.log(`\nEnvironments can take their common settings from one file, by extends: ${page('staging.md')}`);
   if (!isNew || backend === undefined) return next;
   const needsFile = !hasPassphrase(folder);
   if (needsFile) createPassphrase(folder);

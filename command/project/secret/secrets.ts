@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '../../../config/file/edit';
 import { canBeSecret, encryptedPaths } from '../../../config/file/encrypted';
-import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { CONFIG_KEY, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { pathText } from '../../../config/file/places';
 import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
-import { pathText, schemaProblems } from '../../../config/problems';
+import type { MergedSettings } from '../../../config/file/shared';
+import { schemaProblems } from '../../../config/problems';
 import { environmentSchema } from '../../../config/schema';
 import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
@@ -14,7 +16,7 @@ import { requireBytes } from '../../../core/read-text';
 import { isRecord } from '../../../core/records';
 import type { Target } from '../../target';
 import { editFile } from '../edit-file';
-import { environmentFile, readEnvironment, settingsIn } from '../environment-file';
+import { environmentFile, mergedSettingsIn, readEnvironment, settingsIn } from '../environment-file';
 import { UsageError } from '../project';
 import { requireState } from '../state/presence';
 import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
@@ -36,11 +38,13 @@ export interface ListedSecret {
 }
 
 export class Secrets {
-  /** The value of `swarm:environment` when the command began. */
+  private readonly files: MergedSettings;
+  /** The settings when the command began, with those of shared files. */
   private readonly settings: unknown;
 
   constructor(private readonly target: Target) {
-    this.settings = environmentIn(this.read(parseEnvironmentFile));
+    this.files = this.read(mergedSettingsIn);
+    this.settings = this.files.value;
   }
 
   /** Lists the encrypted values, and the passwords, keys and secrets of stacks that are plain text. */
@@ -64,7 +68,10 @@ export class Secrets {
   ): Promise<void> {
     const keys = this.settableKeys(name);
     if (!replaces && valueAt(this.settings, keys) !== undefined) {
-      const remove = subcommandLine('secret remove', this.target.environment, name);
+      const shared = this.sharedFileOf(keys);
+      const remove = shared
+        ? `remove it from ${shared}`
+        : subcommandLine('secret remove', this.target.environment, name);
       throw new Error(
         withFix(`${name} has a value, which a database or backup may depend on`, `to give it up: ${remove}`),
       );
@@ -76,7 +83,7 @@ export class Secrets {
     editFile(this.file, (text) => {
       const changed = withValue(text, inFile(keys), encrypted);
       // Checks that Pulumi can still pass the environment on.
-      settingsIn(changed);
+      settingsIn(changed, this.file);
       return changed;
     });
   }
@@ -91,14 +98,25 @@ export class Secrets {
 
   remove(name: string): void {
     const keys = this.existingKeys(name);
+    const shared = this.sharedFileOf(keys);
+    if (shared) {
+      const fix = `remove it there; or, for this environment only, list ${pathText(keys)} under without`;
+      throw new Error(withFix(`${name} is in ${shared}, which other environments may use`, fix));
+    }
     editFile(this.file, (text) => withoutKey(text, inFile(keys)));
+  }
+
+  /** Returns the shared file that a value comes from; undefined if it is the environment's own. */
+  private sharedFileOf(keys: Keys): string | undefined {
+    const file = this.files.fileOf(keys);
+    return file === this.files.source ? undefined : file;
   }
 
   private get file(): string {
     return environmentFile(this.target.project, this.target.environment);
   }
 
-  private read<T>(parse: (text: string) => T): T {
+  private read<T>(parse: (text: string, file: string) => T): T {
     return readEnvironment(this.target.project, this.target.environment, parse);
   }
 
@@ -138,7 +156,8 @@ export class Secrets {
     if (depth === undefined) return;
     const owner = valueAt(this.settings, keys.slice(0, depth));
     if (isRecord(owner)) return;
-    const [file, name, section] = [path.basename(this.file), keys[depth - 1], keys.slice(0, depth - 1).join('.')];
+    const file = this.files.fileOf(keys.slice(0, depth));
+    const [name, section] = [keys[depth - 1], keys.slice(0, depth - 1).join('.')];
     throw new UsageError(
       owner === undefined
         ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)

@@ -1,7 +1,9 @@
 /** What the command reads from environment files, and the line that it adds. */
-import { settingsIn } from '../../../command/project/environment-file';
+import { settingsIn as settingsOfFile } from '../../../command/project/environment-file';
 import { withEncryptionOf, withoutSalt } from '../../../command/project/state/salt';
 import { parseEnvironmentFile } from '../../../config/file/environment-file';
+
+const settingsIn = (text: string) => settingsOfFile(text, 'Pulumi.test.yaml');
 
 const SALT = 'v1:c2FsdA==:v1:bm9uY2U=:Y2hlY2s=';
 

@@ -66,3 +66,20 @@ describe('a long file', () => {
     expect(timeFor(text(12_000))).toBeLessThan(10 * timeFor(text(3000)));
   });
 });
+
+// The results are those that a program gets from Pulumi 3.259.
+test.each([
+  [
+    'a',
+    '[0755, 0o755, 0x1F, 0X1f, 0b11, -017, 089, 1_000, 1_0.5, 1e3]',
+    [493, 493, 31, 31, 3, -15, 89, 1000, 10.5, 1000],
+  ],
+  ['a', '[22:22, _1, "010", !!str 010, yes, off, True]', ['22:22', '_1', '010', '010', 'yes', 'off', true]],
+  ['pull', '2026-1-2', '2026-01-02 00:00:00 +0000 UTC'],
+  ['pull', '2026-11-21T10:00:00Z', '2026-11-21 10:00:00 +0000 UTC'],
+  ['pull', '2026-11-21 10:00:00', '2026-11-21 10:00:00 +0000 UTC'],
+  ['pull', '2026-11-21t10:00:00.50+02:00', '2026-11-21 10:00:00.5 +0200 +0200'],
+  ['pull', '"2026-11-21"', '2026-11-21'],
+])('%s: %s is read as Pulumi reads it', (key, text, expected) => {
+  expect(parseEnvironmentFile(`${key}: ${text}`)).toEqual({ [key]: expected });
+});

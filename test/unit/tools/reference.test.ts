@@ -50,6 +50,20 @@ describe('the reference of environment files', () => {
     expect(accepts({ ssh: { user: secure } })).toBe(false);
   });
 
+  it('lets editors accept missing keys only in a file with extends', () => {
+    const file = z.fromJSONSchema(fileJsonSchema() as never);
+    const accepts = (more: object): boolean =>
+      file.safeParse({ config: { [CONFIG_KEY]: { nodes: [{ name: 'n1', role: 'manager' }], ...more } } }).success;
+    const stacks = { web: { variables: { A: 'b' } } };
+    expect(accepts({ extends: 'shared.yaml', stacks, machines: { region: 'eu-west-1' } })).toBe(true);
+    expect(accepts({ extends: 'shared.yaml', stacks: { web: { variabels: {} } } })).toBe(false);
+    // Zod doesn't apply `required` in a schema without a type.
+    expect(fileJsonSchema()).toHaveProperty(
+      ['properties', 'config', 'properties', CONFIG_KEY, 'anyOf'],
+      [expect.objectContaining({ required: ['machines', 'nodes'] }), { required: ['extends'] }],
+    );
+  });
+
   it('has no example of a key that doesn’t exist', () => {
     const used = new Set(keys.map(({ example }) => example));
     expect(Object.entries(examples).filter(([, example]) => !used.has(example))).toEqual([]);

@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { valueAt, withoutKey, withValue } from '../../../../config/file/edit';
-import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
+import { CONFIG_KEY } from '../../../../config/file/environment-file';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { stackName } from '../../../../config/schema/stack';
 import { commandLine, page, subcommandLine } from '../../../../core/command-line';
@@ -21,7 +21,7 @@ import { hintAt } from '../../../../core/suggest';
 import type { NamedEnvironment } from '../../../target';
 import { canAsk, choose } from '../../../terminal/question';
 import { editFile } from '../../edit-file';
-import { environmentFile, readEnvironment } from '../../environment-file';
+import { environmentFile, mergedSettingsIn, readEnvironment } from '../../environment-file';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
@@ -45,7 +45,8 @@ const MEANINGS: Readonly<Record<MountKind, string>> = {
 export async function addOwn(target: NamedEnvironment, place: string, options: OwnOptions): Promise<void> {
   const { project, environment } = target;
   const file = environmentFile(project, environment);
-  const settings = environmentIn(readEnvironment(project, environment, parseEnvironmentFile));
+  const merged = readEnvironment(project, environment, mergedSettingsIn);
+  const settings = merged.value;
   const loaded = loadComposeFiles(place, readSource);
   if ('failure' in loaded) throw new UsageError(loaded.failure);
   const { files } = loaded;
@@ -59,9 +60,14 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const { known: variables, unknown, copied } = variablesFor(asItIs, stack);
   const reading = { ...withFile, variables };
   const first = parse(files, { ...reading, unknown });
-  const isExample = hasUnchangedExample(project.folder, settings) && compose !== EXAMPLE.file;
-  if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, path.basename(file))) {
-    const kept = `${path.basename(file)} has stacks.${stack} already`;
+  // An example in a shared file stays, as other environments have it too.
+  const isExample =
+    hasUnchangedExample(project.folder, settings) &&
+    compose !== EXAMPLE.file &&
+    merged.fileOf(['stacks', EXAMPLE.stack, 'compose']) === merged.source;
+  const stackFile = merged.fileOf(['stacks', stack, 'compose']);
+  if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, stackFile)) {
+    const kept = `${stackFile} has stacks.${stack} already`;
     if (Object.keys(options).some((flag) => flag !== 'name'))
       throw new Error(withFix(kept, `change stacks.${stack}.mounts there`));
     console.log(`${kept}; change its settings there`);

@@ -12,7 +12,7 @@ import { planBetween } from '../../../../command/review/compare';
 import { effectsOf } from '../../../../command/review/effects';
 import { NO_PLAN, type Plan, type Resources } from '../../../../command/review/plan';
 import { withoutEncryption } from '../../../../command/review/revisions';
-import { changedSettings } from '../../../../command/review/settings';
+import { changedSettings, settingsOf } from '../../../../command/review/settings';
 import { declaredBy } from '../../../support/declared';
 import { liveInHome, PRIVATE_KEY } from '../../../support/environment-file';
 
@@ -80,6 +80,8 @@ function filesFor({ path, example }: Key): [string, string] {
   return [before, fileOf(settings)];
 }
 
+const settingsIn = (text: string): object => settingsOf('test', () => ({ text }));
+
 const declarations = new Map<string, Resources | string>();
 
 /** Returns the resources of a file, or why it is refused. */
@@ -108,7 +110,8 @@ it.each(KEYS)('a change of $path is never nothing, and the headline has all that
     [other, one],
   ] as const) {
     const plan = await planOf(before, after);
-    const comment = renderComment([{ environment: 'test', ...plan, settings: changedSettings(before, after) }]);
+    const settings = changedSettings(settingsIn(before), settingsIn(after));
+    const comment = renderComment([{ environment: 'test', ...plan, settings }]);
     expect(comment).toMatch(
       plan.errors.length > 0 ? 'The preview fails' : `**Settings that change**: \`${key.path.replace(/\W.*/, '')}`,
     );

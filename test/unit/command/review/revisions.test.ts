@@ -1,7 +1,7 @@
 /** Which environments a change concerns, and what becomes of encrypted values. */
 import { tmpdir } from 'node:os';
 import { affectedBy, withoutEncryption } from '../../../../command/review/revisions';
-import { changedSecrets } from '../../../../command/review/settings';
+import { changedSecrets, settingsOf } from '../../../../command/review/settings';
 import { boards } from '../../../support/complaints';
 import { readYaml } from '../../../support/environment-file';
 
@@ -12,6 +12,9 @@ config:
     stacks:
       data: { compose: a.yaml, secrets: { PASSWORD: { secure: '${encrypted}' } } }
 `;
+
+const settingsIn = (text: string): object => settingsOf('home', () => ({ text }));
+const secretsBetween = (before: string, after: string) => changedSecrets(settingsIn(before), settingsIn(after));
 
 it.each([
   [['Pulumi.home.yaml'], ['home']],
@@ -38,7 +41,7 @@ it('encrypted values become hashes of themselves, and need no salt', () => {
 
 it.each(['a: *none', 'a: &a [*a]', '['.repeat(10_000)])('a broken file is left to its own preview (%#)', (text) => {
   expect(withoutEncryption(text)).toBe(text);
-  expect(changedSecrets(text, text)).toEqual([]);
+  expect(secretsBetween(text, text)).toEqual([]);
 });
 
 it('an encrypted private key becomes a value that passes the checks of the file', () => {
@@ -47,7 +50,7 @@ it('an encrypted private key becomes a value that passes the checks of the file'
 });
 
 it('names the places of secrets that change, or are new', () => {
-  expect(changedSecrets(file('v1:a'), file('v1:b'))).toEqual(['stacks.data.secrets.PASSWORD']);
-  expect(changedSecrets(file('v1:a'), file('v1:a'))).toEqual([]);
-  expect(changedSecrets('', file('v1:a'))).toEqual(['stacks.data.secrets.PASSWORD']);
+  expect(secretsBetween(file('v1:a'), file('v1:b'))).toEqual(['stacks.data.secrets.PASSWORD']);
+  expect(secretsBetween(file('v1:a'), file('v1:a'))).toEqual([]);
+  expect(secretsBetween('', file('v1:a'))).toEqual(['stacks.data.secrets.PASSWORD']);
 });

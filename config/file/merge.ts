@@ -1,0 +1,74 @@
+/** Merges the settings of several files, and finds the files that a merged setting comes from. */
+import { isRecord, isRecordOrList, ownValue } from '../../core/records';
+import type { Keys } from './edit';
+import { isEncrypted } from './environment-file';
+
+/**
+ * Merges each value over those before it: mappings key by key, and anything else replaces. Keys are sorted, as Pulumi
+ * passes them, so that it makes no difference which file has a setting.
+ */
+export function merge(values: readonly unknown[]): unknown {
+  const last = values.at(-1);
+  if (Array.isArray(last)) return last.map((item) => merge([item]));
+  if (!isMapping(last)) return last;
+  const mappings = inEffect(values, (value) => value).filter(isMapping);
+  const keys = [...new Set(mappings.flatMap((mapping) => Object.keys(mapping)))].sort();
+  const valuesOf = (key: string): unknown[] =>
+    mappings.map((mapping) => ownValue(mapping, key)).filter((value) => value !== undefined);
+  return Object.fromEntries(keys.map((key) => [key, merge(valuesOf(key))]));
+}
+
+/** Lists the indices of the values that {@link merge} takes a place from: several for a merged mapping, else one. */
+export function sourcesOf(values: readonly unknown[], keys: Keys): number[] {
+  let sources = values.map((value, index) => ({ value, index }));
+  for (const key of keys) {
+    const inner = sources.flatMap(({ value, index }) => {
+      const child = isRecordOrList(value) ? ownValue(value, key) : undefined;
+      return child === undefined ? [] : [{ value: child, index }];
+    });
+    sources = inEffect(inner, ({ value }) => value);
+  }
+  return sources.map(({ index }) => index);
+}
+
+/** Returns a copy without the key at this place. */
+export function omit(value: unknown, [key, ...rest]: Keys): unknown {
+  if (!isMapping(value)) return value;
+  const kept = Object.entries(value).filter(([name]) => name !== key || rest.length > 0);
+  return Object.fromEntries(kept.map(([name, child]) => [name, name === key ? omit(child, rest) : child]));
+}
+
+/**
+ * Follows a path such as `https.sites.example.org.names[0]` as far as the value has it. A key may contain dots, so the
+ * longest one counts; it may also be written as `["example.org"]`.
+ * @returns in `rest` the part of the path that the value lacks
+ */
+export function follow(value: unknown, path: string): { keys: Keys; rest: string } {
+  const text = /^[.[]|^$/.test(path) ? path : `.${path}`;
+  const candidates: [string | number, string][] = Array.isArray(value)
+    ? value.map((_, index) => [index, `[${index}]`])
+    : Object.keys(isMapping(value) ? value : {}).flatMap((key): [string, string][] => [
+        [key, `.${key}`],
+        [key, `["${key}"]`],
+      ]);
+  const [found] = candidates
+    .filter(([, written]) => text.startsWith(written) && /^[.[]?$/.test(text.charAt(written.length)))
+    .sort(([, one], [, other]) => other.length - one.length);
+  if (!found || !isRecordOrList(value)) return { keys: [], rest: text.replace(/^\./, '') };
+  const [key, written] = found;
+  const { keys, rest } = follow(value[key], text.slice(written.length));
+  return { keys: [key, ...keys], rest };
+}
+
+/** Leaves out the items that a later one replaces. */
+function inEffect<Item>(items: readonly Item[], valueOf: (item: Item) => unknown): Item[] {
+  const replacing = items.findLastIndex((item) => !isMapping(valueOf(item)));
+  return items.slice(Math.min(replacing + 1, items.length - 1));
+}
+
+/** Encrypted values, and the outputs and promises of programs, are objects too, but single values. */
+function isMapping(value: unknown): value is Record<string, unknown> {
+  if (!isRecord(value) || isEncrypted(value)) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}

@@ -1,0 +1,154 @@
+/** Reads the shared files that an environment names under `extends`. */
+import * as path from 'node:path';
+import { subcommandLine } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import type { Problem } from '../../core/problem';
+import { readSource, type Read } from '../../core/read-text';
+import { isRecord } from '../../core/records';
+import { hintAt } from '../../core/suggest';
+import { placesOf, valueAt, type Keys } from './edit';
+import { CONFIG_KEY, EnvironmentFileError, isEncrypted, parseEnvironmentDocument } from './environment-file';
+import { follow, merge, omit, sourcesOf } from './merge';
+import { pathText, placeIn } from './places';
+
+/** A shared file, `extends` or `without` is invalid. The message begins with the file. */
+export class SharedFileError extends Error {}
+
+/** Reads a file by its path from the project's folder. */
+export type ReadFile = (file: string) => Read;
+
+export function filesIn(folder: string): ReadFile {
+  return (file) => readSource(path.join(folder, file));
+}
+
+interface SharedFile {
+  file: string;
+  value: unknown;
+  lineOf: (keys: Keys) => number;
+}
+
+/** The settings of an environment, with those that it inherits. */
+export class MergedSettings {
+  /** The result, which has neither `extends` nor `without`. */
+  readonly value: unknown;
+  private readonly shared: readonly SharedFile[] = [];
+
+  /**
+   * @param source the environment file, or `environment <name>` if the program passes the environment itself
+   * @param own the value of `swarm:environment`
+   * @throws SharedFileError
+   */
+  constructor(
+    readonly source: string,
+    readonly own: unknown,
+    read: ReadFile = filesIn(process.cwd()),
+  ) {
+    this.value = own;
+    if (!isRecord(own) || (own.extends === undefined && own.without === undefined)) return;
+    const { extends: named, without, ...settings } = own;
+    const files = this.texts('extends', named, 'the path of a shared file').map((file) => this.load(file, read));
+    const inherited = merge(files.map(({ value }) => value));
+    const omitted = this.texts('without', without, 'a key such as stacks.mail').map((key) =>
+      this.inheritedKeys(key, inherited),
+    );
+    this.shared = files.map((file) => ({ ...file, value: omitted.reduce(omit, file.value) }));
+    this.value = merge([...this.shared.map(({ value }) => value), settings]);
+  }
+
+  /** Returns the last file that has a setting; the environment's own if none has. */
+  fileOf(keys: Keys): string {
+    return this.filesOf(keys).at(-1)?.file ?? this.source;
+  }
+
+  /**
+   * Formats the place of a setting, with the files that have it; for a missing one, those that have the mapping above it.
+   * @param options `lines: false` for a text that is stored, and must not change with the layout of a file
+   */
+  placeOf(setting: string, { lines = true } = {}): string {
+    const { keys } = follow(this.shared.length > 0 ? this.value : undefined, setting);
+    const files = keys.length > 0 ? this.filesOf(keys) : [];
+    if (files.every((file) => file === undefined)) return placeIn(this.source, setting);
+    const names = files.map((one) => (one ? `${one.file}${lines ? `:${one.lineOf(keys)}` : ''}` : this.source));
+    return `${names.join(', ')}: ${setting}`;
+  }
+
+  /** Formats a problem as one line. */
+  problemLine({ path: setting, message }: Problem): string {
+    return `${this.placeOf(setting)}: ${message}`;
+  }
+
+  /** In the result, undefined stands for the environment's own file. */
+  private filesOf(keys: Keys): (SharedFile | undefined)[] {
+    return sourcesOf([...this.shared.map(({ value }) => value), this.own], keys).map((index) => this.shared[index]);
+  }
+
+  private texts(key: string, given: unknown, expected: string): string[] {
+    const items: unknown[] = given === undefined ? [] : [given].flat();
+    if (items.every((item): item is string => typeof item === 'string' && item !== '')) return items;
+    throw this.refused(key, `must be ${expected}, or a list of them`);
+  }
+
+  private load(file: string, read: ReadFile): SharedFile {
+    if (/^Pulumi(\..+)?\.(ya?ml|json)$/i.test(path.basename(file))) {
+      const fix = 'put the common settings into a file with another name, such as shared.yaml, and extend that';
+      throw this.refused('extends', withFix(`${file} is the name of a project or an environment`, fix));
+    }
+    if (/^(\/|~|\.\.(\/|$))/.test(path.normalize(file))) {
+      const cause = `${file} must be a relative path inside the project's folder, which is all that review and backups have`;
+      throw this.refused('extends', cause);
+    }
+    const found = read(file);
+    if ('failure' in found) throw this.refused('extends', `${file}: ${found.failure}`);
+    return parseSharedFile(file, found.text);
+  }
+
+  /** A mistyped key must not pass, as the environment would get what it was meant to leave out. */
+  private inheritedKeys(setting: string, inherited: unknown): Keys {
+    const { keys, rest } = follow(inherited, setting);
+    const list = keys.findIndex((key) => typeof key === 'number');
+    const reached = valueAt(inherited, keys);
+    if (list !== -1 || (rest !== '' && Array.isArray(reached))) {
+      const whole = pathText(list === -1 ? keys : keys.slice(0, list));
+      throw this.refused('without', `${setting} is part of a list; write all of ${whole} here, which replaces it`);
+    }
+    if (rest === '' && keys.length > 0) return keys;
+    const hint = isRecord(reached) ? ` (${hintAt(rest, Object.keys(reached))})` : '';
+    throw this.refused('without', `no file under extends has ${setting}${hint}`);
+  }
+
+  private refused(key: string, message: string): SharedFileError {
+    return new SharedFileError(`${placeIn(this.source, key)}: ${message}`);
+  }
+}
+
+/** Keys that a shared file must not have, with the reason. */
+export const NOT_SHARED: Readonly<Record<string, string>> = {
+  config: `a shared file has its settings at the top; remove the lines config and ${CONFIG_KEY}`,
+  [CONFIG_KEY]: 'a shared file has its settings at the top; remove this line',
+  extends: "a shared file can't extend another; list both under extends of the environment",
+  without: 'only an environment can leave settings out; move this to its file',
+  nodes: 'environments must not share machines; move the nodes to the file of their environment',
+};
+
+function parseSharedFile(file: string, text: string): SharedFile {
+  try {
+    const { value, lineOf } = parseEnvironmentDocument(text);
+    // Taking a file that was emptied by accident would remove all its stacks.
+    if (Object.keys(value).length === 0) throw new EnvironmentFileError('has no settings, such as `stacks:`');
+    const unencrypt = withFix(
+      'an encrypted value belongs to one environment',
+      `remove it here, and set it in each: ${subcommandLine('secret set', '<environment>', '<name>')}`,
+    );
+    const problems = [
+      ...Object.entries(NOT_SHARED).flatMap(([key, message]) =>
+        Object.hasOwn(value, key) ? { keys: [key], message } : [],
+      ),
+      ...placesOf(value, isEncrypted).map((keys) => ({ keys, message: unencrypt })),
+    ];
+    if (problems.length === 0) return { file, value, lineOf };
+    const lines = problems.map(({ keys, message }) => `${file}:${lineOf(keys)}: ${pathText(keys)}: ${message}`);
+    throw new SharedFileError(lines.join('\n'));
+  } catch (error) {
+    throw error instanceof EnvironmentFileError ? new SharedFileError(`${file}: ${error.message}`) : error;
+  }
+}
