@@ -4,7 +4,7 @@
 ENV = dev
 # Additional options of pulumi for up, preview and down, such as: ARGS='--target ...'
 ARGS =
-# YES=1 agrees beforehand where up, down, off and on would ask.
+# YES=1 agrees beforehand where up, down, off, on and volumes would ask.
 YES =
 YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
 # LEAVE=1 makes down forget the environment, and leave everything running.
@@ -23,11 +23,13 @@ JSON =
 WATCH =
 # For tunnel: the port on this computer.
 PORT =
+# For exec.
+FRESH =
 # For job.
 STOP =
 # For update.
 CHECK =
-# For backup and restore; NODE also for exec, tunnel, ssh and docker.
+# For backup and restore; NODE also for exec, tunnel, ssh, docker and volumes.
 VERIFY =
 LIST =
 BEFORE =
@@ -35,9 +37,11 @@ VOLUME =
 NODE =
 # For volumes; FROM also for restore.
 MOVE =
+REMOVE =
+KEPT =
 FROM =
 TO =
-export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE FROM TO PORT
+export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE REMOVE FROM TO PORT
 
 MAKEFLAGS += --no-print-directory
 # POSIX shells read the file that the environment variable ENV names.
@@ -90,8 +94,8 @@ off: ## stop all services in order and switch all machines off
 on: ## switch the machines on that can be woken, and bring the swarm and its services back
 	@exec setup/command on '$(ENV)' $(YES_OPTION)
 
-volumes: ## list volumes with node, size, service and last backup; MOVE=shop_data TO=node3 moves one with its service
-	@exec setup/command volumes $(if $(MOVE),move '$(ENV)' "$$MOVE",'$(ENV)') $(if $(TO),--to "$$TO") $(if $(FROM),--from "$$FROM") $(if $(JSON),--json)
+volumes: ## list volumes with node, size, service and last backup; MOVE=shop_data TO=node3 moves one with its service; REMOVE=shop_old removes an unused one, with KEPT=1 what a restore has kept
+	@exec setup/command volumes $(if $(MOVE),move '$(ENV)' "$$MOVE",$(if $(REMOVE),remove '$(ENV)' "$$REMOVE" $(if $(NODE),--node "$$NODE") $(if $(KEPT),--kept) $(YES_OPTION),'$(ENV)')) $(if $(TO),--to "$$TO") $(if $(FROM),--from "$$FROM") $(if $(JSON),--json)
 
 backup: ## back up volumes, folders, the swarm's state and this project now; VERIFY=1 proves it by restoring elsewhere, LIST=1 only lists backups
 	@exec setup/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
@@ -109,8 +113,8 @@ export CMD
 run: ## run a command as root on all nodes or some: CMD='uptime' NODES='node1 worker'
 	@exec setup/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
 
-exec: ## open a shell in a task of a service, or run CMD='ls /' there: SERVICE=home_httpd
-	@exec setup/command exec '$(ENV)' "$$SERVICE" $(if $(NODE),--node "$$NODE") -- $(CMD)
+exec: ## open a shell in a task of a service, or run CMD='ls /' there: SERVICE=home_httpd; FRESH=1 uses a new container
+	@exec setup/command exec '$(ENV)' "$$SERVICE" $(if $(FRESH),--fresh) $(if $(NODE),--node "$$NODE") -- $(CMD)
 
 tunnel: ## reach a service's port on this computer, published or not: SERVICE=home_httpd:80; PORT=8000 is the local one
 	@exec setup/command tunnel '$(ENV)' "$$SERVICE" $(if $(NODE),--node "$$NODE") $(if $(PORT),--port "$$PORT")

@@ -76,10 +76,13 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess {
       .map(({ address, ...node }) => ({ ...withOneTry(node), address }));
   }
 
-  readonly onManager: RunOnManager = (work) => {
+  readonly onManager: RunOnManager = (work) => this.onManagerUntil(this.signal)(work);
+
+  /** Returns `onManager` with another signal. */
+  onManagerUntil(signal: AbortSignal): RunOnManager {
     const swarm = { managers: this.managers, limits: { quorumSeconds: QUORUM_SECONDS } };
-    return this.access.onManager(swarm, { ...this.quietly, waitsForElectionsOnly: true }, work);
-  };
+    return (work) => this.access.onManager(swarm, { ...this.quietly, signal, waitsForElectionsOnly: true }, work);
+  }
 
   /** Doesn't ask whose swarm the machine is in. */
   readonly logIn = (machine: MachineEndpoint): Promise<SshConnection> =>

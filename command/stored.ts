@@ -15,6 +15,7 @@ import { nameOf } from '../core/state/urn';
 import { SIGNATURE_KEY, type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/membership/nodes';
 import type { Limits } from '../operations/access/limits';
+import type { Logins } from '../operations/access/registry-logins';
 import { type DeployedHttps } from '../operations/health/read-certificates';
 import type { StackOrder } from '../operations/power/stop-order';
 import { readEnvironment } from './project/environment-file';
@@ -131,6 +132,8 @@ export interface StoredStack {
   model?: StackModel;
   convergeTimeoutSeconds?: number;
   portRules?: PortRules;
+  /** Secret. */
+  registries?: Logins;
   /** Names of the stacks that it depends on. */
   needs: string[];
 }
@@ -140,11 +143,11 @@ export function stacksAmong(resources: readonly StoredResource[]): StoredStack[]
   const stacks = resources.filter(({ type }) => type === STACK);
   const names = new Map(stacks.map(({ urn, inputs }) => [urn, nameIn(inputs)]));
   return stacks.map(({ inputs, dependencies = [] }) => {
-    const { model, convergeTimeoutSeconds, portRules } = stackEncoding.decode(
+    const { model, convergeTimeoutSeconds, portRules, registries } = stackEncoding.decode(
       inputs as PropertyMap,
     ) as Partial<StoredStack>;
     const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
-    return { name: nameIn(inputs), model, convergeTimeoutSeconds, portRules, needs };
+    return { name: nameIn(inputs), model, convergeTimeoutSeconds, portRules, registries, needs };
   });
 }
 

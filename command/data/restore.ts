@@ -16,7 +16,7 @@ import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { environmentCommand, targetOf, type Target } from '../target';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
-import { changeVolume } from './volumes';
+import { changeVolume } from './volume-swarm';
 
 /** Prints "active" on a machine that is in a swarm, or "locked" while it waits for the unlock key. */
 const SWARM_STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";

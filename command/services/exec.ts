@@ -1,39 +1,78 @@
-/** Runs a command in a task of a service. */
-import type { Command } from 'commander';
+/** Runs a command in a task of a service, or in a fresh container. */
+import { type Command, Option } from 'commander';
+import { withFix } from '../../core/errors';
 import { quote } from '../../core/ssh/shell';
-import { withEnvironment } from '../open';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { UsageError } from '../project/project';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { runWithStdio, type TtyOptions, usesTerminal, withTtyOption } from '../terminal/stdio';
-import { reachTask, type TaskChoice, withTaskChoice } from './reach-task';
+import { inFreshContainer } from './fresh';
+import { type ReachedTask, reachTask, type TaskChoice, withTaskChoice } from './reach-task';
 import { serviceCommand } from './services';
 
 const SHELL = ['sh', '-c', 'if command -v bash >/dev/null; then exec bash; fi; exec sh'];
 
 interface ExecOptions extends TaskChoice, TtyOptions {
   user?: string;
+  fresh?: true;
+  /** False after --no-entrypoint. */
+  entrypoint: boolean;
 }
 
 export function addExec(program: Command): void {
-  const description = 'open a shell or run a command in a task of a service, on whichever node runs it';
+  const description = 'open a shell or run a command in a task of a service, or in a fresh container of it';
+  const fresh = new Option('--fresh', 'use a new container, and remove it afterwards; the service need not run');
   withTtyOption(withTaskChoice(serviceCommand(program, 'exec', description)))
     .argument('[command...]', 'the program and its arguments, after --; default: bash, or else sh')
     .option('--user <name>', "user in the container; default: the service's")
+    .addOption(fresh.conflicts('replica'))
+    .option('--no-entrypoint', "with --fresh: run the command itself, not through the service's entrypoint")
     .action(async (environment: string, service: string, words: string[], options: ExecOptions) => {
-      const { node, replica, user, tty } = options;
-      const hasTerminal = usesTerminal(options);
-      await withEnvironment(
-        targetOf(environment),
-        { signal: interruption() },
-        async ({ nodes, onManager, connect, signal }) => {
-          const search = { environment, service, nodes, node, replica };
-          const { machine, container, place } = await reachTask(search, onManager, connect);
-          if (hasTerminal) console.error(`${service}, ${place}`);
-          const flags = ['--interactive', ...(hasTerminal ? ['--tty'] : []), ...(user ? [`--user=${user}`] : [])];
-          const args = [...flags, container, ...(words.length > 0 ? words : SHELL)];
-          const command = `exec docker exec ${args.map(quote).join(' ')}`;
-          await runWithStdio(machine.ssh, { step: `running a command in ${service}`, command, tty }, signal);
-        },
+      const signal = interruption(options.fresh ? ['SIGHUP'] : []);
+      await withEnvironment(targetOf(environment), { signal }, (running) =>
+        (options.fresh ? execFresh : execInTask)(running, service, words, options),
       );
     });
+}
+
+async function execInTask(
+  { environment, nodes, onManager, connect, signal }: RunningEnvironment,
+  service: string,
+  words: readonly string[],
+  options: ExecOptions,
+): Promise<void> {
+  const search = { environment, service, nodes, node: options.node, replica: options.replica, offersFresh: true };
+  await execIn(await reachTask(search, onManager, connect), service, words, options, signal);
+}
+
+function execFresh(
+  running: RunningEnvironment,
+  service: string,
+  words: readonly string[],
+  options: ExecOptions,
+): Promise<void> {
+  return inFreshContainer(running, service, options, async ({ entrypoint, hasShell, ...reached }) => {
+    if (words.length === 0 && !hasShell) {
+      throw new UsageError(withFix(`the image of ${service} has no shell`, 'name a command'));
+    }
+    const command = words.length > 0 && options.entrypoint ? [...entrypoint, ...words] : words;
+    await execIn(reached, service, command, options, running.signal);
+  });
+}
+
+async function execIn(
+  { machine, container, place }: ReachedTask,
+  service: string,
+  words: readonly string[],
+  options: ExecOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { user, tty } = options;
+  const hasTerminal = usesTerminal(options);
+  if (hasTerminal) console.error(`${service}, ${place}`);
+  const flags = ['--interactive', ...(hasTerminal ? ['--tty'] : []), ...(user ? [`--user=${user}`] : [])];
+  const args = [...flags, container, ...(words.length > 0 ? words : SHELL)];
+  const command = `exec docker exec ${args.map(quote).join(' ')}`;
+  await runWithStdio(machine.ssh, { step: `running a command in ${service}`, command, tty }, signal);
 }

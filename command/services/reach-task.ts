@@ -1,6 +1,6 @@
 /** Finds a running task of a service, and logs in to its node. */
 import type { Command } from 'commander';
-import { inspectCommand } from '../../core/command-line';
+import { inspectCommand, isPackaged } from '../../core/command-line';
 import { isConnectionFailure, withFix } from '../../core/errors';
 import { isAt, nameOf } from '../../core/swarm/membership/nodes';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
@@ -30,6 +30,8 @@ export interface TaskSearch extends TaskChoice {
   service: string;
   /** The nodes of the environment. */
   nodes: readonly StoredNode[];
+  /** True if a fresh container would do instead. */
+  offersFresh?: boolean;
 }
 
 export interface ReachedTask {
@@ -51,9 +53,9 @@ export async function reachTask(
     return runningTasks(...(await Promise.all([manager.api.tasks({ service: [id] }), manager.api.nodes()])));
   });
   if (running.length === 0) {
-    throw new Error(
-      withFix(`${service} has no running task`, `see why: ${inspectCommand('tasks', environment, service)}`),
-    );
+    const why = `see why: ${inspectCommand('tasks', environment, service)}`;
+    const fresh = `to run the command in a fresh container, add ${isPackaged() ? '--fresh' : 'FRESH=1'}`;
+    throw new Error(withFix(`${service} has no running task`, why, ...(search.offersFresh ? [fresh] : [])));
   }
   const machineOf = (task: RunningTask): StoredNode | undefined => nodes.find((one) => isAt(task.node, one));
   const nodeOf = (task: RunningTask): string => machineOf(task)?.name ?? nameOf(task.node);

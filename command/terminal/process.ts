@@ -71,10 +71,10 @@ export function wasKilled(status: number): boolean {
   return status === 2 || (status > 128 && status !== 255);
 }
 
-/** Returns a signal that is aborted by Ctrl-C or SIGTERM. */
-export function interruption(): AbortSignal {
+/** Returns a signal that is aborted by Ctrl-C, SIGTERM or one of `others`. */
+export function interruption(others: readonly NodeJS.Signals[] = []): AbortSignal {
   const interrupted = new AbortController();
-  for (const name of ['SIGINT', 'SIGTERM']) {
+  for (const name of ['SIGINT', 'SIGTERM', ...others]) {
     process.once(name, () => {
       interrupted.abort();
     });

@@ -16,16 +16,18 @@ export function yesFlag(): string {
 /**
  * Shows what a command is about to do, and waits for the user to type the environment's name: `yes` is typed by habit,
  * also in the wrong environment.
+ * @param reason why it asks
  * @throws Error for any other answer, or without a terminal
  */
-export async function confirm(environment: string, consequences: string): Promise<void> {
+export async function confirm(
+  environment: string,
+  consequences: string,
+  reason = `${environment} has confirm: true`,
+): Promise<void> {
   console.error(`${consequences}\n`);
   if (!canAsk()) {
     throw new Error(
-      withFix(
-        `${environment} has confirm: true, and there is no terminal to ask on`,
-        `to agree, add ${yesFlag()} to the command`,
-      ),
+      withFix(`${reason}, and there is no terminal to ask on`, `to agree, add ${yesFlag()} to the command`),
     );
   }
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);

@@ -7,7 +7,9 @@ import {
   type ApiContainer,
   type ApiEvent,
   type ApiFilter,
+  type ApiImage,
   type ApiInfo,
+  type ApiListedContainer,
   type ApiNode,
   type ApiSwarm,
   type ApiVolume,
@@ -151,6 +153,14 @@ export class EngineApi extends WorkloadApi {
     return this.client.json({ ...call, body: { Name, Driver, DriverOpts: Options, Labels } }, options);
   }
 
+  /** The engine refuses if a container has the volume, also one that has ended. */
+  async volumeRemove(name: string, options?: CallOptions): Promise<void> {
+    await this.client.bytes(
+      { step: `removing the volume ${name}`, method: 'DELETE', path: `/volumes/${name}` },
+      options,
+    );
+  }
+
   /** Removes the least recently used parts of BuildKit's cache until it has at most `keptBytes`. */
   async pruneBuildCache(keptBytes: number, options?: CallOptions): Promise<void> {
     // API 1.48 has renamed the parameter.
@@ -167,6 +177,21 @@ export class EngineApi extends WorkloadApi {
     const call = { step: 'listing the containers', path: '/containers/json', filter };
     const containers = await this.client.json<{ Names: string[] }[]>(call, options);
     return containers.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
+  }
+
+  /** Lists the containers of this machine, including those that have ended. */
+  allContainers(filter?: ApiFilter, options?: CallOptions): Promise<ApiListedContainer[]> {
+    const call = { step: 'listing the containers', path: '/containers/json', query: { all: true }, filter };
+    return this.client.json(call, options);
+  }
+
+  /** The engine refuses if the container runs. */
+  async containerRemove(id: string, options?: CallOptions): Promise<void> {
+    await this.client.bytes({ step: 'removing a container', method: 'DELETE', path: `/containers/${id}` }, options);
+  }
+
+  image(id: string, options?: CallOptions): Promise<ApiImage> {
+    return this.client.json({ step: 'reading an image', path: `/images/${id}/json` }, options);
   }
 
   /** Streams events from now on, until the signal is aborted. */

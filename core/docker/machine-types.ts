@@ -49,7 +49,24 @@ export interface ApiVolume {
 
 /** A container on one machine. */
 export interface ApiContainer {
+  /** Id of its image. */
+  Image: string;
   /** The process id is 0 unless it runs. */
   State: { Running: boolean; Pid: number };
   NetworkSettings: { Networks: Record<string, { IPAddress: string }> | null };
+}
+
+/** A container in the list of a machine. */
+export interface ApiListedContainer {
+  Id: string;
+  /** Each begins with a slash. */
+  Names: string[];
+  /** Such as `created`, `running`, `paused` or `exited`. */
+  State: string;
+  Labels: Record<string, string> | null;
+}
+
+/** An image on one machine. */
+export interface ApiImage {
+  Config?: { Entrypoint?: string[] | null };
 }

@@ -8,6 +8,7 @@ import {
   type ApiService,
   type ApiTask,
 } from '../../core/docker/types';
+import { isFresh } from '../../core/swarm/services/fresh';
 import { type SwarmContents } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { canonical } from '../../core/swarm/services/tasks';
@@ -17,6 +18,7 @@ import { type ConnectedMachine, type RunOnManager } from './access';
 
 type Context = Pick<StepContext, 'signal'>;
 
+/** Leaves out fresh containers: nothing is to wait for them, keep them on a node, or report them. */
 export function readSwarm(onManager: RunOnManager, { signal }: Partial<Context> = {}): Promise<SwarmSnapshot> {
   return onManager(async ({ api }) => {
     const [services, tasks, nodes] = await Promise.all([
@@ -24,11 +26,16 @@ export function readSwarm(onManager: RunOnManager, { signal }: Partial<Context> 
       api.tasks({}, { signal }),
       api.nodes({}, { signal }),
     ]);
-    return { services, tasks, nodes };
+    const fresh = new Set(services.filter(isFresh).map(({ ID }) => ID));
+    return {
+      services: services.filter(({ ID }) => !fresh.has(ID)),
+      tasks: tasks.filter(({ ServiceID }) => !fresh.has(ServiceID)),
+      nodes,
+    };
   });
 }
 
-/** Reads everything in a swarm but its tasks. */
+/** Reads everything in a swarm but its tasks and fresh containers. */
 export async function readContents({ api }: ConnectedMachine, { signal }: Context): Promise<SwarmContents> {
   const [nodes, services, networks, configs, secrets] = await Promise.all([
     api.nodes({}, { signal }),
@@ -37,7 +44,7 @@ export async function readContents({ api }: ConnectedMachine, { signal }: Contex
     api.configs({}, { signal }),
     api.secrets({}, { signal }),
   ]);
-  return { nodes, services, networks, configs, secrets };
+  return { nodes, services: services.filter((service) => !isFresh(service)), networks, configs, secrets };
 }
 
 export async function readRunningSwarm(manager: ConnectedMachine, { signal }: Context): Promise<RunningSwarm> {

@@ -12,6 +12,14 @@ sizes() {
   for folder; do printf '%s\n' "$(du --summarize --block-size=1 -- "$folder" 2>/dev/null | cut -f 1)"; done
 }
 
+# kept ROOT: prints the folders in which restores and moves have kept replaced files. ROOT is Docker's.
+kept() {
+  local folder
+  for folder in "$1"/volumes/*/_data.before-{restore,move}-* "$1"/restore/*.before-restore-*; do
+    if [ -d "$folder" ] && [ ! -L "$folder" ]; then printf '%s\n' "${folder#"$1"/}"; fi
+  done
+}
+
 # prepare FOLDER: empties the folder for the copies, and prints the free bytes of its disk.
 prepare() {
   discard "$1"
@@ -20,7 +28,7 @@ prepare() {
 }
 
 # discard FOLDER
-discard() { rm -rf -- "$1"; }
+discard() { rm -rf --one-file-system -- "$1"; }
 
 # pack FOLDER
 pack() { tar --create --format=posix "${TAR_OPTIONS[@]}" --directory "$1" --file - .; }

@@ -5,6 +5,7 @@ import { messageOf, StepError } from '../../core/errors';
 import { wholeNumber } from '../../core/hosts/numbers';
 import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
+import { type ConnectedMachine } from '../access/access';
 import { type StepContext } from '../context';
 import script from './files.sh';
 
@@ -19,13 +20,17 @@ export interface Folder {
 /** The functions of files.sh, each with its name in messages. */
 const STEPS = {
   sizes: 'measuring its volumes',
+  kept: 'listing the kept copies of volumes',
   prepare: 'preparing a folder for the copy',
-  discard: 'removing the folder for the copy',
+  discard: 'removing a copy',
   pack: 'reading the volume',
   unpack: 'writing the copy',
   digest: 'reading the files to compare them',
   place: 'putting the copy in place',
 };
+
+/** Beside a volume's files; or apart, if those are on another file system. Source: backup/program/restore.sh. */
+const KEPT = /^volumes\/([\w.-]+)\/_data\.before-\w+-\d[\w.-]*$|^restore\/([\w.-]+)\.before-restore-[\w-]+$/;
 
 const PROGRESS_MILLISECONDS = 10_000;
 
@@ -53,6 +58,19 @@ export async function sizesOf(
 ): Promise<(number | undefined)[]> {
   const lines = (await runOnFiles(ssh, 'sizes', paths, signal)).split('\n');
   return paths.map((_, index) => wholeNumber(lines[index]));
+}
+
+/** Lists the folders in which restores and moves have kept the files that they replaced. */
+export async function keptFolders(
+  { api, ssh }: ConnectedMachine,
+  signal: AbortSignal,
+): Promise<{ volume: string; path: string }[]> {
+  const { DockerRootDir: root } = await api.info({ signal });
+  return (await runOnFiles(ssh, 'kept', [root], signal)).split('\n').flatMap((folder) => {
+    const [, beside, apart] = KEPT.exec(folder) ?? [];
+    const volume = beside ?? apart;
+    return volume === undefined ? [] : [{ volume, path: `${root}/${folder}` }];
+  });
 }
 
 export function sizeText(bytes: number): string {

@@ -8,7 +8,7 @@ import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/v
 import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
 import { restorationsOf } from '../backup/snapshots';
 import { formatTime, type Snapshot } from '../backup/volume';
-import { sizesOf } from './files';
+import { keptFolders, sizesOf } from './files';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 /** A volume on one node. */
@@ -25,8 +25,14 @@ export interface VolumeCopy {
   state: 'pinned' | 'not pinned' | 'disposable' | 'not local' | 'old copy' | 'unused' | 'lost';
 }
 
+/** The files of a volume that a restore or move has replaced. */
+export interface KeptCopy extends Pick<VolumeCopy, 'volume' | 'node' | 'bytes'> {
+  path: string;
+}
+
 export interface VolumeList {
   copies: VolumeCopy[];
+  kept: KeptCopy[];
   /** What could not be found out. */
   problems: string[];
 }
@@ -36,7 +42,13 @@ type Unsaved = Omit<VolumeCopy, 'lastBackup'>;
 /** Docker's name for a volume that belongs to one container, and is removed with it. */
 const ANONYMOUS = /^[0-9a-f]{64}$/;
 
-export async function listVolumes(swarm: VolumeSwarm, readBackups: () => Promise<Snapshot[]>): Promise<VolumeList> {
+/** @param only a volume's name. Default: all volumes */
+export async function listVolumes(
+  swarm: VolumeSwarm,
+  readBackups: () => Promise<Snapshot[]>,
+  only?: string,
+): Promise<VolumeList> {
+  const isListed = (volume: string): boolean => volume === (only ?? volume) && !ANONYMOUS.test(volume);
   const look = await swarm.look();
   const found = await swarm.volumesOn(look.nodes);
   const problems = found.flatMap(({ node, failure }) =>
@@ -44,20 +56,46 @@ export async function listVolumes(swarm: VolumeSwarm, readBackups: () => Promise
       ? []
       : [`${swarm.nameOf(node)}: its volumes are unknown, except for those in use: ${failure}`],
   );
-  const [snapshots, copies] = await Promise.all([
+  const [snapshots, copies, kept] = await Promise.all([
     readBackups().catch((error: unknown) => void problems.push(messageOf(error))),
-    Promise.all(found.map((volumes) => copiesOn(swarm, volumes, look))),
+    Promise.all(found.map((volumes) => copiesOn(swarm, volumes, look, isListed))),
+    Promise.all(found.map((volumes) => keptOn(swarm, volumes, isListed))),
   ]);
-  const all = [...copies.flat(), ...lostCopies(look)].sort(
-    (one, other) => compareNames(one.volume, other.volume) || compareNames(one.node, other.node),
+  const all = [...copies.flat(), ...lostCopies(look)].filter(({ volume }) => isListed(volume)).sort(byName);
+  return {
+    copies: all.map((copy) => ({ ...copy, lastBackup: lastBackupOf(copy, snapshots) })),
+    kept: kept.flat().sort(byName),
+    problems,
+  };
+}
+
+function byName<Copy extends Pick<VolumeCopy, 'volume' | 'node'>>(one: Copy, other: Copy): number {
+  return compareNames(one.volume, other.volume) || compareNames(one.node, other.node);
+}
+
+async function keptOn(
+  swarm: VolumeSwarm,
+  { node, failure }: NodeVolumes,
+  isListed: (volume: string) => boolean,
+): Promise<KeptCopy[]> {
+  if (failure !== undefined) return [];
+  const { signal } = swarm.context;
+  const machine = await swarm.connect(node);
+  const folders = (await keptFolders(machine, signal)).filter(({ volume }) => isListed(volume));
+  if (folders.length === 0) return [];
+  const sizes = await sizesOf(
+    machine.ssh,
+    folders.map(({ path }) => path),
+    signal,
   );
-  return { copies: all.map((copy) => ({ ...copy, lastBackup: lastBackupOf(copy, snapshots) })), problems };
+  return folders.map((folder, index) => ({ ...folder, node: swarm.nameOf(node), bytes: sizes[index] ?? null }));
 }
 
 async function copiesOn(
   swarm: VolumeSwarm,
   { node, volumes, failure }: NodeVolumes,
   look: SwarmSnapshot,
+  isListed: (volume: string) => boolean,
 ): Promise<Unsaved[]> {
   const describe = (volume: string, bytes: number | null = null): Unsaved => ({
     volume,
@@ -69,7 +107,7 @@ async function copiesOn(
     const inUse = statefulServices(look).flatMap((stateful) => (stateful.nodes.includes(node) ? stateful.volumes : []));
     return [...new Set(inUse)].map((volume) => describe(volume));
   }
-  const named = volumes.filter(({ Name }) => !ANONYMOUS.test(Name));
+  const named = volumes.filter(({ Name }) => isListed(Name));
   const local = named.filter(isLocal);
   const { ssh } = await swarm.connect(node);
   const sizes = await sizesOf(

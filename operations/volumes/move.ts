@@ -3,6 +3,7 @@ import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { nearest } from '../../core/suggest';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { removeCommand } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';
@@ -104,7 +105,9 @@ async function stopAndCopy(
     if (kept) context.info(`what ${receiver.name} had in ${Name} is kept in ${kept}`);
   }
   await runOnFiles(receiver.ssh, 'discard', [stage], signal);
-  context.info(`copied and compared; the old copy stays on ${sender.name} until you remove it (docker volume rm)`);
+  context.info(`copied and compared; the old copy stays on ${sender.name}`);
+  for (const { Name } of originals)
+    context.info(`to delete it: ${removeCommand(swarm.environment, Name, sender.name)}`);
 }
 
 /** @returns the bytes to copy */

@@ -4,7 +4,7 @@ import { type ApiNode } from '../../core/docker/types';
 import { nearest } from '../../core/suggest';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { policyLine } from '../../core/swarm/volumes/advice';
+import { policyLine, removeCommand } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
 import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
@@ -55,7 +55,9 @@ export async function restoreVolume(
       throw error;
     });
     context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)}`);
-    if (kept) context.info(`what it replaces is kept in ${kept}`);
+    if (!kept) continue;
+    context.info(`what it replaces is kept in ${kept}`);
+    context.info(`to delete that: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`);
   }
   await switchCopies(swarm, handover);
   await startUsers(swarm, handover);

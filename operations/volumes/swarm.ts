@@ -21,6 +21,8 @@ export class VolumeSwarm {
     private readonly machines: readonly NodeEndpoint[],
     private readonly managers: ManagerEndpoint[],
     readonly context: StepContext,
+    /** For the commands that messages name. */
+    readonly environment: string,
   ) {}
 
   readonly onManager: RunOnManager = (work) => this.access.onManager({ managers: this.managers }, this.context, work);
@@ -28,7 +30,7 @@ export class VolumeSwarm {
   /** Returns the same swarm for cleaning up, which has to go on after Ctrl-C. */
   uninterrupted(): VolumeSwarm {
     const context = { ...this.context, signal: new AbortController().signal };
-    return new VolumeSwarm(this.access, this.machines, this.managers, context);
+    return new VolumeSwarm(this.access, this.machines, this.managers, context, this.environment);
   }
 
   look(): Promise<SwarmSnapshot> {

@@ -13,6 +13,13 @@ export function useCopyCommand(environment: string, volume: string): string {
   return moveCommand(environment, volume, '<node>', '<node>');
 }
 
+/** Returns the command that removes the old copy on a node, or with `kept`, what restores and moves have kept there. */
+export function removeCommand(environment: string, volume: string, node: string, { kept = false } = {}): string {
+  return isPackaged()
+    ? `npx ${PACKAGE} volumes remove ${environment} ${volume} --node ${node}${kept ? ' --kept' : ''}`
+    : `make volumes ENV=${environment} REMOVE=${volume} NODE=${node}${kept ? ' KEPT=1' : ''}`;
+}
+
 export function restoreCommand(environment: string, volume: string): string {
   const options = isPackaged() ? `--volume ${volume} --node <node>` : `VOLUME=${volume} NODE=<node>`;
   return `${commandLine('restore', environment)} ${options}`;

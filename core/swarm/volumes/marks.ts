@@ -27,6 +27,12 @@ export function isVolumeLabel(key: string): boolean {
   return key.startsWith(PIN_PREFIX) || key.startsWith(LIVE_PREFIX);
 }
 
+/** True for the node labels of this volume, whichever service they are for. Names of services have no dots. */
+export function isLabelOfVolume(key: string, volume: string): boolean {
+  const [service = ''] = key.slice(PIN_PREFIX.length).split('.');
+  return key === liveLabel(volume) || key === pinLabel(service, volume);
+}
+
 /** Labels of services. */
 const LABELS = {
   pinned: 'pulumi-swarm.pinned-to',

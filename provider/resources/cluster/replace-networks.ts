@@ -16,11 +16,12 @@ import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { changeNode } from '../../../operations/access/nodes';
 import { changeService, readSwarm, changeVersioned } from '../../../operations/access/services';
 import { type Observation, pollUntilDone, type Wait, waitUntil } from '../../../operations/access/wait';
+import { removeFresh } from '../../../operations/services/fresh';
 import { stopServices } from '../../../operations/services/stop';
 import { waitForReplicas } from '../../../operations/services/wait';
 import { hold, release, servicesToHold } from '../../../operations/volumes/holds';
 import { type OperationContext } from '../../protocol/resource';
-import { removeIfFree } from '../stack/networks';
+import { isConnected, removeIfFree } from '../stack/networks';
 
 export class NetworkReplacement {
   /** @param swarm its name, and the seconds for a network to be removed or created */
@@ -85,6 +86,8 @@ export class NetworkReplacement {
   }
 
   private async remove(old: readonly ApiNetwork[]): Promise<void> {
+    const isInTheWay = (service: ApiService): boolean => old.some((network) => isConnected(service, network));
+    await this.onManager(({ api }) => removeFresh(api, isInTheWay, this.context.signal));
     await waitUntil(this.waitFor('the old networks to be removed'), this.context, async () => {
       const left = (await this.networks()).filter(({ Id }) => old.some((network) => network.Id === Id));
       for (const { Id } of left) await this.onManager(({ api }) => removeIfFree(api, Id, this.context.signal));

@@ -6,8 +6,9 @@ import { StepError } from '../../../core/errors';
 import { explainPullFailure, registryOf, type PullFailure } from '../../../core/registries';
 import { type Convergence } from '../../../core/swarm/services/convergence';
 import { type ConnectedMachine } from '../../../operations/access/access';
+import { type Logins } from '../../../operations/access/registry-logins';
 import { type OperationContext } from '../../protocol/resource';
-import { askRegistry, type Logins } from './images';
+import { askRegistry } from './images';
 import { nameInStack } from './observe';
 
 /** Number of log lines to show. */

@@ -3,28 +3,16 @@ import { hasName, normalImage, platformsOf, type ResolvedImage, withDigest } fro
 import { type EngineApi } from '../../../core/docker/engine-api';
 import { type ApiDistribution, type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf } from '../../../core/errors';
-import {
-  authenticationHeader,
-  isBuiltOnNodes,
-  loginsIn,
-  READ_CLIENT_CONFIGURATION,
-  registryOf,
-  type RegistryLogin,
-} from '../../../core/registries';
+import { isBuiltOnNodes } from '../../../core/registries';
 import { type ConnectedMachine } from '../../../operations/access/access';
+import { authenticationFor, type Logins } from '../../../operations/access/registry-logins';
 import { stackFilter } from '../../../operations/access/services';
 import { type OperationContext } from '../../protocol/resource';
 import { type Deployment } from './deployment';
 import { nameInStack } from './observe';
 
-/** Logins by registry host. */
-export type Logins = Readonly<Record<string, RegistryLogin>>;
-
 /** Timeout in seconds for a registry. */
 const REGISTRY_SECONDS = 15;
-
-/** Timeout in seconds for reading a file on a machine. */
-const READ_SECONDS = 15;
 
 /** Asks the registry for an image. @throws ApiError with the error of the registry or of the connection to it */
 export function askRegistry(
@@ -107,26 +95,4 @@ export function withImage(spec: ServiceSpec, found: ServiceImage | undefined): S
   const Platforms = found.platforms.length > 0 ? { Platforms: found.platforms } : {};
   const task = { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image: found.image } };
   return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, ...Platforms } } };
-}
-
-/** Returns the header X-Registry-Auth (secret); undefined without a login for the image's registry. */
-export function authenticationFor(image: string, logins: Logins): string | undefined {
-  const host = registryOf(image);
-  const login = logins[host];
-  return login && authenticationHeader(host, login);
-}
-
-/**
- * Returns the logins of a stack: the given ones, or those of the user on the manager, as the docker command uses them.
- * Logins in a credential helper of the docker command can't be read.
- */
-export async function loginsFor(
-  { ssh }: ConnectedMachine,
-  given: Logins,
-  { signal }: OperationContext,
-): Promise<Logins> {
-  if (Object.keys(given).length > 0) return given;
-  const options = { signal, timeoutSeconds: READ_SECONDS };
-  const text = await ssh.run("reading the user's logins to registries", READ_CLIENT_CONFIGURATION, options);
-  return loginsIn(text);
 }

@@ -3,12 +3,14 @@ import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { nameOf } from '../../../core/swarm/membership/nodes';
+import { FRESH_LABEL } from '../../../core/swarm/services/fresh';
 import { stackOf } from '../../../core/swarm/services/refusals';
 import { unfinished } from '../../../core/swarm/services/tasks';
 import { type ConnectedMachine, type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { changeService, stackFilter, viewStack } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { removeFresh } from '../../../operations/services/fresh';
 import { type OperationContext } from '../../protocol/resource';
 import { type Run } from '../../run/run';
 import { isConnected, removeIfFree } from './networks';
@@ -31,6 +33,7 @@ export async function removeStack(
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
   await onManager(async (manager) => {
+    await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
   });

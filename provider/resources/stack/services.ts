@@ -8,12 +8,12 @@ import { changeOf, excludes, storageOf, updateFor } from '../../../core/swarm/se
 import { isJob } from '../../../core/swarm/services/mode';
 import { canonical, unfinished } from '../../../core/swarm/services/tasks';
 import { type ConnectedMachine } from '../../../operations/access/access';
+import { authenticationFor, type Logins } from '../../../operations/access/registry-logins';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { readSwarm, isRace, stackFilter } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type OperationContext } from '../../protocol/resource';
 import { changeBetweenRuns } from './between-runs';
-import { authenticationFor, type Logins } from './images';
 import { viewServices, type ServicesView } from './observe';
 
 /** Services that are deployed together. */

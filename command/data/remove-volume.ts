@@ -1,0 +1,86 @@
+/** Removes an unused volume, or the files that restores and moves have kept of one, after a question. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Command } from 'commander';
+import { align } from '../../core/columns';
+import { refusal } from '../../core/swarm/volumes/handover';
+import { declaredMounts } from '../../core/swarm/volumes/local';
+import { sizeText } from '../../operations/volumes/files';
+import { type VolumeList } from '../../operations/volumes/list';
+import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '../../operations/volumes/remove';
+import { type VolumeSwarm } from '../../operations/volumes/swarm';
+import { type RunningEnvironment } from '../open';
+import { stacksAmong, type StoredResource } from '../stored';
+import { targetOf } from '../target';
+import { endInterruption } from '../terminal/process';
+import { confirm } from '../terminal/question';
+import { backupNodesAmong } from './backup-nodes';
+import { changeVolume, listWithBackups, withVolumes } from './volume-swarm';
+
+type RemoveOptions = Pick<RemovalRequest, 'node' | 'kept'> & { yes?: true };
+
+export function addRemove(volumes: Command): void {
+  volumes
+    .command('remove')
+    .description('delete a volume that nothing uses, or the files that a restore or move has kept, after a question')
+    .argument('<environment>', 'name of the environment')
+    .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
+    .option('--node <name>', 'only on this node; needed for the old copy of a volume that is in use')
+    .option('--kept', 'only the files that restores and moves have replaced; the volume stays')
+    .option('-y, --yes', 'do not ask')
+    .action(async (name: string, volume: string, { yes, ...choice }: RemoveOptions) => {
+      const target = targetOf(name);
+      const plan = (swarm: VolumeSwarm, { resources }: RunningEnvironment): Promise<Removal[]> =>
+        planRemoval(swarm, { volume, ...choice, declared: declaredUsers(resources, volume) });
+      let agreed: Removal[] | undefined;
+      if (!yes) {
+        const text = await withVolumes(target, console.error, async (swarm, running) => {
+          agreed = await plan(swarm, running);
+          return consequences(volume, agreed, await listWithBackups(swarm, running, volume));
+        });
+        endInterruption();
+        await confirm(target.environment, text, 'this deletes data');
+      }
+      await changeVolume(target, volume, async (swarm, running) => {
+        const removals = await plan(swarm, running);
+        if (agreed && !isDeepStrictEqual(removals, agreed)) {
+          throw refusal(volume, 'its copies have changed since the question', 'run it again');
+        }
+        await removeCopies(swarm, volume, removals);
+        const isNamed = backupNodesAmong(running.resources).some(({ backup }) => volume in (backup.volumes ?? {}));
+        if (isNamed && !choice.kept && declaredUsers(running.resources, volume).length === 0) {
+          swarm.context.warn('take it out of backup.volumes: backups fail if no node has it');
+        }
+      });
+    });
+}
+
+function declaredUsers(resources: readonly StoredResource[], volume: string): string[] {
+  return stacksAmong(resources).flatMap(({ name: stack, model }) =>
+    Object.entries(model?.services ?? {})
+      .filter(([, service]) => model && declaredMounts(stack, model, service).some((one) => one.volume === volume))
+      .map(([service]) => `${stack}_${service}`),
+  );
+}
+
+/** Returns the text of the question: what goes, and which copies stay. @param list of that volume only */
+export function consequences(volume: string, removals: readonly Removal[], list: VolumeList): string {
+  const size = (bytes: number | null): string => (bytes === null ? 'size unknown' : sizeText(bytes));
+  const goes = ({ node }: { node: string }): boolean => removals.some((one) => one.node === node && one.includesVolume);
+  const rowOf = ({ node, bytes, lastBackup, services }: VolumeList['copies'][number]): string[] => [
+    `  ${volume} on ${node}`,
+    size(bytes),
+    [`last backup: ${lastBackup}`, ...(services.length > 0 ? [`used by ${services.join(', ')}`] : [])].join('; '),
+  ];
+  const kept = list.kept
+    .filter(({ node, path }) => removals.some((one) => one.node === node && one.folders.includes(path)))
+    .map(({ node, path, bytes }) => [`  ${path} on ${node}`, size(bytes), 'is not backed up']);
+  const containers = removals.flatMap((one) => one.containers).length;
+  const staying = list.copies.filter((copy) => !goes(copy));
+  return [
+    'This deletes, for good:',
+    align([...list.copies.filter(goes).map(rowOf), ...kept]),
+    ...(containers > 0 ? [`  the containers of ended tasks that had it, with their logs: ${containers}`] : []),
+    ...(staying.length > 0 ? ['This stays:', align(staying.map(rowOf))] : []),
+    ...list.problems.map((problem) => `warning: ${problem}`),
+  ].join('\n');
+}

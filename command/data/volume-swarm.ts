@@ -1,0 +1,46 @@
+/** Opens an environment for a command on its volumes. */
+import { withFix } from '../../core/errors';
+import { loggingContext } from '../../operations/context';
+import { listVolumes, type VolumeList } from '../../operations/volumes/list';
+import { VolumeSwarm } from '../../operations/volumes/swarm';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { exclusively } from '../project/state/exclusive';
+import { type Target } from '../target';
+import { interruption } from '../terminal/process';
+import { backupNodesAmong, readSnapshots } from './backup-nodes';
+
+/** Runs a move, restore or removal, unless another command changes the environment now. */
+export async function changeVolume(
+  target: Target,
+  volume: string,
+  work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<void>,
+): Promise<void> {
+  const print = (message: string): void => {
+    console.log(`${volume}  ${message}`);
+  };
+  await exclusively(target, () => withVolumes(target, print, work));
+}
+
+export async function withVolumes<T>(
+  target: Target,
+  print: (message: string) => void,
+  work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<T>,
+): Promise<T> {
+  const context = loggingContext('', interruption(), (_machine, message) => {
+    print(message);
+  });
+  try {
+    return await withEnvironment(target, { signal: context.signal }, (running) =>
+      work(new VolumeSwarm(running.access, running.nodes, running.managers, context, target.environment), running),
+    );
+  } catch (error) {
+    if (!context.signal.aborted) throw error;
+    throw new Error(withFix('interrupted', 'to continue, run the same command again'), { cause: error });
+  }
+}
+
+/** @param only a volume's name. Default: all volumes */
+export function listWithBackups(swarm: VolumeSwarm, running: RunningEnvironment, only?: string): Promise<VolumeList> {
+  const backingUp = backupNodesAmong(running.resources);
+  return listVolumes(swarm, async () => (backingUp.length > 0 ? readSnapshots(backingUp, running) : []), only);
+}

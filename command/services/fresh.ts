@@ -1,0 +1,89 @@
+/** Chooses the node for a fresh container of a service, and logs in to it. */
+import { constants } from 'node:os';
+import type { ApiNode } from '../../core/docker/types';
+import { isConnectionFailure, withFix } from '../../core/errors';
+import { isAt, nameOf } from '../../core/swarm/membership/nodes';
+import { entrypointOf, freshPlaces } from '../../core/swarm/services/fresh';
+import { stackOf } from '../../core/swarm/services/refusals';
+import { volumesText } from '../../core/swarm/volumes/local';
+import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
+import { readSwarm } from '../../operations/access/services';
+import { withFreshContainer } from '../../operations/services/fresh';
+import type { RunningEnvironment } from '../open';
+import { UsageError } from '../project/project';
+import { stacksAmong } from '../stored';
+import { ProgramFailure } from '../terminal/process';
+import type { ReachedTask } from './reach-task';
+import { noSuchService } from './services';
+
+export interface ReachedFresh extends ReachedTask {
+  entrypoint: string[];
+  hasShell: boolean;
+}
+
+/** Runs `work` with a fresh container, and removes that afterwards. @throws ProgramFailure after an interruption */
+export async function inFreshContainer(
+  running: RunningEnvironment,
+  name: string,
+  choice: { node?: string; user?: string },
+  work: (reached: ReachedFresh) => Promise<void>,
+): Promise<void> {
+  const { signal } = running;
+  const look = await readSwarm(running.onManager, running);
+  const service = look.services.find(({ Spec }) => Spec.Name === name);
+  if (!service) throw noSuchService(`service '${name}'`, look.services.map(({ Spec }) => Spec.Name).sort());
+  const original = service.Spec;
+  const named = choice.node === undefined ? undefined : nodeNamed(running, choice.node, look.nodes);
+  const { nodes, unlocated } = freshPlaces(service, look, named);
+  const { node, machine } = await firstReachable(running, nodes);
+  await requireVolumes(machine, unlocated);
+  const logins = stacksAmong(running.resources).find((stack) => stack.name === stackOf(original))?.registries ?? {};
+  const warn = (message: string): void => {
+    console.error(`warning: ${message}`);
+  };
+  // The removal needs a manager after Ctrl-C, too.
+  const onManager: RunOnManager = running.onManagerUntil(new AbortController().signal);
+  const request = { original, node, machine, logins, user: choice.user };
+  await withFreshContainer(onManager, request, { signal, status: console.error, warn }, async ({ id, hasShell }) => {
+    const { Config } = await machine.api.image((await machine.api.container(id)).Image);
+    const entrypoint = entrypointOf(original, Config?.Entrypoint ?? []);
+    await work({ machine, container: id, place: `fresh container on ${machine.name}`, entrypoint, hasShell });
+  }).catch((error: unknown) => {
+    throw signal.aborted ? new ProgramFailure(128 + constants.signals.SIGINT) : error;
+  });
+}
+
+function nodeNamed({ nodes }: RunningEnvironment, name: string, members: readonly ApiNode[]): ApiNode {
+  const found = members.find((member) => nodes.some((node) => node.name === name && isAt(member, node)));
+  if (found) return found;
+  const names = nodes.map((node) => node.name).join(', ');
+  throw new UsageError(withFix(`the swarm has no node '${name}'`, `use one of: ${names}`));
+}
+
+async function firstReachable(
+  { environment, nodes, connect }: RunningEnvironment,
+  candidates: readonly ApiNode[],
+): Promise<{ node: ApiNode; machine: ConnectedMachine }> {
+  const failures: Error[] = [];
+  for (const node of candidates) {
+    const stored = nodes.find((one) => isAt(node, one));
+    try {
+      if (stored) return { node, machine: await connect(stored) };
+      failures.push(new Error(`${nameOf(node)} is not in ${environment}, so there is no login for it`));
+    } catch (error) {
+      // Swarm takes a while to notice that a machine is off. A wrong key or login is never skipped.
+      if (!isConnectionFailure(error) || error.kind !== 'unreachable') throw error;
+      failures.push(error);
+    }
+  }
+  throw failures[0] ?? new Error('there is no node to run it on');
+}
+
+/** Docker would create a missing volume, empty. */
+async function requireVolumes({ name, api }: ConnectedMachine, volumes: readonly string[]): Promise<void> {
+  if (volumes.length === 0) return;
+  const present = await api.volumes();
+  const missing = volumes.filter((volume) => !present.some(({ Name }) => Name === volume));
+  if (missing.length === 0) return;
+  throw new Error(withFix(`${name} does not have the ${volumesText(missing)}`, 'the command volumes lists all copies'));
+}

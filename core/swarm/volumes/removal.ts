@@ -1,0 +1,55 @@
+/** Decides which copies of a volume may be removed. */
+import { optionName } from '../../command-line';
+import type { ApiListedContainer, ApiNode } from '../../docker/types';
+import { compareNames, nameOf } from '../membership/nodes';
+import type { SwarmSnapshot } from '../services/replicas';
+import { refusal } from './handover';
+import { mounts } from './local';
+import { liveNodes, nodesText, nodesWithDataOf } from './location';
+import { replicasBeforeStop } from './marks';
+
+export interface RemovalChoice {
+  volume: string;
+  /** The nodes that were seen to have it. */
+  copies: readonly ApiNode[];
+  /** The only node to remove it from. */
+  named?: ApiNode;
+  /** The services that mount it according to the state. */
+  declared: readonly string[];
+}
+
+/**
+ * Throws unless no service mounts the volume, running or not; or the named node has an old copy, and all its services
+ * are known to have their data elsewhere.
+ */
+export function assertUnused({ volume, copies, named, declared }: RemovalChoice, look: SwarmSnapshot): void {
+  const users = look.services.filter(({ Spec }) => mounts(Spec, volume));
+  const names = users.map(({ Spec }) => Spec.Name).sort(compareNames);
+  const fix = 'take it out of the compose file, and run up';
+  const absent = declared.filter((name) => !names.includes(name));
+  if (absent.length > 0) throw refusal(volume, `it is declared for ${absent.join(', ')}`, fix);
+  if (users.length === 0) return;
+  const homes = users.map((service) => nodesWithDataOf(service, look));
+  const inUse = [...new Set([...homes.flat(), ...liveNodes(volume, look)])];
+  const isLocated = homes.every(({ length }) => length > 0);
+  const old = isLocated ? copies.filter((node) => !inUse.includes(node)) : [];
+  if (!named || !old.includes(named)) {
+    const other = `to remove the old copy on ${nodesText(old)}, name its node (${optionName('node')})`;
+    throw refusal(volume, `it is used by ${names.join(', ')}`, old.length > 0 ? other : fix);
+  }
+  if (!inUse.some((node) => copies.includes(node))) {
+    const cause = `the copy on ${nameOf(named)} may be the last one, as that on ${nodesText(inUse)} wasn't found`;
+    throw refusal(volume, cause, 'bring that node back first');
+  }
+}
+
+/** Throws during a move or restore that was interrupted: the kept files may be the only complete ones. */
+export function assertSettled(volume: string, { services }: SwarmSnapshot): void {
+  const stopped = services.find(({ Spec }) => mounts(Spec, volume) && replicasBeforeStop(Spec) !== undefined);
+  if (stopped) throw refusal(volume, `${stopped.Spec.Name} is stopped for a move or restore`, 'finish that first');
+}
+
+/** True for the container of a task that has ended. Swarm keeps it for its log, and never starts it again. */
+export function isEndedTask({ State, Labels }: ApiListedContainer): boolean {
+  return ['exited', 'dead'].includes(State) && Labels?.['com.docker.swarm.task.id'] !== undefined;
+}

@@ -1,0 +1,175 @@
+/** Starts and removes fresh containers (core/swarm/services/fresh.ts). */
+import { randomBytes } from 'node:crypto';
+import { type EngineApi, isNotFound } from '../../core/docker/engine-api';
+import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
+import { messageOf, StepError, withFix } from '../../core/errors';
+import { explainPullFailure } from '../../core/registries';
+import { quote } from '../../core/ssh/shell';
+import {
+  FRESH_LABEL,
+  freshName,
+  freshSpec,
+  IMAGE_SHELL,
+  isStale,
+  nodeShell,
+  type WaitingShell,
+} from '../../core/swarm/services/fresh';
+import { isWanted, reasonOf } from '../../core/swarm/services/tasks';
+import { type ConnectedMachine, type RunOnManager } from '../access/access';
+import { authenticationFor, type Logins, loginsFor } from '../access/registry-logins';
+import { isRace } from '../access/services';
+import { type Observation, pollUntilDone, waitUntil } from '../access/wait';
+import { type StepContext } from '../context';
+
+type Context = Pick<StepContext, 'signal' | 'status' | 'warn'>;
+
+export interface FreshRequest {
+  original: ServiceSpec;
+  node: ApiNode;
+  machine: ConnectedMachine;
+  /** Those of the service's stack. */
+  logins: Logins;
+  user?: string;
+}
+
+export interface FreshContainer {
+  id: string;
+  /** False if the image has none. */
+  hasShell: boolean;
+}
+
+/** A manager removes the service after this long without a sign of life from the command. */
+const SILENCE_SECONDS = 120;
+const HEARTBEAT_MILLISECONDS = 15_000;
+/** Swarm's default for `stop_grace_period`, in nanoseconds. */
+const DEFAULT_GRACE = 10e9;
+const REMOVAL_SECONDS = 30;
+
+class NoShell extends Error {}
+
+/** Runs `work` with a fresh container, and removes that afterwards, also after the signal. */
+export async function withFreshContainer(
+  onManager: RunOnManager,
+  request: FreshRequest,
+  context: Context,
+  work: (container: FreshContainer) => Promise<void>,
+): Promise<void> {
+  const { signal } = context;
+  const run = (shell: WaitingShell): Promise<void> =>
+    withService(onManager, request, shell, context, (id) => work({ id, hasShell: shell === IMAGE_SHELL }));
+  await onManager(({ api }) => removeStale(api, signal));
+  try {
+    await run(IMAGE_SHELL);
+  } catch (error) {
+    if (!(error instanceof NoShell)) throw error;
+    const command = 'shell=$(command -v bash) && echo "$shell" && ldd "$shell"';
+    const found = await request.machine.ssh.run('finding a shell for an image that has none', command, { signal });
+    await run(nodeShell(found.slice(0, found.indexOf('\n')), found));
+  }
+}
+
+/** Removes fresh containers, with whatever runs in them. */
+export async function removeFresh(
+  api: EngineApi,
+  isMeant: (service: ApiService) => boolean,
+  signal?: AbortSignal,
+): Promise<void> {
+  for (const { ID } of (await api.services({ label: [FRESH_LABEL] }, { signal })).filter(isMeant)) {
+    await api.serviceRemove(ID, { signal }).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+  }
+}
+
+async function removeStale(api: EngineApi, signal: AbortSignal): Promise<void> {
+  const tasks = await api.tasks({ label: [FRESH_LABEL] }, { signal });
+  if (tasks.length > 0) await removeFresh(api, (service) => isStale(service, tasks), signal);
+}
+
+async function withService(
+  onManager: RunOnManager,
+  request: FreshRequest,
+  shell: WaitingShell,
+  context: Context,
+  work: (container: string) => Promise<void>,
+): Promise<void> {
+  const { original, node, machine, user } = request;
+  const name = freshName(original, randomBytes(4).toString('hex'));
+  const spec = freshSpec(original, { name, node, shell, user });
+  const image = original.TaskTemplate.ContainerSpec?.Image ?? '';
+  const endWatch = await onManager((manager) => removeWhenAbandoned(manager, name));
+  try {
+    const hasLogin = await onManager(async (manager) => {
+      const authentication = authenticationFor(image, await loginsFor(manager, request.logins, context));
+      // Not interrupted, or the removal could overtake it.
+      await manager.api.serviceCreate(spec, authentication).catch((error: unknown) => {
+        if (!isRace(error)) throw error;
+      });
+      return authentication !== undefined;
+    });
+    const task = await untilStarted(onManager, name, context);
+    const container = task.Status.ContainerStatus?.ContainerID;
+    if (container && isWanted(task)) {
+      await work(container);
+      return;
+    }
+    const cause = reasonOf(task) ?? `its task is ${task.Status.State}`;
+    if (shell === IMAGE_SHELL && cause.includes('exec: "/bin/sh"')) throw new NoShell();
+    const explained = cause.includes('No such image') ? explainPullFailure(image, cause, hasLogin) : { cause };
+    throw new StepError({
+      machine: machine.name,
+      step: `starting a fresh container of ${original.Name}`,
+      ...explained,
+    });
+  } finally {
+    await remove(onManager, machine, spec).catch((error: unknown) => {
+      context.warn(withFix(`${name} may be left: ${messageOf(error)}`, `on a manager: docker service rm ${name}`));
+    });
+    endWatch();
+  }
+}
+
+/**
+ * Lets a manager remove a service when this process is killed or its connection is lost.
+ * @returns a function to call when the service is no longer needed
+ */
+async function removeWhenAbandoned({ ssh }: ConnectedMachine, name: string): Promise<() => void> {
+  // The second try is for a service that was still being created.
+  const script = `while read -r -t ${SILENCE_SECONDS} _; do :; done; exec >/dev/null 2>&1
+    docker service rm "$0" || { sleep 5; docker service rm "$0"; }`;
+  const watch = await ssh.converse('preparing the removal', `bash --norc -c ${quote(script)} ${quote(name)}`);
+  watch.on('error', () => undefined).resume();
+  const heartbeat = setInterval(() => watch.write('\n'), HEARTBEAT_MILLISECONDS);
+  return () => {
+    clearInterval(heartbeat);
+    watch.end();
+  };
+}
+
+/** Returns the task once it runs or can't. There is no time limit, as the node may have to pull the image. */
+function untilStarted(onManager: RunOnManager, name: string, context: Context): Promise<ApiTask> {
+  const { signal } = context;
+  const begun = Date.now();
+  return pollUntilDone({ step: 'the container', intervalMs: 100 }, context, async (): Promise<Observation<ApiTask>> => {
+    const [task] = await onManager(({ api }) => api.tasks({ service: [name] }, { signal }));
+    if (task && (task.Status.State === 'running' || task.Status.Err || !isWanted(task))) return { done: task };
+    // An empty state prints nothing.
+    return { pending: Date.now() - begun < 10_000 ? '' : (task?.Status.State ?? 'new') };
+  });
+}
+
+/** Waits until the container is gone, too, so that its volumes and networks are free. */
+async function remove(onManager: RunOnManager, machine: ConnectedMachine, spec: ServiceSpec): Promise<void> {
+  await onManager(({ api }) => removeFresh(api, ({ Spec }) => Spec.Name === spec.Name));
+  const wait = {
+    machine: machine.name,
+    step: 'the container to be gone',
+    limitSeconds: (spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? DEFAULT_GRACE) / 1e9 + REMOVAL_SECONDS,
+    intervalMs: 100,
+    fix: 'see `docker ps --all` there',
+  };
+  await waitUntil(wait, { signal: new AbortController().signal, status: () => undefined }, async () => {
+    const left = await machine.api.allContainers({ label: [`com.docker.swarm.service.name=${spec.Name}`] });
+    return left[0] ? { pending: left[0].State } : { done: true };
+  });
+}

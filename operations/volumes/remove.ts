@@ -1,0 +1,108 @@
+/** Removes an unused volume, or the files that restores and moves have kept of one. */
+import { type ApiNode } from '../../core/docker/types';
+import { nearest } from '../../core/suggest';
+import { refusal } from '../../core/swarm/volumes/handover';
+import { isLocal } from '../../core/swarm/volumes/local';
+import { isLabelOfVolume } from '../../core/swarm/volumes/marks';
+import { assertSettled, assertUnused, isEndedTask } from '../../core/swarm/volumes/removal';
+import { changeNode } from '../access/nodes';
+import { keptFolders, runOnFiles } from './files';
+import { type NodeVolumes, type VolumeSwarm } from './swarm';
+
+export interface RemovalRequest {
+  volume: string;
+  /** Name of a node. Default: all that have it. */
+  node?: string;
+  /** True to remove only what restores and moves have kept. */
+  kept?: boolean;
+  /** The services that mount it according to the state. */
+  declared: readonly string[];
+}
+
+/** What goes on one node. */
+export interface Removal {
+  /** Name of the node. */
+  node: string;
+  /** False if only kept folders go. */
+  includesVolume: boolean;
+  folders: string[];
+  /** Ids of the containers of ended tasks, which would keep Docker from removing the volume. */
+  containers: string[];
+}
+
+/** Changes nothing. @throws StepError if there is nothing to remove, or it is in use */
+export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): Promise<Removal[]> {
+  const { volume, kept = false, declared } = request;
+  const look = await swarm.look();
+  const named = request.node === undefined ? undefined : swarm.nodeNamed(request.node, look);
+  const found = await swarm.volumesOn(look.nodes);
+  const chosen = found.filter(({ node }) => node === (named ?? node));
+  const unknown = chosen.find(({ failure }) => failure !== undefined);
+  if (unknown) {
+    const cause = `${swarm.nameOf(unknown.node)} can't be read: ${unknown.failure ?? ''}`;
+    throw refusal(volume, cause, 'bring it back, or name another node');
+  }
+  const copies = found.filter((one) => has(one, volume)).map(({ node }) => node);
+  if (kept) assertSettled(volume, look);
+  else if (chosen.some((one) => has(one, volume))) assertUnused({ volume, copies, named, declared }, look);
+  const planned = chosen.filter((one) => kept || has(one, volume)).map((one) => planOn(swarm, one, request));
+  const removals = (await Promise.all(planned)).filter((one) => one.includesVolume || one.folders.length > 0);
+  if (removals.length > 0) return removals.sort((one, other) => one.node.localeCompare(other.node));
+  const names = found.flatMap(({ volumes }) => volumes.map(({ Name }) => Name));
+  const meant = names.includes(volume) ? undefined : nearest(volume, names);
+  const cause = `${request.node === undefined ? 'no node has a' : `${request.node} has no`} ${kept ? 'kept ' : ''}copy of it`;
+  throw refusal(volume, cause, meant ? `the nearest name is ${meant}` : 'the command volumes lists all copies');
+}
+
+function has({ volumes }: NodeVolumes, volume: string): boolean {
+  return volumes.some(({ Name }) => Name === volume);
+}
+
+async function planOn(
+  swarm: VolumeSwarm,
+  { node, volumes }: NodeVolumes,
+  { volume, kept }: RemovalRequest,
+): Promise<Removal> {
+  const { signal } = swarm.context;
+  const machine = await swarm.connect(node);
+  const folders = (await keptFolders(machine, signal)).filter((one) => one.volume === volume).map(({ path }) => path);
+  if (kept) return { node: machine.name, includesVolume: false, folders, containers: [] };
+  if (volumes.some((one) => one.Name === volume && !isLocal(one))) {
+    const cause = 'it is no local volume, but has a driver or a device, whose data other nodes may use';
+    throw refusal(volume, cause, `run \`docker volume rm\` on ${machine.name}`);
+  }
+  const containers = await machine.api.allContainers({ volume: [volume] }, { signal });
+  const users = containers.filter((one) => !isEndedTask(one)).map(({ Names: [name = ''] }) => name.slice(1));
+  if (users.length > 0) {
+    throw refusal(volume, `it is used by the container ${users.join(', ')} on ${machine.name}`, 'remove that first');
+  }
+  return { node: machine.name, includesVolume: true, folders, containers: containers.map(({ Id }) => Id) };
+}
+
+export async function removeCopies(swarm: VolumeSwarm, volume: string, removals: readonly Removal[]): Promise<void> {
+  const { context } = swarm;
+  const { signal } = context;
+  const look = await swarm.look();
+  for (const { node: name, includesVolume, folders, containers } of removals) {
+    const node = swarm.nodeNamed(name, look);
+    const { api, ssh } = await swarm.connect(node);
+    for (const folder of folders) {
+      await runOnFiles(ssh, 'discard', [folder], signal);
+      context.info(`removed ${folder} on ${name}`);
+    }
+    if (!includesVolume) continue;
+    // First, as the command finds nothing to do once the volume is gone.
+    await removeLabels(swarm, node, volume);
+    for (const id of containers) await api.containerRemove(id, { signal });
+    await api.volumeRemove(volume, { signal, timeoutSeconds: Infinity });
+    context.info(`removed on ${name}`);
+  }
+}
+
+async function removeLabels({ onManager, context }: VolumeSwarm, node: ApiNode, volume: string): Promise<void> {
+  if (!Object.keys(node.Spec.Labels ?? {}).some((key) => isLabelOfVolume(key, volume))) return;
+  await changeNode(onManager, node.ID, context, (spec) => {
+    const others = Object.entries(spec.Labels ?? {}).filter(([key]) => !isLabelOfVolume(key, volume));
+    return { ...spec, Labels: Object.fromEntries(others) };
+  });
+}
