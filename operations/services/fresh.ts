@@ -1,6 +1,6 @@
 /** Starts and removes fresh containers (core/swarm/services/fresh.ts). */
 import { randomBytes } from 'node:crypto';
-import { type EngineApi, isNotFound } from '../../core/docker/engine-api';
+import { ApiError, type EngineApi, isNotFound } from '../../core/docker/engine-api';
 import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../core/errors';
 import { explainPullFailure } from '../../core/registries';
@@ -17,7 +17,6 @@ import {
 import { isWanted, reasonOf } from '../../core/swarm/services/tasks';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
 import { authenticationFor, type Logins, loginsFor } from '../access/registry-logins';
-import { isRace } from '../access/services';
 import { type Observation, pollUntilDone, waitUntil } from '../access/wait';
 import { type StepContext } from '../context';
 
@@ -103,7 +102,8 @@ async function withService(
       const authentication = authenticationFor(image, await loginsFor(manager, request.logins, context));
       // Not interrupted, or the removal could overtake it.
       await manager.api.serviceCreate(spec, authentication).catch((error: unknown) => {
-        if (!isRace(error)) throw error;
+        // A manager that failed before its answer has created it.
+        if (!(error instanceof ApiError && error.status === 409)) throw error;
       });
       return authentication !== undefined;
     });
@@ -122,10 +122,13 @@ async function withService(
       ...explained,
     });
   } finally {
-    await remove(onManager, machine, spec).catch((error: unknown) => {
+    try {
+      await remove(onManager, machine, spec);
+      endWatch('removed');
+    } catch (error) {
+      endWatch('left');
       context.warn(withFix(`${name} may be left: ${messageOf(error)}`, `on a manager: docker service rm ${name}`));
-    });
-    endWatch();
+    }
   }
 }
 
@@ -133,16 +136,20 @@ async function withService(
  * Lets a manager remove a service when this process is killed or its connection is lost.
  * @returns a function to call when the service is no longer needed
  */
-async function removeWhenAbandoned({ ssh }: ConnectedMachine, name: string): Promise<() => void> {
+async function removeWhenAbandoned(
+  { ssh }: ConnectedMachine,
+  name: string,
+): Promise<(outcome: 'removed' | 'left') => void> {
   // The second try is for a service that was still being created.
-  const script = `while read -r -t ${SILENCE_SECONDS} _; do :; done; exec >/dev/null 2>&1
+  const script = `while read -r -t ${SILENCE_SECONDS} line; do [ "$line" != removed ] || exit 0; done
+    exec >/dev/null 2>&1
     docker service rm "$0" || { sleep 5; docker service rm "$0"; }`;
   const watch = await ssh.converse('preparing the removal', `bash --norc -c ${quote(script)} ${quote(name)}`);
   watch.on('error', () => undefined).resume();
   const heartbeat = setInterval(() => watch.write('\n'), HEARTBEAT_MILLISECONDS);
-  return () => {
+  return (outcome) => {
     clearInterval(heartbeat);
-    watch.end();
+    watch.end(`${outcome}\n`);
   };
 }
 

@@ -19,6 +19,7 @@ describe('a wrong command line', () => {
     [['tunnel', 'home', 'shop_db:0'], /'0' is not a TCP port\n {2}fix: use a number from 1 to 65535/],
     [['tunnel', 'home', 'shop_db:80', '--port', '0.0.0.0:80'], /'0.0.0.0:80' is not a TCP port/],
     [['exec', 'home', 'shop_db', '--replica', 'first'], /'first' is not the number of a replica/],
+    [['exec', 'home', 'shop_db', '--fresh', '--replica', '1'], /'--fresh' cannot be used with option '--replica/],
     [['up'], /no Pulumi.yaml in .*\n {2}fix: create a project here: npx pulumi-swarm init/],
   ])('%j ends with 2 and says why', async (words, message) => {
     expect(await run(...words)).toBe(2);

@@ -1,3 +1,4 @@
+import { STACK_LABEL } from '../../../../core/compose/objects';
 import type { ApiNode, ApiService, ApiTask, ServiceSpec } from '../../../../core/docker/types';
 
 const TIME = '2026-01-01T00:00:00Z';
@@ -71,6 +72,15 @@ export function aService(traits: ServiceTraits = {}): ApiService {
     Endpoint: { Ports: ports },
     ...(update ? { UpdateStatus: update } : {}),
   };
+}
+
+/** A service of the stack `app` with local volumes. */
+export function using(name: string, volumes: string[], traits: ServiceTraits = {}): ApiService {
+  const service = aService({ name, mode: { Replicated: { Replicas: 1 } }, ...traits });
+  const Mounts = volumes.map((Source) => ({ Type: 'volume', Source, Target: `/${Source}` }));
+  service.Spec.TaskTemplate.ContainerSpec = { Image: 'db:1', Mounts };
+  service.Spec.Labels = { [STACK_LABEL]: 'app' };
+  return service;
 }
 
 export interface TaskTraits {

@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import { STACK_LABEL } from '../../../../core/compose/objects';
 import type { ApiNode, ApiService } from '../../../../core/docker/types';
 import type { SwarmSnapshot } from '../../../../core/swarm/services/replicas';
 import { canonical } from '../../../../core/swarm/services/tasks';
@@ -14,17 +13,9 @@ import {
   withReplicasBeforeStop,
 } from '../../../../core/swarm/volumes/marks';
 import { planPins } from '../../../../core/swarm/volumes/plan';
-import { aNode, aService, aTask, type ServiceTraits } from './builders';
+import { aNode, aTask, using } from './builders';
 
 const [a, b, c] = [aNode({ name: 'a' }), aNode({ name: 'b' }), aNode({ name: 'c' })];
-
-function using(name: string, volumes: string[], traits: ServiceTraits = {}): ApiService {
-  const service = aService({ name, mode: { Replicated: { Replicas: 1 } }, ...traits });
-  const Mounts = volumes.map((Source) => ({ Type: 'volume', Source, Target: `/${Source}` }));
-  service.Spec.TaskTemplate.ContainerSpec = { Image: 'db:1', Mounts };
-  service.Spec.Labels = { [STACK_LABEL]: 'app' };
-  return service;
-}
 
 /** @param running each service with the nodes of its tasks */
 function swarmWith(...running: [ApiService, ...string[]][]): SwarmSnapshot {
