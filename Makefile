@@ -41,7 +41,9 @@ REMOVE =
 KEPT =
 FROM =
 TO =
-export SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE REMOVE FROM TO PORT
+# For rollback, with LIST and TO.
+STACK =
+export STACK SERVICE SINCE TAIL FOLLOW JSON WATCH BEFORE VOLUME NODE MOVE REMOVE FROM TO PORT
 
 MAKEFLAGS += --no-print-directory
 # POSIX shells read the file that the environment variable ENV names.
@@ -52,7 +54,7 @@ unexport SWARM_PROJECT
 # The revision that `make review` compares with.
 BASE = origin/main
 
-.PHONY: help up preview review drift down status logs tasks job update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-all lint bench reliability reference clean clean-cache
+.PHONY: help up preview rollback review drift down status logs tasks job update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-all lint bench reliability reference clean clean-cache
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -63,6 +65,9 @@ up: ## create or update the environment and show a summary; installs missing too
 
 preview: ## show what `make up` would change, without connecting to any machine
 	@exec setup/command preview '$(ENV)' -- $(ARGS)
+
+rollback: ## return a stack to the release before: STACK=home; LIST=1 lists its releases, TO=3 chooses one
+	@exec setup/command rollback '$(ENV)' "$$STACK" $(YES_OPTION) $(if $(LIST),--list) $(if $(TO),--to "$$TO")
 
 review: ## describe the changes to each environment since BASE=origin/main, as a pull request comment
 	@exec setup/command review -- '$(BASE)'

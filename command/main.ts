@@ -8,6 +8,7 @@ import { addRestore } from './data/restore';
 import { addVolumes } from './data/volumes';
 import { addDown } from './deploy/down';
 import { addPreview } from './deploy/preview';
+import { addRollback } from './deploy/rollback';
 import { addUp } from './deploy/up';
 import { addDocker } from './nodes/docker';
 import { addOff } from './nodes/off';
@@ -35,7 +36,7 @@ import { addCompletion } from './terminal/completion';
 import { ProgramFailure } from './terminal/process';
 
 const SUBCOMMANDS = [
-  ...[addInit, addAdd, addSecret, addPreview, addUp, addDown],
+  ...[addInit, addAdd, addSecret, addPreview, addUp, addRollback, addDown],
   ...[addStatus, addLogs, addTasks, addExec, addTunnel, addRestart, addJob],
   ...[addSsh, addDocker, addRun, addUpdate],
   ...[addOff, addOn, addVolumes, addBackup, addRestore],

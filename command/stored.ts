@@ -128,7 +128,10 @@ const STACK = 'swarm:index:Stack';
 
 /** A stack as recorded in the state. */
 export interface StoredStack {
+  urn: string;
   name: string;
+  /** True if its last deployment has failed. */
+  hasFailed: boolean;
   model?: StackModel;
   convergeTimeoutSeconds?: number;
   portRules?: PortRules;
@@ -142,12 +145,14 @@ export interface StoredStack {
 export function stacksAmong(resources: readonly StoredResource[]): StoredStack[] {
   const stacks = resources.filter(({ type }) => type === STACK);
   const names = new Map(stacks.map(({ urn, inputs }) => [urn, nameIn(inputs)]));
-  return stacks.map(({ inputs, dependencies = [] }) => {
+  return stacks.map(({ urn: own, inputs, outputs, dependencies = [] }) => {
+    const { deployed } = (outputs ?? {}) as { deployed?: object };
+    const hasFailed = deployed !== undefined && Object.keys(deployed).length === 0;
     const { model, convergeTimeoutSeconds, portRules, registries } = stackEncoding.decode(
       inputs as PropertyMap,
     ) as Partial<StoredStack>;
     const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
-    return { name: nameIn(inputs), model, convergeTimeoutSeconds, portRules, registries, needs };
+    return { urn: own, name: nameIn(inputs), hasFailed, model, convergeTimeoutSeconds, portRules, registries, needs };
   });
 }
 

@@ -36,6 +36,8 @@ export interface Environment {
   backup?: BackupSettings;
   /** Default: none. */
   volumes?: VolumePolicies;
+  /** Default: false. */
+  startFirst?: boolean;
   limits: EnvironmentFile['limits'];
   cluster: Omit<ClusterArgs, 'name' | 'managers'>;
   preflight: Omit<PreflightArgs, 'machines'>;

@@ -142,6 +142,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     portRules: ports.rules,
     backup: backupSettings(entries, name),
     volumes: volumePolicies(entries),
+    startFirst: entries.startFirst,
     limits: entries.limits,
     cluster: {
       spec,
@@ -169,7 +170,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
     images: Object.entries(entries.images)
       .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
       .sort(byName),
-    stacks: stacks.sort(byName),
+    stacks: stacks.map((stack) => ({ ...stack, sites: https?.served.get(stack.name) })).sort(byName),
     models: found.models,
     https,
     warnings: [

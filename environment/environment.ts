@@ -38,7 +38,7 @@ export interface EnvironmentOutputs {
 /** Arguments of a {@link ComposeStack} that say where it runs. */
 type Target = Pick<
   ComposeStackArgs,
-  'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes' | 'portRules' | 'provider'
+  'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes' | 'portRules' | 'startFirst' | 'provider'
 >;
 
 /**
@@ -98,6 +98,7 @@ export class Environment extends pulumi.ComponentResource {
       limits,
       volumes,
       portRules,
+      startFirst: environment.startFirst,
       provider,
     };
 

@@ -23,9 +23,11 @@ export function addStatus(program: Command): void {
     .action((name: string | undefined, { json, watch }: { json?: true; watch?: true }) =>
       withEnvironment(targetOf(name), { signal: interruption() }, async (running) => {
         const { environment, resources, nodes, signal } = running;
+        const stacks = stacksAmong(resources);
         const declared = {
           nodes,
-          exposures: exposuresOf(stacksAmong(resources)),
+          exposures: exposuresOf(stacks),
+          failedStacks: stacks.filter(({ hasFailed }) => hasFailed).map((stack) => stack.name),
           backupNodes: backupNodesAmong(resources),
           filteringNodes: filteringNodesAmong(resources),
           https: httpsAmong(resources),

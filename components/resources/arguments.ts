@@ -666,6 +666,10 @@ export interface StackArgs {
   outlines?: unknown;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;
+  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are services with a local volume, and those whose `update_config` has an `order`. `init` sets it. Default: false. */
+  startFirst?: boolean;
+  /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
+  sites?: Readonly<Record<string, readonly string[]>>;
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: pulumi.Input<string>;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */

@@ -7,7 +7,16 @@ import { ComposeStack, type ComposeStackArgs } from './stack';
 
 /** Arguments that are the same for all stacks. */
 type SharedArgs =
-  'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'portRules' | 'stacks' | 'outlines';
+  | 'clusterId'
+  | 'registries'
+  | 'managers'
+  | 'endpoints'
+  | 'limits'
+  | 'volumes'
+  | 'portRules'
+  | 'startFirst'
+  | 'stacks'
+  | 'outlines';
 
 /** A compose application of an environment, with the names of what it depends on. */
 export interface StackDeclaration extends Omit<ComposeStackArgs, SharedArgs | 'rebalance'> {
@@ -89,7 +98,7 @@ export class Applications {
 
   private stack(name: string): ComposeStack {
     return once(this.stacks, name, () => {
-      const { clusterId, registries, managers, endpoints, limits, volumes, portRules, hosts } = this.args;
+      const { clusterId, registries, managers, endpoints, limits, volumes, portRules, startFirst, hosts } = this.args;
       const { images, serviceImages, dependsOn, variables, overrides, rebalance, ...declared } = find(
         this.args.stacks,
         name,
@@ -115,6 +124,7 @@ export class Applications {
           limits,
           volumes,
           portRules,
+          startFirst,
           stacks: this.stackDependencies(),
           outlines: this.outlines,
         },

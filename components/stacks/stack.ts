@@ -48,7 +48,10 @@ export interface EndpointArgs {
   openPorts?: readonly number[];
 }
 
-export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes' | 'portRules'> {
+export interface ComposeStackArgs extends Pick<
+  StackArgs,
+  UnchangedKey | 'volumes' | 'portRules' | 'startFirst' | 'sites'
+> {
   clusterId: pulumi.Input<string>;
   /** The provider of the swarm's environment, as in its `target`. Default: as the options say. */
   provider?: pulumi.ProviderResource;
@@ -164,6 +167,8 @@ export class ComposeStack extends pulumi.ComponentResource {
         ...(claims.length > 0 && { claims }),
         outlines,
         portRules: args.portRules,
+        startFirst: args.startFirst,
+        sites: args.sites,
         ...pickUnchanged(args),
       },
       { parent: this, dependsOn },

@@ -10,7 +10,7 @@ import { stack } from '../schema/stack';
 import { availabilityOf } from '../stacks/availability';
 import { composeOf, type LoadCompose } from '../stacks/files';
 import { certificatesIn } from './own-certificate';
-import type { Model, Models } from './routes';
+import { type Model, type Models, servedUrls } from './routes';
 import { nameProblems, rateLimitWarnings, takenPorts } from './rules';
 import { readSites } from './sites';
 
@@ -22,6 +22,8 @@ export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
   hasAuthority: boolean;
   /** TCP ports that the proxies have on their nodes. */
   ports: number[];
+  /** By stack and service, the URLs that the service is behind. */
+  served: ReadonlyMap<string, Record<string, string[]>>;
 }
 
 export interface DeclaredHttps<File> {
@@ -75,7 +77,13 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   return {
     environment: withProxies(file, nodes, { ...secrets, ...(hasAuthority && AUTHORITY) }),
     load: (places) => (places === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(places)),
-    https: { hasAuthority, nodes, addresses: https.addresses, ports: publishedPorts(proxies) },
+    https: {
+      hasAuthority,
+      nodes,
+      addresses: https.addresses,
+      ports: publishedPorts(proxies),
+      served: servedUrls(sites, models),
+    },
     problems,
     warnings,
   };

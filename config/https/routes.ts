@@ -1,7 +1,8 @@
 /** Finds the services that sites name, and the networks on which the proxies reach them. */
 import type { StackModel } from '../../core/compose/model';
 import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
-import { PROXY_SERVICE, type Route } from '../../core/https/sites';
+import { PROXY_SERVICE, type Route, type Site } from '../../core/https/sites';
+import { grouped } from '../../core/records';
 import { hintAt } from '../../core/suggest';
 
 /** `invalid`: the stack's problems are reported elsewhere. `open`: its services are only known later. */
@@ -42,6 +43,23 @@ export function resolveRoute(path: string, target: string, models: Models): Reso
   const network = networkFor(stack, model, key);
   if (network !== undefined) return { route: { path, service, port, network } };
   return { problem: `${service} is on no overlay network, so the proxies can’t reach it; give it one` };
+}
+
+/** Returns, by stack and service, the URLs that the service is behind, each with the first name of its site. */
+export function servedUrls(sites: readonly Site[], models: Models): Map<string, Record<string, string[]>> {
+  const routes = sites.flatMap(({ names: [name = ''], routes: own }) =>
+    own.map(({ service, path }) => ({ service, url: `https://${name}${path}` })),
+  );
+  const byService = grouped(routes, ({ service }) => service);
+  return new Map(
+    [...models].flatMap(([stack, model]) => {
+      const served = Object.keys(typeof model === 'string' ? {} : model.services).flatMap((key) => {
+        const urls = byService.get(`${stack}_${key}`)?.map(({ url }) => url);
+        return urls ? [[key, urls] as const] : [];
+      });
+      return served.length > 0 ? [[stack, Object.fromEntries(served)] as const] : [];
+    }),
+  );
 }
 
 function serviceProblem({ services }: StackModel, key: string, port: number): string | undefined {

@@ -1,6 +1,7 @@
 /** The schema of an environment file. */
 import * as z from 'zod';
 import { limitsType } from '../../core/settings/limits';
+import { startFirst } from '../../core/settings/stack';
 import { volumes } from '../../core/settings/volumes';
 import { backup } from './backup';
 import { build } from './build';
@@ -67,6 +68,7 @@ export const environmentSchema = z.strictObject({
         'Scripts agree with `--yes`. `init` sets it. Default: false.',
       examples: [true],
     }),
+  startFirst: z.boolean().optional().meta(about(startFirst)),
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),
   membership: membership.default({}).meta({ description: 'Settings for all nodes.' }),
   nodes: z.array(node).min(1).meta({ description: 'The nodes of the swarm, in any order.' }),

@@ -40,6 +40,11 @@ export function hasName(image: string, name: string): boolean {
   return image === name || image.startsWith(`${name}@`);
 }
 
+/** Returns the name of an image without tag and digest. */
+export function repositoryOf(image: string): string {
+  return image.replace(/@.*/, '').replace(/:[^/]*$/, '');
+}
+
 /** Adds the digest to an image, so that all nodes run the same one. An existing digest stays. */
 export function withDigest(image: string, digest: string): string {
   return image.includes('@') ? image : `${image}@${digest}`;

@@ -10,6 +10,7 @@ import {
   type ApiImage,
   type ApiInfo,
   type ApiListedContainer,
+  type ApiListedImage,
   type ApiNode,
   type ApiSwarm,
   type ApiVolume,
@@ -185,13 +186,22 @@ export class EngineApi extends WorkloadApi {
     return this.client.json(call, options);
   }
 
-  /** The engine refuses if the container runs. */
-  async containerRemove(id: string, options?: CallOptions): Promise<void> {
-    await this.client.bytes({ step: 'removing a container', method: 'DELETE', path: `/containers/${id}` }, options);
+  /** The engine refuses if the container runs. @param options `withVolumes` removes its unnamed volumes too */
+  async containerRemove(id: string, options?: CallOptions & { withVolumes?: boolean }): Promise<void> {
+    await this.client.bytes({ step: 'removing a container', method: 'DELETE', path: `/containers/${id}`, query: { v: options?.withVolumes } }, options);
   }
 
   image(id: string, options?: CallOptions): Promise<ApiImage> {
     return this.client.json({ step: 'reading an image', path: `/images/${id}/json` }, options);
+  }
+
+  images(options?: CallOptions): Promise<ApiListedImage[]> {
+    return this.client.json({ step: 'listing the images', path: '/images/json' }, options);
+  }
+
+  /** Removes a name of an image, and the image with its last one. The engine refuses that while a container has it. */
+  async imageRemove(name: string, options?: CallOptions): Promise<void> {
+    await this.client.bytes({ step: `removing the image ${name}`, method: 'DELETE', path: `/images/${name}` }, options);
   }
 
   /** Streams events from now on, until the signal is aborted. */

@@ -58,6 +58,11 @@ export interface ApiContainer {
 
 /** A container in the list of a machine. */
 export interface ApiListedContainer {
+  /** The name that it was created with; the id once that name stands for another image. */
+  Image: string;
+  ImageID: string;
+  /** Seconds since 1970. */
+  Created: number;
   Id: string;
   /** Each begins with a slash. */
   Names: string[];
@@ -69,4 +74,11 @@ export interface ApiListedContainer {
 /** An image on one machine. */
 export interface ApiImage {
   Config?: { Entrypoint?: string[] | null };
+}
+
+/** An image in the list of a machine. */
+export interface ApiListedImage {
+  Id: string;
+  RepoTags?: string[] | null;
+  RepoDigests?: string[] | null;
 }

@@ -3,6 +3,7 @@ import { mapValues } from '../records';
 import { managers } from './connection';
 import {
   any,
+  boolean,
   choice,
   document,
   integer,
@@ -144,6 +145,13 @@ export function pickUnchanged<Given extends Partial<Record<UnchangedKey, unknown
   return mapValues(unchanged, (_, key) => given[key]) as Pick<Given, UnchangedKey>;
 }
 
+export const startFirst = setting(
+  boolean,
+  'Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out ' +
+    'are services with a local volume, and those whose `update_config` has an `order`. `init` sets it.',
+  { default: false, example: true, plain: true },
+);
+
 export const stack = {
   description: 'A compose application on the swarm. It is created when all its services run.',
   required: ['clusterId', 'name', 'compose', 'file', 'managers'],
@@ -197,6 +205,12 @@ export const stack = {
         'port. It changes nothing by itself. Default: all ports are open.',
       { plain: true },
     ),
+    startFirst,
+    sites: setting(
+      map(list(text)),
+      'URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none.',
+      { plain: true },
+    ),
     ...unchanged,
     volumes,
     managers,
@@ -206,5 +220,8 @@ export const stack = {
     services: setting(any, 'Image, mode, replicas and ports of each service.'),
     deployed: setting(any, 'State of the services after the last deployment.'),
   },
-  optional: { observed: setting(any, 'Last known state of the services, if it differs from the deployed one.') },
+  optional: {
+    observed: setting(any, 'Last known state of the services, if it differs from the deployed one.'),
+    rolledBackTo: setting(integer, 'Number of the release that the stack was rolled back to since its deployment.'),
+  },
 } satisfies ResourceDefinition;

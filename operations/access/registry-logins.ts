@@ -1,4 +1,6 @@
 /** The logins with which nodes pull the images of a stack. */
+import { type EngineApi } from '../../core/docker/engine-api';
+import { type ApiDistribution } from '../../core/docker/types';
 import {
   authenticationHeader,
   loginsIn,
@@ -14,6 +16,19 @@ export type Logins = Readonly<Record<string, RegistryLogin>>;
 
 /** Timeout in seconds for reading a file on a machine. */
 const READ_SECONDS = 15;
+
+/** Timeout in seconds for a registry. */
+const REGISTRY_SECONDS = 15;
+
+/** Asks the registry for an image. @throws ApiError with the error of the registry or of the connection to it */
+export function askRegistry(
+  api: EngineApi,
+  image: string,
+  logins: Logins,
+  signal: AbortSignal,
+): Promise<ApiDistribution> {
+  return api.distribution(image, authenticationFor(image, logins), { signal, timeoutSeconds: REGISTRY_SECONDS });
+}
 
 /** Returns the header X-Registry-Auth (secret); undefined without a login for the image's registry. */
 export function authenticationFor(image: string, logins: Logins): string | undefined {

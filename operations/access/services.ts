@@ -109,6 +109,17 @@ export function isRace(error: unknown): boolean {
   return status === 409 || status === 404 || parts.cause.includes('update out of sequence');
 }
 
+/**
+ * Ignores a conflict: another run has created the object, or this run through a manager that failed before its answer.
+ */
+export function ignoreConflict(error: unknown): void {
+  if (!(error instanceof ApiError && error.status === 409)) throw error;
+}
+
+export function ignoreNotFound(error: unknown): void {
+  if (!isNotFound(error)) throw error;
+}
+
 export const stackFilter = (stack: string) => ({ label: [`${STACK_LABEL}=${stack}`] });
 
 /** The services and tasks of the stack, and all nodes. */

@@ -1,19 +1,19 @@
 /** Lists and removes the images of a machine. */
+import { repositoryOf } from '../../core/compose/image';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
+import { KEPT_RELEASES } from '../../core/swarm/releases/history';
 import { type Stock } from './plan';
 import removeScript from './remove.sh';
 
 /** Lets `docker image prune --all` spare these images, which can't be pulled again. */
 export const BUILT_LABEL = 'pulumi-swarm.built';
-/** Versions of an image that stay on a machine, for rollbacks. */
-const KEPT_VERSIONS = 5;
 const LIST_SECONDS = 60;
 
 /** Returns a machine's platform, and its images that differ from `image` at most by their tag. */
 export async function stockOf(ssh: SshConnection, image: string, signal: AbortSignal): Promise<Stock> {
-  const repository = image.slice(0, image.lastIndexOf(':'));
+  const repository = repositoryOf(image);
   // The engine's architecture, as a 64-bit kernel may run a 32-bit system. Only the kernel tells ARMv6 from ARMv7.
   const command = `docker version --format '{{.Server.Arch}}' && uname -m && docker image ls --format '{{.Tag}}' ${quote(repository)}`;
   const output = await ssh.run('listing its images', command, { signal, timeoutSeconds: LIST_SECONDS });
@@ -49,7 +49,7 @@ export async function removeOldVersions(
   signal: AbortSignal,
 ): Promise<void> {
   const { versions } = await stockOf(ssh, image, signal);
-  const old = [...new Set([image, previous, ...versions])].slice(KEPT_VERSIONS);
+  const old = [...new Set([image, previous, ...versions])].slice(KEPT_RELEASES);
   if (old.length === 0) return;
   const { command, stdin } = scriptCall({ shell: 'sh', text: removeScript, parameters: old });
   await ssh.exec(command, { stdin, step: 'removing old images', signal });

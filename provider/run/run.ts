@@ -18,6 +18,8 @@ export class Run {
   readonly firstContact = new FirstContact();
   readonly failures = new Failures();
   readonly images: ImageSupply;
+  /** The images that machines get without a registry, as far as they were checked. Their stacks may be still to come. */
+  readonly declaredImages = new Set<string>();
   /** Why a change of the managers was refused, by swarm id. */
   private readonly refusals = new Map<string, string>();
   /** Ids of the swarms that are being replaced. */

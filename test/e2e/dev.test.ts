@@ -188,29 +188,54 @@ describe('the running swarm', () => {
   });
 });
 
-describe('a service of the running swarm', () => {
-  const useImage = (image: string): void => {
-    if (config.stacks.home) config.stacks.home.variables.HTTPD_IMAGE = labImage(image);
+describe('an application under load (the long form: matrix/releases)', () => {
+  const release = (variables: Record<string, string>): Promise<Outcome> => {
+    config.stacks.shop = { compose: 'test/e2e/release.compose.yaml', variables: { IMAGE: labImage('httpd:1'), ...variables } };
+    return swarm.tryUp();
   };
+  const underLoad = <T>(work: () => Promise<T>): Promise<T> => swarm.answering(work, ':8081');
+  /** What the web service answers, and the version of the worker. */
+  const versions = async (): Promise<string[]> => [
+    (await fetchText(swarm.urls(':8081')[0] ?? '')).trim(),
+    ...(await swarm.docker("service inspect shop_worker --format '{{index .Spec.TaskTemplate.ContainerSpec.Env 0}}'")),
+  ];
 
-  it('is rolled to another image, task by task', async () => {
+  beforeAll(async () => {
+    config.startFirst = true;
     await swarm.on(swarm.manager, pushImage('httpd:2', 'httpd:1', 'LABEL version=2'));
-    useImage('httpd:2');
-    await swarm.answering(() => swarm.up());
-    const tasks = await swarm.docker("service ps home_httpd -f desired-state=running --format '{{.Image}}'");
-    expect(tasks).toEqual(Array(3).fill(labImage('httpd:2')));
+    succeed(await release({ VERSION: 'v1' }));
   });
 
-  it('goes on where the next image isn’t there, which is said; another service is not touched', async () => {
+  it('gets another image without a failed request', async () => {
+    succeed(await underLoad(() => release({ VERSION: 'v2', IMAGE: labImage('httpd:2') })));
+    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
+    const tasks = await swarm.docker("service ps shop_web -f desired-state=running --format '{{.Image}}'");
+    expect(tasks).toEqual([labImage('httpd:2')]);
+  });
+
+  it('is left with one version by a release whose image isn’t there; another stack is not touched', async () => {
     const version = "service inspect home_visualizer --format '{{.Version.Index}}'";
     const before = await swarm.docker(version);
-    useImage('nothing:1');
-    const { succeeded, text } = await swarm.answering(() => swarm.tryUp());
+    const { succeeded, text } = await underLoad(() => release({ VERSION: 'v3', WEB_IMAGE: labImage('nothing:1') }));
     expect(succeeded).toBe(false);
     expect(text).toMatch(
-      /stack home: waiting for its services failed: stacks\/home\/compose.yaml:\d+: services.httpd: home_httpd .*nothing:1.*; rolled back to the previous version: home_httpd/,
+      /stack shop: waiting for its services failed: test\/e2e\/release.compose.yaml:\d+: services.web: shop_web .*nothing:1.*; rolled back to the previous version: shop_web, shop_worker/,
     );
+    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
     expect(await swarm.docker(version)).toEqual(before);
+  });
+
+  it('keeps its version if the migration fails', async () => {
+    const { text } = await underLoad(() => release({ VERSION: 'v4', MIGRATION: 'echo no such table; exit 1' }));
+    expect(text).toMatch(/shop_migrate .*no such table/);
+    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
+  });
+
+  it('returns to its first release with its config, and runs no migration for it', async () => {
+    const migrations = await swarm.docker('service ps --quiet shop_migrate');
+    await underLoad(() => swarm.environment.make('rollback', 'STACK=shop', 'TO=1'));
+    expect(await versions()).toEqual(['v1', 'VERSION=v1']);
+    expect(await swarm.docker('service ps --quiet shop_migrate')).toEqual(migrations);
   });
 });
 

@@ -142,9 +142,12 @@ export class DevSwarm {
     return answers;
   }
 
-  /** Runs `work` while a client sends ten requests a second to httpd on all nodes. Fails if any request fails. */
-  async answering<T>(work: () => Promise<T>): Promise<T> {
-    const load = new Load(this.urls(), 100);
+  /**
+   * Runs `work` while a client sends ten requests a second to httpd on all nodes. Fails if any request fails.
+   * @param path as for {@link urls}
+   */
+  async answering<T>(work: () => Promise<T>, path = ''): Promise<T> {
+    const load = new Load(this.urls(path), 100);
     const [result] = await Promise.allSettled([work()]);
     const { requests, failures } = await load.stop();
     if (result.status === 'rejected') throw result.reason;

@@ -1,5 +1,6 @@
 /** Sends requests continuously, like clients behind a load balancer, and counts the failures. */
 import * as http from 'node:http';
+import * as https from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface LoadCount {
@@ -12,8 +13,12 @@ export interface LoadCount {
   failures: { begun: number; why: string }[];
 }
 
-/** Timeout in milliseconds after which another node is tried. */
-const ANSWER_LIMIT_MS = 2000;
+export interface ClientSettings {
+  /** Timeout in milliseconds after which another node is tried. Default: 2000. */
+  timeout?: number;
+  /** The authority of HTTPS URLs. */
+  ca?: string;
+}
 
 /** A node did not answer at all. It may be down, so a load balancer tries the next one. */
 class UnreachableError extends Error {}
@@ -29,6 +34,7 @@ export class Load {
   constructor(
     private readonly urls: readonly string[],
     intervalMs: number,
+    private readonly client: ClientSettings = {},
   ) {
     this.loop = this.askUntilStopped(intervalMs);
   }
@@ -56,7 +62,7 @@ export class Load {
     let last = '';
     for (const url of inTurn) {
       try {
-        await get(url);
+        await get(url, this.client);
         return;
       } catch (error) {
         last = `${url}: ${String(error)}`;
@@ -69,9 +75,9 @@ export class Load {
 }
 
 /** Uses a new connection for each request, as the routing mesh balances connections. */
-async function get(url: string): Promise<void> {
+async function get(url: string, { timeout = 2000, ca }: ClientSettings): Promise<void> {
   return new Promise((resolve, reject) => {
-    const request = http.get(url, { agent: false, timeout: ANSWER_LIMIT_MS }, (response) => {
+    const request = (ca === undefined ? http : https).get(url, { agent: false, timeout, ca }, (response) => {
       response.on('error', reject);
       response.on('end', () => {
         if (response.statusCode === 200 && response.complete) resolve();
@@ -79,7 +85,7 @@ async function get(url: string): Promise<void> {
       });
       response.resume();
     });
-    request.on('timeout', () => request.destroy(new UnreachableError(`no answer within ${ANSWER_LIMIT_MS} ms`)));
+    request.on('timeout', () => request.destroy(new UnreachableError(`no answer within ${timeout} ms`)));
     // The lab's port forwards accept every connection, and close it if the machine doesn't listen on the port.
     request.on('error', (error) => {
       reject(error instanceof UnreachableError ? error : new UnreachableError(error.message));

@@ -55,6 +55,7 @@ export const DURATIONS: Durations = {
   odroid: 1800,
   openssh: 150,
   'own-application': 300,
+  releases: 900,
   'openssh-switch': 30,
   'package-from-git': 50,
   'package-newest': 500,

@@ -105,6 +105,7 @@ function exampleSettings(settings: ProjectSettings): string {
   return `${MACHINES[settings.kind](settings)}
     volumes:
       default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
+    startFirst: true # a release starts the new task of a web service before it stops the old one: ${page('releases.md')}
     ${buildLine()}
     stacks:
       web:

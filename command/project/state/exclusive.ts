@@ -6,7 +6,7 @@ import { describeProcess } from '../../terminal/process';
 import { busyError, recover } from './recover';
 
 /** The subcommands that call {@link exclusively}. */
-const CLAIMANTS = ['update', 'off', 'volumes', 'restore', 'restart'];
+const CLAIMANTS = ['update', 'off', 'volumes', 'restore', 'restart', 'rollback'];
 
 /** Runs `work`, and keeps other changes away meanwhile. @throws Error if `up` or another command changes the environment now */
 export async function exclusively<T>(target: Target, work: () => Promise<T>): Promise<T> {

@@ -125,6 +125,16 @@ export function withoutMarks(spec: ServiceSpec): ServiceSpec {
   return withReplicasBeforeStop(withDisposable(withoutReplicaLimit(withoutPin(spec)), []), undefined);
 }
 
+/** Returns a spec that keeps the service where it runs now: with the marks and constraints of `running`. */
+export function placedLike(running: ServiceSpec, spec: ServiceSpec): ServiceSpec {
+  const marked = Object.values(LABELS).reduce((next, label) => withLabel(next, label, running.Labels?.[label]), spec);
+  const forRuns = otherConstraints(spec).filter(isRunConstraint);
+  return withPlacement(marked, {
+    Constraints: [...ownConstraints(running), ...forRuns, ...pinConstraints(running)],
+    MaxReplicas: running.TaskTemplate.Placement?.MaxReplicas,
+  });
+}
+
 function listIn({ Labels }: ServiceSpec, label: string): string[] {
   return (Labels?.[label] ?? '').split(',').filter(Boolean);
 }

@@ -2,6 +2,7 @@
 import { isImageReference } from '../../../core/compose/image';
 import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/image-source';
 import { messageOf, StepError } from '../../../core/errors';
+import { isBuiltOnNodes } from '../../../core/registries';
 import { nodeImage } from '../../../core/settings/node-image';
 import { type NodeImageInputs } from '../../../core/settings/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
@@ -46,6 +47,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
       failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
     }
+    if (isPresent(image)) this.run.declaredImages.add(image);
     const ids = typeof secrets === 'object' ? Object.keys(secrets) : [];
     for (const id of ids.filter((one) => !SECRET_ID.test(one)))
       failures.push({ property: 'secrets', reason: `${id}: ${SECRET_ID_RULE}` });
@@ -82,12 +84,14 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     const canWait = isOnlyUnchecked(this.diff(old, inputs));
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
     const outputs = await this.provide(inputs, context);
-    await removeOldVersions(
-      await this.run.access.ssh(inputs, context),
-      inputs.image,
-      old.outputs.image,
-      context.signal,
-    );
+    // Stacks remove old versions of the environment's own images, as only they know what a rollback needs.
+    if (!isBuiltOnNodes(inputs.image))
+      await removeOldVersions(
+        await this.run.access.ssh(inputs, context),
+        inputs.image,
+        old.outputs.image,
+        context.signal,
+      );
     return outputs;
   }
 

@@ -15,10 +15,12 @@ import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/volumes/local';
+import { isForeignKey } from '../../../operations/stacks/view';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
-import { isForeignKey, networkOf } from './observe';
+import { networkOf } from './observe';
+import { pauseLines } from './pauses';
 import { type StackInputs, type StackOutputs } from './properties';
 import { rebalanceLines } from './rebalance';
 
@@ -82,11 +84,14 @@ export function describeStack(
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
   const changes = asWhole(diffStacks(inputs.model ?? {}, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
+  const { rolledBackTo } = outputs;
   const lines = [
+    ...(rolledBackTo === undefined ? [] : [`is rolled back to release ${rolledBackTo}; up deploys what the files say`]),
     ...(hasFailed ? ['retrying the last deployment, which failed or was interrupted'] : []),
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
+    ...pauseLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
-    ...(hasFailed
+    ...(hasFailed || rolledBackTo !== undefined
       ? []
       : driftLines(
           inComposeFile(outputs.deployed, inputs),

@@ -21,11 +21,11 @@ import {
 import { type RunOnManager } from '../../../operations/access/access';
 import { readSwarm } from '../../../operations/access/services';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
+import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext, type PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
 import { allowsEmptyVolumes, EMPTY_VOLUMES_OVERRIDE } from '../../run/override';
 import { type Run } from '../../run/run';
-import { nameInStack } from './observe';
 import { type StackInputs } from './properties';
 import { StoredStacks } from './stored-stacks';
 import { findData } from './volume-data';

@@ -3,12 +3,10 @@ import { diffStacks, isKept } from '../../../core/compose/diff';
 import { swarmObjects } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
-import { type Cursor } from '../../../core/compose/yaml/cursor';
-import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiService } from '../../../core/docker/types';
-import { StepError } from '../../../core/errors';
-import { excludes } from '../../../core/swarm/services/change';
-import { type Convergence, judgeConvergence } from '../../../core/swarm/services/convergence';
+import { environmentOf } from '../../../core/state/urn';
+import { filesOf } from '../../../core/swarm/releases/history';
+import { judgeConvergence } from '../../../core/swarm/services/convergence';
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
@@ -17,24 +15,24 @@ import { waitingServices } from '../../../core/swarm/services/refusals';
 import { type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
 import { type Logins, loginsFor } from '../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../operations/access/services';
-import { waitForServices } from '../../../operations/services/wait';
+import { beginHistory, recordRelease } from '../../../operations/stacks/history';
+import { pruneServices } from '../../../operations/stacks/services';
+import { nameInStack } from '../../../operations/stacks/view';
+import { deployWaves } from '../../../operations/stacks/waves';
 import { type OperationContext } from '../../protocol/resource';
 import { type Run } from '../../run/run';
+import { cleanUpNodes } from './clean-up';
 import { type Deployment } from './deployment';
-import { explainFailures } from './failures';
 import { findImages, type ServiceImage, withImage } from './images';
-import { watchingJobs } from './jobs';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
-import { nameInStack, observeStack } from './observe';
+import { observeStack } from './observe';
 import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './pins';
 import { removeAbandonedNetworks } from './remove';
-import { rollBackFailed } from './roll-back';
-import { applyServices, assertUnchanged, pruneServices, removePredecessors, type Wave } from './services';
 
 /**
- * Deploys a stack in waves and waits until each has converged; then removes what is no longer wanted. Every step can be
- * repeated on another manager if one fails.
+ * Deploys a stack in waves and waits until each has converged; then records the release and removes what is no longer
+ * wanted. Every step can be repeated on another manager if one fails.
  * @returns the services as they run now
  * @throws StepError with the errors of the tasks and their last log lines if a service fails
  */
@@ -59,55 +57,41 @@ export async function deploy(
   const { specs, placements } = await pinServices(toPin, run, onManager, context);
   const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
   for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);
+  await onManager((manager) => beginHistory(manager, name, before, context));
   await removeChangedNetworks(deployment, onManager, context);
   await onManager((manager) => createNetworks(manager, networksOf(model, name), context));
-  const wanted = { specs, logins, waiting: new Set(waiting.keys()) };
-  const all = await deployOnce(deployment, wanted, before, onManager, context).catch(async (error: unknown) => {
-    if (!(error instanceof EarlyTasksError)) throw error;
-    context.info('retrying: tasks started on a node before their network was ready there');
-    return deployOnce(
-      deployment,
-      wanted,
-      await onManager(({ api }) => viewStack(api, name, signal)),
-      onManager,
-      context,
-    );
-  });
-  const deployed = await onManager(async (manager) => {
-    await assertUnchanged(manager, all, context);
-    await pruneServices(manager, name, isUnwantedIn(deployment), context);
-    await removeUnused(manager, deployment, [...objects.values()], context);
-    return observeStack(manager.api, deployment, signal);
+  const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
+  const isUnwanted = isUnwantedIn(deployment);
+  await deployWaves(
+    {
+      environment: environmentOf(context.urn),
+      stack: name,
+      specs,
+      logins,
+      waiting: new Set(waiting.keys()),
+      limitSeconds: deployment.limitSeconds,
+      root: deployment.root,
+      predecessors: deployment.predecessors,
+      waves,
+      isUnwanted,
+      forcedIn: (found) => forceUpdateValues(found, deployment),
+    },
+    before,
+    onManager,
+    context,
+  );
+  const release = { commit: await deployment.commit, waves, services: specs };
+  const { deployed, kept, dropped } = await onManager(async (manager) => {
+    await pruneServices(manager, name, isUnwanted, context);
+    const history = await recordRelease(manager, name, release, context);
+    await removeUnused(manager, deployment, [...objects.values(), ...history.kept.flatMap(filesOf)], context);
+    return { ...history, deployed: await observeStack(manager.api, deployment, signal) };
   });
   await releaseServices(name, { specs, placements }, onManager, context);
   await removeAbandonedNetworks(name, before.services, run, onManager, context);
+  if (kept.length > 1) await cleanUpNodes({ stack: name, dropped, tasks: before.tasks }, run, onManager, context);
   assertNoneLost(name, placements, context);
   return deployed;
-}
-
-/** Deploys all services once. */
-async function deployOnce(
-  deployment: Deployment,
-  { specs, logins, waiting }: Pick<Wave, 'specs' | 'logins' | 'waiting'>,
-  found: StackView,
-  onManager: RunOnManager,
-  context: OperationContext,
-): Promise<Wave> {
-  const { name: stack } = deployment;
-  const all: Wave = {
-    stack,
-    specs,
-    logins,
-    waiting,
-    limitSeconds: deployment.limitSeconds,
-    forced: forceUpdateValues(found, deployment),
-    previousVersions: new Map(),
-    created: new Set(),
-    removed: new Map(),
-    unchangedChecks: new Map(),
-  };
-  await deployWaves(deployment, all, found, onManager, context);
-  return all;
 }
 
 function isUnwantedIn({ name, model }: Deployment): (service: ApiService) => boolean {
@@ -147,63 +131,6 @@ function forceUpdateValues(
       .map((service) => [service.Spec.Name, forceUpdateOf(service) + 1]),
   );
 }
-
-/**
- * Deploys the waves one after the other, each after the previous ones have converged. Finally checks that all services
- * keep running. Removes unwanted services before a wave if they conflict with it.
- */
-async function deployWaves(
-  deployment: Deployment,
-  all: Wave,
-  found: StackView,
-  onManager: RunOnManager,
-  context: OperationContext,
-): Promise<void> {
-  const { name, model, root, limitSeconds, predecessors = [] } = deployment;
-  const isUnwanted = isUnwantedIn(deployment);
-  const before = new Set(found.tasks.map(({ ID }) => ID));
-  const services = new Set<string>();
-  const waves = wavesOf(model.services);
-  for (const [index, names] of waves.entries()) {
-    const inWave = new Set(names.map((service) => `${name}_${service}`));
-    const specs = all.specs.filter(({ Name }) => inWave.has(Name));
-    const isInTheWay = (service: ApiService): boolean =>
-      isUnwanted(service) && specs.some((spec) => excludes(spec, service.Spec));
-    await onManager((manager) => pruneServices(manager, name, isInTheWay, context, all.removed));
-    if (predecessors.length > 0)
-      await onManager((manager) => removePredecessors(manager, predecessors, { ...all, specs }, context));
-    await watchingJobs({ ...all, specs }, onManager, context, async () => {
-      await onManager((manager) => applyServices(manager, { ...all, specs }, context)).catch(async (error: unknown) => {
-        throw error instanceof ApiError ? await rollBackFailed(all, new Set(), error, onManager, context) : error;
-      });
-      for (const service of names.filter((one) => !all.waiting.has(one))) services.add(`${name}_${service}`);
-      const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
-      const convergence = await waitForServices(
-        { stack: name, services, touched: all.previousVersions, ...terms },
-        onManager,
-        context,
-      );
-      if (convergence.failed) await fail(root, all, convergence, onManager, context);
-    });
-  }
-}
-
-async function fail(
-  root: Cursor,
-  wave: Wave,
-  convergence: Convergence,
-  onManager: RunOnManager,
-  context: OperationContext,
-): Promise<never> {
-  const { stack, logins } = wave;
-  const error = await onManager((manager) => explainFailures({ stack, logins, root }, convergence, manager, context));
-  const failed = convergence.services.filter((service) => service.failed);
-  const rolledBack = await rollBackFailed(wave, new Set(failed.map(({ id }) => id)), error, onManager, context);
-  throw failed.every(({ early }) => early) ? new EarlyTasksError(rolledBack.parts) : rolledBack;
-}
-
-/** A failure that a second attempt may fix. */
-class EarlyTasksError extends StepError {}
 
 /** Warns about changes of objects that swarm can't change. */
 function warnAboutUnchangeable({ previous, model }: Deployment, context: OperationContext): void {

@@ -28,6 +28,8 @@ export interface Deployment {
   contents: Contents;
   /** Logins by registry host. If empty, those of the user on the manager are used. */
   registries: Readonly<Record<string, RegistryLogin>>;
+  /** The git commit of the compose file, for the list of releases. Default: unknown. */
+  commit?: Promise<string | undefined>;
   /** Key for the hashes in the names of secrets. */
   nameKey: string;
   /** Timeout in seconds; starts again with each task that begins to run. */

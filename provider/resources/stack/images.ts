@@ -1,28 +1,15 @@
-/** Finds the digests of images, so that all nodes run the same version, and the logins to pull them. */
+/** Finds the digests of images, so that all nodes run the same version. */
 import { hasName, normalImage, platformsOf, type ResolvedImage, withDigest } from '../../../core/compose/image';
 import { type EngineApi } from '../../../core/docker/engine-api';
-import { type ApiDistribution, type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
+import { type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf } from '../../../core/errors';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { type ConnectedMachine } from '../../../operations/access/access';
-import { authenticationFor, type Logins } from '../../../operations/access/registry-logins';
+import { askRegistry, type Logins } from '../../../operations/access/registry-logins';
 import { stackFilter } from '../../../operations/access/services';
+import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { type Deployment } from './deployment';
-import { nameInStack } from './observe';
-
-/** Timeout in seconds for a registry. */
-const REGISTRY_SECONDS = 15;
-
-/** Asks the registry for an image. @throws ApiError with the error of the registry or of the connection to it */
-export function askRegistry(
-  api: EngineApi,
-  image: string,
-  logins: Logins,
-  signal: AbortSignal,
-): Promise<ApiDistribution> {
-  return api.distribution(image, authenticationFor(image, logins), { signal, timeoutSeconds: REGISTRY_SECONDS });
-}
 
 /** The image of a service, with its digest if it is known, and the platforms that it supports. */
 export type ServiceImage = { image: string } & Pick<ResolvedImage, 'platforms'>;

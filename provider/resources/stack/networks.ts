@@ -15,11 +15,11 @@ import {
 import { swarmMtu, withMtu } from '../../../core/swarm/mtu';
 import { fingerprintNetwork, isSame, type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
-import { stackFilter } from '../../../operations/access/services';
+import { ignoreConflict, stackFilter } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { pruneServices } from '../../../operations/stacks/services';
 import { type OperationContext } from '../../protocol/resource';
 import { networkKey } from './observe';
-import { pruneServices } from './services';
 
 interface DeployedStack {
   name: string;
@@ -109,11 +109,4 @@ export async function createNetworks(
     const request = withMtu(isEncrypted ? withEncryption(network) : network, swarmMtu(networks));
     await api.networkCreate(request, { signal }).catch(ignoreConflict);
   }
-}
-
-/**
- * Ignores a conflict: another run has created the object, or this run through a manager that failed before its answer.
- */
-export function ignoreConflict(error: unknown): void {
-  if (!(error instanceof ApiError && error.status === 409)) throw error;
 }

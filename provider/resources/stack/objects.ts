@@ -8,10 +8,9 @@ import { isNotFound, type EngineApi } from '../../../core/docker/engine-api';
 import { type ApiSwarmFile } from '../../../core/docker/types';
 import { mapValues } from '../../../core/records';
 import { type ConnectedMachine } from '../../../operations/access/access';
-import { stackFilter } from '../../../operations/access/services';
+import { ignoreConflict, stackFilter } from '../../../operations/access/services';
 import { type OperationContext } from '../../protocol/resource';
 import { type Deployment } from './deployment';
-import { ignoreConflict } from './networks';
 
 /**
  * Creates the configs and secrets of a stack, except for configs that its services have already under another name.
@@ -94,11 +93,12 @@ async function list(api: EngineApi, signal: AbortSignal): Promise<Record<'config
 /**
  * Removes old versions of configs and secrets. Swarm refuses to remove those that a task still uses; they stay. So do
  * external ones and those of `docker stack deploy`, although they have the stack's label: nothing could make them again.
+ * @param objects the versions that stay
  */
 export async function removeUnused(
   { api }: ConnectedMachine,
   { name: stack, model }: { name: string; model?: StackModel },
-  objects: readonly SwarmObject[],
+  objects: readonly Pick<SwarmObject, 'kind' | 'name'>[],
   context: OperationContext,
 ): Promise<void> {
   const { signal } = context;

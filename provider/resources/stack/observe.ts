@@ -2,26 +2,12 @@
 import { type StackModel } from '../../../core/compose/model';
 import { networksOf } from '../../../core/compose/swarm-spec';
 import { type EngineApi } from '../../../core/docker/engine-api';
-import { type ApiNetwork, type ApiService, type ServiceSpec } from '../../../core/docker/types';
+import { type ApiNetwork, type ServiceSpec } from '../../../core/docker/types';
 import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { pinOf, withoutMarks } from '../../../core/swarm/volumes/marks';
-import { stackFilter, withHostNetworks } from '../../../operations/access/services';
+import { listServices, nameInStack, type ServicesView } from '../../../operations/stacks/view';
 
-const FOREIGN = 'service ';
 const NETWORK = 'network ';
-
-/**
- * Returns the name of a service in the compose file. A service that was labelled by hand may have a name outside of the
- * stack.
- */
-export function nameInStack(stack: string, { Name }: Pick<ServiceSpec, 'Name'>): string {
-  return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN}${Name}`;
-}
-
-/** Returns true for the key of a service that has the label of the stack but not its name. */
-export function isForeignKey(name: string): boolean {
-  return name.startsWith(FOREIGN);
-}
 
 /** Returns the key of a network among those of the services. No service can have such a name. */
 export function networkKey({ Name }: Pick<ApiNetwork, 'Name'>): string {
@@ -31,31 +17,6 @@ export function networkKey({ Name }: Pick<ApiNetwork, 'Name'>): string {
 /** Returns the network name of such a key; undefined for the key of a service. */
 export function networkOf(key: string): string | undefined {
   return key.startsWith(NETWORK) ? key.slice(NETWORK.length) : undefined;
-}
-
-/** The services of the stack, all networks, and network names by id, as services refer to networks by id. */
-export interface ServicesView {
-  services: ApiService[];
-  networks: ApiNetwork[];
-  networkNames: Readonly<Record<string, string>>;
-}
-
-export async function viewServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
-  const view = await listServices(api, stack, signal);
-  return { ...view, networkNames: namesOf(await withHostNetworks(api, view, signal)) };
-}
-
-/** Has no name for the network of the host: stored fingerprints have its id. */
-async function listServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
-  const [services, networks] = await Promise.all([
-    api.services(stackFilter(stack), { signal }),
-    api.networks({}, { signal }),
-  ]);
-  return { services, networks, networkNames: namesOf(networks) };
-}
-
-function namesOf(networks: readonly ApiNetwork[]): ServicesView['networkNames'] {
-  return Object.fromEntries(networks.map(({ Id, Name }) => [Id, Name]));
 }
 
 /**

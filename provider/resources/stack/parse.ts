@@ -5,6 +5,7 @@ import { ANY_FILE, envFileName, isEnvFileName } from '../../../core/compose/load
 import { overrideName, type ServiceOverride } from '../../../core/compose/merge/overrides';
 import { type StackModel } from '../../../core/compose/model';
 import { asRead, type ComposeFile, parseCompose, type ParsedCompose } from '../../../core/compose/parse';
+import { withStartFirst } from '../../../core/compose/start-first';
 import { type ComposeProblem } from '../../../core/compose/yaml/source';
 import { isRecordOrList, mapValues } from '../../../core/records';
 import { type DECLARING } from '../../../core/state/import-source';
@@ -14,7 +15,10 @@ import { getResolved, isResolved } from '../../run/inputs';
 import { type StackInputs } from './properties';
 
 /** The inputs that determine the model. */
-export type Declared = Pick<StackInputs, (typeof DECLARING)[number] | 'file' | 'overrides' | 'overridesPlace'> & {
+export type Declared = Pick<
+  StackInputs,
+  (typeof DECLARING)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'
+> & {
   name?: string;
 };
 
@@ -97,13 +101,14 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
   const { model, problems, warnings, dependents, hiddenValues } = parsed;
   if (!model) return { problems, warnings, secretPaths: whole };
   const open = dependents(unknown);
+  const served = Object.keys(getResolved(declared.sites) ?? {});
   const secret = secretPlacesOf(namesAt(secretPaths, declared), parsed).map((place) =>
     place.reduce(childPath, 'model'),
   );
   return {
     problems,
     warnings,
-    model: withUnknowns(model, open),
+    model: withUnknowns(getResolved(declared.startFirst) ? withStartFirst(model, served) : model, open),
     secretPaths: isSecret ? whole : secret,
     hiddenValues,
     complete: {

@@ -22,9 +22,9 @@ import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';
 import { hold, release, servicesToHold } from '../../../operations/volumes/holds';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
+import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { type Run } from '../../run/run';
-import { nameInStack } from './observe';
 
 /**
  * Labels the nodes, and returns the specs to deploy.

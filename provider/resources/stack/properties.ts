@@ -27,6 +27,8 @@ export interface StackOutputs extends Checked {
   deployed: Record<string, Fingerprint>;
   /** Last known state of the services; absent if it equals `deployed`. */
   observed?: Record<string, Fingerprint>;
+  /** Number of the release that `rollback` has returned to, as of the last refresh. */
+  rolledBackTo?: number;
   /** Triggers for rebalancing that were already applied. */
   rebalanced?: Triggers;
   /** Key of the hashes in the names of secrets. */

@@ -11,12 +11,14 @@ import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { changeService, stackFilter, viewStack } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { removeFresh } from '../../../operations/services/fresh';
+import { removeHistory } from '../../../operations/stacks/history';
+import { pruneServices } from '../../../operations/stacks/services';
 import { type OperationContext } from '../../protocol/resource';
 import { type Run } from '../../run/run';
+import { cleanUpNodes } from './clean-up';
 import { isConnected, removeIfFree } from './networks';
 import { removeUnused } from './objects';
 import { type StackInputs } from './properties';
-import { pruneServices } from './services';
 
 /** Seconds to wait for a network that services of other stacks use: the same run may remove them too. */
 const SHARED_NETWORK_SECONDS = 20;
@@ -32,10 +34,12 @@ export async function removeStack(
   context: OperationContext,
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
-  await onManager(async (manager) => {
+  const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
+  const dropped = await onManager(async (manager) => {
     await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
+    return removeHistory(manager, stack, context);
   });
   run.removedStacks.add(stack);
   const wait = {
@@ -66,6 +70,8 @@ export async function removeStack(
   } catch (error) {
     context.warn(messageOf(error));
   }
+  // A successor is about to start, most likely with the same images.
+  if (run.isUpdate && !run.hasSuccessor(stack)) await cleanUpNodes({ stack, dropped, tasks }, run, onManager, context);
 }
 
 /** A network that a service outside of the stack uses. `holder`: the stack of that service. */

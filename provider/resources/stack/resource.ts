@@ -9,6 +9,7 @@ import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../.
 import { changedTriggers } from '../../../core/swarm/services/rebalance';
 import { outlineOf } from '../../../core/swarm/volumes/outline';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { readHistory } from '../../../operations/stacks/history';
 import {
   IncompleteError,
   type CheckContext,
@@ -36,6 +37,7 @@ import {
 import { type Run } from '../../run/run';
 import { uncheckedDiff } from '../../run/unchecked';
 import { describeStack, stackChanges, looksUpTags, pullChanges, volumeChanges } from './changes';
+import { commitOf } from './commit';
 import { DataGuard } from './data-guard';
 import { deploy } from './deploy';
 import { asFound, importStack } from './import';
@@ -113,6 +115,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       ...pullChanges(old, news),
       ...volumeChanges(old.inputs, news),
       ...uncheckedDiff(old.outputs),
+      ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
       // A failed deployment is repeated even without any change.
       ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
     };
@@ -171,7 +174,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const found = isComplete(old) ? { inputs: old } : await importStack(id, this.run.access, this.importer, context);
     if (await this.run.access.hasEnded(found.inputs, context)) return undefined;
     const manager = await this.run.access.liveManager(found.inputs, context);
-    const observed = await observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal);
+    const [observed, { rolledBackTo }] = await Promise.all([
+      observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
+      readHistory(manager, id, context),
+    ]);
     if (Object.keys(observed).length === 0) return undefined;
     const isImported = outputs.nameKey === undefined;
     const before = isImported
@@ -181,7 +187,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     return {
       id,
       ...found,
-      outputs: { ...before, observed: isAsDeployed ? undefined : observed, isUnchecked: undefined },
+      outputs: { ...before, observed: isAsDeployed ? undefined : observed, rolledBackTo, isUnchecked: undefined },
     };
   }
 
@@ -248,6 +254,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           predecessors,
           contents,
           registries: inputs.registries ?? {},
+          commit: commitOf(file),
           nameKey,
           limitSeconds,
           looksUpTags: old !== undefined && looksUpTags(old, inputs),

@@ -7,15 +7,16 @@ import { summaryPlaces } from './summary';
 
 /**
  * Returns the outputs that could reveal a secret. The observed state of a service contains all its settings, and after
- * a failure it may belong to an older model.
+ * a failure or a rollback it may belong to an older model.
  */
 export function secretOutputs(
   secretInputs: ReadonlySet<PropertyPath>,
-  { deployed }: WithUnknowns<Partial<StackOutputs>> & object,
+  { deployed, rolledBackTo }: WithUnknowns<Partial<StackOutputs>> & object,
 ): ReadonlySet<PropertyPath> {
   const places = secretPlaces(secretInputs);
   const hasFailed = typeof deployed === 'object' && Object.keys(deployed).length === 0;
-  const isOfAll = hasFailed || places.some(([section, service]) => section !== 'services' || service === undefined);
+  const isOlder = hasFailed || rolledBackTo !== undefined;
+  const isOfAll = isOlder || places.some(([section, service]) => section !== 'services' || service === undefined);
   const seen = ['deployed', 'observed'].flatMap((output) =>
     isOfAll ? [output] : places.map(([, service = '']) => childPath(output, service)),
   );

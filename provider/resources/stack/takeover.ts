@@ -3,10 +3,10 @@ import { digestOf } from '../../../core/compose/objects/kept';
 import { mapValues } from '../../../core/records';
 import { stackHarms } from '../../../core/swarm/takeover/stacks';
 import { readRunningSwarm, stackFilter } from '../../../operations/access/services';
+import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { assertHarmless } from '../../run/override';
 import { type Run } from '../../run/run';
-import { nameInStack } from './observe';
 import { type StackInputs } from './properties';
 
 /**

@@ -63,8 +63,8 @@ type Handler = (call: Call) => unknown;
 function routeOf(route: string): { handle: Handler; id: string } | undefined {
   const exact = ROUTES[route];
   if (exact) return { handle: exact, id: '' };
-  const pattern = route.startsWith('GET /distribution/')
-    ? /^(.* \/distribution\/)(.*)()$/
+  const pattern = /^(GET \/distribution|DELETE \/images)\//.test(route)
+    ? /^(\w+ \/\w+\/)(.*)()$/
     : /^(\w+ \/\w+\/)([^/]+)(.*)$/;
   const [, before = '', id = '', after = ''] = pattern.exec(route) ?? [];
   const handle = ROUTES[`${before}*${after}`];
@@ -80,6 +80,11 @@ const SWARM_ROUTES = mapValues(
 
 const ROUTES: Partial<Record<string, Handler>> = {
   'POST /build/prune': () => ({}),
+  'GET /containers/json': () => [],
+  'GET /images/json': ({ machine }) => [...machine.images].map((name) => ({ Id: `sha256:${name}`, RepoTags: [name] })),
+  'DELETE /images/*': ({ machine, id }) => {
+    machine.images.delete(id);
+  },
   'GET /info': ({ machine }) => machine.info(),
   'GET /volumes': ({ machine }) => ({ Volumes: [...machine.volumes.values()] }),
   'GET /swarm': (call) => swarmOf(call).inspect(),

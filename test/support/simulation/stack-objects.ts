@@ -20,6 +20,8 @@ export class StackObjects {
   readonly configs = new Map<string, ApiSwarmFile>();
   readonly secrets = new Map<string, ApiSwarmFile>();
 
+  private filesCreated = 0;
+
   constructor(private readonly workload: Workload) {}
 
   createNetwork(request: NetworkRequest): { Id: string } {
@@ -45,7 +47,7 @@ export class StackObjects {
       throw new Refusal(409, `rpc error: code = AlreadyExists desc = ${kind.slice(0, -1)} ${Spec.Name} already exists`);
     }
     const ID = randomId();
-    this[kind].set(ID, { ID, Version: { Index: 1 }, CreatedAt: new Date().toISOString(), Spec });
+    this[kind].set(ID, { ID, Version: { Index: ++this.filesCreated }, CreatedAt: new Date().toISOString(), Spec });
     return { ID };
   }
 

@@ -12,7 +12,7 @@ function outcomeOf(deploy: object, states: string[], members = nodes): ServiceOu
   const model = { services: { web: { deploy: { mode: 'replicated', ...deploy } } } } as unknown as StackModel;
   const service = aService({ mode: { Replicated: { Replicas: states.length } } });
   const tasks = states.map((state, at) => aTask(service, { state, slot: at + 1, node: 'n1' }));
-  return serviceOutcomes([{ name: 'home', model, needs: [] }], { nodes: members, services: [service], tasks })[0];
+  return serviceOutcomes([{ name: 'home', model }], { nodes: members, services: [service], tasks })[0];
 }
 
 describe('after up, a service', () => {

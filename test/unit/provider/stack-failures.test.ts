@@ -5,7 +5,7 @@ import type { Cursor } from '../../../core/compose/yaml/cursor';
 import { ApiError, type EngineApi } from '../../../core/docker/engine-api';
 import type { Convergence } from '../../../core/swarm/services/convergence';
 import type { ConnectedMachine } from '../../../operations/access/access';
-import { explainFailures } from '../../../provider/resources/stack/failures';
+import { explainFailures } from '../../../operations/stacks/failures';
 
 const context = {
   urn: 'urn',

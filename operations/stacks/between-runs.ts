@@ -1,14 +1,13 @@
 /** Changes a scheduled job between two of its runs: an update would end the current one. */
-import { jobCommand } from '../../../core/command-line';
-import { type EngineApi } from '../../../core/docker/engine-api';
-import { type ServiceSpec } from '../../../core/docker/types';
-import { environmentOf } from '../../../core/state/urn';
-import { jobStateOf } from '../../../core/swarm/schedules/marks';
-import { changeOf } from '../../../core/swarm/services/change';
-import { isRace } from '../../../operations/access/services';
-import { waitUntil, type Observation } from '../../../operations/access/wait';
-import { type OperationContext } from '../../protocol/resource';
-import { type ServicesView, viewServices } from './observe';
+import { jobCommand } from '../../core/command-line';
+import { type EngineApi } from '../../core/docker/engine-api';
+import { type ServiceSpec } from '../../core/docker/types';
+import { jobStateOf } from '../../core/swarm/schedules/marks';
+import { changeOf } from '../../core/swarm/services/change';
+import { isRace } from '../access/services';
+import { waitUntil, type Observation } from '../access/wait';
+import { type StepContext } from '../context';
+import { type ServicesView, viewServices } from './view';
 
 /**
  * @param change applies the spec, based on the view
@@ -17,11 +16,11 @@ import { type ServicesView, viewServices } from './observe';
 export async function changeBetweenRuns(
   api: EngineApi,
   spec: ServiceSpec,
-  { stack, limitSeconds }: { stack: string; limitSeconds: number },
-  context: OperationContext,
+  { environment, stack, limitSeconds }: { environment: string; stack: string; limitSeconds: number },
+  context: StepContext,
   change: (view: ServicesView) => Promise<void>,
 ): Promise<void> {
-  const stop = jobCommand(environmentOf(context.urn), spec.Name, { stop: true });
+  const stop = jobCommand(environment, spec.Name, { stop: true });
   const wait = {
     machine: `stack ${stack}`,
     step: `the run of ${spec.Name} to end`,

@@ -1,15 +1,14 @@
 /** Explains why a stack fails, with the errors and last log lines of its tasks. */
-import { type Cursor } from '../../../core/compose/yaml/cursor';
-import { formatProblem } from '../../../core/compose/yaml/source';
-import { ApiError } from '../../../core/docker/engine-api';
-import { StepError } from '../../../core/errors';
-import { explainPullFailure, registryOf, type PullFailure } from '../../../core/registries';
-import { type Convergence } from '../../../core/swarm/services/convergence';
-import { type ConnectedMachine } from '../../../operations/access/access';
-import { type Logins } from '../../../operations/access/registry-logins';
-import { type OperationContext } from '../../protocol/resource';
-import { askRegistry } from './images';
-import { nameInStack } from './observe';
+import { type Cursor } from '../../core/compose/yaml/cursor';
+import { formatProblem } from '../../core/compose/yaml/source';
+import { ApiError } from '../../core/docker/engine-api';
+import { StepError } from '../../core/errors';
+import { explainPullFailure, registryOf, type PullFailure } from '../../core/registries';
+import { type Convergence } from '../../core/swarm/services/convergence';
+import { type ConnectedMachine } from '../access/access';
+import { askRegistry, type Logins } from '../access/registry-logins';
+import { type StepContext } from '../context';
+import { nameInStack } from './view';
 
 /** Number of log lines to show. */
 const LOG_LINES = 5;
@@ -20,8 +19,8 @@ const LOG_SECONDS = 15;
 interface FailedStack {
   stack: string;
   logins: Logins;
-  /** The compose file, to find the line number of a service. */
-  root: Cursor;
+  /** The compose file, to find the line number of a service. Default: errors name no file. */
+  root?: Cursor;
 }
 
 /**
@@ -32,13 +31,14 @@ export async function explainFailures(
   { stack, logins, root }: FailedStack,
   convergence: Convergence,
   manager: ConnectedMachine,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<StepError> {
   const failing = convergence.services.filter(({ failed }) => failed);
   const causes = await Promise.all(
     failing.map(async ({ name, line, errors, lastFailed }) => {
       const log = lastFailed ? await lastLines(manager, lastFailed, context) : '';
       const message = `${[line, ...errors].join('; ')}${log ? `; last log lines: ${log}` : ''}`;
+      if (!root) return message;
       const service = root.at('services').at(nameInStack(stack, { Name: name }));
       return formatProblem(placeOf(service, errors).problem(message));
     }),
@@ -79,7 +79,7 @@ async function explainPull(
   image: string,
   logins: Logins,
   { api }: ConnectedMachine,
-  { signal }: OperationContext,
+  { signal }: StepContext,
 ): Promise<PullFailure | undefined> {
   try {
     await askRegistry(api, image, logins, signal);
@@ -95,7 +95,7 @@ async function explainPull(
  * Reads the log of the failed task, as the log of the service also contains tasks that were stopped. Some logs can't be
  * read.
  */
-async function lastLines(manager: ConnectedMachine, taskId: string, context: OperationContext): Promise<string> {
+async function lastLines(manager: ConnectedMachine, taskId: string, context: StepContext): Promise<string> {
   try {
     const log = await manager.api.taskLogs(taskId, {
       tail: LOG_LINES,

@@ -1,23 +1,22 @@
 /** Leaves no job of a failed deployment behind unnoticed. */
-import { subcommandLine } from '../../../core/command-line';
-import { messageOf } from '../../../core/errors';
-import { environmentOf } from '../../../core/state/urn';
-import { judgeConvergence } from '../../../core/swarm/services/convergence';
-import { isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../../core/swarm/services/jobs';
-import { isJob } from '../../../core/swarm/services/mode';
-import { type RunOnManager } from '../../../operations/access/access';
-import { changeService, viewStack } from '../../../operations/access/services';
-import { type OperationContext } from '../../protocol/resource';
-import { nameInStack } from './observe';
+import { subcommandLine } from '../../core/command-line';
+import { messageOf } from '../../core/errors';
+import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
+import { isJob } from '../../core/swarm/services/mode';
+import { type RunOnManager } from '../access/access';
+import { changeService, viewStack } from '../access/services';
+import { type StepContext } from '../context';
+import { nameInStack } from './view';
 import { type Wave } from './services';
 
-type Jobs = Pick<Wave, 'stack' | 'specs' | 'waiting'>;
+type Jobs = Pick<Wave, 'environment' | 'stack' | 'specs' | 'waiting'>;
 
 /** Runs the deployment of one wave. If it fails, stops the wave's unfinished jobs, or warns of those that go on. */
 export async function watchingJobs(
   wave: Jobs,
   onManager: RunOnManager,
-  context: OperationContext,
+  context: StepContext,
   work: () => Promise<void>,
 ): Promise<void> {
   const names = wave.specs
@@ -25,7 +24,7 @@ export async function watchingJobs(
     .map(({ Name }) => Name);
   if (names.length === 0) return work();
   const warnOfAll = (reason = ''): void => {
-    context.warn(`jobs may still be running${reason}: ${names.join(', ')}; ${followUp(context)}`);
+    context.warn(`jobs may still be running${reason}: ${names.join(', ')}; ${followUp(wave)}`);
   };
   // A cancelled run has no time left to ask the swarm.
   const onAbort = (): void => {
@@ -36,7 +35,7 @@ export async function watchingJobs(
     await work();
   } catch (error) {
     context.signal.throwIfAborted();
-    await stopUnfinished(wave.stack, names, onManager, context).catch((reason: unknown) => {
+    await stopUnfinished(wave, names, onManager, context).catch((reason: unknown) => {
       warnOfAll(`, as they could not be stopped (${messageOf(reason)})`);
     });
     throw error;
@@ -46,17 +45,17 @@ export async function watchingJobs(
 }
 
 async function stopUnfinished(
-  stack: string,
+  wave: Jobs,
   names: readonly string[],
   onManager: RunOnManager,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
-  const { services, tasks, nodes } = await onManager(({ api }) => viewStack(api, stack, context.signal));
+  const { services, tasks, nodes } = await onManager(({ api }) => viewStack(api, wave.stack, context.signal));
   for (const job of services.filter(({ Spec }) => names.includes(Spec.Name) && !isStoppedJob(Spec))) {
     if (judgeConvergence([job], tasks, nodes).converged) continue;
     if (isInFirstAttempt(job, tasks)) {
       const retried = isRetried(job.Spec) ? ', and its restart policy repeats it if it fails' : '';
-      context.warn(`the job ${job.Spec.Name} is still running${retried}; ${followUp(context)}`);
+      context.warn(`the job ${job.Spec.Name} is still running${retried}; ${followUp(wave)}`);
     } else {
       await changeService(onManager, job.ID, context, stoppedJob);
       context.info(`the job ${job.Spec.Name} is stopped; the next deployment runs it again`);
@@ -64,6 +63,6 @@ async function stopUnfinished(
   }
 }
 
-function followUp({ urn }: OperationContext): string {
-  return `see ${subcommandLine('status', environmentOf(urn))}; the next deployment waits for a running job, and repeats a failed one`;
+function followUp({ environment }: Jobs): string {
+  return `see ${subcommandLine('status', environment)}; the next deployment waits for a running job, and repeats a failed one`;
 }

@@ -1,23 +1,25 @@
 /** Creates, updates and removes the services of a stack. Each update is based on the version that was just read. */
 import { setTimeout } from 'node:timers/promises';
-import { ApiError, isNotFound } from '../../../core/docker/engine-api';
-import { type ApiService, type ServiceSpec } from '../../../core/docker/types';
-import { StepError } from '../../../core/errors';
-import { isScheduled, jobStateOf } from '../../../core/swarm/schedules/marks';
-import { changeOf, excludes, storageOf, updateFor } from '../../../core/swarm/services/change';
-import { isJob } from '../../../core/swarm/services/mode';
-import { canonical, unfinished } from '../../../core/swarm/services/tasks';
-import { type ConnectedMachine } from '../../../operations/access/access';
-import { authenticationFor, type Logins } from '../../../operations/access/registry-logins';
-import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
-import { readSwarm, isRace, stackFilter } from '../../../operations/access/services';
-import { waitUntil, type Observation } from '../../../operations/access/wait';
-import { type OperationContext } from '../../protocol/resource';
+import { ApiError } from '../../core/docker/engine-api';
+import { type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
+import { changeOf, excludes, storageOf, updateFor } from '../../core/swarm/services/change';
+import { isJob } from '../../core/swarm/services/mode';
+import { canonical, unfinished } from '../../core/swarm/services/tasks';
+import { type ConnectedMachine } from '../access/access';
+import { authenticationFor, type Logins } from '../access/registry-logins';
+import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
+import { ignoreNotFound, readSwarm, isRace, stackFilter } from '../access/services';
+import { waitUntil, type Observation } from '../access/wait';
+import { type StepContext } from '../context';
 import { changeBetweenRuns } from './between-runs';
-import { viewServices, type ServicesView } from './observe';
+import { viewServices, type ServicesView } from './view';
 
 /** Services that are deployed together. */
 export interface Wave {
+  /** For commands in messages. */
+  environment: string;
   stack: string;
   specs: readonly ServiceSpec[];
   logins: Logins;
@@ -39,8 +41,15 @@ export interface Wave {
   unchangedChecks: Map<string, (now: ApiService) => boolean>;
 }
 
+/** The settings of a deployment, without the record of what it has done. */
+export type WantedServices = Omit<Wave, 'previousVersions' | 'created' | 'removed' | 'unchangedChecks'>;
+
+export function newWave(wanted: WantedServices): Wave {
+  return { ...wanted, previousVersions: new Map(), created: new Set(), removed: new Map(), unchangedChecks: new Map() };
+}
+
 /** Creates and updates services at the same time. Can be repeated on another manager, and then skips what is done. */
-export async function applyServices(manager: ConnectedMachine, wave: Wave, context: OperationContext): Promise<void> {
+export async function applyServices(manager: ConnectedMachine, wave: Wave, context: StepContext): Promise<void> {
   const readServices = (): Promise<ServicesView> => viewServices(manager.api, wave.stack, context.signal);
   const seen = await readServices();
   const done = await Promise.allSettled(wave.specs.map((spec) => applyService(manager, spec, wave, seen, context)));
@@ -59,7 +68,7 @@ const PORT_PATIENCE = 5000;
 /** Repeats work that needs a port which another service of the stack has just released. */
 export async function retryUntilPortsAreFree(
   work: () => Promise<void>,
-  { signal }: Pick<OperationContext, 'signal'>,
+  { signal }: Pick<StepContext, 'signal'>,
 ): Promise<void> {
   const end = Date.now() + PORT_PATIENCE;
   for (;;) {
@@ -82,7 +91,7 @@ async function applyService(
   spec: ServiceSpec,
   wave: Wave,
   view: ServicesView,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   if (view.services.some(({ Spec }) => Spec.Name === spec.Name && isScheduled(Spec))) {
     await changeBetweenRuns(manager.api, spec, wave, context, (now) => change(manager, spec, wave, now, context));
@@ -104,7 +113,7 @@ async function change(
   spec: ServiceSpec,
   { logins, forced, previousVersions, created, removed, unchangedChecks }: Wave,
   { services, networkNames }: ServicesView,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
   const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
@@ -141,7 +150,7 @@ export async function createService(
   manager: ConnectedMachine,
   spec: ServiceSpec,
   logins: Logins,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   await waitForStorage(manager, spec, context);
   context.status(`creating the service ${spec.Name}`);
@@ -156,7 +165,7 @@ export async function createService(
 async function waitForStorage(
   manager: ConnectedMachine,
   { Name, TaskTemplate }: ServiceSpec,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   const wanted = storageOf(TaskTemplate);
   if (wanted.length === 0) return;
@@ -181,14 +190,17 @@ async function waitForStorage(
 export async function removeService(
   { api }: ConnectedMachine,
   { ID, Spec }: ApiService,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   context.status(`removing the service ${Spec.Name}`);
   await api.serviceRemove(ID, { signal: context.signal }).catch(ignoreNotFound);
 }
 
+/** Another run is changing the same stack, so this one must not undo anything. */
+export class ConcurrentChangeError extends StepError {}
+
 function concurrentChangeError(stack: string, service: string): StepError {
-  return new StepError({
+  return new ConcurrentChangeError({
     machine: `stack ${stack}`,
     step: `changing the service ${service}`,
     cause: `somebody else is changing stack ${stack}`,
@@ -200,7 +212,7 @@ function concurrentChangeError(stack: string, service: string): StepError {
 export async function assertUnchanged(
   { api }: ConnectedMachine,
   { stack, specs, unchangedChecks }: Wave,
-  { signal }: OperationContext,
+  { signal }: StepContext,
 ): Promise<void> {
   const { services, networkNames } = await viewServices(api, stack, signal);
   for (const declared of specs) {
@@ -217,7 +229,7 @@ export async function pruneServices(
   manager: ConnectedMachine,
   stack: string,
   isUnwanted: (service: ApiService) => boolean,
-  context: OperationContext,
+  context: StepContext,
   removed = new Map<string, ServiceSpec>(),
 ): Promise<void> {
   const services = await manager.api.services(stackFilter(stack), { signal: context.signal });
@@ -235,7 +247,7 @@ export async function removePredecessors(
   manager: ConnectedMachine,
   names: readonly string[],
   { specs, removed }: Wave,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   const services = await manager.api.services({}, { signal: context.signal });
   for (const service of services.filter(({ Spec }) => names.includes(Spec.Name))) {
@@ -246,19 +258,11 @@ export async function removePredecessors(
 }
 
 /** Lets swarm restore the previous spec of a service. */
-export async function rollBack(
-  { api }: ConnectedMachine,
-  service: ApiService,
-  { signal }: OperationContext,
-): Promise<void> {
+export async function rollBack({ api }: ConnectedMachine, service: ApiService, { signal }: StepContext): Promise<void> {
   await api
     .serviceUpdate(service.ID, service.Version.Index, { spec: service.Spec, rollback: true }, { signal })
     .catch((error: unknown) => {
       // Somebody has changed the service since, or its rollback has already started.
       if (!isRace(error)) throw error;
     });
-}
-
-export function ignoreNotFound(error: unknown): void {
-  if (!isNotFound(error)) throw error;
 }

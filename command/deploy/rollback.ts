@@ -1,0 +1,175 @@
+/** Lists the last releases of a stack, and returns to one of them. */
+import { type Command, InvalidArgumentError } from 'commander';
+import { align } from '../../core/columns';
+import { commandLine, optionName } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { isReady, addressOf } from '../../core/swarm/membership/nodes';
+import { canonicalAddress } from '../../core/ip-addresses';
+import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
+import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
+import { DEFAULT_CONVERGE_SECONDS, withDefaultLimits } from '../../operations/access/limits';
+import { loggingContext } from '../../operations/context';
+import { readHistory } from '../../operations/stacks/history';
+import { provideBuiltImages, readRunningStack, rollBackStack } from '../../operations/stacks/rollback';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { readEnvironment, settingsIn } from '../project/environment-file';
+import { UsageError } from '../project/project';
+import { exclusively } from '../project/state/exclusive';
+import { stacksAmong, type StoredStack } from '../stored';
+import { type NamedEnvironment, targetOf } from '../target';
+import { interruption } from '../terminal/process';
+import { confirm, yesOption } from '../terminal/question';
+
+interface Options {
+  to?: number;
+  list?: true;
+  yes?: true;
+}
+
+export function addRollback(program: Command): void {
+  program
+    .command('rollback')
+    .description('return a stack to the release before, without a build or a migration')
+    .argument('<environment>', 'name of the environment')
+    .argument('<stack>', 'name of the stack')
+    .option('--list', 'only list its last releases')
+    .option('--to <release>', 'number of another release in that list', releaseNumber)
+    .addOption(yesOption())
+    .action(async (environment: string, name: string, options: Options) => {
+      const target = targetOf(environment);
+      await withEnvironment(target, { signal: interruption() }, async (running) => {
+        const stack = stackNamed(running, name);
+        if (options.list) console.log(releasesText(name, await historyOf(running, name)));
+        else await exclusively(target, () => rollBack(running, stack, options));
+      });
+    });
+}
+
+function releaseNumber(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be the number of a release; --list shows them.');
+  return Number(text);
+}
+
+function stackNamed({ environment, resources }: RunningEnvironment, name: string): StoredStack {
+  const stacks = stacksAmong(resources);
+  const found = stacks.find((stack) => stack.name === name);
+  if (found) return found;
+  const names = stacks.map((stack) => stack.name).sort();
+  const fix = names.length > 0 ? `use one of: ${names.join(', ')}` : commandLine('up', environment);
+  throw new UsageError(withFix(`${environment} has no stack '${name}'`, fix));
+}
+
+function historyOf(running: RunningEnvironment, stack: string): Promise<History> {
+  return running.onManager((manager) => readHistory(manager, stack, running));
+}
+
+async function rollBack(running: RunningEnvironment, stored: StoredStack, options: Options): Promise<void> {
+  const { environment, onManager, signal } = running;
+  const { name: stack, registries = {}, convergeTimeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = stored;
+  const [history, now, nodes] = await Promise.all([
+    historyOf(running, stack),
+    onManager((manager) => readRunningStack(manager, stack, signal)),
+    onManager(({ api }) => api.nodes({}, { signal })),
+  ]);
+  console.log(`${releasesText(stack, history)}\n`);
+  const to =
+    options.to === undefined
+      ? releaseBefore(history, now.services, stored.hasFailed)
+      : history.releases.find(({ number }) => number === options.to);
+  if (!to) throw noSuchRelease(environment, stack, options.to);
+  const plan = planRollback(to, now);
+  if (plan.changes.length === 0 && to === currentRelease(history)) {
+    const reason = stored.hasFailed ? ', as its failed deployment was taken back' : '';
+    console.log(`${stack} runs release ${to.number} already${reason}; name another one with ${optionName('to')}`);
+    return;
+  }
+  await approve(running, stack, to, plan, options);
+  const context = loggingContext(stack, signal, (_, message) => {
+    console.log(`${stack}  ${message}`);
+  });
+  const ready = nodes.filter(isReady).map(addressOf);
+  const reachable = running.nodes.filter(({ address }) => ready.includes(canonicalAddress(address)));
+  await provideBuiltImages(plan, reachable, running, withDefaultLimits(reachable[0]?.limits).installSeconds, context);
+  await refreshingAfter(running, stored, async () => {
+    await rollBackStack({ environment, stack, history, to, registries, limitSeconds }, onManager, context);
+    console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
+  }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    const fix = `run it again with ${optionName('to').replace(/[^=]$/, '$& ')}${to.number}`;
+    throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
+      cause: error,
+    });
+  });
+}
+
+function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {
+  const missing = number === undefined ? 'no release before the running one' : `no release ${number}`;
+  const fix = `name one from the list with ${optionName('to')}, or check out an older commit and run ${commandLine('up', environment)}`;
+  return new UsageError(withFix(`the swarm has ${missing} of ${stack}`, fix));
+}
+
+/** Shows the changes. @throws Error if they are impossible, or put data at risk and the user doesn't agree */
+async function approve(
+  { project, environment }: NamedEnvironment,
+  stack: string,
+  { number }: Release,
+  { changes, warnings, refusals, downgraded }: RollbackPlan,
+  { yes }: Options,
+): Promise<void> {
+  if (refusals.length > 0) {
+    const fix = `choose another release, or check out the commit of this one and run ${commandLine('up', environment)}`;
+    throw new Error(withFix([`${stack} can’t return to release ${number}; nothing was changed`, ...refusals], fix));
+  }
+  console.log(
+    [`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '),
+  );
+  for (const warning of warnings) console.error(`warning: ${warning}`);
+  if (downgraded.length === 0) return;
+  const risk = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
+  if (!yes && readEnvironment(project, environment, settingsIn).confirm) await confirm(environment, risk);
+  else console.error(`warning: ${risk}`);
+}
+
+/**
+ * Lets Pulumi's state know of the rollback, also of a failed one: without a refresh, `up` compares the files only with
+ * the state. If that fails, the next `up` on this computer refreshes.
+ */
+async function refreshingAfter(
+  running: RunningEnvironment,
+  { urn }: StoredStack,
+  work: () => Promise<void>,
+): Promise<void> {
+  const { project, environment, signal } = running;
+  const wasUnfinished = project.isUnfinished(environment);
+  project.noteUnfinished(environment);
+  try {
+    await work();
+  } finally {
+    if (!signal.aborted) {
+      const { status, stdout, stderr } = project.tryPulumi([
+        'refresh',
+        '--stack',
+        environment,
+        '--target',
+        urn,
+        '--yes',
+        '--skip-preview',
+      ]);
+      const reason = /error: (.*)/.exec(stderr + stdout)?.[1] ?? `exit status ${String(status)}`;
+      const fix = `on another computer, deploy with ${commandLine('up', environment, '--refresh')}`;
+      if (status !== 0) console.error(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
+      else if (!wasUnfinished) project.noteFinished(environment);
+    }
+  }
+}
+
+export function releasesText(stack: string, history: History): string {
+  if (history.releases.length === 0) return `${stack} has no releases yet: the list begins with its next deployment`;
+  const current = currentRelease(history);
+  const rows = history.releases.map((release) => [
+    `${release.number}${release === current ? ' (current)' : ''}`,
+    release.time.replace(/\.\d+/, ''),
+    release.commit ?? '-',
+  ]);
+  return align([['RELEASE', 'DEPLOYED', 'COMMIT'], ...rows]);
+}

@@ -1,0 +1,50 @@
+/** Decides which services start their new task before the old one stops, and which are away during an update. */
+import { mapValues } from '../records';
+import { storageOf } from '../swarm/services/change';
+import { declaredMounts, localNames } from '../swarm/volumes/local';
+import type { ServiceModel, StackModel, UpdateModel } from './model';
+import { isUserDefined, networkName } from './swarm-spec';
+import { mountsOf } from './swarm-spec/mounts';
+
+/** @param served names of the services behind a site */
+export function withStartFirst(model: StackModel, served: readonly string[]): StackModel {
+  const services = mapValues(model.services, (service, name) => {
+    const { deploy } = service;
+    const hasClients = served.includes(name) || hasMeshPort(service);
+    if (!hasClients || deploy.mode.endsWith('-job') || reasonToStopFirst(service, model) !== undefined) return service;
+    const update_config = startingFirst(deploy.update_config);
+    return { ...service, deploy: { ...deploy, update_config, rollback_config: startingFirst(deploy.rollback_config) } };
+  });
+  return { ...model, services };
+}
+
+function startingFirst(update: UpdateModel = {}): UpdateModel {
+  return { ...update, order: update.order ?? 'start-first' };
+}
+
+export function hasMeshPort({ ports }: ServiceModel): boolean {
+  return ports.some(({ mode }) => mode === 'ingress');
+}
+
+/** Returns why the old and the new task of a service can't run side by side, to follow "as"; undefined if they can. */
+export function reasonToStopFirst(service: ServiceModel, model: StackModel): string | undefined {
+  const { deploy, ports, networks } = service;
+  if (deploy.update_config?.order === 'stop-first') return 'its update_config says stop-first';
+  if (localNames(declaredMounts('', model, service)).length > 0) return 'it has a local volume';
+  const Mounts = mountsOf(service.volumes, { stack: '', volumes: model.volumes }).filter(({ Type }) => Type === 'bind');
+  if (storageOf({ ContainerSpec: { Image: '', Mounts } }).length > 0) return 'it writes to a folder of its node';
+  const isOnHost = Object.keys(networks).some((key) => {
+    const network = model.networks[key];
+    return network !== undefined && !isUserDefined(networkName('', key, network));
+  });
+  if (isOnHost || ports.some(({ mode }) => mode === 'host')) return 'it has a port of its node';
+  // The new task would wait for ever for the place of the old one (moby issue 40797).
+  return deploy.placement.max_replicas_per_node ? 'it has max_replicas_per_node' : undefined;
+}
+
+/** True if an update stops all tasks of a service before a new one runs. A global service is taken to have several. */
+export function isAwayDuringUpdate({ deploy: { mode, replicas, update_config } }: ServiceModel): boolean {
+  if (mode.endsWith('-job') || replicas === 0 || update_config?.order === 'start-first') return false;
+  const { parallelism = 1 } = update_config ?? {};
+  return parallelism === 0 || (replicas !== undefined && replicas <= parallelism);
+}

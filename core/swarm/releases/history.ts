@@ -1,0 +1,127 @@
+/**
+ * The last releases of a stack. Each is a config of the swarm, so every checkout sees the same ones. It has the specs of
+ * the services, which whoever may read configs can read from the services too; contents of secrets aren't in it.
+ */
+import { createHash } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { STACK_LABEL, type SwarmObject } from '../../compose/objects';
+import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
+import { type Fingerprint, fingerprintService, isSame } from '../services/fingerprint';
+import { runningOnce } from '../services/jobs';
+import { withoutMarks } from '../volumes/marks';
+
+/** The running release, and five to return to. */
+export const KEPT_RELEASES = 6;
+
+/** Label of a config with a release; its value is the version of the format. */
+export const RELEASE_LABEL = 'pulumi-swarm.release';
+const FORMAT = '1';
+/** Label of the config that marks a stack as rolled back; its value is the number of the release. */
+export const ROLLBACK_LABEL = 'pulumi-swarm.rolled-back-to';
+
+/** A deployment that has succeeded. */
+export interface Release {
+  /** Counts from 1 for each stack. */
+  number: number;
+  /** Number of the release that ran until this one. After a rollback, that isn't the one numbered before it. */
+  previous?: number;
+  /** In the format of RFC 3339. */
+  time: string;
+  /** Short hash and subject; absent if it wasn't deployed from a git repository. */
+  commit?: string;
+  /** Names of the services, in the order of their deployment. */
+  waves: string[][];
+  /** With the names of networks, as their ids can change. */
+  services: ServiceSpec[];
+}
+
+export interface History {
+  /** The newest first. */
+  releases: Release[];
+  /** Number of the release that `rollback` has returned to since the last deployment. */
+  rolledBackTo?: number;
+}
+
+/** A config to create. */
+export interface HistoryConfig {
+  name: string;
+  data: Buffer;
+  labels: Record<string, string>;
+}
+
+export function releaseConfig(stack: string, release: Release): HistoryConfig {
+  return {
+    name: configName(stack, `release.${release.number}`),
+    data: gzipSync(JSON.stringify(release)),
+    labels: { [STACK_LABEL]: stack, [RELEASE_LABEL]: FORMAT },
+  };
+}
+
+export function rollbackConfig(stack: string, number: number): HistoryConfig {
+  return {
+    name: configName(stack, `rolled-back.${number}`),
+    // Swarm refuses an empty config.
+    data: Buffer.from(String(number)),
+    labels: { [STACK_LABEL]: stack, [ROLLBACK_LABEL]: String(number) },
+  };
+}
+
+/** A name has at most 64 characters (swarmkit controlapi). */
+const LONGEST_STACK = 40;
+
+function configName(stack: string, suffix: string): string {
+  if (stack.length <= LONGEST_STACK) return `${stack}.${suffix}`;
+  const hash = createHash('sha256').update(stack).digest('hex').slice(0, 8);
+  return `${stack.slice(0, LONGEST_STACK - hash.length)}${hash}.${suffix}`;
+}
+
+/** True for the configs that hold a history. */
+export function isOfHistory({ Spec: { Labels = {} } }: Pick<ApiSwarmFile, 'Spec'>): boolean {
+  return RELEASE_LABEL in Labels || ROLLBACK_LABEL in Labels;
+}
+
+/** @param configs those of one stack */
+export function historyOf(configs: readonly ApiSwarmFile[]): History {
+  const releases = configs.flatMap((config) => releaseIn(config) ?? []).sort((one, other) => other.number - one.number);
+  const [mark] = configs
+    .filter(({ Spec }) => Spec.Labels?.[ROLLBACK_LABEL] !== undefined)
+    .sort((one, other) => other.Version.Index - one.Version.Index);
+  return { releases, ...(mark && { rolledBackTo: Number(mark.Spec.Labels?.[ROLLBACK_LABEL]) }) };
+}
+
+/** Returns undefined for another config, and for a release in a later format. */
+export function releaseIn({ Spec: { Labels, Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): Release | undefined {
+  if (Labels?.[RELEASE_LABEL] !== FORMAT) return undefined;
+  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString()) as Release;
+}
+
+/** Returns the release that should run now. */
+export function currentRelease({ releases, rolledBackTo }: History): Release | undefined {
+  return releases.find(({ number }) => number === rolledBackTo) ?? releases[0];
+}
+
+/** Returns the releases to keep after a deployment, the newest first. One that changes no service adds none. */
+export function withRelease(history: History, deployed: Omit<Release, 'number' | 'previous'>): Release[] {
+  const { releases, rolledBackTo } = history;
+  const current = currentRelease(history);
+  const isRepeated = current !== undefined && isSame(printsOf(current), printsOf(deployed));
+  if (isRepeated && rolledBackTo === undefined) return releases;
+  const previous = isRepeated ? current.previous : current?.number;
+  const added = { ...deployed, number: (releases[0]?.number ?? 0) + 1, previous };
+  const byNeed = releases.toSorted((one, other) => Number(other.number === previous) - Number(one.number === previous));
+  return [added, ...releases.filter((release) => byNeed.indexOf(release) < KEPT_RELEASES - 1)];
+}
+
+function printsOf({ services }: Pick<Release, 'services'>): Fingerprint {
+  return Object.fromEntries(
+    services.map((spec) => [spec.Name, fingerprintService(runningOnce(withoutMarks(spec)), {})]),
+  );
+}
+
+/** Lists the configs and secrets that the services of a release use. */
+export function filesOf({ services }: Pick<Release, 'services'>): Pick<SwarmObject, 'kind' | 'name'>[] {
+  return services.flatMap(({ TaskTemplate: { ContainerSpec } }) => [
+    ...(ContainerSpec?.Configs ?? []).map(({ ConfigName: name }) => ({ kind: 'config' as const, name })),
+    ...(ContainerSpec?.Secrets ?? []).map(({ SecretName: name }) => ({ kind: 'secret' as const, name })),
+  ]);
+}

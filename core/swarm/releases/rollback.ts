@@ -1,0 +1,160 @@
+/** Decides what `rollback` returns to, and what it changes for that. */
+import { diffTrees } from '../../compose/diff';
+import { isUserDefined } from '../../compose/swarm-spec';
+import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
+import type { ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
+import { changeOf } from '../services/change';
+import { fingerprintService } from '../services/fingerprint';
+import { isJob } from '../services/mode';
+import { isPaused } from '../services/pause';
+import { localNames, volumeMounts, volumesText } from '../volumes/local';
+import { dataVolumes } from '../volumes/location';
+import { disposableOf, placedLike, replicasBeforeStop, withDisposable, withoutMarks } from '../volumes/marks';
+import { currentRelease, filesOf, type History, type Release } from './history';
+import { imageOf, isUpgradeOfData } from './undo';
+
+/**
+ * Returns the release before the running one. If a deployment has failed or other images run since the last release, that
+ * release is the one before.
+ * @param hasFailed true if the last deployment has failed
+ */
+export function releaseBefore(
+  history: History,
+  services: readonly ApiService[],
+  hasFailed: boolean,
+): Release | undefined {
+  const current = currentRelease(history);
+  const runsOtherImage = (spec: ServiceSpec): boolean =>
+    services.some(({ Spec }) => Spec.Name === spec.Name && !isJob(Spec.Mode) && imageOf(Spec) !== imageOf(spec));
+  const isLeft = (hasFailed && history.rolledBackTo === undefined) || current?.services.some(runsOtherImage);
+  return isLeft ? current : history.releases.find(({ number }) => number === current?.previous);
+}
+
+/** A stack as it runs, and the objects of its swarm. */
+export interface RunningStack {
+  services: readonly ApiService[];
+  /** The name of each network by its id. */
+  networkNames: Readonly<Record<string, string>>;
+  configs: readonly ApiSwarmFile[];
+  secrets: readonly ApiSwarmFile[];
+}
+
+export interface RollbackPlan {
+  /** The services that are updated or created. */
+  specs: ServiceSpec[];
+  /** Names of the services that the release doesn't have. */
+  removed: string[];
+  /** A line for each service that changes, without values, which may be secret. */
+  changes: string[];
+  /** What stays as it is, although the release differs. */
+  warnings: string[];
+  /** Names of the services whose data a newer image has had. */
+  downgraded: string[];
+  /** Why the release can't be deployed. */
+  refusals: string[];
+}
+
+/** Leaves jobs alone, as a change would run them. */
+export function planRollback(release: Release, stack: RunningStack): RollbackPlan {
+  const { services, networkNames } = stack;
+  const running = new Map(services.map((service) => [service.Spec.Name, service]));
+  const all = services.map(({ Spec }) => Spec);
+  const recorded = release.services.filter(({ Mode }) => !isJob(Mode));
+  const isOpen = openPorts(all);
+  const wanted = recorded.map((spec) => {
+    const now = running.get(spec.Name)?.Spec;
+    const linked = withPorts(withFileIds(withoutMarks(spec), stack), (port) => isOpen(spec, port));
+    const placed = now && dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
+    return withDisposable(placed, disposableOf(now ?? spec));
+  });
+  const specs = wanted.filter((spec) => changeOf(running.get(spec.Name), spec, networkNames) !== 'keep');
+  const later = all.filter(({ Name, Mode }) => !isJob(Mode) && !recorded.some((spec) => spec.Name === Name));
+  // Only the service tells on which node its data is.
+  const withData = later.filter((spec) => dataVolumes(spec, all).length > 0);
+  const removed = later.filter((spec) => !withData.includes(spec)).map(({ Name }) => Name);
+  const closed = recorded.flatMap((spec) =>
+    (spec.EndpointSpec?.Ports ?? [])
+      .filter((port) => !isOpen(spec, port))
+      .map(
+        (port) =>
+          `${spec.Name} doesn’t get port ${port.PublishedPort ?? port.TargetPort} back, as only up sets the rules of ports`,
+      ),
+  );
+  return {
+    specs,
+    removed,
+    changes: [
+      ...specs.map((spec) => `${spec.Name}: ${describeChange(running.get(spec.Name)?.Spec, spec, networkNames)}`),
+      ...removed.map((name) => `${name}: removed`),
+    ].sort(),
+    warnings: [...withData.map(({ Name }) => `${Name} came later, but keeps running, as it has data`), ...closed],
+    downgraded: specs
+      .filter((spec) => isUpgradeOfData(running.get(spec.Name)?.Spec ?? spec, spec))
+      .map(({ Name }) => Name),
+    refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack)))],
+  };
+}
+
+function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): string[] {
+  const now = stack.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec;
+  const mounted = now ? localNames(volumeMounts(now)) : [];
+  const volumes = dataVolumes(spec, release.services).filter((volume) => !mounted.includes(volume));
+  const files = filesOf({ services: [spec] }).filter(({ kind, name }) => idOf(stack[`${kind}s`], name) === undefined);
+  const networks = (spec.TaskTemplate.Networks ?? []).filter(
+    ({ Target }) => isUserDefined(Target) && !Object.values(stack.networkNames).includes(Target),
+  );
+  const isStopped = now !== undefined && (isPaused(now) || replicasBeforeStop(now) !== undefined);
+  return [
+    ...(isStopped ? [`${spec.Name} is stopped for a change of its volumes or networks`] : []),
+    ...(volumes.length > 0
+      ? [`${spec.Name} no longer has the ${volumesText(volumes)}, and could start without its data`]
+      : []),
+    ...files.map(({ kind, name }) => `the ${kind} ${name} has been removed`),
+    ...networks.map(({ Target }) => `the network ${Target} has been removed`),
+  ];
+}
+
+/** Returns a test for the ports that the stack publishes now. Another one may have lost the rule that kept it private. */
+function openPorts(specs: readonly ServiceSpec[]): (spec: ServiceSpec, port: ApiPort) => boolean {
+  const keyOf = ({ Name }: ServiceSpec, { PublishedPort, Protocol, PublishMode = 'ingress' }: ApiPort): string =>
+    `${PublishedPort ?? Name}/${Protocol} ${PublishMode}`;
+  const open = new Set(specs.flatMap((spec) => (spec.EndpointSpec?.Ports ?? []).map((port) => keyOf(spec, port))));
+  return (spec, port) => open.has(keyOf(spec, port));
+}
+
+function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {
+  return { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: spec.EndpointSpec?.Ports?.filter(isKept) } };
+}
+
+/** An external config or secret may have been created again under its name. */
+function withFileIds(spec: ServiceSpec, { configs, secrets }: RunningStack): ServiceSpec {
+  const { ContainerSpec: container } = spec.TaskTemplate;
+  if (!container) return spec;
+  const Configs = container.Configs?.map((one) => ({
+    ...one,
+    ConfigID: idOf(configs, one.ConfigName) ?? one.ConfigID,
+  }));
+  const Secrets = container.Secrets?.map((one) => ({
+    ...one,
+    SecretID: idOf(secrets, one.SecretName) ?? one.SecretID,
+  }));
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...container, Configs, Secrets } } };
+}
+
+function idOf(files: readonly ApiSwarmFile[], name: string): string | undefined {
+  return files.find(({ Spec }) => Spec.Name === name)?.ID;
+}
+
+function describeChange(
+  now: ServiceSpec | undefined,
+  spec: ServiceSpec,
+  networkNames: RunningStack['networkNames'],
+): string {
+  if (!now) return 'created again';
+  const changes = diffTrees(fingerprintService(now, networkNames), fingerprintService(spec, networkNames), () => false);
+  const settings = changes.map(({ keys }) => {
+    if (keys.includes(IMAGE_LABEL)) return 'image';
+    return keys.slice(0, keys[0] === 'deploy' ? 2 : 1).join('.');
+  });
+  return [...new Set(settings)].join(', ') || 'its paused update is repeated';
+}

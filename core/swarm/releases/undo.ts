@@ -1,0 +1,90 @@
+/** Decides which services go back after a failed deployment, so that the stack is left with one version. */
+import { repositoryOf } from '../../compose/image';
+import type { ApiService, ServiceSpec } from '../../docker/types';
+import { isBuiltOnNodes } from '../../registries';
+import { excludes, storageOf } from '../services/change';
+import { fingerprintService, isSame } from '../services/fingerprint';
+import { isAnyJob, isJob } from '../services/mode';
+import { withoutMarks } from '../volumes/marks';
+
+/** What a deployment has done until it failed. */
+export interface FailedDeployment {
+  /** The specs that it was to deploy. */
+  specs: readonly ServiceSpec[];
+  /** The services that it has updated, with their specs before that, by id. */
+  updated: ReadonlyMap<string, ServiceSpec>;
+  /** Names of the services that it has created. */
+  created: ReadonlySet<string>;
+  /** Specs of the services that it has removed. */
+  removed: readonly ServiceSpec[];
+  /** Ids of the services that have failed. */
+  failed: ReadonlySet<string>;
+}
+
+export interface UndoPlan {
+  /** Services that return to their previous spec. */
+  reverted: ApiService[];
+  /** New services that are removed. */
+  discarded: ApiService[];
+  /** Removed services that are created again. */
+  restored: ServiceSpec[];
+  /** Services that keep a new image, as it has had their data: a database can't always be downgraded. */
+  upgraded: ApiService[];
+}
+
+/**
+ * Jobs aren't reverted, as the previous one would run again. A new service that has failed stays for its logs, unless a
+ * removed one needs its place.
+ * @param services those of the stack now
+ */
+export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
+  const { specs, updated, created, removed, failed } = deployment;
+  const failing = services.filter(({ ID }) => failed.has(ID));
+  const wantsToStay = ({ Spec }: ApiService): boolean =>
+    (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
+  // If all that have failed keep the new version, so do the others.
+  if (failing.length > 0 && failing.every(wantsToStay))
+    return { reverted: [], discarded: [], restored: [], upgraded: [] };
+
+  const failedImages = new Set(failing.map(({ Spec }) => repositoryOf(imageOf(Spec))));
+  const changed = services.filter((service) => {
+    const previous = updated.get(service.ID);
+    if (!previous || created.has(service.Spec.Name) || isJob(service.Spec.Mode)) return false;
+    if (service.UpdateStatus?.State.startsWith('rollback')) return false;
+    return failed.has(service.ID) ? !wantsToStay(service) : !isSameVersion(previous, service.Spec);
+  });
+  const upgraded = changed.filter(
+    ({ ID, Spec }) => isUpgradeOfData(updated.get(ID) ?? Spec, Spec) && !failedImages.has(repositoryOf(imageOf(Spec))),
+  );
+  const reverted = changed.filter((service) => !upgraded.includes(service));
+
+  const fresh = services.filter(
+    (service) => created.has(service.Spec.Name) && !(failed.has(service.ID) && wantsToStay(service)),
+  );
+  // A successor that runs may have changed the data of the service that it has replaced.
+  const removable = fresh.filter(({ ID, Spec }) => failed.has(ID) || storageOf(Spec.TaskTemplate).length === 0);
+  const staying = services.filter((service) => !reverted.includes(service) && !removable.includes(service));
+  const restored = removed.filter((old) => !isAnyJob(old) && !staying.some(({ Spec }) => excludes(Spec, old)));
+  const hadVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
+  const isNewVersion = ({ ID, Spec }: ApiService): boolean =>
+    hadVersion && !failed.has(ID) && !isJob(Spec.Mode) && !removed.some((old) => excludes(Spec, old));
+  const discarded = removable.filter(
+    (service) => isNewVersion(service) || restored.some((old) => excludes(service.Spec, old)),
+  );
+  return { reverted, discarded, restored, upgraded };
+}
+
+/** True if a service that stores data gets another image, and that isn't built with the application. */
+export function isUpgradeOfData(old: ServiceSpec, next: ServiceSpec): boolean {
+  const image = imageOf(next);
+  return image !== imageOf(old) && !isBuiltOnNodes(image) && storageOf(next.TaskTemplate).length > 0;
+}
+
+export function imageOf({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): string {
+  return TaskTemplate.ContainerSpec?.Image ?? '';
+}
+
+/** True if the specs differ at most by a restart or a pin. */
+function isSameVersion(one: ServiceSpec, other: ServiceSpec): boolean {
+  return isSame(fingerprintService(withoutMarks(one), {}), fingerprintService(withoutMarks(other), {}));
+}

@@ -1,0 +1,88 @@
+/** Decides which images and containers of a node no release needs any more. */
+import { repositoryOf } from '../../compose/image';
+import { STACK_LABEL } from '../../compose/objects';
+import type { ApiListedContainer, ApiListedImage } from '../../docker/types';
+import { grouped } from '../../records';
+import { isBuiltOnNodes } from '../../registries';
+
+/** Ended containers that stay on a node for each replica, for their logs. */
+const KEPT_CONTAINERS = 2;
+
+const TASK_LABEL = 'com.docker.swarm.task.name';
+const SERVICE_LABEL = 'com.docker.swarm.service.name';
+
+export interface ImageUse {
+  /** The stack that has been deployed or removed. */
+  stack: string;
+  /** Images that it has used. */
+  former: readonly string[];
+  /** Images of all services of the swarm, and of all kept releases. */
+  needed: readonly string[];
+  /** The newest version of each image that is built on the nodes. */
+  built: readonly string[];
+  /** Names of the scheduled jobs. Their containers have the logs of their last runs. */
+  scheduled: readonly string[];
+}
+
+export interface NodeContents {
+  images: readonly ApiListedImage[];
+  containers: readonly ApiListedContainer[];
+}
+
+/**
+ * Only takes what can be had again: images that a stack has pulled by their digest, and older versions of built ones. An
+ * image stays if it has any other name, or a container that stays.
+ * @returns ids of containers, and the names of the images to remove after them
+ */
+export function unusedOn(
+  { images, containers }: NodeContents,
+  use: ImageUse,
+): { containers: string[]; images: string[] } {
+  const isEndedTask = ({ State, Labels }: ApiListedContainer): boolean =>
+    ['exited', 'dead'].includes(State) && Labels?.[TASK_LABEL] !== undefined;
+  const own = containers.filter((one) => isEndedTask(one) && one.Labels?.[STACK_LABEL] === use.stack);
+  const former = [...use.former, ...own.map(({ Image }) => Image)];
+  const given = new Set(former.filter((image) => image.includes('@')).flatMap(namesOf));
+  const needed = new Set([...use.needed, ...use.built].flatMap(namesOf));
+  const repositories = new Set(use.built.filter(isBuiltOnNodes).map(repositoryOf));
+  const isOldBuild = (name: string): boolean =>
+    isBuiltOnNodes(name) && (repositories.has(repositoryOf(name)) || use.former.includes(name));
+  const isBlocked = ({ Id }: ApiListedImage, mayGo: (container: ApiListedContainer) => boolean): boolean =>
+    containers.some((container) => container.ImageID === Id && !mayGo(container));
+
+  const unused = images.flatMap((image) => {
+    const digests = image.RepoDigests?.filter(isName) ?? [];
+    const tags = image.RepoTags?.filter((tag) => isName(tag) && !tag.includes('@')) ?? [];
+    // Builds with the same result share an image, so each tag is judged by itself.
+    const builds = tags.filter((tag) => isOldBuild(tag) && !needed.has(tag));
+    if (builds.length > 0) {
+      if (builds.length < tags.length) return [{ id: '', names: builds }];
+      return isBlocked(image, isEndedTask) ? [] : [{ id: image.Id, names: builds }];
+    }
+    const isGiven = digests.some((digest) => given.has(digest)) && tags.every((tag) => given.has(tag));
+    // A tag may stand for a newer image by now, so a service with a digest only needs that.
+    const isNeeded = digests.some((digest) => needed.has(digest)) || tags.some((tag) => use.needed.includes(tag));
+    if (!isGiven || isNeeded || isBlocked(image, (container) => own.includes(container))) return [];
+    return [{ id: image.Id, names: [...tags, ...digests.filter((digest) => given.has(digest))] }];
+  });
+
+  const ids = new Set(unused.map(({ id }) => id));
+  const unscheduled = own.filter(({ Labels }) => !use.scheduled.includes(Labels?.[SERVICE_LABEL] ?? ''));
+  // A task is named <service>.<slot or node>.<id>.
+  const replicas = grouped(unscheduled, ({ Labels }) => Labels?.[TASK_LABEL]?.replace(/\.[^.]*$/, '') ?? '');
+  const older = [...replicas.values()].flatMap((all) =>
+    all.toSorted((one, other) => other.Created - one.Created).slice(KEPT_CONTAINERS),
+  );
+  const going = new Set([...containers.filter(({ ImageID }) => ids.has(ImageID)), ...older]);
+  return { containers: [...going].map(({ Id }) => Id), images: unused.flatMap(({ names }) => names) };
+}
+
+/** Returns the names by which an engine may know an image: `web:1@sha256:…` as `web:1` and as `web@sha256:…`. */
+function namesOf(image: string): string[] {
+  const [tagged = '', digest] = image.split('@');
+  return digest === undefined ? [tagged] : [tagged, `${repositoryOf(image)}@${digest}`];
+}
+
+function isName(name: string): boolean {
+  return !name.startsWith('<none>');
+}

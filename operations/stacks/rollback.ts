@@ -1,0 +1,128 @@
+/** Returns a stack to one of its releases. */
+import { StepError } from '../../core/errors';
+import { isBuiltOnNodes } from '../../core/registries';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { type History, type Release } from '../../core/swarm/releases/history';
+import { planRollback, type RollbackPlan, type RunningStack } from '../../core/swarm/releases/rollback';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { reasonToWait, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
+import { type ConnectedMachine, type RunOnManager, type SwarmAccess } from '../access/access';
+import { type Logins, loginsFor } from '../access/registry-logins';
+import { readSwarm, viewStack } from '../access/services';
+import { type StepContext } from '../context';
+import { Original } from '../images/copy';
+import { stockOf } from '../images/stock';
+import { hold, release, servicesToHold } from '../volumes/holds';
+import { markRolledBack } from './history';
+import { pruneServices } from './services';
+import { nameInStack, viewServices } from './view';
+import { deployWaves } from './waves';
+
+export async function readRunningStack(
+  { api }: ConnectedMachine,
+  stack: string,
+  signal: AbortSignal,
+): Promise<RunningStack> {
+  const [view, configs, secrets] = await Promise.all([
+    viewServices(api, stack, signal),
+    api.configs({}, { signal }),
+    api.secrets({}, { signal }),
+  ]);
+  return { ...view, configs, secrets };
+}
+
+export interface Rollback {
+  environment: string;
+  stack: string;
+  history: History;
+  to: Release;
+  /** If empty, those of the user on the manager are used. */
+  registries: Logins;
+  /** Longest time without another running task. */
+  limitSeconds: number;
+}
+
+/** @throws StepError if a service fails; the stack then runs what it ran before */
+export async function rollBackStack(rollback: Rollback, onManager: RunOnManager, context: StepContext): Promise<void> {
+  const { environment, stack, history, to, registries, limitSeconds } = rollback;
+  const { signal } = context;
+  const plan = async (): Promise<RollbackPlan> =>
+    planRollback(to, await onManager((manager) => readRunningStack(manager, stack, signal)));
+  const mark = (number?: number): Promise<void> =>
+    onManager((manager) => markRolledBack(manager, stack, number, context));
+  const [look, logins, { specs: changing }] = await Promise.all([
+    readSwarm(onManager, context),
+    onManager((manager) => loginsFor(manager, registries, context)),
+    plan(),
+  ]);
+  const isChanging = ({ service }: StatefulService): boolean => changing.some(({ Name }) => Name === service.Spec.Name);
+  // Swarm chooses a node for each new task, and would leave local volumes behind.
+  await hold(onManager, servicesToHold(look).filter(isChanging), context);
+  const waiting = new Set<string>();
+  for (const stateful of statefulServices(look).filter(isChanging)) {
+    const { Spec } = stateful.service;
+    const reason = reasonToWait(Spec, stateful);
+    if (reason === undefined) continue;
+    context.warn(`${Spec.Name} ${reason}`);
+    waiting.add(nameInStack(stack, Spec));
+  }
+  // The holds are part of the specs.
+  const { specs, removed } = await plan();
+  const waves = to.waves.filter((wave) => specs.some(({ Name }) => wave.includes(Name)));
+  const isUnwanted = ({ Spec }: { Spec: { Name: string } }): boolean => removed.includes(Spec.Name);
+  const found = await onManager(({ api }) => viewStack(api, stack, signal));
+  // Before the first change, as swarm goes on with it if this command is interrupted.
+  await mark(to === history.releases[0] ? undefined : to.number);
+  try {
+    await deployWaves(
+      { environment, stack, specs, logins, waiting, limitSeconds, waves, isUnwanted },
+      found,
+      onManager,
+      context,
+    );
+  } catch (error) {
+    if (!signal.aborted) await mark(history.rolledBackTo);
+    throw error;
+  }
+  await onManager((manager) => pruneServices(manager, stack, isUnwanted, context));
+  await release(onManager, isChanging, context);
+}
+
+/**
+ * Copies the built images of these services to the nodes that lack them, such as nodes that have joined since.
+ * @param seconds time limit of each transfer
+ * @throws StepError if no node has an image
+ */
+export async function provideBuiltImages(
+  { specs }: Pick<RollbackPlan, 'specs'>,
+  nodes: readonly MachineEndpoint[],
+  { logIn }: SwarmAccess,
+  seconds: number,
+  context: StepContext,
+): Promise<void> {
+  for (const image of new Set(specs.map(imageOf).filter(isBuiltOnNodes))) {
+    const answers = await Promise.allSettled(
+      nodes.map(async (node) => {
+        const ssh = await logIn(node);
+        const { platform, versions } = await stockOf(ssh, image, context.signal);
+        return { ssh, platform, hasImage: versions.includes(image) };
+      }),
+    );
+    context.signal.throwIfAborted();
+    const stocks = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    const holders = new Map(stocks.filter(({ hasImage }) => hasImage).map(({ platform, ssh }) => [platform, ssh]));
+    if (holders.size === 0) {
+      throw new StepError({
+        machine: image,
+        step: 'finding it',
+        cause: 'no node that answers has this image any more; nothing was changed',
+        fix: 'choose another release, or check out its commit and run up, which builds it again',
+      });
+    }
+    for (const [platform, holder] of holders) {
+      const original = new Original(holder, image, seconds);
+      const lacking = stocks.filter((stock) => stock.platform === platform && !stock.hasImage);
+      await Promise.all(lacking.map(({ ssh }) => original.copyTo(ssh, context))).finally(() => original.close());
+    }
+  }
+}

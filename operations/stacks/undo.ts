@@ -1,0 +1,118 @@
+/** Takes a failed deployment back, unless the compose file sets another failure action. */
+import { messageOf } from '../../core/errors';
+import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
+import { isScheduled } from '../../core/swarm/schedules/marks';
+import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { type RunOnManager } from '../access/access';
+import { ignoreConflict, type StackView, viewStack } from '../access/services';
+import { type StepContext } from '../context';
+import { waitForServices } from '../services/wait';
+import {
+  applyServices,
+  createService,
+  newWave,
+  removeService,
+  retryUntilPortsAreFree,
+  rollBack,
+  type Wave,
+} from './services';
+
+/**
+ * @param found the stack before the deployment
+ * @param failed ids of services
+ * @returns what has become of the services, as parts of the error; empty if nothing was changed
+ */
+export async function undoDeployment(
+  wave: Wave,
+  found: StackView,
+  failed: ReadonlySet<string>,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<string[]> {
+  try {
+    const { services, tasks } = await onManager(({ api }) => viewStack(api, wave.stack, context.signal));
+    const updated = new Map(
+      services.flatMap(({ ID, PreviousSpec }) => {
+        // The runs of a scheduled job overwrite its previous spec.
+        const previous = found.services.find((service) => service.ID === ID)?.Spec ?? PreviousSpec;
+        return previous && wave.previousVersions.has(ID) ? [[ID, previous] as const] : [];
+      }),
+    );
+    const plan = planUndo({ ...wave, updated, removed: [...wave.removed.values()], failed }, services);
+    const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
+    await revert(plan, wave, onManager, context);
+    if (scheduled.length > 0)
+      await onManager((manager) => applyServices(manager, newWave({ ...wave, specs: scheduled }), context));
+    const selfReverted = services.filter(
+      ({ ID, UpdateStatus }) => updated.has(ID) && UpdateStatus?.State.startsWith('rollback'),
+    );
+    const back = [...plan.reverted.map(({ Spec }) => Spec.Name), ...plan.restored.map(({ Name }) => Name)];
+    // A service that didn't run before won't now.
+    const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
+      .services.filter(
+        ({ converged, name }) =>
+          converged && (back.includes(name) || selfReverted.some(({ Spec }) => Spec.Name === name)),
+      )
+      .map(({ name }) => name);
+    const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), onManager, context);
+    return [...outcomeOf(back, plan), ...missing];
+  } catch (error) {
+    context.signal.throwIfAborted();
+    return [`the rollback failed too: ${messageOf(error)}`];
+  }
+}
+
+async function revert(
+  { reverted, discarded, restored }: UndoPlan,
+  { logins }: Wave,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<void> {
+  for (const service of discarded) await onManager((manager) => removeService(manager, service, context));
+  // A port may have moved from one service to another, which has to release it first.
+  await Promise.all(
+    reverted
+      .filter(({ Spec }) => !isScheduled(Spec))
+      .map((service) => {
+        context.status(`rolling back the service ${service.Spec.Name}`);
+        return retryUntilPortsAreFree(() => onManager((manager) => rollBack(manager, service, context)), context);
+      }),
+  );
+  for (const spec of restored) {
+    const create = (): Promise<void> =>
+      onManager((manager) => createService(manager, spec, logins, context).catch(ignoreConflict));
+    await retryUntilPortsAreFree(create, context);
+  }
+}
+
+/** @param before ids of the tasks so far, whose failures don't count @returns a line for each service that doesn't come back */
+async function waitForPrevious(
+  { stack, limitSeconds }: Wave,
+  names: readonly string[],
+  before: ReadonlySet<string>,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<string[]> {
+  if (names.length === 0) return [];
+  const wanted = {
+    stack,
+    services: new Set(names),
+    touched: new Map<string, number>(),
+    before,
+    limitSeconds,
+    lasting: false,
+  };
+  const { services } = await waitForServices(wanted, onManager, context);
+  return services
+    .filter(({ failed }) => failed)
+    .map(({ line, errors }) => `the previous version doesn’t run either: ${[line, ...errors].join('; ')}`);
+}
+
+function outcomeOf(back: readonly string[], { discarded, upgraded }: UndoPlan): string[] {
+  const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !back.includes(name));
+  return [
+    ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
+    ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
+    ...upgraded.map(({ Spec }) => `${Spec.Name} keeps its new image, as the old one may no longer read its data`),
+  ];
+}

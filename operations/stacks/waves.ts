@@ -1,0 +1,129 @@
+/** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
+import { type Cursor } from '../../core/compose/yaml/cursor';
+import { type ApiService } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { excludes } from '../../core/swarm/services/change';
+import { type Convergence } from '../../core/swarm/services/convergence';
+import { type RunOnManager } from '../access/access';
+import { type StackView, viewStack } from '../access/services';
+import { type StepContext } from '../context';
+import { waitForServices } from '../services/wait';
+import { explainFailures } from './failures';
+import { watchingJobs } from './jobs';
+import {
+  applyServices,
+  assertUnchanged,
+  ConcurrentChangeError,
+  newWave,
+  pruneServices,
+  removePredecessors,
+  type WantedServices,
+  type Wave,
+} from './services';
+import { undoDeployment } from './undo';
+import { nameInStack } from './view';
+
+export interface WavePlan extends Omit<WantedServices, 'forced'> {
+  /** Names of services. Each wave starts when the earlier ones have converged. */
+  waves: readonly (readonly string[])[];
+  /** True for a service that the caller removes afterwards. It goes earlier if a new one can't run beside it. */
+  isUnwanted: (service: ApiService) => boolean;
+  /** Returns the new values of `ForceUpdate`, by service name. Default: no service is restarted without a change. */
+  forcedIn?: (found: StackView) => WantedServices['forced'];
+  /** Names of other stacks' services that are removed before a wave gets their volumes. Default: none. */
+  predecessors?: readonly string[];
+  /** The compose file, to find line numbers for messages. Default: none. */
+  root?: Cursor;
+}
+
+/**
+ * Deploys the waves, and checks that all services keep running.
+ * @param found the stack before any change
+ * @throws StepError with the errors of the tasks and their last log lines, after the changes have been undone
+ */
+export async function deployWaves(
+  plan: WavePlan,
+  found: StackView,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<void> {
+  await deployOrUndo(plan, found, onManager, context).catch(async (error: unknown) => {
+    if (!(error instanceof EarlyTasksError)) throw error;
+    context.info('retrying: tasks started on a node before their network was ready there');
+    const now = await onManager(({ api }) => viewStack(api, plan.stack, context.signal));
+    await deployOrUndo(plan, now, onManager, context);
+  });
+}
+
+/** A failure that a second attempt may fix. */
+class EarlyTasksError extends StepError {}
+
+/** Services haven't converged. */
+class ServicesFailed extends StepError {
+  constructor(
+    { parts }: StepError,
+    readonly services: Convergence['services'],
+  ) {
+    super(parts);
+  }
+}
+
+async function deployOrUndo(
+  plan: WavePlan,
+  found: StackView,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<void> {
+  const all = newWave({ ...plan, forced: plan.forcedIn?.(found) ?? new Map() });
+  try {
+    await deployInOrder(plan, all, found, onManager, context);
+  } catch (error) {
+    context.signal.throwIfAborted();
+    const mayUndo = error instanceof StepError && ['failed', 'time-limit'].includes(error.kind);
+    if (!mayUndo || error instanceof ConcurrentChangeError) throw error;
+    const failed = error instanceof ServicesFailed ? error.services : [];
+    const outcome = await undoDeployment(all, found, new Set(failed.map(({ id }) => id)), onManager, context);
+    const parts = { ...error.parts, cause: [error.parts.cause, ...outcome].join('; ') };
+    if (failed.length > 0 && failed.every(({ early }) => early)) throw new EarlyTasksError(parts);
+    throw outcome.length > 0 ? new StepError(parts) : error;
+  }
+  await onManager((manager) => assertUnchanged(manager, all, context));
+}
+
+async function deployInOrder(
+  { stack, waves, limitSeconds, isUnwanted, predecessors = [], logins, root }: WavePlan,
+  all: Wave,
+  found: StackView,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<void> {
+  const before = new Set(found.tasks.map(({ ID }) => ID));
+  const services = new Set<string>();
+  for (const [index, names] of waves.entries()) {
+    const inWave = new Set(names);
+    const specs = all.specs.filter(({ Name }) => inWave.has(Name));
+    const isInTheWay = (service: ApiService): boolean =>
+      isUnwanted(service) && specs.some((spec) => excludes(spec, service.Spec));
+    await onManager((manager) => pruneServices(manager, stack, isInTheWay, context, all.removed));
+    if (predecessors.length > 0)
+      await onManager((manager) => removePredecessors(manager, predecessors, { ...all, specs }, context));
+    await watchingJobs({ ...all, specs }, onManager, context, async () => {
+      await onManager((manager) => applyServices(manager, { ...all, specs }, context));
+      for (const spec of specs) if (!all.waiting.has(nameInStack(stack, spec))) services.add(spec.Name);
+      const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
+      const convergence = await waitForServices(
+        { stack, services, touched: all.previousVersions, ...terms },
+        onManager,
+        context,
+      );
+      if (!convergence.failed) return;
+      const error = await onManager((manager) =>
+        explainFailures({ stack, logins, root }, convergence, manager, context),
+      );
+      throw new ServicesFailed(
+        error,
+        convergence.services.filter(({ failed }) => failed),
+      );
+    });
+  }
+}

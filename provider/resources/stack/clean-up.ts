@@ -1,0 +1,86 @@
+/** Frees the disks of the nodes after a stack has been deployed or removed. */
+import { ApiError } from '../../../core/docker/engine-api';
+import { type ApiTask } from '../../../core/docker/types';
+import { messageOf } from '../../../core/errors';
+import { isBuiltOnNodes } from '../../../core/registries';
+import { isReady, nameOf } from '../../../core/swarm/membership/nodes';
+import { type Release, RELEASE_LABEL, releaseIn } from '../../../core/swarm/releases/history';
+import { imageOf } from '../../../core/swarm/releases/undo';
+import { type ImageUse, unusedOn } from '../../../core/swarm/releases/unused';
+import { isScheduled } from '../../../core/swarm/schedules/marks';
+import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { machineOf } from './pins';
+
+interface Past {
+  stack: string;
+  /** The releases that are no longer kept. */
+  dropped: readonly Release[];
+  /** The tasks of the stack before this run. */
+  tasks: readonly ApiTask[];
+}
+
+/** A failure is a warning, as the stack runs. */
+export async function cleanUpNodes(
+  { stack, dropped, tasks }: Past,
+  run: Run,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<void> {
+  const { signal } = context;
+  const warnOf = (place: string) => (error: unknown) => {
+    signal.throwIfAborted();
+    context.warn(`old images and containers stay on ${place}: ${messageOf(error).split('\n')[0] ?? ''}`);
+  };
+  const cleanUp = async (): Promise<void> => {
+    const [services, records, nodes] = await onManager(({ api }) =>
+      Promise.all([
+        api.services({}, { signal }),
+        api.configs({ label: [RELEASE_LABEL] }, { signal }),
+        api.nodes({}, { signal }),
+      ]),
+    );
+    const specs = [
+      ...services.flatMap(({ Spec, PreviousSpec }) => [Spec, PreviousSpec ?? Spec]),
+      ...records.flatMap((record) => releaseIn(record)?.services ?? []),
+    ];
+    const use: ImageUse = {
+      stack,
+      former: dropped.flatMap((release) => release.services.map(imageOf)),
+      needed: [...new Set(specs.map(imageOf))],
+      built: [...run.declaredImages],
+      scheduled: services.flatMap(({ Spec }) => (isScheduled(Spec) ? [Spec.Name] : [])),
+    };
+    // In a large swarm, most nodes have nothing of a small stack.
+    const isAnywhere =
+      use.former.some((image) => !use.needed.includes(image)) ||
+      tasks.some(({ Spec }) => isBuiltOnNodes(imageOf({ TaskTemplate: Spec })));
+    const concerned = nodes.filter(
+      (node) => isReady(node) && (isAnywhere || tasks.some(({ NodeID }) => NodeID === node.ID)),
+    );
+    context.status('removing old images and containers');
+    await Promise.all(
+      concerned.map((node) =>
+        machineOf(run, node, context)
+          .then((machine) => machine && removeUnusedOn(machine, use, signal))
+          .catch(warnOf(nameOf(node))),
+      ),
+    );
+  };
+  await cleanUp().catch(warnOf('the nodes'));
+}
+
+async function removeUnusedOn({ api }: ConnectedMachine, use: ImageUse, signal: AbortSignal): Promise<void> {
+  const [images, containers] = await Promise.all([api.images({ signal }), api.allContainers({}, { signal })]);
+  const unused = unusedOn({ images, containers }, use);
+  // As when swarm removes them.
+  const options = { signal, withVolumes: true };
+  await Promise.all(unused.containers.map((id) => api.containerRemove(id, options).catch(ignoreGoneOrInUse)));
+  for (const image of unused.images) await api.imageRemove(image, { signal }).catch(ignoreGoneOrInUse);
+}
+
+/** Swarm and other stacks remove and start containers at the same time. */
+function ignoreGoneOrInUse(error: unknown): void {
+  if (!(error instanceof ApiError && [404, 409].includes(error.status))) throw error;
+}

@@ -1,0 +1,125 @@
+/** Says in a preview which sites a change will pause, and why. */
+import { isDeepStrictEqual } from 'node:util';
+import { type StackChange } from '../../../core/compose/diff';
+import { uses } from '../../../core/compose/diff/describe';
+import { type ServiceModel, type StackModel } from '../../../core/compose/model';
+import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../core/compose/start-first';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { mapValues, ownValue } from '../../../core/records';
+import { UNKNOWN } from '../../../core/state/values';
+import { type Existing, type PreviewInputs } from '../../protocol/resource';
+import { getResolved, isResolved } from '../../run/inputs';
+import { type StackInputs, type StackOutputs } from './properties';
+
+type Before = Existing<StackInputs, StackOutputs>;
+
+/** With `startFirst`, a port of the routing mesh counts like a site. */
+export function pauseLines(
+  news: PreviewInputs<StackInputs>,
+  old: Before,
+  changes: readonly StackChange[],
+  isSecret: (keys: readonly string[]) => boolean,
+): string[] {
+  const model = knownModel(news, old);
+  if (!model) return [];
+  const restarted = restartedServices(model, news, old, changes);
+  if (old.outputs.name === HTTPS_STACK && restarted.has(PROXY_SERVICE))
+    return [
+      'sites pause for some seconds on each proxy in turn; clients that know only one address are refused meanwhile',
+    ];
+  const startFirst = getResolved(news.startFirst) === true;
+  const sites = getResolved(news.sites) ?? {};
+  const replaced = new Set(
+    changes.flatMap(({ keys: [, name], effect }) => (effect === 'replacesService' ? [name] : [])),
+  );
+  const whyAway = (name: string): string | undefined => {
+    const service = ownValue(model.services, name);
+    if (!service || !restarted.has(name) || service.deploy.mode.endsWith('-job')) return undefined;
+    if (replaced.has(name)) return `${name} is deleted and created again`;
+    if (!isAwayDuringUpdate(service)) return undefined;
+    const reason = reasonToStopFirst(service, model);
+    return `${name} stops before its new task starts${reason === undefined ? '' : `, as ${reason}`}`;
+  };
+  return Object.entries(model.services).flatMap(([name, service]) => {
+    const urls = ownValue(sites, name);
+    if (!urls && !(startFirst && hasMeshPort(service))) return [];
+    if (isSecret(['services', name, 'depends_on'])) return [];
+    const subject = urls?.join(', ') ?? `the port of ${name}`;
+    const away = whyAway(name);
+    if (away !== undefined) {
+      const isAvoidable = !startFirst && reasonToStopFirst(service, model) === undefined;
+      return [`pauses ${subject}: ${away}${isAvoidable ? '; to avoid that, set startFirst: true' : ''}`];
+    }
+    const needed = [...neededBy(name, model)].flatMap((other) => whyAway(other) ?? []);
+    if (needed.length > 0) return [`may pause ${subject}: ${needed.join('; ')}`];
+    // The proxies repeat a refused connection; the routing mesh doesn't.
+    const mayRefuse = !urls && restarted.has(name) && !hasHealthcheck(service) && service.deploy.replicas !== 0;
+    return mayRefuse
+      ? [`may pause ${subject} until its new server listens: ${name} has no healthcheck in the file`]
+      : [];
+  });
+}
+
+/** Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built. */
+function knownModel(
+  { model }: PreviewInputs<StackInputs>,
+  { inputs: { model: deployed } }: Before,
+): StackModel | undefined {
+  if (!model || model === UNKNOWN || model.services === UNKNOWN || !deployed) return undefined;
+  const staying = Object.entries(deployed.services).flatMap(([name, before]) => {
+    const service = ownValue(model.services as Record<string, object | typeof UNKNOWN>, name);
+    if (service === undefined) return [];
+    const known = Object.entries(service === UNKNOWN ? before : service).map(([key, value]: [string, unknown]) => [
+      key,
+      isResolved(value) ? value : before[key as keyof ServiceModel],
+    ]);
+    return [[name, Object.fromEntries(known) as ServiceModel] as const];
+  });
+  const { volumes, networks } = mapValues({ volumes: model.volumes, networks: model.networks }, getResolved);
+  return {
+    ...deployed,
+    ...(volumes && { volumes }),
+    ...(networks && { networks }),
+    services: Object.fromEntries(staying),
+  } as StackModel;
+}
+
+function restartedServices(
+  { services }: StackModel,
+  news: PreviewInputs<StackInputs>,
+  { inputs, outputs: { deployed, observed = deployed } }: Before,
+  changes: readonly StackChange[],
+): Set<string> {
+  const contents = (['configs', 'secrets'] as const).flatMap((section) => {
+    const after = news[section] ?? {};
+    const changed = Object.entries(inputs[section] ?? {}).filter(
+      ([key, text]) => after === UNKNOWN || after[key] !== text,
+    );
+    return changed.map(([key]) => [section, key]);
+  });
+  const places = [
+    ...changes.flatMap(({ keys, effect }) => (['restartsTasks', 'replacesService'].includes(effect) ? [keys] : [])),
+    ...contents,
+  ];
+  const hasOtherImage = (name: string): boolean =>
+    Object.hasOwn(deployed, name) && !isDeepStrictEqual(ownValue(observed, name)?.image, deployed[name]?.image);
+  const restarted = Object.entries(services).filter(
+    ([name, service]) =>
+      hasOtherImage(name) ||
+      places.some(([section = '', key = '']) => (section === 'services' ? key === name : uses(service, section, key))),
+  );
+  return new Set(restarted.map(([name]) => name));
+}
+
+/** Returns the services that one depends on, directly or through others. */
+function neededBy(name: string, { services }: StackModel): Set<string> {
+  const needed = new Set([name]);
+  // The loop also visits the names that it adds.
+  for (const one of needed) for (const next of Object.keys(ownValue(services, one)?.depends_on ?? {})) needed.add(next);
+  needed.delete(name);
+  return needed;
+}
+
+function hasHealthcheck({ healthcheck }: ServiceModel): boolean {
+  return healthcheck !== undefined && healthcheck.disable !== true;
+}
