@@ -23,7 +23,7 @@ echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy`;
 
 const HEALTHCHECK = `    healthcheck: { test: [CMD, busybox, wget, -qO/dev/null, 'http://127.0.0.1/'], interval: 2s, start_period: 20s }\n`;
 
-const machines = LabMachines.withDocker('releases', '10.167.0', '22 443 8000', 1024);
+const machines = LabMachines.withDocker('releases', '10.173.0', '22 443 8000', 1024);
 const installation = new Installation();
 
 async function command(...args: string[]): Promise<string> {

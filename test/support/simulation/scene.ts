@@ -7,6 +7,7 @@ import { parseCompose } from '../../../core/compose/parse';
 import { type ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { type RegistryLogin } from '../../../core/registries';
+import { isOfHistory } from '../../../core/swarm/releases/history';
 import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type OperationContext } from '../../../provider/protocol/resource';
 import { deploy } from '../../../provider/resources/stack/deploy';
@@ -88,6 +89,12 @@ export class Scene {
 
   get services(): ApiService[] {
     return [...this.simulation.swarm.workload.services.values()];
+  }
+
+  /** Names of the configs, without those that hold releases. */
+  get configs(): string[] {
+    const all = [...this.simulation.swarm.objects.configs.values()];
+    return all.filter((config) => !isOfHistory(config)).map(({ Spec }) => Spec.Name);
   }
 
   service(name: string): ApiService {

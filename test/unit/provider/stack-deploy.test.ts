@@ -47,20 +47,19 @@ describe('a stack', () => {
     await scene.deploy(text('{external: true, name: app_site}'));
     const { Version } = scene.service('app_web');
     await scene.deploy(text('{}'), { configs: { site: 'one' } });
-    expect([scene.service('app_web').Version, configs.size]).toEqual([Version, 1]);
+    expect([scene.service('app_web').Version, scene.configs.length]).toEqual([Version, 1]);
     await scene.deploy(text('{}'), { configs: { site: 'two' } });
     const [used] = scene.service('app_web').Spec.TaskTemplate.ContainerSpec?.Configs ?? [];
-    expect([used?.ConfigName, configs.size]).toEqual([expect.stringMatching(/^app_site-[\da-f]{12}$/), 2]);
+    expect([used?.ConfigName, scene.configs.length]).toEqual([expect.stringMatching(/^app_site-[\da-f]{12}$/), 2]);
   });
 
-  it('moves to new contents of its configs, and leaves none of the old ones', async () => {
+  it('moves to new contents of its configs, and keeps the old ones for a rollback', async () => {
     const text = 'services: {web: {image: web, configs: [site]}}\nconfigs: {site: {}}';
     await scene.deploy(text, { configs: { site: 'one' } });
-    const [one] = scene.simulation.swarm.objects.configs.keys();
+    const [one] = scene.configs;
     await scene.deploy(text, { configs: { site: 'two' } });
-    const left = [...scene.simulation.swarm.objects.configs.keys()];
-    expect(left).toHaveLength(1);
-    expect(left).not.toContain(one);
+    const [used] = scene.service('app_web').Spec.TaskTemplate.ContainerSpec?.Configs ?? [];
+    expect(scene.configs).toEqual([one, used?.ConfigName]);
   });
 
   it('loses removed services only when the others run', async () => {

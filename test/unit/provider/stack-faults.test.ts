@@ -32,7 +32,7 @@ describe('a deployment that is disturbed', () => {
     });
     expect(await scene.deploy(text)).toMatchObject({ web: { image: 'web:latest' } });
     expect(scene.simulation.machines.filter(({ power }) => power === 'off')).toHaveLength(1);
-    expect([scene.services.length, scene.simulation.swarm.objects.configs.size]).toEqual([1, 1]);
+    expect([scene.services.length, scene.configs.length]).toEqual([1, 1]);
   });
 
   it('succeeds beside a concurrent deployment of the same stack', async () => {
