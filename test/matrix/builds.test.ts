@@ -216,8 +216,8 @@ describe('a service with build', () => {
     expect(await machines.run(1, cache)).toEqual(['0B']);
   });
 
-  it('keeps five versions on a node, although swarm keeps the containers of older ones', async () => {
+  it('keeps the versions of six releases on a node, although swarm keeps the containers of older ones', async () => {
     await release('end');
-    expect(await onAll("docker image ls --quiet 'localhost:0/*' | wc -l")).toEqual(['5', '5', '5']);
+    expect(await onAll("docker image ls --quiet 'localhost:0/*' | wc -l")).toEqual(['6', '6', '6']);
   });
 });

@@ -23,7 +23,7 @@ echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy`;
 
 const HEALTHCHECK = `    healthcheck: { test: [CMD, busybox, wget, -qO/dev/null, 'http://127.0.0.1/'], interval: 2s, start_period: 20s }\n`;
 
-const machines = LabMachines.withDocker('releases', '10.173.0', '22 443 8000', 1024);
+const machines = LabMachines.withDocker('releases', '10.197.0', '22 443 8000', 1024);
 const installation = new Installation();
 
 async function command(...args: string[]): Promise<string> {
@@ -37,11 +37,14 @@ function set(keys: Keys, value: unknown): void {
 }
 
 async function git(...args: string[]): Promise<string> {
-  return (await installation.run('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args])).stdout.trim();
+  return (
+    await installation.run('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args])
+  ).stdout.trim();
 }
 
 async function commit(version: string, files: Record<string, string> = {}): Promise<void> {
-  for (const [file, text] of Object.entries({ 'public/version.txt': version, ...files })) installation.write(file, text);
+  for (const [file, text] of Object.entries({ 'public/version.txt': version, ...files }))
+    installation.write(file, text);
   await git('add', '--all');
   await git('commit', '--no-gpg-sign', '--message', `Release ${version}`);
 }
@@ -50,12 +53,17 @@ async function commit(version: string, files: Record<string, string> = {}): Prom
 async function underLoad(...args: string[]): Promise<Result & { failed: { site: number; port: number } }> {
   const { forward } = machines.get(1);
   const ca = installation.read('.state/https/production.crt');
-  const loads = [new Load([`https://${forward}/`], 250, { ca, timeout: 30_000 }), new Load([`http://${forward}:8000/`], 250, { timeout: 30_000 })];
+  const loads = [
+    new Load([`https://${forward}/`], 250, { ca, timeout: 30_000 }),
+    new Load([`http://${forward}:8000/`], 250, { timeout: 30_000 }),
+  ];
   const result = await installation.command(args);
   const [site, port] = await Promise.all(loads.map((load) => load.stop()));
   if (!site || !port) throw new Error('no load');
   expect(site.requests).toBeGreaterThan(20);
-  const counts = Object.entries({ site, port }).map(([name, one]) => `${name}: ${one.failures.length} of ${one.requests} failed`);
+  const counts = Object.entries({ site, port }).map(
+    ([name, one]) => `${name}: ${one.failures.length} of ${one.requests} failed`,
+  );
   process.stderr.write(`  ${expect.getState().currentTestName ?? ''}: ${counts.join('; ')}\n`);
   return { ...result, failed: { site: site.failures.length, port: port.failures.length } };
 }
@@ -64,7 +72,14 @@ const page = (): Promise<string> => fetchText(`http://${machines.get(1).forward}
 
 /** The versions of the web service and of the worker. */
 async function versions(): Promise<string[]> {
-  const worker = await installation.command(['exec', 'production', 'shop_worker', '--', 'cat', '/var/www/html/version.txt']);
+  const worker = await installation.command([
+    'exec',
+    'production',
+    'shop_worker',
+    '--',
+    'cat',
+    '/var/www/html/version.txt',
+  ]);
   return [(await page()).split(' ')[0] ?? '', worker.stdout.trim()];
 }
 
@@ -78,11 +93,19 @@ beforeAll(async () => {
   await git('init');
   await command('init', '--managers', machines.get(1).address);
   set(['ssh'], { user: 'deploy', sudo: true, privateKeyFile: labKeyFile });
-  set(['nodes'], NODES.map((number) => machines.node(number, number === 1 ? 'manager' : 'worker')));
+  set(
+    ['nodes'],
+    NODES.map((number) => machines.node(number, number === 1 ? 'manager' : 'worker')),
+  );
   set(['engine'], { daemon: { 'insecure-registries': ['registry.lab:5000'] } });
   await command('add', './compose.yaml', '--name', 'shop');
   set(['hosts', 'firewall', 'allow'], [{ port: 8000 }]);
-  set(['https'], { issuer: 'internal', image: labImage('caddy:1'), nodes: ['node1'], sites: { [machines.get(1).forward]: 'shop_web:80' } });
+  set(['https'], {
+    issuer: 'internal',
+    image: labImage('caddy:1'),
+    nodes: ['node1'],
+    sites: { [machines.get(1).forward]: 'shop_web:80' },
+  });
   await commit('v1');
   await command('up');
 }, 1_800_000);
@@ -107,7 +130,9 @@ it('a failing migration', async () => {
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(text).toMatch(/nothing' doesn't exist/);
   expect(await versions()).toEqual(['v2', 'v2']);
-  expect(await command('rollback', 'production', 'shop')).toContain('runs release 2 already, as its failed deployment was taken back');
+  expect(await command('rollback', 'production', 'shop')).toContain(
+    'runs release 2 already, as its failed deployment was taken back',
+  );
   rmSync(path.join(installation.folder, 'migrations/002.sql'));
 }, 900_000);
 
@@ -128,7 +153,9 @@ it('a broken page, with a health check', async () => {
   const { status, failed } = await underLoad('up');
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(await versions()).toEqual(['v2', 'v2']);
-  expect(await command('status')).toMatch(/^stack shop: its last deployment has failed; the last good one is release 2 \(\w+ Release v2\)$/m);
+  expect(await command('status')).toMatch(
+    /^stack shop: its last deployment has failed; the last good one is release 2 \(\w+ Release v2\)$/m,
+  );
   installation.write('public/index.php', good);
 }, 900_000);
 
@@ -161,7 +188,10 @@ it('`status` and `drift` tell of the rollback, and the next `up` deploys what th
 }, 900_000);
 
 it('a rollback copies the image to a node that lacks it', async () => {
-  const [first] = await machines.run(2, "docker image ls --format '{{.Repository}}:{{.Tag}}' | grep ^localhost:0 | tail -n 1");
+  const [first] = await machines.run(
+    2,
+    "docker image ls --format '{{.Repository}}:{{.Tag}}' | grep ^localhost:0 | tail -n 1",
+  );
   await machines.run(2, `docker ps -aq -f ancestor=${first} | xargs -r docker rm; docker image rm ${first}`);
   expect(await command('rollback', 'production', 'shop', '--to', '1')).toMatch(/copied \d+ of \d+ layers/);
   expect(await versions()).toEqual(['v1', 'v1']);
@@ -170,16 +200,24 @@ it('a rollback copies the image to a node that lacks it', async () => {
 it('a preview says that a change of the database may pause the site', async () => {
   const compose = installation.read('compose.yaml');
   installation.write('compose.yaml', compose.replace(/^ {2}db:\n/m, '$&    stop_grace_period: 30s\n'));
-  expect(await command('preview')).toMatch(/may pause https:\S+: db stops before its new task starts, as it has a local volume/);
+  expect(await command('preview')).toMatch(
+    /may pause https:\S+: db stops before its new task starts, as it has a local volume/,
+  );
   installation.write('compose.yaml', compose);
 });
 
 it('the nodes keep the images of six releases, and those of others', async () => {
   await machines.run(1, pushImage('redis:first', 'redis:7', 'LABEL version=first'));
   await machines.run(1, `docker image rm ${labImage('redis:first')}`);
-  await Promise.all(NODES.map((number) => machines.run(number, `docker pull -q ${labImage('nginx:1')}; docker create --name mine ${labImage('nginx:1')}`)));
-  const onAll = async (script: string): Promise<string[][]> => Promise.all(NODES.map((number) => machines.run(number, script)));
-  const redis = async (): Promise<number> => new Set((await onAll(`docker image ls --quiet ${labImage('redis')}`)).flat()).size;
+  await Promise.all(
+    NODES.map((number) =>
+      machines.run(number, `docker pull -q ${labImage('nginx:1')}; docker create --name mine ${labImage('nginx:1')}`),
+    ),
+  );
+  const onAll = async (script: string): Promise<string[][]> =>
+    Promise.all(NODES.map((number) => machines.run(number, script)));
+  const redis = async (): Promise<number> =>
+    new Set((await onAll(`docker image ls --quiet ${labImage('redis')}`)).flat()).size;
   const compose = installation.read('compose.yaml');
   await commit('v7', { 'compose.yaml': compose.replace('redis:7', 'redis:first') });
   await command('up');

@@ -1,12 +1,21 @@
 import fc from 'fast-check';
-import type { ApiContainerEntry, ApiImage, ServiceSpec } from '../../../core/docker/types';
-import { currentRelease, type History, historyOf, KEPT_RELEASES, releaseConfig, withRelease } from '../../../core/swarm/releases/history';
+import type { ApiListedContainer, ApiListedImage, ServiceSpec } from '../../../core/docker/types';
+import {
+  currentRelease,
+  type History,
+  historyOf,
+  KEPT_RELEASES,
+  releaseConfig,
+  withRelease,
+} from '../../../core/swarm/releases/history';
 import { type ImageUse, unusedOn } from '../../../core/swarm/releases/unused';
 
 const deployed = (version: number) => ({
   time: '2026-12-27T00:00:00Z',
   waves: [['app_web']],
-  services: [{ Name: 'app_web', Mode: {}, TaskTemplate: { ContainerSpec: { Image: `app:${version}` } } } as ServiceSpec],
+  services: [
+    { Name: 'app_web', Mode: {}, TaskTemplate: { ContainerSpec: { Image: `app:${version}` } } } as ServiceSpec,
+  ],
 });
 
 describe('a history', () => {
@@ -44,9 +53,21 @@ describe('a history', () => {
 });
 
 describe('a node loses', () => {
-  const built = (...tags: number[]): ApiImage => ({ Id: `built${tags[0]}`, RepoTags: tags.map((tag) => `localhost:0/app:${tag}`) });
-  const pulled = (digest: string, ...RepoTags: string[]): ApiImage => ({ Id: digest, RepoTags, RepoDigests: [`db@${digest}`] });
-  const container = (Id: string, ImageID: string, more: Partial<ApiContainerEntry> = {}, stack = 'shop'): ApiContainerEntry => ({
+  const built = (...tags: number[]): ApiListedImage => ({
+    Id: `built${tags[0]}`,
+    RepoTags: tags.map((tag) => `localhost:0/app:${tag}`),
+  });
+  const pulled = (digest: string, ...RepoTags: string[]): ApiListedImage => ({
+    Id: digest,
+    RepoTags,
+    RepoDigests: [`db@${digest}`],
+  });
+  const container = (
+    Id: string,
+    ImageID: string,
+    more: Partial<ApiListedContainer> = {},
+    stack = 'shop',
+  ): ApiListedContainer => ({
     Id,
     Image: ImageID,
     ImageID,
@@ -59,7 +80,7 @@ describe('a node loses', () => {
     },
     ...more,
   });
-  const unused = (images: ApiImage[], containers: ApiContainerEntry[], use: Partial<ImageUse>): object =>
+  const unused = (images: ApiListedImage[], containers: ApiListedContainer[], use: Partial<ImageUse>): object =>
     unusedOn({ images, containers }, { stack: 'shop', former: [], needed: [], built: [], scheduled: [], ...use });
   const NOTHING = { containers: [], images: [] };
 
@@ -81,7 +102,7 @@ describe('a node loses', () => {
     });
   });
 
-  it.each<[string, ApiImage, ApiContainerEntry[], Partial<ImageUse>]>([
+  it.each<[string, ApiListedImage, ApiListedContainer[], Partial<ImageUse>]>([
     ['that the stack never had', pulled('sha256:2'), [], {}],
     ['with a name of the user', pulled('sha256:1', 'mine:1'), [], {}],
     ['that another service has by its digest', pulled('sha256:1'), [], { needed: ['db:2@sha256:1'] }],
