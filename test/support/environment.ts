@@ -27,6 +27,7 @@ type Action =
   | 'volumes'
   | 'backup'
   | 'restore'
+  | 'rollback'
   | 'restart'
   | 'down';
 

@@ -3,7 +3,7 @@ import { diffTrees } from '../../compose/diff';
 import { isUserDefined } from '../../compose/swarm-spec';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
-import { changeOf } from '../services/change';
+import { changeOf, storageOf } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
 import { isJob } from '../services/mode';
 import { isPaused } from '../services/pause';
@@ -65,7 +65,7 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     const now = running.get(spec.Name)?.Spec;
     const linked = withPorts(withFileIds(withoutMarks(spec), stack), (port) => isOpen(spec, port));
     const placed = now && dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
-    return withDisposable(placed, disposableOf(now ?? spec));
+    return withDisposable(now ? inOrderOf(now, placed) : placed, disposableOf(now ?? spec));
   });
   const specs = wanted.filter((spec) => changeOf(running.get(spec.Name), spec, networkNames) !== 'keep');
   const later = all.filter(({ Name, Mode }) => !isJob(Mode) && !recorded.some((spec) => spec.Name === Name));
@@ -112,6 +112,14 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
     ...files.map(({ kind, name }) => `the ${kind} ${name} has been removed`),
     ...networks.map(({ Target }) => `the network ${Target} has been removed`),
   ];
+}
+
+/** Avoids a pause on the way back to a release from before `startFirst`. */
+function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
+  const { UpdateConfig, RollbackConfig } = now;
+  const mustRunAlone = storageOf(spec.TaskTemplate).length > 0 || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
+  const isTaken = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
+  return isTaken ? { ...spec, UpdateConfig, RollbackConfig } : spec;
 }
 
 /** Returns a test for the ports that the stack publishes now. Another one may have lost the rule that kept it private. */

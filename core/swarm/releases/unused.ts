@@ -38,9 +38,9 @@ export function unusedOn(
   { images, containers }: NodeContents,
   use: ImageUse,
 ): { containers: string[]; images: string[] } {
-  const isEndedTask = ({ State, Labels }: ApiListedContainer): boolean =>
+  const isExitedTask = ({ State, Labels }: ApiListedContainer): boolean =>
     ['exited', 'dead'].includes(State) && Labels?.[TASK_LABEL] !== undefined;
-  const own = containers.filter((one) => isEndedTask(one) && one.Labels?.[STACK_LABEL] === use.stack);
+  const own = containers.filter((one) => isExitedTask(one) && one.Labels?.[STACK_LABEL] === use.stack);
   const former = [...use.former, ...own.map(({ Image }) => Image)];
   const given = new Set(former.filter((image) => image.includes('@')).flatMap(namesOf));
   const needed = new Set([...use.needed, ...use.built].flatMap(namesOf));
@@ -57,7 +57,7 @@ export function unusedOn(
     const builds = tags.filter((tag) => isOldBuild(tag) && !needed.has(tag));
     if (builds.length > 0) {
       if (builds.length < tags.length) return [{ id: '', names: builds }];
-      return isBlocked(image, isEndedTask) ? [] : [{ id: image.Id, names: builds }];
+      return isBlocked(image, isExitedTask) ? [] : [{ id: image.Id, names: builds }];
     }
     const isGiven = digests.some((digest) => given.has(digest)) && tags.every((tag) => given.has(tag));
     // A tag may stand for a newer image by now, so a service with a digest only needs that.

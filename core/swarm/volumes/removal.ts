@@ -50,6 +50,6 @@ export function assertSettled(volume: string, { services }: SwarmSnapshot): void
 }
 
 /** True for the container of a task that has ended. Swarm keeps it for its log, and never starts it again. */
-export function isEndedTask({ State, Labels }: ApiListedContainer): boolean {
+export function isEndedTask({ State, Labels }: Pick<ApiListedContainer, 'State' | 'Labels'>): boolean {
   return ['exited', 'dead'].includes(State) && Labels?.['com.docker.swarm.task.id'] !== undefined;
 }

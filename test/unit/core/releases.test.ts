@@ -69,6 +69,7 @@ describe('a node loses', () => {
     stack = 'shop',
   ): ApiListedContainer => ({
     Id,
+    Names: [],
     Image: ImageID,
     ImageID,
     State: 'exited',

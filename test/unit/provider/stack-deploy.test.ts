@@ -40,7 +40,6 @@ describe('a stack', () => {
   });
 
   it('keeps a config that was made by hand, until its content changes', async () => {
-    const { configs } = scene.simulation.swarm.objects;
     scene.simulation.swarm.objects.createFile('configs', { Name: 'app_site', Data: btoa('one') });
     const text = (config: string): string =>
       `services: {web: {image: web, configs: [site]}}\nconfigs: {site: ${config}}`;

@@ -62,7 +62,9 @@ describe('a failed release', () => {
 
   it('removes a service that it has added', async () => {
     await deploy(shop(1));
-    expect(await refusalOf(deploy({ ...shop(2, 'broken:1'), mailer: { image: 'app:2' } }))).toContain('removed again: app_mailer');
+    expect(await refusalOf(deploy({ ...shop(2, 'broken:1'), mailer: { image: 'app:2' } }))).toContain(
+      'removed again: app_mailer',
+    );
     expect(images()).not.toHaveProperty('mailer');
   });
 
@@ -104,7 +106,9 @@ describe('a failed release', () => {
   it('says so if the previous version does not start either', async () => {
     await deploy(shop(1, 'web:1'));
     scene.simulation.swarm.workload.missingImages.add('web:1');
-    expect(await refusalOf(deploy(shop(2, 'broken:1')))).toMatch(/previous version doesn’t run either: app_web .*No such image: web:1/);
+    expect(await refusalOf(deploy(shop(2, 'broken:1')))).toMatch(
+      /previous version doesn’t run either: app_web .*No such image: web:1/,
+    );
   });
 });
 
@@ -125,8 +129,14 @@ describe('the history', () => {
   it('keeps the secrets of its releases, and goes with the stack', async () => {
     const { secrets, configs } = scene.simulation.swarm.objects;
     for (const version of [1, 2, 3, 4, 5, 6, 7])
-      await deploy({ web: { image: 'app:1', secrets: ['key'] } }, { secrets: { key: `key ${version}` } }, { secrets: { key: {} } });
-    expect([...secrets.values()].map(({ Spec }) => atob(Spec.Data ?? ''))).toEqual([2, 3, 4, 5, 6, 7].map((one) => `key ${one}`));
+      await deploy(
+        { web: { image: 'app:1', secrets: ['key'] } },
+        { secrets: { key: `key ${version}` } },
+        { secrets: { key: {} } },
+      );
+    expect([...secrets.values()].map(({ Spec }) => atob(Spec.Data ?? ''))).toEqual(
+      [2, 3, 4, 5, 6, 7].map((one) => `key ${one}`),
+    );
     await scene.remove();
     expect([secrets.size, configs.size]).toEqual([0, 0]);
   });
@@ -153,7 +163,9 @@ describe('a rollback', () => {
 
   it('returns to the last release after an interrupted deployment', async () => {
     for (const version of [1, 2]) await deploy(shop(version));
-    changeByHand(scene, 'app_worker', ({ TaskTemplate }) => Object.assign(TaskTemplate.ContainerSpec ?? {}, { Image: 'app:3' }));
+    changeByHand(scene, 'app_worker', ({ TaskTemplate }) =>
+      Object.assign(TaskTemplate.ContainerSpec ?? {}, { Image: 'app:3' }),
+    );
     expect(await rollBack()).toBe(2);
     expect(images()).toMatchObject({ worker: 'app:2' });
   });
@@ -178,6 +190,13 @@ describe('a rollback', () => {
     expect(await history()).not.toHaveProperty('rolledBackTo');
   });
 
+  it('starts the new task first, although the release did not yet', async () => {
+    await deploy({ web: { image: 'app:1' } });
+    await deploy({ web: { image: 'app:2', deploy: { update_config: { order: 'start-first' } } } });
+    await rollBack();
+    expect(scene.service('app_web').Spec.UpdateConfig?.Order).toBe('start-first');
+  });
+
   it('opens no port that has been closed since', async () => {
     await deploy({ db: { image: 'db:1', ports: ['3306:3306'] } });
     await deploy({ db: { image: 'db:1', environment: { A: 'b' } } });
@@ -186,21 +205,27 @@ describe('a rollback', () => {
     expect(scene.service('app_db').Spec.EndpointSpec?.Ports ?? []).toEqual([]);
   });
 
-  it.each([[undefined], [{ default: 'pinned' as const }]])('keeps a service on the node with its data (%j)', async (volumes) => {
-    const nodeOfDb = (): unknown =>
-      scene.simulation.swarm.workload.list().findLast(({ Spec }) => Spec.ContainerSpec?.Image.startsWith('db:'))?.NodeID;
-    await deploy({ db: database('db:1') }, { volumes }, DATA);
-    await deploy({ db: database('db:2') }, { volumes }, DATA);
-    const node = nodeOfDb();
-    expect((await planFor(1)).downgraded).toEqual(['app_db']);
-    await rollBack();
-    expect([images(), nodeOfDb()]).toEqual([{ db: 'db:1' }, node]);
-  });
+  it.each([[undefined], [{ default: 'pinned' as const }]])(
+    'keeps a service on the node with its data (%j)',
+    async (volumes) => {
+      const nodeOfDb = (): unknown =>
+        scene.simulation.swarm.workload.list().findLast(({ Spec }) => Spec.ContainerSpec?.Image.startsWith('db:'))
+          ?.NodeID;
+      await deploy({ db: database('db:1') }, { volumes }, DATA);
+      await deploy({ db: database('db:2') }, { volumes }, DATA);
+      const node = nodeOfDb();
+      expect((await planFor(1)).downgraded).toEqual(['app_db']);
+      await rollBack();
+      expect([images(), nodeOfDb()]).toEqual([{ db: 'db:1' }, node]);
+    },
+  );
 
   it('is refused if a service would get a volume that it no longer has', async () => {
     await deploy({ db: database('db:1') }, {}, DATA);
     await deploy({ db: { image: 'db:1' } });
-    expect((await planFor(1)).refusals).toEqual(['app_db no longer has the volume app_data, and could start without its data']);
+    expect((await planFor(1)).refusals).toEqual([
+      'app_db no longer has the volume app_data, and could start without its data',
+    ]);
   });
 
   it('leaves a later service with data running', async () => {

@@ -66,7 +66,7 @@ describe('the removal of a volume', () => {
       { State: 'running', Labels: task },
       { State: 'exited', Labels: null },
     ];
-    expect(containers.map((one) => isEndedTask({ Id: '', Names: [], ...one }))).toEqual([true, false, false, false]);
+    expect(containers.map((one) => isEndedTask(one))).toEqual([true, false, false, false]);
   });
 
   it('takes its own labels along, and no others', () => {
