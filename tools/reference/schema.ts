@@ -82,14 +82,9 @@ export function sharedJsonSchema(): object {
 }
 
 /** Lets mappings lack keys, which another file may have. Lists aren't merged, so their items stay complete. */
-function partial({
-  required: _,
-  properties,
-  additionalProperties: others,
-  oneOf,
-  anyOf,
-  ...rest
-}: JsonSchema): JsonSchema {
+function partial(schema: JsonSchema): JsonSchema {
+  const { properties, additionalProperties: others, oneOf, anyOf, ...rest } = schema;
+  delete rest.required;
   const choices = oneOf ?? anyOf;
   return {
     ...rest,
