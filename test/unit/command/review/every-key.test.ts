@@ -21,7 +21,8 @@ type Section = Record<string, unknown>;
 liveInHome({ '.ssh/id_ed25519': `${PRIVATE_KEY}mine`, '.ssh/cluster': `${PRIVATE_KEY}other`, '.ssh/known_hosts': '' });
 
 const SCHEMA = environmentJsonSchema();
-const KEYS = keysOf(SCHEMA);
+/** `extends` and `without` only say where other settings come from: test/unit/config/shared.test.ts. */
+const KEYS = keysOf(SCHEMA).filter(({ path }) => !['extends', 'without'].includes(path));
 const NODE = { name: 'c2-swarm-00', role: 'manager' };
 const EXISTING = {
   machines: { kind: 'existing' },
