@@ -165,3 +165,28 @@ export interface ClientFigures {
   /** In the order of measurement. */
   runs: ClientRun[];
 }
+
+/** `tiny` is BusyBox's web server with one file, `shop` is test/support/application. */
+export type Application = 'tiny' | 'shop';
+
+/** One release, from its start until each step has ended. */
+export interface ReleaseSeconds {
+  /** Pulumi begins its update; 0 for the script. */
+  start: number;
+  /** The image is on all nodes, or in the registry. */
+  image: number;
+  /** The migration has run, and the new tasks have lasted for five seconds. */
+  services: number;
+  end: number;
+}
+
+export interface ApplicationFigures extends Record<Way, ReleaseSeconds[]> {
+  /** Runs without changes, with `confirm: true`. */
+  confirmed: number[];
+  /** The same with `--yes`. */
+  agreed: number[];
+}
+
+export interface ReleaseFigures extends Record<Application, ApplicationFigures> {
+  origin: Origin;
+}

@@ -25,10 +25,14 @@ export function writeEnvironmentFile(folder: string, name: string, config: objec
 
 export type LabConfig = EnvironmentConfig;
 
-/** Boots machines in parallel, as by-hand.sh does. @param base what their disks hold, see lab/README.md */
-export async function bootMachines(nodes: LabConfig['nodes'], base = 'debian'): Promise<LabMachine[]> {
+/**
+ * Boots machines in parallel, as by-hand.sh does.
+ * @param base what their disks hold, see lab/README.md
+ * @param more other settings of the machines
+ */
+export async function bootMachines(nodes: LabConfig['nodes'], base = 'debian', more = {}): Promise<LabMachine[]> {
   await lab(['network', 'up'], labSettings);
-  const settings = { ...labSettings, MACHINE_PORTS: '80 8080', MACHINE_MEMORY: '768', MACHINE_BASE: base };
+  const settings = { ...labSettings, MACHINE_PORTS: '80 8080', MACHINE_MEMORY: '768', MACHINE_BASE: base, ...more };
   return Promise.all(nodes.map(({ name, address }) => machineUp({ ...settings, ...machineSettings(name, address) })));
 }
 

@@ -1,7 +1,7 @@
 /**
  * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md, docs/scale.md and
  * docs/ssh-clients.md. Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four),
- * `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
+ * `release` (one changed file; about ten), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
  * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
  * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
  * 5,200,1000).
@@ -17,8 +17,10 @@ import { orderOf, type ScaleFigures, type ServiceFigures, type SetupFigures, typ
 import { removeLab, withStacks } from './lab';
 import { originNow } from './origin';
 import { createPackageProject } from './projects';
+import { measureRelease } from './release';
 import { report } from './report';
 import { clientsReport } from './report-clients';
+import { releaseSection, releaseSectionIn, withReleaseSection } from './report-release';
 import { scaleReport } from './report-scale';
 import { measureSize } from './scale';
 import { measureSetup } from './set-up';
@@ -28,6 +30,7 @@ import { BenchEnvironment, byHand, type Context } from './ways';
 const root = path.resolve(__dirname, '../..');
 const figuresFolder = path.join(process.env.SWARM_CACHE ?? '', 'bench');
 const REPETITIONS = 5;
+const PAGE = 'benchmarks.md';
 
 async function measureService(context: Context, rounds: number): Promise<ServiceFigures> {
   const figures: ServiceFigures = {
@@ -116,7 +119,11 @@ async function writeReport(): Promise<void> {
   const service = stored('service') as ServiceFigures | undefined;
   const setup = stored('setup') as SetupFigures | undefined;
   const stacks = stored('stacks') as StackFigures | undefined;
-  await writePage('benchmarks.md', report({ service, setup, stacks }));
+  await writePage(PAGE, withReleaseSection(report({ service, setup, stacks }), releaseSectionIn(readPage(PAGE))));
+}
+
+function readPage(name: string): string {
+  return readFileSync(path.join(root, 'docs', name), 'utf8');
 }
 
 async function writePage(name: string, text: string): Promise<void> {
@@ -127,7 +134,7 @@ async function writePage(name: string, text: string): Promise<void> {
   process.stdout.write(`${text}\nwritten to ${path.relative(root, file)}\n`);
 }
 
-const PARTS = ['service', 'setup', 'scale', 'stacks', 'clients'];
+const PARTS = ['service', 'setup', 'scale', 'stacks', 'release', 'clients'];
 
 async function main(parts: string[], rounds: number, nodes: number[]): Promise<void> {
   const unknown = parts.find((part) => !PARTS.includes(part));
@@ -163,7 +170,11 @@ async function measure(context: Context, parts: string[], rounds: number, nodes:
   if (parts.includes('service')) store('service', await measureService(context, rounds));
   if (parts.includes('stacks')) store('stacks', await measureStacks(context, rounds));
   if (parts.includes('setup')) store('setup', { origin: originNow(), ...(await measureSetup(context)) });
-  if (parts.some((part) => !['scale', 'clients'].includes(part))) await writeReport();
+  if (parts.some((part) => ['service', 'stacks', 'setup'].includes(part))) await writeReport();
+  if (parts.includes('release')) {
+    const section = releaseSection(await measureRelease(context, rounds));
+    await writePage(PAGE, withReleaseSection(readPage(PAGE), section));
+  }
   if (parts.includes('clients'))
     await writePage('ssh-clients.md', clientsReport(await measureClients(context, rounds)));
   if (parts.includes('scale')) await writePage('scale.md', scaleReport(await measureScale(context, nodes)));
@@ -180,9 +191,11 @@ function say(message: string): void {
 const parts = process.argv.slice(2);
 const { BENCH_ROUNDS = '3', BENCH_NODES = '5,200,1000' } = process.env;
 const nodes = BENCH_NODES.split(',').map(Number);
-main(parts.length > 0 ? parts : ['service', 'stacks', 'clients', 'scale'], Number(BENCH_ROUNDS), nodes).catch(
-  (error: unknown) => {
-    process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
-    process.exitCode = error instanceof Interruption ? 130 : 1;
-  },
-);
+main(
+  parts.length > 0 ? parts : ['service', 'stacks', 'release', 'clients', 'scale'],
+  Number(BENCH_ROUNDS),
+  nodes,
+).catch((error: unknown) => {
+  process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.exitCode = error instanceof Interruption ? 130 : 1;
+});

@@ -1,0 +1,78 @@
+/** The applications whose releases are measured, each with a compose file for the product and one for the script. */
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { stringify } from 'yaml';
+import { labImage } from '../../test/support/stack-trial';
+import { type Application } from './figures';
+
+/** The file that changes with each release, and that the services serve as /version.txt. */
+export const VERSION_FILE = 'public/version.txt';
+
+/** Published ports of the two ways. */
+export const PORTS = {
+  tiny: { pulumi: 8080, script: 8081 },
+  shop: { pulumi: 8000, script: 8001 },
+} as const;
+
+const START_FIRST = { update_config: { order: 'start-first' } };
+
+/** What test/support/application lacks for production. Both ways get it. */
+const SHOP_WEB = {
+  healthcheck: {
+    test: ['CMD', 'busybox', 'wget', '-qO/dev/null', 'http://127.0.0.1/version.txt'],
+    interval: '3s',
+    start_period: '15s',
+  },
+  deploy: START_FIRST,
+};
+
+const TINY_WEB = { init: true, deploy: START_FIRST };
+
+const SHOP_BY_HAND = {
+  services: {
+    web: {
+      image: '${IMAGE}',
+      env_file: '.env',
+      secrets: ['db_password'],
+      configs: [{ source: 'app_ini', target: '/etc/shop/app.ini' }],
+      ports: [`${PORTS.shop.script}:80`],
+      ...SHOP_WEB,
+    },
+    worker: { image: '${IMAGE}', command: 'worker', env_file: '.env', secrets: ['db_password'] },
+    db: {
+      image: labImage('mariadb:1'),
+      environment: {
+        MARIADB_DATABASE: 'shop',
+        MARIADB_USER: 'shop',
+        MARIADB_PASSWORD_FILE: '/run/secrets/db_password',
+        MARIADB_ROOT_PASSWORD_FILE: '/run/secrets/db_root_password',
+      },
+      secrets: ['db_password', 'db_root_password'],
+      volumes: ['dbdata:/var/lib/mysql'],
+    },
+    redis: { image: labImage('redis:7') },
+  },
+  volumes: { dbdata: {} },
+  configs: { app_ini: { file: './config/app.ini' } },
+  secrets: { db_password: { file: './secrets/db_password' }, db_root_password: { file: './secrets/db_root_password' } },
+};
+
+/** Writes an application to a folder, with compose.yaml, compose.production.yaml and by-hand.yaml. @param root of the clone */
+export function writeApplication(application: Application, root: string, folder: string): void {
+  const write = (file: string, content: string | object): void => {
+    writeFileSync(path.join(folder, file), typeof content === 'string' ? content : stringify(content));
+  };
+  mkdirSync(path.join(folder, 'public'), { recursive: true });
+  if (application === 'shop') {
+    cpSync(path.join(root, 'test/support/application'), folder, { recursive: true });
+    write('compose.production.yaml', { services: { web: SHOP_WEB } });
+    write('by-hand.yaml', SHOP_BY_HAND);
+    return;
+  }
+  const { pulumi, script } = PORTS.tiny;
+  write('Dockerfile', `FROM ${labImage('httpd:1')}\nCOPY public /www\n`);
+  write(VERSION_FILE, 'v1\n');
+  write('compose.yaml', { services: { web: { build: '.', ports: [`${pulumi}:80`] } } });
+  write('compose.production.yaml', { services: { web: TINY_WEB } });
+  write('by-hand.yaml', { services: { web: { image: '${IMAGE}', ports: [`${script}:80`], ...TINY_WEB } } });
+}
