@@ -76,6 +76,13 @@ export function allResourcesOf({ project, environment }: NamedEnvironment): Stor
   }
 }
 
+/** Returns the resources with their secrets encrypted, and those that are still to be deleted; none if that fails. */
+export function encryptedResourcesOf({ project, environment }: NamedEnvironment): StoredResource[] {
+  const { status, stdout } = project.tryPulumi(['stack', 'export', '--stack', environment]);
+  if (status !== 0) return [];
+  return (JSON.parse(stdout) as { deployment?: { resources?: StoredResource[] } }).deployment?.resources ?? [];
+}
+
 /** Of a program with several swarms, leaves out all but the one with this name; undefined if no swarm has it. */
 export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
   const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');

@@ -1,11 +1,13 @@
 /** Asks before `up` or `down` removes something, in environments with `confirm`. */
 import { withFix } from '../../core/errors';
 import { restoreRequest } from '../../core/restore-request';
-import type { CommandSettings } from '../project/environment-file';
+import { type CommandSettings, mergedSettingsIn, readEnvironment } from '../project/environment-file';
+import { runsOnlyItsFile } from '../project/pulumi/program';
 import { requireUnclaimed } from '../project/state/exclusive';
-import { allResourcesOf, type StoredResource } from '../stored';
+import { allResourcesOf, encryptedResourcesOf, type StoredResource } from '../stored';
 import type { Target } from '../target';
 import { confirm, yesFlag } from '../terminal/question';
+import { keepsEverything } from './keeps-everything';
 import { previewSteps } from './preview-steps';
 import { describeRemovals, removalsIn, type PreviewStep } from './removals';
 
@@ -14,13 +16,24 @@ export function mustAsk({ confirm: isWanted }: CommandSettings, options: readonl
   return isWanted && !options.includes('--yes') && !options.includes('-y');
 }
 
-/** @throws Error if `pulumi up` would remove nodes or stacks, and the user doesn't agree */
-export async function confirmUp(target: Target): Promise<void> {
+/**
+ * @param steps of the run, if they are known already
+ * @throws Error if `pulumi up` would remove nodes or stacks, and the user doesn't agree
+ */
+export async function confirmUp(target: Target, steps?: readonly PreviewStep[]): Promise<void> {
   // A restore only runs once the swarm is lost.
   if (restoreRequest(target.environment)) return;
-  await confirmRemovals(target, previewRemovals(target, ['preview']));
+  if (!steps && removesNothing(target)) return;
+  await confirmRemovals(target, steps ?? previewRemovals(target, ['preview']));
   // The answer may have taken long.
   requireUnclaimed(target);
+}
+
+/** True if file and state show that a run removes nothing. A preview would take as long as a run without changes. */
+function removesNothing(target: Target): boolean {
+  if (target.options.length > 0 || !runsOnlyItsFile(target)) return false;
+  const { value } = readEnvironment(target.project, target.environment, mergedSettingsIn);
+  return keepsEverything(value, encryptedResourcesOf(target));
 }
 
 /** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */

@@ -15,11 +15,15 @@ export interface PreviewStep {
   urn: string;
   oldState?: StepState;
   newState?: StepState;
+  /** By path of the property. */
+  detailedDiff?: Record<string, unknown> | null;
 }
 
-interface StepState {
-  type: string;
-  inputs?: { address?: unknown; isMade?: boolean };
+export interface StepState extends Pick<StoredResource, 'type' | 'provider' | 'dependencies'> {
+  /** False for a component. */
+  custom?: boolean;
+  parent?: string;
+  inputs?: Record<string, unknown>;
 }
 
 const STACK = 'swarm:index:Stack';

@@ -1,7 +1,8 @@
 /** Creates the files that `init` writes. */
 import { isIP } from 'node:net';
-import { PACKAGE, page } from '../../../core/command-line';
+import { page } from '../../../core/command-line';
 import { yamlText } from '../../../core/swarm/takeover/harm';
+import { PROGRAMS } from '../pulumi/program';
 import { IGNORED } from './gitignore';
 import { mayBePublic } from './public-hosts';
 
@@ -60,9 +61,7 @@ plugins:
     - name: swarm
       path: ${packageFolder}/provider
 ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(settings.backend)}\n`}`,
-    'index.js': isModule
-      ? `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`
-      : `module.exports = require('${PACKAGE}/program.js');\n`,
+    'index.js': isModule ? PROGRAMS.module : PROGRAMS.commonJs,
     [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings.environment, lines, packageFolder),
     '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),
   };

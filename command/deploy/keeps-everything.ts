@@ -1,0 +1,51 @@
+/** Tells without a preview that `up` removes no node and no stack, which is true of nearly every release. */
+import { HTTPS_STACK } from '../../core/https/sites';
+import { isRecord } from '../../core/records';
+import { nameOf } from '../../core/state/urn';
+import type { StoredResource } from '../stored';
+
+/** The types in the URNs that the package's program gives to the resources that `confirm` asks about. */
+const TYPES = {
+  'swarm:index:Cluster': 'swarm:index:Environment$swarm:swarm:Swarm$swarm:index:Cluster',
+  'swarm:index:Node': 'swarm:index:Environment$swarm:swarm:Swarm$swarm:index:Node',
+  'swarm:index:Stack': 'swarm:index:Environment$swarm:stacks:ComposeStack$swarm:index:Stack',
+};
+
+/** Types that are no machine and no file system. */
+const HARMLESS = /^(swarm:(?!machines:(Aws|Uml|VirtualBox))|pulumi:|docker:|command:remote:)/;
+
+/**
+ * Returns true only if it is certain that the package's program, without a refresh, deletes or replaces no node, stack or
+ * machine. The provider replaces a node for another address or swarm, a stack for another swarm, and the swarm only without
+ * `protect`, or to repair it.
+ * @param environment the value of `swarm:environment`, not validated
+ * @param resources the whole state, with those that are still to be deleted; secrets may be encrypted
+ */
+export function keepsEverything(environment: unknown, resources: readonly StoredResource[]): boolean {
+  const { machines, cluster, nodes, stacks, https } = fieldsOf(environment);
+  const { protect = true } = fieldsOf(cluster);
+  if (fieldsOf(machines).kind !== 'existing' || protect !== true || !Array.isArray(nodes)) return false;
+  const declared = new Map(nodes.map(fieldsOf).map((node) => [node.name, node]));
+  const hasSites = Object.keys(fieldsOf(fieldsOf(https).sites)).length > 0;
+  const names = new Set([...Object.keys(fieldsOf(stacks)), ...(hasSites ? [HTTPS_STACK] : [])]);
+  const outputsOf = (type: string): Record<string, unknown> =>
+    fieldsOf(resources.find((resource) => resource.type === type)?.outputs);
+  const { clusterId, subnetSize } = outputsOf('swarm:index:Cluster');
+  const { found } = outputsOf('swarm:index:Preflight');
+  if (typeof clusterId !== 'string' || subnetSize === 0) return false;
+  return resources.every(({ urn, type, outputs, delete: isOld }) => {
+    if (!Object.hasOwn(TYPES, type)) return HARMLESS.test(type);
+    const [name, stored] = [nameOf(urn), fieldsOf(outputs)];
+    if (isOld || urn.split('::')[2] !== TYPES[type as keyof typeof TYPES] || stored.clusterId !== clusterId)
+      return false;
+    if (type === 'swarm:index:Stack') return names.has(name) && stored.name === name;
+    if (type === 'swarm:index:Cluster') return true;
+    const node = declared.get(name);
+    const address = node && (node.address ?? fieldsOf(fieldsOf(found)[name]).address);
+    return typeof address === 'string' && address === stored.address;
+  });
+}
+
+function fieldsOf(value: unknown): Record<string, unknown> {
+  return isRecord(value) ? value : {};
+}

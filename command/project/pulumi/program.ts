@@ -1,0 +1,40 @@
+/** The program that `init` writes, which makes what the environment file says and nothing else. */
+import * as path from 'node:path';
+import { CONFIG_KEY, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { PACKAGE } from '../../../core/command-line';
+import { readText } from '../../../core/read-text';
+import { isRecord } from '../../../core/records';
+import type { NamedEnvironment } from '../../target';
+import { readEnvironment } from '../environment-file';
+import { readProjectFile } from './settings';
+
+/** Texts of index.js. */
+export const PROGRAMS = {
+  module: `import outputs from '${PACKAGE}/program.js';\nexport default outputs;\n`,
+  commonJs: `module.exports = require('${PACKAGE}/program.js');\n`,
+};
+
+/** Other keys may give Pulumi options or further settings, as `options`, `config` and `environment` do. */
+const PROJECT_KEYS = ['name', 'description', 'runtime', 'main', 'plugins', 'backend'];
+const ENVIRONMENT_KEYS = ['config', 'encryptionsalt', 'secretsprovider', 'encryptedkey'];
+
+/** Variables that stand for options or settings. */
+const OPTION_VARIABLE = /^PULUMI_(CONFIG$|OPTION_(?!SKIP_PLUGIN_PRE_INSTALL$))/;
+
+/** True if Pulumi runs that program, with no other settings than those under `swarm:environment`, and no options. */
+export function runsOnlyItsFile({ project, environment }: NamedEnvironment): boolean {
+  const described: Record<string, unknown> = readProjectFile(project.folder);
+  const file = readEnvironment(project, environment, parseEnvironmentFile);
+  const program = readText(path.join(project.folder, 'index.js'));
+  const hasOnly = (keys: readonly string[], value: unknown): boolean =>
+    isRecord(value) && Object.keys(value).every((key) => keys.includes(key));
+  return (
+    described.main === 'index.js' &&
+    'text' in program &&
+    Object.values(PROGRAMS).includes(program.text) &&
+    hasOnly(PROJECT_KEYS, described) &&
+    hasOnly(ENVIRONMENT_KEYS, file) &&
+    hasOnly([CONFIG_KEY], file.config) &&
+    !Object.keys(process.env).some((name) => OPTION_VARIABLE.test(name))
+  );
+}
