@@ -11,8 +11,9 @@ YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
 LEAVE =
 # Parts of the tests. Default: all of lint unit provider visualizer browser e2e. Also parts of the benchmark.
 PARTS =
-# Test files for test-all, such as: ONLY='quorum storage'
+# Stacks for up and preview, such as: ONLY='shop blog'. Test files for test-all, such as: ONLY='quorum storage'
 ONLY =
+ONLY_OPTIONS = $(foreach stack,$(ONLY),--only '$(stack)')
 
 # Options of status, and of the commands for a service.
 SERVICE =
@@ -60,11 +61,11 @@ help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo 'ENV=<name> chooses the environment (Pulumi.<name>.yaml); currently $(ENV)'
 
-up: ## create or update the environment and show a summary; installs missing tools first
-	@exec setup/command up '$(ENV)' $(YES_OPTION) -- $(ARGS)
+up: ## create or update the environment and show a summary; installs missing tools first; ONLY= chooses stacks
+	@exec setup/command up '$(ENV)' $(ONLY_OPTIONS) $(YES_OPTION) -- $(ARGS)
 
 preview: ## show what `make up` would change, without connecting to any machine
-	@exec setup/command preview '$(ENV)' -- $(ARGS)
+	@exec setup/command preview '$(ENV)' $(ONLY_OPTIONS) -- $(ARGS)
 
 rollback: ## return a stack to the release before: STACK=home; LIST=1 lists its releases, TO=3 chooses one
 	@exec setup/command rollback '$(ENV)' "$$STACK" $(YES_OPTION) $(if $(LIST),--list) $(if $(TO),--to "$$TO")
@@ -154,7 +155,7 @@ reliability: ## inject faults into a running swarm, and write the results to doc
 reference: ## generate docs/environments.md, its JSON schema and docs/compose.md from the program's own schema
 	@exec tools/run node --import tsx tools/reference/main.ts
 
-bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks clients scale setup'
+bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks release clients scale setup'
 	@exec tools/run tools/bench/run $(PARTS)
 
 clean: ## remove build results and npm packages of this clone; state and environments stay

@@ -27,6 +27,11 @@ export function withPulumiOptions(command: Command): Command {
   return command.argument('[pulumi-options...]', 'additional options for pulumi, after --');
 }
 
+/** Parses an option that may be repeated. */
+export function collect(value: string, earlier: string[] = []): string[] {
+  return [...earlier, value];
+}
+
 /**
  * Parses the arguments of such a subcommand. @throws UsageError if the name is missing and there isn't exactly one
  * environment

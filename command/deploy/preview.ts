@@ -1,16 +1,19 @@
 import type { Command } from 'commander';
 import { readEnvironment, settingsIn } from '../project/environment-file';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
+import { checkOptions, limitTo, onlyOption } from './only';
 import { prepareState } from './up';
 
 export function addPreview(program: Command): void {
   withPulumiOptions(
     environmentCommand(program, 'preview', 'show what `up` would change, without connecting to any machine'),
   )
+    .addOption(onlyOption())
     .option('--json', 'print the changes in the JSON format of pulumi')
-    .action(async (name: string | undefined, more: string[], { json }: { json?: true }) => {
+    .action(async (name: string | undefined, more: string[], { json, only }: { json?: true; only?: string[] }) => {
       const target = targetOf(name, more);
-      const { project, environment, options } = target;
+      checkOptions(target, only);
+      const { project, environment } = target;
       const settings = readEnvironment(project, environment, settingsIn);
       await project.setUp();
       if (project.isUnfinished(environment)) {
@@ -20,7 +23,8 @@ export function addPreview(program: Command): void {
       }
       // For large swarms: Pulumi checks the next resource while the provider compares one.
       if (!settings.checkpoints) process.env.PULUMI_PARALLEL_DIFF ??= 'true';
-      await prepareState(target, settings);
+      const state = await prepareState(target, settings);
+      const options = [...target.options, ...(only ? limitTo(only, target, state).options : [])];
       // Pulumi prints lists in the outputs in full if one item changes; the changes of resources are shown anyway.
       const args = ['preview', '--stack', environment, '--suppress-outputs', ...(json ? ['--json'] : []), ...options];
       process.exitCode = await project.showPulumi(args);

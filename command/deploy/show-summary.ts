@@ -10,7 +10,7 @@ import { pollUntilDone } from '../../operations/access/wait';
 import { type PortStatus, portStatuses } from '../../operations/health/ports';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import type { Project } from '../project/project';
-import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, resourcesIn } from '../stored';
+import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, resourcesIn, type StoredNode } from '../stored';
 import type { Target } from '../target';
 import { summarizeHttps } from './https-summary';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
@@ -28,20 +28,29 @@ interface Findings {
   failure?: string;
 }
 
-/** Prints the summary that is shown after `up`, and fails unless the services run; with `allNodes`, all nodes too. */
-export async function showSummary(target: Target, { allNodes = false } = {}): Promise<void> {
+interface SummaryOptions {
+  /** True to fail unless all nodes are ready. */
+  allNodes?: boolean;
+  /** Names of the stacks whose services are shown and have to run. Default: all. */
+  only?: readonly string[];
+}
+
+/** Prints the summary that is shown after `up`, and fails unless the services run. */
+export async function showSummary(target: Target, options: SummaryOptions = {}): Promise<void> {
   const exported = exportState(target.project, target.environment);
   const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
   await withEnvironment(target, { resources }, (running) =>
-    summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, allNodes),
+    summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, options),
   );
 }
 
-async function summarize(running: RunningEnvironment, stored: Outputs, allNodes: boolean): Promise<void> {
+async function summarize(running: RunningEnvironment, all: Outputs, options: SummaryOptions): Promise<void> {
   const { environment, storedNodes: nodes } = running;
+  const { allNodes = false, only } = options;
+  const stored = only ? outputsOf(only, all, nodes) : all;
   const connections = nodes.map(({ connection }) => connection);
   const [findings, managers, endpoints] = await Promise.all([
-    askSwarm(running, allNodes),
+    askSwarm(running, options),
     // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
     askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
     withoutAliases(stored.endpoints, connections),
@@ -59,6 +68,16 @@ async function summarize(running: RunningEnvironment, stored: Outputs, allNodes:
   assertRunning(environment, findings, allNodes);
 }
 
+/** The outputs are those of the whole program, with labels that a run for some stacks hasn't set. */
+function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly StoredNode[]): Outputs {
+  const labels = new Map(stored.map((node) => [node.name, node.labels]));
+  return {
+    ...all,
+    nodes: all.nodes.map((node) => ({ ...node, labels: labels.get(node.name) })),
+    endpoints: Object.fromEntries(Object.entries(all.endpoints).filter(([stack]) => stacks.includes(stack))),
+  };
+}
+
 function assertRunning(environment: string, { services, nodes, failure }: Findings, allNodes: boolean): void {
   if (failure !== undefined) throw new Error(`it is unknown whether ${environment} is running: ${failure}`);
   const warnings = [...(allNodes ? [] : nodes), ...services.flatMap(({ warning }) => warning ?? [])];
@@ -70,9 +89,10 @@ function assertRunning(environment: string, { services, nodes, failure }: Findin
 }
 
 /** Asks a manager what runs, and waits for services that may still be starting. */
-async function askSwarm(running: RunningEnvironment, allNodes: boolean): Promise<Findings> {
+async function askSwarm(running: RunningEnvironment, { allNodes, only }: SummaryOptions): Promise<Findings> {
   const { access, storedNodes: nodes, signal } = running;
-  const stacks = stacksAmong(running.resources);
+  const deployed = stacksAmong(running.resources);
+  const stacks = deployed.filter(({ name }) => only?.includes(name) ?? true);
   const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [], ports: [] };
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) return unknown;
@@ -87,7 +107,7 @@ async function askSwarm(running: RunningEnvironment, allNodes: boolean): Promise
       const found: Findings = {
         services: serviceOutcomes(stacks, view),
         nodes: nodeProblems(nodes, view),
-        ports: portStatuses(runningPorts(view.services), exposuresOf(stacks)),
+        ports: portStatuses(runningPorts(view.services), exposuresOf(deployed)),
       };
       const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
       const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);

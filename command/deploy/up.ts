@@ -14,6 +14,7 @@ import { environmentCommand, targetOf, withPulumiOptions, type Target } from '..
 import type { Exit } from '../terminal/process';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAsk } from './confirm-removals';
+import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Pass } from './passes';
 import { previewSteps } from './preview-steps';
 import { showSummary } from './show-summary';
@@ -21,22 +22,36 @@ import { showSummary } from './show-summary';
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
 const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
 
+interface UpOptions {
+  only?: string[];
+  refresh?: true;
+  yes?: true;
+}
+
 export function addUp(program: Command): void {
   withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and show a summary'))
+    .addOption(onlyOption())
     .option('--refresh', 'first read the real state, to repair what was changed manually or was down')
     .addOption(yesOption())
-    .action(async (name: string | undefined, more: string[], { refresh, yes }: { refresh?: true; yes?: true }) => {
+    .action(async (name: string | undefined, more: string[], { only, refresh, yes }: UpOptions) => {
       const target = targetOf(name, more);
+      checkOptions(target, only);
+      const wasUnfinished = target.project.isUnfinished(target.environment);
       const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
-      process.exitCode = await up({ ...target, options });
+      process.exitCode = await up({ ...target, options }, only);
       if (process.exitCode !== 0) return;
-      target.project.noteFinished(target.environment);
-      await showSummary(target);
+      // What an earlier run has left undone may be in the parts that --only leaves out.
+      if (!only || !wasUnfinished) target.project.noteFinished(target.environment);
+      await showSummary(target, { only });
     });
 }
 
-/** Creates or updates an environment, which stays marked as unfinished. @returns Pulumi's exit status */
-export async function up(target: Target): Promise<number> {
+/**
+ * Creates or updates an environment, which stays marked as unfinished.
+ * @param only names of the stacks to change. Default: everything
+ * @returns Pulumi's exit status
+ */
+export async function up(target: Target, only?: readonly string[]): Promise<number> {
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
   requireUnclaimed(target);
@@ -47,11 +62,13 @@ export async function up(target: Target): Promise<number> {
   // A refresh finds what Pulumi's state doesn't show: locked managers, nodes that are still down, or the rest of an
   // interrupted run.
   const mustRefresh = hasBooted || settings.autolock || project.isUnfinished(environment) || isContinued;
-  const options = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
+  const given = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
   const { isNew } = await prepareState(target, settings);
+  const limit = only && limitTo(only, { ...target, options: given }, { isNew });
+  const options = [...given, ...(limit?.options ?? [])];
   if (!isNew && mustAsk(settings, options)) {
     // As in the first run of upWithJournal.
-    await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options });
+    await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options }, limit?.steps);
   }
   project.noteUnfinished(environment);
   const run = (chosen: readonly string[]): Promise<Exit> =>

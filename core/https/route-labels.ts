@@ -32,12 +32,32 @@ export interface ServedName {
 
 /** Reads the names back from the labels. */
 export function servedNames(labels: Readonly<Record<string, string>>): ServedName[] {
-  return Object.entries(labels).flatMap(([label, description]): ServedName[] => {
-    const [name = '', path] = label.slice(PREFIX.length).split('/');
-    if (!label.startsWith(PREFIX) || path !== '') return [];
+  return routesIn(labels).flatMap(({ name, path, description }): ServedName[] => {
+    if (path !== '/') return [];
     const [service = '', settings = ''] = description.split(' (');
     const issuer = (['internal', 'own'] as const).find((one) => settings.startsWith(CERTIFICATES[one])) ?? 'acme';
     return [{ name, service, issuer }];
+  });
+}
+
+/** A route as its label has it. */
+export interface LabelledRoute {
+  name: string;
+  path: string;
+  /** Name in the swarm, `shop_web`. */
+  service: string;
+  hasLogin: boolean;
+  /** With the port, and the settings of the site. */
+  description: string;
+}
+
+/** Reads the routes back from the labels. All routes of a name have its login. */
+export function routesIn(labels: Readonly<Record<string, string>>): LabelledRoute[] {
+  return Object.entries(labels).flatMap(([label, description]): LabelledRoute[] => {
+    if (!label.startsWith(PREFIX)) return [];
+    const [name = '', ...path] = label.slice(PREFIX.length).split('/');
+    const hasLogin = /(\(|; )for /.test(labels[`${PREFIX}${name}/`] ?? '');
+    return [{ name, path: `/${path.join('/')}`, service: description.split(':')[0] ?? '', hasLogin, description }];
   });
 }
 

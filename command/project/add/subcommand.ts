@@ -10,7 +10,7 @@ import { commandLine, isPackaged, home } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { hintAt } from '../../../core/suggest';
-import { ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
+import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { editFile } from '../edit-file';
 import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
 import { writeNewFiles, type NewFile } from '../new-files';
@@ -23,10 +23,6 @@ import { planPort } from './ports';
 const FOR_TESTS = /_test\.go$|(^|\/)testdata\//;
 
 type AddOptions = Pick<AddRequest, 'alarms'> & OwnOptions;
-
-function collect(value: string, earlier: string[] = []): string[] {
-  return [...earlier, value];
-}
 
 function isShipped(name: string): name is keyof typeof CATALOG {
   return Object.hasOwn(CATALOG, name);
