@@ -113,7 +113,7 @@ export class Image extends pulumi.ComponentResource {
       });
     const { stdout } = scriptResource(name, { name: machine, connection, script }, { parent: this });
     // A command with a secret input has a secret output, but the digest isn't secret.
-    return pulumi.unsecret(stdout).apply((digest) => withDigest(imageName, `@${digest.trim()}`));
+    return pulumi.unsecret(stdout).apply((digest?: string) => withDigest(imageName, digest && `@${digest.trim()}`));
   }
 }
 
@@ -128,8 +128,9 @@ export function tagOf(name: string, image: ImageSource & Partial<Pick<ImageArgs,
   }
 }
 
-/** @param pushed text that ends with `@sha256:…` */
-function withDigest(imageName: string, pushed: string): string {
+/** @param pushed text that ends with `@sha256:…`; undefined for a new image that the run excludes, with its stacks */
+function withDigest(imageName: string, pushed: string | undefined): string {
+  if (pushed === undefined) return imageName;
   const digest = /@sha256:[0-9a-f]{64}$/.exec(pushed)?.[0];
   if (digest === undefined)
     throw new pulumi.RunError(`${imageName} was pushed, but the registry returned no digest: ${pushed}`);

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { select } from '../../command/deploy/only/select';
 import type { PreviewStep } from '../../command/deploy/removals';
+import { dockerPlugin } from '../support/docker-plugin/find';
 import { type Environment, succeed } from '../support/environment';
 import { projectRoot } from '../support/plugin';
 import { pulumi } from '../support/pulumi';
@@ -60,7 +61,7 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     writeStack('old', 'old:1', '7000:80');
     sites['shop.localhost'] = 'shop_web:80';
     sites['blog.localhost'] = { service: 'blog_web:80', users: { ann: 'first password' } };
-    environment = await createEnvironment('e2e-only', {});
+    environment = await createEnvironment('e2e-only', {}, dockerPlugin().environmentVariables);
     configure();
     succeed(await environment.up());
   });
@@ -111,6 +112,11 @@ describe('stacks that share an image, the proxies and the port filters', () => {
   });
 
   it('deploys the sites of those that are named, adds a new one, and removes one that has left the file', async () => {
+    // Pulumi gives a new image that it leaves out no outputs.
+    writeImage('api', '1');
+    images.api = { ...images.api, repository: 'registry.test/api', platforms: { 'linux/amd64': 'n1' } };
+    writeStack('api', 'api');
+    configure();
     const before = services();
     await only('shop blog wiki old', 'YES=1');
     expect(changedSince(before)).toEqual(['blog_web', 'https_check', 'https_tls-proxy', 'old_web', 'wiki_web']);

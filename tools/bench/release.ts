@@ -71,7 +71,7 @@ class ReleaseProject {
     for (const way of orderOf(rounds)) {
       const seconds = await this.release(application, way);
       figures[way].push(seconds);
-      const steps = Object.entries(seconds).map(([step, value]) => `${step} ${value.toFixed(1)} s`);
+      const steps = Object.entries({ ...seconds }).map(([step, value]) => `${step} ${value.toFixed(1)} s`);
       say(`${application}, ${way}: ${steps.join(', ')}`);
       if (way === 'script') continue;
       const [confirmed, agreed] = [await this.command(['up', ENVIRONMENT]), await this.upWithoutQuestion()];

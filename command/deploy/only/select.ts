@@ -50,7 +50,8 @@ export function select(names: readonly string[], steps: readonly PreviewStep[]):
   );
   const kept = deleted.filter((resource) => excluded.some((other) => isKeptBy(other, resource)));
   for (const stack of kept.filter(({ kind }) => kind === 'Stack')) refuseRemoval(stack, excluded);
-  const labels = [...postponed.map(labelOf), ...(kept.length > 0 ? ['the end of the old rules for ports'] : [])];
+  const keepsRules = kept.some(({ kind }) => kind === 'PortFilter');
+  const labels = [...postponed.map(labelOf), ...(keepsRules ? ['removal of old rules for ports'] : [])];
   return { excluded: excluded.map(({ urn }) => urn), postponed: [...new Set(labels)].sort() };
 }
 
@@ -130,7 +131,8 @@ function imagesOf(parts: readonly Planned[], resources: readonly Planned[]): Pla
   const pushed = new Map(resources.filter(({ urn }) => urn.includes('swarm:images:')).map((one) => [one.urn, one]));
   const needed = new Set(parts);
   // The loop also visits the resources that it adds.
-  for (const { after } of needed) for (const urn of needsOf(after)) if (pushed.has(urn)) needed.add(pushed.get(urn)!);
+  for (const { after } of needed)
+    for (const other of needsOf(after).flatMap((urn) => pushed.get(urn) ?? [])) needed.add(other);
   return [...onNodes, ...needed];
 }
 

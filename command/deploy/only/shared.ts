@@ -52,9 +52,8 @@ export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]
   const owners = modelsOf(stacks).filter(({ name, model }) => {
     const isBehind = (some: readonly LabelledRoute[]): boolean =>
       some.some(({ service }) => Object.keys(model.services).some((key) => `${name}_${key}` === service));
-    const joined = Object.entries({ default: undefined, ...model.networks }).map(([key, network]) =>
-      network ? networkName(name, key, network) : `${name}_${key}`,
-    );
+    const declared = Object.entries({ ...model.networks }).map(([key, network]) => networkName(name, key, network));
+    const joined = [`${name}_default`, ...declared];
     return isBehind(changed) || (isBehind(routes) && joined.some((network) => networks.includes(network)));
   });
   const hasOtherSettings = before && after && !haveSameSettings(before, after);

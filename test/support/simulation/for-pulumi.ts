@@ -10,7 +10,7 @@ export interface MachinesForPulumi {
   lan: Lan;
   key: KeyFile;
   /** Creates an environment with these machines. */
-  createEnvironment: (name: string, config: object) => Promise<Environment>;
+  createEnvironment: (...settings: Parameters<typeof Environment.create>) => Promise<Environment>;
 }
 
 /**
@@ -27,8 +27,8 @@ export function machinesForPulumi(clientKey?: KeyPair): MachinesForPulumi {
     environment?.forget();
     key.remove();
   });
-  const createEnvironment = async (name: string, config: object): Promise<Environment> => {
-    environment = await Environment.create(name, config);
+  const createEnvironment = async (...settings: Parameters<typeof Environment.create>): Promise<Environment> => {
+    environment = await Environment.create(...settings);
     return environment;
   };
   return { simulation, lan, key, createEnvironment };

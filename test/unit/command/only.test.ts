@@ -50,7 +50,8 @@ it('leaves out every other stack with its parts, and no part of those that are n
     });
     const names = stacks.flatMap(([, , isNamed], index) => (isNamed || index === 0 ? `s${index}` : []));
     const left = select(names, [...SWARM, ...steps]).excluded;
-    const isOut = ({ op, urn }: PreviewStep) => !names.includes(nameOf(urn)) && (op !== 'same' || /:Stack:/.test(urn));
+    const isOut = ({ op, urn }: PreviewStep) =>
+      !names.includes(nameOf(urn)) && (op !== 'same' || urn.includes(':Stack:'));
     expect(left).toEqual(steps.filter(isOut).map(({ urn }) => urn));
   });
   fc.assert(property, { seed: 1, numRuns: 200 });
