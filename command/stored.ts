@@ -1,4 +1,5 @@
 /** Reads an environment's state, which says how to reach its nodes whatever kind of machine they are. */
+import { readFileSync } from 'node:fs';
 import { commandLine } from '../core/command-line';
 import type { StackModel } from '../core/compose/model';
 import { wavesOf } from '../core/compose/order';
@@ -19,8 +20,11 @@ import type { Logins } from '../operations/access/registry-logins';
 import { type DeployedHttps } from '../operations/health/read-certificates';
 import type { StackOrder } from '../operations/power/stop-order';
 import { readEnvironment } from './project/environment-file';
-import { requireState } from './project/state/presence';
+import { requireState, stateFiles } from './project/state/presence';
 import { type NamedEnvironment } from './target';
+
+/** The format of Pulumi's state files. Source: pulumi/pulumi, apitype.DeploymentSchemaVersionCurrent. */
+const STATE_VERSION = 3;
 
 /** A node as recorded in the state. */
 export interface StoredNode {
@@ -77,10 +81,27 @@ export function allResourcesOf({ project, environment }: NamedEnvironment): Stor
 }
 
 /** Returns the resources with their secrets encrypted, and those that are still to be deleted; none if that fails. */
-export function encryptedResourcesOf({ project, environment }: NamedEnvironment): StoredResource[] {
-  const { status, stdout } = project.tryPulumi(['stack', 'export', '--stack', environment]);
+export function encryptedResourcesOf(target: NamedEnvironment): StoredResource[] {
+  const resources = resourcesInFile(target);
+  if (resources) return resources;
+  const { status, stdout } = target.project.tryPulumi(['stack', 'export', '--stack', target.environment]);
   if (status !== 0) return [];
   return (JSON.parse(stdout) as { deployment?: { resources?: StoredResource[] } }).deployment?.resources ?? [];
+}
+
+/** Reads them from a state in a folder, which saves a start of Pulumi. Undefined for other backends and unknown formats. */
+export function resourcesInFile(target: NamedEnvironment): StoredResource[] | undefined {
+  const files = stateFiles(target);
+  try {
+    const { version, checkpoint } = JSON.parse(files ? readFileSync(files.state, 'utf8') : '{}') as {
+      version?: number;
+      checkpoint?: { latest?: { resources?: StoredResource[] } };
+    };
+    return version === STATE_VERSION ? checkpoint?.latest?.resources : undefined;
+  } catch {
+    // Pulumi may know better, or says what is wrong.
+    return undefined;
+  }
 }
 
 /** Of a program with several swarms, leaves out all but the one with this name; undefined if no swarm has it. */
@@ -91,7 +112,7 @@ export function ofOneSwarm(resources: StoredResource[], name: string): StoredRes
   return own && resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || provider === own.provider);
 }
 
-/** @param exported by `pulumi stack export --show-secrets` */
+/** @param exported by `pulumi stack export`; without `--show-secrets`, secrets are hidden */
 export function resourcesIn(exported: string): StoredResource[] {
   const { deployment } = JSON.parse(exported) as { deployment?: { resources?: StoredResource[] } };
   const resources = (deployment?.resources ?? []).filter(({ delete: isOld }) => !isOld);
@@ -127,8 +148,9 @@ function decrypted(value: unknown): unknown {
   if (!isRecordOrList(value)) return value;
   if (Array.isArray(value)) return value.map(decrypted);
   // An exported secret is an object with a signature, and its value as JSON.
-  if (SIGNATURE_KEY in value) return decrypted(JSON.parse((value as { plaintext: string }).plaintext));
-  return mapValues(value, decrypted);
+  if (!(SIGNATURE_KEY in value)) return mapValues(value, decrypted);
+  const { plaintext } = value as { plaintext?: string };
+  return plaintext === undefined ? '[secret]' : decrypted(JSON.parse(plaintext));
 }
 
 const STACK = 'swarm:index:Stack';

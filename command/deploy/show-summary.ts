@@ -9,12 +9,12 @@ import { readSwarm } from '../../operations/access/services';
 import { pollUntilDone } from '../../operations/access/wait';
 import { type PortStatus, portStatuses } from '../../operations/health/ports';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import type { Project } from '../project/project';
 import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, resourcesIn, type StoredNode } from '../stored';
 import type { Target } from '../target';
 import { summarizeHttps } from './https-summary';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
 import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
+import { exportForSummary } from './summary-state';
 
 /** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
 const RECOVERY_SECONDS = 120;
@@ -37,7 +37,7 @@ interface SummaryOptions {
 
 /** Prints the summary that is shown after `up`, and fails unless the services run. */
 export async function showSummary(target: Target, options: SummaryOptions = {}): Promise<void> {
-  const exported = exportState(target.project, target.environment);
+  const exported = exportForSummary(target);
   const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
   await withEnvironment(target, { resources }, (running) =>
     summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, options),
@@ -117,14 +117,5 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
   } catch (error) {
     if (error instanceof ForeignSwarm) throw error;
     return { ...unknown, failure: messageOf(error) };
-  }
-}
-
-function exportState(project: Project, environment: string): string {
-  try {
-    return project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
-  } catch (error) {
-    const fix = `if the environment doesn't exist yet, run: ${commandLine('up', environment)}`;
-    throw new Error(withFix(`the state of ${environment} can't be read: ${messageOf(error)}`, fix), { cause: error });
   }
 }

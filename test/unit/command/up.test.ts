@@ -2,7 +2,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { SIGNATURE_KEY } from '../../../core/state/values';
 import { Clone } from '../../support/clone';
+
+const SECRET = { [SIGNATURE_KEY]: 'secret', ciphertext: 'v1:x' };
 
 let clone: Clone;
 beforeEach(() => {
@@ -26,6 +29,23 @@ it('starts Pulumi twice: for the run, which asks nothing and goes on after a fai
     'up --stack home --yes --skip-preview --suppress-outputs',
     'stack export --show-secrets --stack home',
   ]);
+});
+
+it.each([
+  ['a variable of a service', { model: { services: { web: { deploy: {}, environment: { KEY: SECRET } } } } }, false],
+  ['a port', { model: { services: { web: { deploy: {}, ports: SECRET } } } }, true],
+])('has the state decrypted for the summary only if that reads a secret: %s', (_, inputs, isDecrypted) => {
+  const resources = [{ urn: 'shop', type: 'swarm:index:Stack', inputs: { name: 'shop', secrets: SECRET, ...inputs } }];
+  clone.deploy('home', { version: 3, checkpoint: { latest: { resources } } });
+  expect(clone.command('up home').status).toBe(0);
+  expect(clone.takeCalls().includes('stack export --show-secrets --stack home')).toBe(isDecrypted);
+});
+
+it('has the state decrypted for the key of the nodes', () => {
+  const resources = [{ urn: 'swarm', type: 'pulumi:providers:swarm', inputs: { login: SECRET } }];
+  clone.deploy('home', { version: 3, checkpoint: { latest: { resources } } });
+  clone.command('up home');
+  expect(clone.takeCalls()).toContain('stack export --show-secrets --stack home');
 });
 
 it('warns if git tracks the passphrase', () => {
