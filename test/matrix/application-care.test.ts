@@ -135,6 +135,7 @@ beforeAll(async () => {
   set(['ssh'], { user: 'deploy', sudo: true, privateKeyFile: labKeyFile });
   set(['nodes'], [machines.node(1, 'manager'), machines.node(2, 'worker')]);
   set(['engine'], { daemon: { 'insecure-registries': ['registry.lab:5000'] } });
+  set(['hosts', 'firewall', 'allow'], [{ port: 8000 }]);
   set(['backup'], { repository: '/srv/backups', volumes: { shop_dbdata: {} } });
   set(['stacks'], {
     shop: { compose: ['compose.yaml', 'compose.production.yaml'], variablesFrom: '.env' },
@@ -155,9 +156,9 @@ describe('a command in a fresh container', () => {
   });
 
   it('has the image, variables, secrets and networks of a job, and ends with its own status', async () => {
-    const script = 'echo "$GREETING"; sql -e "select count(*) from migrations"; echo bad >&2; exit 7';
+    const script = 'echo "$DB_USER"; sql -e "select count(*) from migrations"; echo bad >&2; exit 7';
     const { status, stdout, text } = await fresh('shop_migrate', '--', 'sh', '-c', script);
-    expect([status, stdout, text]).toEqual([7, 'Hello there\n1\n', 'Hello there\n1\nbad\n']);
+    expect([status, stdout, text]).toEqual([7, 'shop\n1\n', 'shop\n1\nbad\n']);
   });
 
   it('passes any bytes through its pipes, in an image without a shell', async () => {

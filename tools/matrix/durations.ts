@@ -7,7 +7,7 @@ import { type Durations } from './plan';
 export const DURATIONS: Durations = {
   add: 250,
   alarms: 200,
-  'application-care': 1100,
+  'application-care': 1500,
   'aws-cloud-init': 480,
   'aws-life': 900,
   'aws-released': 330,
