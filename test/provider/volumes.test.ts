@@ -39,6 +39,19 @@ describe('a worker that has a volume before the first run', () => {
     expect(busy()).toEqual(['n3']);
   });
 
+  it('keeps it when `volumes remove` deletes an old copy, which needs an answer', async () => {
+    const { volumes } = simulation.machine('n2');
+    volumes.set('shop_data', volumeNamed('shop_data'));
+    const remove = (...more: string[]): Promise<string> =>
+      environment.make('volumes', 'REMOVE=shop_data', 'NODE=n2', ...more);
+    await expect(remove()).rejects.toThrow(
+      /shop_data on n2 .*\nThis stays:\n.*on n3 .*used by shop_db[^]*no terminal to ask on/,
+    );
+    expect(volumes.size).toBe(1);
+    expect(await remove('YES=1')).toContain('shop_data  removed on n2');
+    expect(volumes.size).toBe(0);
+  });
+
   it('gets it back after it has left and joined again', async () => {
     const { resources } = (await environment.state()).deployment;
     const replace = resources.map(({ urn }) => urn).filter((urn) => urn.endsWith(':Node::n3'));

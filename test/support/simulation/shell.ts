@@ -69,6 +69,7 @@ const SCRIPTS: Script[] = [
     run: ({ emptyVolumes }, _, command) =>
       [...emptyVolumes].some((name) => command.includes(`/${name}/`)) ? '' : 'file\n',
   },
+  { name: 'kept files and sizes', matches: (_, stdin) => /^set -- '(kept|sizes)'/m.test(stdin), run: () => '' },
   {
     name: 'running engine',
     matches: (command) => command.startsWith('grep -lsx dockerd '),
