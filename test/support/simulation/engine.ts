@@ -88,8 +88,6 @@ const ROUTES: Partial<Record<string, Handler>> = {
   'GET /info': ({ machine }) => machine.info(),
   'GET /volumes': ({ machine }) => ({ Volumes: [...machine.volumes.values()] }),
   'DELETE /volumes/*': ({ machine, id }) => void machine.volumes.delete(id),
-  // Tasks have no containers here.
-  'GET /containers/json': () => [],
   'GET /swarm': (call) => swarmOf(call).inspect(),
   'POST /swarm/init': ({ simulation, machine, body }) => init(simulation, machine, body as InitRequest),
   'POST /swarm/join': ({ simulation, machine, body }) => {

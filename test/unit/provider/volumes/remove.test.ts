@@ -87,8 +87,9 @@ it('an unused volume goes with its labels and ended tasks, once no other contain
   await app.up(PINNED);
   const labels = async (): Promise<string> => JSON.stringify((await app.look()).nodes.map(({ Spec }) => Spec.Labels));
   expect(await labels()).toContain(volume);
-  const ended = { Id: 'task', Names: ['/app_db.1'], State: 'exited', Labels: { 'com.docker.swarm.task.id': 't' } };
-  containers = [ended, { Id: 'mine', Names: ['/mine'], State: 'exited', Labels: null }];
+  const made = { Image: '', ImageID: '', Created: 0, State: 'exited' };
+  const ended = { ...made, Id: 'task', Names: ['/app_db.1'], Labels: { 'com.docker.swarm.task.id': 't' } };
+  containers = [ended, { ...made, Id: 'mine', Names: ['/mine'], Labels: null }];
   await expect(plan()).rejects.toThrow('it is used by the container mine on n');
   containers = [ended];
   await removeCopies(swarm, volume, await plan());
