@@ -15,6 +15,8 @@ import { labImage } from '../support/stack-trial';
 
 const FILE = 'Pulumi.production.yaml';
 const NODES = [1, 2, 3];
+/** Not the manager, which builds. */
+const PROXY = 2;
 
 const ADD_USER = `apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
 useradd --create-home --shell /bin/bash --password '*' deploy
@@ -49,20 +51,21 @@ async function commit(version: string, files: Record<string, string> = {}): Prom
   await git('commit', '--no-gpg-sign', '--message', `Release ${version}`);
 }
 
-/** Runs the command while clients ask the site and the published port, four times a second each. */
+/** Runs the command while clients ask the site and the published port, once a second each. More would saturate a lab machine. */
 async function underLoad(...args: string[]): Promise<Result & { failed: { site: number; port: number } }> {
-  const { forward } = machines.get(1);
+  const { forward } = machines.get(PROXY);
   const ca = installation.read('.state/https/production.crt');
   const loads = [
-    new Load([`https://${forward}/`], 250, { ca, timeout: 30_000 }),
-    new Load([`http://${forward}:8000/`], 250, { timeout: 30_000 }),
+    new Load([`https://${forward}/`], 1000, { ca, timeout: 30_000 }),
+    new Load([`http://${forward}:8000/`], 1000, { timeout: 30_000 }),
   ];
   const result = await installation.command(args);
   const [site, port] = await Promise.all(loads.map((load) => load.stop()));
   if (!site || !port) throw new Error('no load');
-  expect(site.requests).toBeGreaterThan(20);
+  expect(site.requests).toBeGreaterThan(5);
   const counts = Object.entries({ site, port }).map(
-    ([name, one]) => `${name}: ${one.failures.length} of ${one.requests} failed`,
+    ([name, one]) =>
+      `${name}: ${one.failures.length} of ${one.requests} failed${[...new Set(one.failures.map(({ why }) => ` (${why})`))].join('')}`,
   );
   process.stderr.write(`  ${expect.getState().currentTestName ?? ''}: ${counts.join('; ')}\n`);
   return { ...result, failed: { site: site.failures.length, port: port.failures.length } };
@@ -103,8 +106,8 @@ beforeAll(async () => {
   set(['https'], {
     issuer: 'internal',
     image: labImage('caddy:1'),
-    nodes: ['node1'],
-    sites: { [machines.get(1).forward]: 'shop_web:80' },
+    nodes: [`node${PROXY}`],
+    sites: { [machines.get(PROXY).forward]: 'shop_web:80' },
   });
   await commit('v1');
   await command('up');
@@ -187,16 +190,6 @@ it('`status` and `drift` tell of the rollback, and the next `up` deploys what th
   expect(await command('status')).not.toContain('rolled back');
 }, 900_000);
 
-it('a rollback copies the image to a node that lacks it', async () => {
-  const [first] = await machines.run(
-    2,
-    "docker image ls --format '{{.Repository}}:{{.Tag}}' | grep ^localhost:0 | tail -n 1",
-  );
-  await machines.run(2, `docker ps -aq -f ancestor=${first} | xargs -r docker rm; docker image rm ${first}`);
-  expect(await command('rollback', 'production', 'shop', '--to', '1')).toMatch(/copied \d+ of \d+ layers/);
-  expect(await versions()).toEqual(['v1', 'v1']);
-}, 900_000);
-
 it('a preview says that a change of the database may pause the site', async () => {
   const compose = installation.read('compose.yaml');
   installation.write('compose.yaml', compose.replace(/^ {2}db:\n/m, '$&    stop_grace_period: 30s\n'));
@@ -206,33 +199,49 @@ it('a preview says that a change of the database may pause the site', async () =
   installation.write('compose.yaml', compose);
 });
 
-it('the nodes keep the images of six releases, and those of others', async () => {
-  await machines.run(1, pushImage('redis:first', 'redis:7', 'LABEL version=first'));
-  await machines.run(1, `docker image rm ${labImage('redis:first')}`);
-  await Promise.all(
-    NODES.map((number) =>
-      machines.run(number, `docker pull -q ${labImage('nginx:1')}; docker create --name mine ${labImage('nginx:1')}`),
-    ),
-  );
-  const onAll = async (script: string): Promise<string[][]> =>
+describe('after eight releases of a small stack', () => {
+  const onAll = (script: string): Promise<string[][]> =>
     Promise.all(NODES.map((number) => machines.run(number, script)));
-  const redis = async (): Promise<number> =>
-    new Set((await onAll(`docker image ls --quiet ${labImage('redis')}`)).flat()).size;
-  const compose = installation.read('compose.yaml');
-  await commit('v7', { 'compose.yaml': compose.replace('redis:7', 'redis:first') });
-  await command('up');
-  for (const version of [8, 9, 10, 11, 12, 13]) {
-    await commit(`v${version}`, { 'compose.yaml': compose });
-    await command('up');
-    if (version === 12) expect(await redis()).toBe(2);
-  }
-  expect(await redis()).toBe(1);
-  expect((await onAll('docker image ls | grep ^localhost:0')).map(({ length }) => length)).toEqual([6, 6, 6]);
-  const ended = await onAll('docker ps --quiet --filter status=exited');
-  process.stderr.write(`  ended containers on the nodes: ${ended.map(({ length }) => length).join(', ')}\n`);
-  expect(Math.max(...ended.map(({ length }) => length))).toBeLessThanOrEqual(10);
-  expect(await onAll("docker inspect mine --format '{{.State.Status}}'")).toEqual(NODES.map(() => ['created']));
-  expect(await command('logs', 'production', 'shop', '--tail', '2')).toContain('worker v13');
-  await command('rollback', 'production', 'shop', '--to', '6');
-  expect(await versions()).toEqual(['v8', 'v8']);
-}, 1_800_000);
+  const builds = "docker image ls --format '{{.Repository}}:{{.Tag}}' 'localhost:0/blog*'";
+  const pulled = async (): Promise<number> =>
+    new Set((await onAll(`docker image ls --quiet ${labImage('demo')}`)).flat()).size;
+  const blog = (demo: string): string => `services:
+  web: { build: ., stop_grace_period: 1s, deploy: { update_config: { monitor: 1s } } }
+  tool: { image: '${labImage(demo)}', command: [hostname], deploy: { mode: replicated-job } }
+`;
+  let pulledBefore: number;
+
+  beforeAll(async () => {
+    await machines.run(
+      1,
+      `${pushImage('demo:first', 'demo:1', 'LABEL version=first')} && docker image rm ${labImage('demo:first')}`,
+    );
+    await onAll(`docker pull -q ${labImage('httpd:1')} && docker create --name mine ${labImage('httpd:1')}`);
+    installation.write('blog/Dockerfile', `FROM ${labImage('httpd:1')}\nCOPY page /www/page\n`);
+    set(['stacks', 'blog'], { compose: 'blog/compose.yaml' });
+    for (const version of [1, 2, 3, 4, 5, 6, 7, 8]) {
+      installation.write('blog/page', `page ${version}`);
+      installation.write('blog/compose.yaml', blog(version === 1 ? 'demo:first' : 'demo:1'));
+      await command('up', '--only', 'blog');
+      if (version === 6) pulledBefore = await pulled();
+    }
+  }, 1_800_000);
+
+  it('the nodes have the images of six, few containers, and all that the user has put there', async () => {
+    expect((await onAll(builds)).map(({ length }) => length)).toEqual([6, 6, 6]);
+    expect([pulledBefore, await pulled()]).toEqual([2, 1]);
+    const ended = await onAll('docker ps --quiet --filter status=exited --filter name=blog_');
+    expect(Math.max(...ended.map(({ length }) => length))).toBeLessThanOrEqual(4);
+    expect(await onAll("docker inspect mine --format '{{.State.Status}}'")).toEqual(NODES.map(() => ['created']));
+    expect(await command('logs', 'production', 'blog')).toMatch(/^blog_tool /m);
+  });
+
+  it('a rollback to the oldest copies its image to a node that lacks it', async () => {
+    await machines.run(
+      2,
+      `docker ps -aq -f status=exited -f name=blog_ | xargs -r docker rm; docker image rm $(${builds} | tail -n 1)`,
+    );
+    expect(await command('rollback', 'production', 'blog', '--to', '3')).toMatch(/copied \d+ of \d+ layers/);
+    expect(await command('exec', 'production', 'blog_web', '--', 'cat', '/www/page')).toBe('page 3');
+  });
+});
