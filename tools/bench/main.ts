@@ -1,7 +1,7 @@
 /**
  * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md, docs/scale.md and
  * docs/ssh-clients.md. Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four),
- * `release` (one changed file; about ten), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
+ * `release` (one changed file, beside a script), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
  * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
  * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
  * 5,200,1000).
