@@ -1,10 +1,14 @@
 /** Lists the last releases of a stack, and returns to one of them. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { align } from '../../core/columns';
 import { commandLine, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { isReady, addressOf } from '../../core/swarm/membership/nodes';
 import { canonicalAddress } from '../../core/ip-addresses';
+import { readText } from '../../core/read-text';
+import { addressOf, isReady } from '../../core/swarm/membership/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
 import { DEFAULT_CONVERGE_SECONDS, withDefaultLimits } from '../../operations/access/limits';
@@ -12,7 +16,7 @@ import { loggingContext } from '../../operations/context';
 import { readHistory } from '../../operations/stacks/history';
 import { provideBuiltImages, readRunningStack, rollBackStack } from '../../operations/stacks/rollback';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { readEnvironment, settingsIn } from '../project/environment-file';
+import { environmentFile, readEnvironment, settingsIn } from '../project/environment-file';
 import { UsageError } from '../project/project';
 import { exclusively } from '../project/state/exclusive';
 import { stacksAmong, type StoredStack } from '../stored';
@@ -95,7 +99,7 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
     console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
   }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
-    const fix = `run it again with ${optionName('to').replace(/[^=]$/, '$& ')}${to.number}`;
+    const fix = `run it again, and name release ${to.number} with ${optionName('to')}`;
     throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
       cause: error,
     });
@@ -145,25 +149,31 @@ async function refreshingAfter(
   try {
     await work();
   } finally {
-    if (!signal.aborted) {
-      const { status, stdout, stderr } = project.tryPulumi([
-        'refresh',
-        '--stack',
-        environment,
-        '--target',
-        urn,
-        '--yes',
-        '--skip-preview',
-      ]);
-      const reason = /error: (.*)/.exec(stderr + stdout)?.[1] ?? `exit status ${String(status)}`;
-      const fix = `on another computer, deploy with ${commandLine('up', environment, '--refresh')}`;
-      if (status !== 0) console.error(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
-      else if (!wasUnfinished) project.noteFinished(environment);
-    }
+    if (!signal.aborted && refresh(running, urn) && !wasUnfinished) project.noteFinished(environment);
   }
 }
 
-export function releasesText(stack: string, history: History): string {
+/** Refreshes one resource. @returns false, after a warning, if that fails */
+function refresh({ project, environment }: NamedEnvironment, urn: string): boolean {
+  // Pulumi would write a new salt into the file of a commit from before the first `up`.
+  const folder = mkdtempSync(path.join(tmpdir(), 'swarm-refresh-'));
+  const copy = path.join(folder, 'Pulumi.yaml');
+  try {
+    const read = readText(environmentFile(project, environment));
+    writeFileSync(copy, 'text' in read ? read.text : '');
+    const options = ['--stack', environment, '--config-file', copy, '--target', urn, '--yes', '--skip-preview'];
+    const { status, stdout, stderr } = project.tryPulumi(['refresh', ...options]);
+    if (status === 0) return true;
+    const reason = /error: (.*)/.exec(stderr + stdout)?.[1] ?? `exit status ${String(status)}`;
+    const fix = `on another computer, deploy with ${commandLine('up', environment, '--refresh')}`;
+    console.error(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
+    return false;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function releasesText(stack: string, history: History): string {
   if (history.releases.length === 0) return `${stack} has no releases yet: the list begins with its next deployment`;
   const current = currentRelease(history);
   const rows = history.releases.map((release) => [

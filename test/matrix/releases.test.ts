@@ -173,6 +173,7 @@ it('a rollback, from an older checkout', async () => {
   const before = await migrations();
   await git('checkout', 'HEAD~5');
   const { status, text, failed } = await underLoad('rollback', 'production', 'shop');
+  expect([await git('status', '--porcelain'), text.includes('warning')]).toEqual(['', false]);
   await git('checkout', '-');
   expect([status, failed.site]).toEqual([0, 0]);
   expect(text).toMatch(/^3 \(current\) +20\S+Z +\w{7,} Release v6\n2 +20\S+Z +\w{7,} Release v2\n1 /m);

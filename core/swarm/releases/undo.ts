@@ -33,8 +33,8 @@ export interface UndoPlan {
 }
 
 /**
- * Jobs aren't reverted, as the previous one would run again. A new service that has failed stays for its logs, unless a
- * removed one needs its place.
+ * Jobs aren't reverted, as the previous one would run again. A new service that has failed stays for its logs, unless an
+ * earlier one needs its port or volume.
  * @param services those of the stack now
  */
 export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
@@ -68,8 +68,9 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   const hadVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
   const isNewVersion = ({ ID, Spec }: ApiService): boolean =>
     hadVersion && !failed.has(ID) && !isJob(Spec.Mode) && !removed.some((old) => excludes(Spec, old));
+  const returning = [...restored, ...reverted.flatMap(({ ID }) => updated.get(ID) ?? [])];
   const discarded = removable.filter(
-    (service) => isNewVersion(service) || restored.some((old) => excludes(service.Spec, old)),
+    (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
   return { reverted, discarded, restored, upgraded };
 }

@@ -68,6 +68,13 @@ describe('a failed release', () => {
     expect(images()).not.toHaveProperty('mailer');
   });
 
+  it('gives a port back that it had moved to a new service', async () => {
+    await deploy({ web: { image: 'app:1', ports: ['80:80'] } });
+    await refusalOf(deploy({ web: { image: 'app:2' }, proxy: { image: 'broken:1', ports: ['80:80'] } }));
+    expect(images()).toEqual({ web: 'app:1' });
+    expect(scene.service('app_web').Spec.EndpointSpec?.Ports).toHaveLength(1);
+  });
+
   it('keeps the services that run of a new stack', async () => {
     await refusalOf(deploy(shop(1, 'broken:1')));
     expect(images()).toMatchObject({ worker: 'app:1' });
