@@ -25,7 +25,8 @@ describe('the proxies', () => {
       'shop_front',
     ]);
     expect(https?.dependsOn.toSorted()).toEqual(['blog', 'shop']);
-    expect([blog, shop]).toEqual(read({ sites: {} }).stacks);
+    expect([blog, shop].map((stack) => ({ ...stack, sites: undefined }))).toEqual(read({ sites: {} }).stacks);
+    expect(shop?.sites).toEqual({ web: ['https://shop.example.org/'] });
     expect(environment.warnings).toEqual([]);
   });
 
