@@ -2,10 +2,13 @@ import { isDeferred, knownText, knownTexts } from '../../components/deferred';
 import { withHidden } from '../../core/compose/hidden-values';
 import { VARIABLES_FROM } from '../../core/compose/load';
 import type { NetworkModel } from '../../core/compose/model';
+import { withStartFirst } from '../../core/compose/start-first';
 import { unreadVariables } from '../../core/compose/unread-variables';
 import { type ComposeProblem, formatProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { readSource } from '../../core/read-text';
+import { cluster } from '../../core/settings/cluster';
+import type { HttpsSettings } from '../https';
 import type { DeclaredPort } from '../ports';
 import type { EnvironmentFile } from '../schema';
 import { availabilityOf } from './availability';
@@ -22,10 +25,11 @@ import { contentProblems, missingSecrets } from './contents';
 import { exclusiveResources } from './exclusive-resources';
 import { composeOf, type LoadCompose } from './files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
+import { addressFindings, sharedNameWarnings } from './overlay-networks';
 import { declaredPorts } from './ports';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
 import { unusedByStack, unusedMounts, unusedProfiles } from './unused';
-import { unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
+import { startFirstWarnings, unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
 
 /** Findings in the compose files that affect the rest of the environment. */
 export interface ComposeFindings {
@@ -59,11 +63,14 @@ export interface ComposeFindings {
   warnings: string[];
 }
 
-type Declared = Pick<EnvironmentFile, 'stacks' | 'images' | 'build' | 'nodes' | 'membership' | 'engine'> &
+type Declared = Pick<
+  EnvironmentFile,
+  'stacks' | 'images' | 'build' | 'nodes' | 'membership' | 'engine' | 'cluster' | 'startFirst'
+> &
   VolumeSettings;
 
 /** Checks all compose files of an environment. */
-export function inspectStacks(environment: Declared, load: LoadCompose): ComposeFindings {
+export function inspectStacks(environment: Declared, load: LoadCompose, https?: HttpsSettings): ComposeFindings {
   const { nodes, membership } = environment;
   const problems: Problem[] = [];
   const composeProblems: string[] = [];
@@ -124,6 +131,13 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
   }
   report(subnetProblems(read, nodes));
   report(networkProblems(read));
+  const asDeployed = read.map((stack) => {
+    const served = Object.keys(https?.served.get(stack.name) ?? {});
+    return environment.startFirst ? { ...stack, model: withStartFirst(stack.model, served) } : stack;
+  });
+  const { subnetSize = cluster.echoed.subnetSize.default } = environment.cluster;
+  const addresses = addressFindings(asDeployed, declared, subnetSize);
+  report(addresses.problems);
   const all = read.flatMap(({ model }) => portsOf(model));
   const published = all.flatMap(({ published: port, protocol }) => (protocol === 'tcp' ? (port ?? []) : []));
   const inMesh = all.flatMap(({ published: port, protocol, mode }) =>
@@ -133,7 +147,9 @@ export function inspectStacks(environment: Declared, load: LoadCompose): Compose
   const warnings = read.flatMap((stack) => [
     ...placementWarnings(stack, declared),
     ...unpinnedWarnings(stack, declared, policies),
+    ...startFirstWarnings(stack),
   ]);
+  warnings.push(...sharedNameWarnings(read), ...addresses.warnings);
   const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isDeferred));
   return {
     models: Object.fromEntries(known.map(({ name, model }) => [name, model])),

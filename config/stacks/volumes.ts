@@ -1,5 +1,6 @@
 /** The policies of volumes, and warnings about data that nothing keeps with its service. */
 import { dataVolumeKey } from '../../core/compose/mounted';
+import { writtenOnNode } from '../../core/compose/start-first';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { nearest } from '../../core/suggest';
@@ -42,6 +43,22 @@ export function unpinnedWarnings(
           `in the environment file, keep it with its data by ${policyLine(volume, 'pinned')}, ` +
           `or allow that by ${policyLine(volume, 'disposable')}`,
       ),
+    );
+  });
+}
+
+/** Warns of services whose old and new task would write to the same files of a node. */
+export function startFirstWarnings({ name: stack, model, root }: ParsedStack): ComposeProblem[] {
+  return Object.entries(model.services).flatMap(([name, service]) => {
+    const { deploy } = service;
+    const key = (['update_config', 'rollback_config'] as const).find((one) => deploy[one]?.order === 'start-first');
+    if (key === undefined || deploy.mode.endsWith('-job')) return [];
+    const targets = writtenOnNode(service, model);
+    if (targets.length === 0) return [];
+    return root.source.problemAt(
+      ['services', name, 'deploy', key, 'order'],
+      `with start-first, the old and the new task of ${stack}_${name} write to ${targets.join(', ')} at the same time, ` +
+        'which fails on the lock of a database, or damages its files; set stop-first, unless the program allows that',
     );
   });
 }

@@ -31,8 +31,7 @@ export function reasonToStopFirst(service: ServiceModel, model: StackModel): str
   const { deploy, ports, networks } = service;
   if (deploy.update_config?.order === 'stop-first') return 'its update_config says stop-first';
   if (localNames(declaredMounts('', model, service)).length > 0) return 'it has a local volume';
-  const Mounts = mountsOf(service.volumes, { stack: '', volumes: model.volumes }).filter(({ Type }) => Type === 'bind');
-  if (storageOf({ ContainerSpec: { Image: '', Mounts } }).length > 0) return 'it writes to a folder of its node';
+  if (writtenOnNode(service, model).length > 0) return 'it writes to a folder of its node';
   const isOnHost = Object.keys(networks).some((key) => {
     const network = model.networks[key];
     return network !== undefined && !isUserDefined(networkName('', key, network));
@@ -40,6 +39,16 @@ export function reasonToStopFirst(service: ServiceModel, model: StackModel): str
   if (isOnHost || ports.some(({ mode }) => mode === 'host')) return 'it has a port of its node';
   // The new task would wait for ever for the place of the old one (moby issue 40797).
   return deploy.placement.max_replicas_per_node ? 'it has max_replicas_per_node' : undefined;
+}
+
+/** Returns the paths in the container at which a service writes to a local volume or a folder of its node. */
+export function writtenOnNode(service: ServiceModel, model: StackModel): string[] {
+  const written = service.volumes.filter((mount) => {
+    const isLocalVolume = localNames(declaredMounts('', model, { ...service, volumes: [mount] })).length > 0;
+    const Mounts = mountsOf([mount], { stack: '', volumes: model.volumes });
+    return (isLocalVolume || mount.type === 'bind') && storageOf({ ContainerSpec: { Image: '', Mounts } }).length > 0;
+  });
+  return written.map(({ target }) => target);
 }
 
 /** True if an update stops all tasks of a service before a new one runs. A global service is taken to have several. */

@@ -4,6 +4,13 @@ import { makeHome, readYaml, removeHome } from '../../support/environment-file';
 let home: string;
 beforeAll(() => {
   home = makeHome({
+    'first.yaml': `x-first: &first { image: 'db:1', deploy: { update_config: { order: start-first } } }
+services:
+  db: { <<: *first, volumes: ['database:/data'] }
+  folder: { <<: *first, volumes: ['/srv/db:/files'] }
+  reader: { <<: *first, volumes: ['database:/data:ro', 'uploads:/uploads', /tmp, '/run/a.sock:/a.sock'] }
+volumes: { database: {}, uploads: { driver_opts: { type: nfs, device: ':/srv' } } }
+`,
     'shop.yaml': `services:
   db: { image: 'db:1', volumes: ['database:/data'] }
   reader: { image: 'db:1', volumes: ['database:/data:ro'] }
@@ -56,4 +63,13 @@ it.each([
 
 it('refuses another policy', () => {
   expect(() => read({ volumes: '{ default: true }' })).toThrow(/volumes.default: .*pinned.*disposable/);
+});
+
+it('warns of start-first where two tasks would write to the same files of a node', () => {
+  expect(read({ stacks: '{ shop: { compose: HOME/first.yaml } }', volumes: '{ default: pinned }' }).warnings).toEqual([
+    expect.stringMatching(
+      /services.db.deploy.update_config.order: .* of shop_db write to \/data at .*; set stop-first/,
+    ),
+    expect.stringContaining('of shop_folder write to /files at'),
+  ]);
 });

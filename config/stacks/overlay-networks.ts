@@ -1,0 +1,211 @@
+/** Checks what services share on an overlay network: its names and its addresses. */
+import type { NetworkModel, ServiceModel } from '../../core/compose/model';
+import { hasMeshPort } from '../../core/compose/start-first';
+import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
+import type { ComposeProblem } from '../../core/compose/yaml/source';
+import { parseNetwork } from '../../core/ip-addresses';
+import { grouped } from '../../core/records';
+import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
+
+/** A service on one of its networks. */
+interface Attachment {
+  stack: ParsedStack;
+  /** The service's name in the compose file. */
+  key: string;
+  /** The service's name in the swarm. */
+  name: string;
+  service: ServiceModel;
+  /** The network's name in the swarm. */
+  network: string;
+  networkKey: string;
+  declared: NetworkModel;
+}
+
+/** Leaves out networks whose settings are only known later. */
+function attachmentsOf(stack: ParsedStack): Attachment[] {
+  const { model, root } = stack;
+  return Object.entries(model.services).flatMap(([key, service]) =>
+    Object.keys(service.networks).flatMap((networkKey): Attachment[] => {
+      const declared = model.networks[networkKey];
+      if (!declared || root.source.dependsOnUnknown(['networks', networkKey])) return [];
+      const network = networkName(stack.name, networkKey, declared);
+      const name = `${stack.name}_${key}`;
+      return isUserDefined(network) ? [{ stack, key, name, service, network, networkKey, declared }] : [];
+    }),
+  );
+}
+
+function isJob({ deploy }: ServiceModel): boolean {
+  return deploy.mode.endsWith('-job');
+}
+
+/**
+ * Warns of a short name that leads to services of several stacks, where a service that sees them has a use for it: the
+ * name is of its own stack, or a host in its environment. A proxy that sees the `web` of every stack has none.
+ */
+export function sharedNameWarnings(stacks: readonly ParsedStack[]): ComposeProblem[] {
+  const all = stacks.flatMap(attachmentsOf);
+  const servers = all.filter(({ service }) => !isJob(service));
+  const byNetwork = grouped(servers, ({ network }) => network);
+  return [...grouped(all, ({ name }) => name).values()].flatMap((own) => {
+    const [client] = own;
+    const seen = own.flatMap(({ network }) => byNetwork.get(network) ?? []);
+    if (!client || seen.every(({ stack }) => stack === client.stack)) return [];
+    const names = seen.flatMap((server) =>
+      [server.key, ...(server.service.networks[server.networkKey]?.aliases ?? [])].map((alias) => ({ alias, server })),
+    );
+    return [...grouped(names, ({ alias }) => alias)].flatMap(([alias, entries]) => {
+      const owners = entries.map(({ server }) => server);
+      if (new Set(owners.map(({ stack }) => stack)).size < 2) return [];
+      const meant = owners.find(({ stack, name }) => stack === client.stack && name !== client.name);
+      const mayUse = meant !== undefined && !connectsTo(client.service, meant.name);
+      if (!mayUse && !connectsTo(client.service, alias)) return [];
+      const full = [...new Set(owners.map(({ name }) => name))].sort();
+      return client.stack.root.source.problemAt(
+        ['services', client.key, 'networks'],
+        `for ${client.name}, the name ${alias} can lead to ${full.join(' or ')}; ` +
+          `connect to ${meant?.name ?? 'one of these names'} instead, or rename one of them`,
+      );
+    });
+  });
+}
+
+/** True if a variable of the service has the name as a host: `db`, `db:5432` or `postgres://shop@db/shop`. */
+function connectsTo({ environment }: ServiceModel, host: string): boolean {
+  return Object.values(environment).some((value) =>
+    value.split(/[\s,;]/).some((word) => /^(?:[\w+:-]+:\/\/)?(?:.*@)?([^:/]*)/.exec(word)?.[1] === host),
+  );
+}
+
+/** The first address of a subnet, the last one, and the gateway. */
+const RESERVED_ADDRESSES = 3;
+
+/** An overlay network with the services on it. */
+interface Demand {
+  /** The network in a message. */
+  title: string;
+  members: readonly Pick<Attachment, 'service'>[];
+  prefixes: readonly number[];
+  /** True if the compose file sets the subnets. Otherwise, a swarm that exists may have another size. */
+  isExact: boolean;
+  /** True if every node has an address, and not only those with a task. */
+  isOnAllNodes: boolean;
+  problem: (message: string) => ComposeProblem;
+  fix: string;
+}
+
+/**
+ * Reports networks with too few addresses. Each task takes one, each service one for its virtual IP, and each node with a
+ * task one for its load balancer. It is a problem if no placement could work, else a warning.
+ * @param stacks with the order of updates that their services get
+ * @param subnetSize prefix length of the networks that set no subnet
+ */
+export function addressFindings(
+  stacks: readonly ParsedStack[],
+  nodes: readonly DeclaredNode[],
+  subnetSize: number,
+): { problems: ComposeProblem[]; warnings: ComposeProblem[] } {
+  const findings = [...ownNetworks(stacks, subnetSize), ...ingressNetwork(stacks, subnetSize)].flatMap((demand) => {
+    const { title, members, prefixes, isExact, isOnAllNodes, problem, fix } = demand;
+    const usable = sum(prefixes.map((prefix) => Math.max(2 ** (32 - prefix) - RESERVED_ADDRESSES, 0)));
+    const needs = members.map(({ service }) => needsOf(service, nodes));
+    const [tasks, updates, virtual, certain] = [
+      sum(needs.map((need) => need.tasks)),
+      sum(needs.map((need) => need.updates)),
+      sum(needs.map((need) => need.virtual)),
+      sum(needs.map((need) => need.certain)),
+    ];
+    const fitting = new Set(needs.flatMap((need) => need.nodes));
+    const balancers = isOnAllNodes ? nodes.length : Math.min(fitting.size, tasks + updates);
+    const total = tasks + virtual + balancers + updates;
+    if (total <= usable) return [];
+    const parts = Object.entries({ tasks, services: virtual, nodes: balancers, 'updates that start first': updates })
+      .filter(([, count]) => count > 0)
+      .map(([what, count]) => `${count} for ${what}`);
+    const message = `${title} has ${usable} addresses, but needs up to ${total}: ${parts.join(', ')}; ${fix}`;
+    return [{ isCertain: isExact && certain > 0 && certain + virtual + 1 > usable, found: problem(message) }];
+  });
+  return {
+    problems: findings.filter(({ isCertain }) => isCertain).map(({ found }) => found),
+    warnings: findings.filter(({ isCertain }) => !isCertain).map(({ found }) => found),
+  };
+}
+
+interface Needs {
+  tasks: number;
+  /** Tasks that have to run at the same time, wherever they are placed. */
+  certain: number;
+  /** New tasks that run beside the old ones during an update. */
+  updates: number;
+  virtual: number;
+  /** The nodes that may get a task. */
+  nodes: DeclaredNode[];
+}
+
+function needsOf(service: ServiceModel, all: readonly DeclaredNode[]): Needs {
+  const { mode, replicas = 1, placement, update_config: update = {}, endpoint_mode } = service.deploy;
+  const nodes = nodesMatching(placement.constraints, all).filter(({ availability }) => availability === 'active');
+  const tasks = mode.startsWith('global') ? nodes.length : replicas;
+  const { parallelism = 1, order } = update;
+  const atOnce = parallelism === 0 ? tasks : Math.min(parallelism, tasks);
+  return {
+    tasks,
+    certain: mode === 'replicated' ? tasks : 0,
+    updates: order === 'start-first' && !isJob(service) ? atOnce : 0,
+    virtual: endpoint_mode === 'vip' ? 1 : 0,
+    nodes: tasks > 0 ? nodes : [],
+  };
+}
+
+/** Lists the overlay networks that stacks create. The size of any other is unknown. */
+function ownNetworks(stacks: readonly ParsedStack[], subnetSize: number): Demand[] {
+  return [...grouped(stacks.flatMap(attachmentsOf), ({ network }) => network).values()].flatMap((members): Demand[] => {
+    const maker = members.find(({ declared }) => !declared.external);
+    if (!maker || (maker.declared.driver ?? 'overlay') !== 'overlay' || maker.declared.ipam?.driver) return [];
+    const { stack, networkKey, declared } = maker;
+    const prefixes = (declared.ipam?.config ?? []).flatMap(({ subnet }) => parseNetwork(subnet)?.prefix ?? []);
+    const isExact = prefixes.length > 0;
+    const at = stack.root.at('networks').at(networkKey);
+    return [
+      {
+        title: `the network ${networkKey} of stack ${stack.name}`,
+        members,
+        prefixes: isExact ? prefixes : [subnetSize],
+        isExact,
+        isOnAllNodes: false,
+        problem: (message) => (at.present ? at : stack.root.at('services').at(maker.key)).problem(message),
+        fix: `give it a larger subnet under networks.${networkKey}.ipam.config, or run fewer replicas`,
+      },
+    ];
+  });
+}
+
+/** Returns the network of the routing mesh, if a service uses it. */
+function ingressNetwork(stacks: readonly ParsedStack[], subnetSize: number): Demand[] {
+  const members = stacks.flatMap((stack) =>
+    Object.entries(stack.model.services)
+      .filter(([, service]) => hasMeshPort(service))
+      .map(([key, service]) => ({ stack, key, service })),
+  );
+  const [largest] = [...members].sort((one, other) => replicasOf(other) - replicasOf(one));
+  if (!largest) return [];
+  return [
+    {
+      title: 'the network of the routing mesh',
+      members,
+      prefixes: [subnetSize],
+      isExact: false,
+      isOnAllNodes: true,
+      problem: (message) => largest.stack.root.source.problemAt(['services', largest.key, 'ports'], message),
+      fix: 'publish ports with `mode: host`, run fewer replicas, or form the swarm with a lower cluster.subnetSize',
+    },
+  ];
+}
+
+function replicasOf({ service }: Pick<Attachment, 'service'>): number {
+  return service.deploy.replicas ?? 1;
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
