@@ -14,11 +14,12 @@ export function serveHttps(
   options: ComponentOptions,
 ): { stacks: StackDeclaration[]; access?: { [Key in keyof HttpsAccess]: pulumi.Input<HttpsAccess[Key]> } } {
   if (!https) return { stacks };
-  const { nodes, hasAuthority } = https;
+  const { nodes, hasAuthority, usesLetsEncrypt } = https;
   const endpoints = machines.filter((machine) => nodes.includes(machine.name)).map(({ endpoint }) => endpoint);
   // A stopped instance has no address, and those behind a load balancer have the same.
   const addresses = pulumi.all(https.addresses ?? endpoints).apply((all) => [...new Set(all.filter(Boolean))]);
-  if (!hasAuthority) return { stacks, access: { addresses } };
+  const access = { addresses, ...(usesLetsEncrypt && { usesLetsEncrypt }) };
+  if (!hasAuthority) return { stacks, access };
 
   const comment = `Internal authority of ${name}`;
   const root = new KeyPair(resourceName('https-authority', options), { comment, use: 'authority' }, options);
@@ -27,6 +28,6 @@ export function serveHttps(
     stacks: stacks.map((stack) =>
       stack.name === HTTPS_STACK ? { ...stack, secrets: { ...stack.secrets, ...authority } } : stack,
     ),
-    access: { addresses, rootCertificate: root.publicKey },
+    access: { ...access, rootCertificate: root.publicKey },
   };
 }

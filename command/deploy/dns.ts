@@ -2,7 +2,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { hostFor } from '../../core/https/sites';
-import { canonicalAddress } from '../../core/ip-addresses';
+import { canonicalAddress, isPublicAddress } from '../../core/ip-addresses';
 import { untilAborted } from '../../core/time-limit';
 
 /** Returns the addresses of a name; none if it doesn't exist. @throws Error if that can't be found out */
@@ -29,11 +29,15 @@ export interface DnsFinding {
   records: string[][];
 }
 
-/** @param targets addresses or host names of the proxies */
+/**
+ * @param targets addresses or host names of the proxies
+ * @param publicNames the names that Let's Encrypt has to reach
+ */
 export async function checkDns(
   names: readonly string[],
   targets: readonly string[],
   resolve: Resolver,
+  publicNames: readonly string[] = [],
 ): Promise<DnsFinding[]> {
   const domains = names.filter((name) => !isIP(name));
   if (domains.length === 0) return [];
@@ -50,11 +54,33 @@ export async function checkDns(
     targets.flatMap((target, index) => (isAlias || !ofTargets[index]?.length ? target : ofTargets[index])),
   );
   const typeOf = (value: string): string => ({ 4: 'A', 6: 'AAAA' })[isIP(value)] ?? 'CNAME';
-  return domains.map((name, index) => ({
-    name,
-    warning: warningOf(name, ofDomains[index], own),
-    records: [...values].filter((value) => value !== name).map((value) => [name, typeOf(value), value]),
-  }));
+  const areAllPrivate = own.length > 0 && !own.some(isPublicAddress);
+  return domains.map((name, index) => {
+    const isPublic = publicNames.includes(name);
+    if (isPublic && areAllPrivate) return { name, warning: privateWarningOf(name, ofDomains[index], own), records: [] };
+    const usable = [...values].filter(
+      (value) => value !== name && !(isPublic && isIP(value) && !isPublicAddress(value)),
+    );
+    return {
+      name,
+      warning: warningOf(name, ofDomains[index], own),
+      records: usable.map((value) => [name, typeOf(value), value]),
+    };
+  });
+}
+
+/** Judges a name for Let's Encrypt if only private addresses of the proxies are known. Any public one may lead to them. */
+function privateWarningOf(
+  name: string,
+  found: readonly string[] | undefined,
+  own: readonly string[],
+): string | undefined {
+  if (!found) return warningOf(name, found, own);
+  if (found.some(isPublicAddress)) return undefined;
+  return (
+    `${name} has no public address in DNS, and Let’s Encrypt can’t reach ${own.join(', ')}; point it at the public ` +
+    'address that leads to a proxy, and put that into https.addresses'
+  );
 }
 
 function warningOf(name: string, found: readonly string[] | undefined, own: readonly string[]): string | undefined {

@@ -38,6 +38,7 @@ export async function summarizeHttps(
     https.sites.map(({ name }) => name),
     addresses,
     resolve,
+    https.sites.flatMap(({ name, issuer }) => (issuer === 'acme' && access?.usesLetsEncrypt ? name : [])),
   );
   const certificates = await awaitCertificates(running, https, dns);
   const nodes = https.proxies.map(({ name }) => name);

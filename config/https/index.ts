@@ -11,7 +11,14 @@ import { availabilityOf } from '../stacks/availability';
 import { composeOf, type LoadCompose } from '../stacks/files';
 import { certificatesIn } from './own-certificate';
 import { type Model, type Models, servedUrls } from './routes';
-import { nameProblems, rateLimitWarnings, takenPorts } from './rules';
+import {
+  emailProblems,
+  nameProblems,
+  privateAddressWarnings,
+  rateLimitWarnings,
+  takenPorts,
+  usesLetsEncrypt,
+} from './rules';
 import { readSites } from './sites';
 
 /** The proxies of an environment, besides their stack. */
@@ -20,6 +27,8 @@ export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
   nodes: string[];
   /** True if a site uses the internal authority. */
   hasAuthority: boolean;
+  /** True if a site uses Let's Encrypt. */
+  usesLetsEncrypt: boolean;
   /** TCP ports that the proxies have on their nodes. */
   ports: number[];
   /** By stack and service, the URLs that the service is behind. */
@@ -59,6 +68,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   const problems = [
     ...found.problems,
     ...nameProblems(proxies),
+    ...emailProblems(proxies),
     ...takenPorts(proxies, models),
     ...nodeProblems(file, nodes),
   ];
@@ -68,7 +78,11 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   if (Object.hasOwn(file.stacks, HTTPS_STACK)) {
     problems.push({ path: `stacks.${HTTPS_STACK}`, message: 'is the name of the proxies’ stack; choose another one' });
   }
-  const warnings = [...found.warnings, ...rateLimitWarnings(proxies, nodes.length)];
+  const warnings = [
+    ...found.warnings,
+    ...rateLimitWarnings(proxies, nodes.length),
+    ...privateAddressWarnings(file, proxies, nodes),
+  ];
   if (problems.length > 0 || [...models.values()].includes('invalid')) {
     return { environment: file, load, problems, warnings };
   }
@@ -79,6 +93,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
     load: (places) => (places === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(places)),
     https: {
       hasAuthority,
+      usesLetsEncrypt: usesLetsEncrypt(proxies),
       nodes,
       addresses: https.addresses,
       ports: publishedPorts(proxies),

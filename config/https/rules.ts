@@ -1,9 +1,11 @@
 /** Rules for the key `https` that involve several of its parts, or the rest of the environment. */
-import { isIPv4 } from 'node:net';
-import { knownTexts } from '../../components/deferred';
+import { isIP, isIPv4 } from 'node:net';
+import { knownText, knownTexts } from '../../components/deferred';
 import { HTTP_PORT, isWildcard, namesIssuedBy, type Proxies, publishedPorts, type Site } from '../../core/https/sites';
+import { isPublicAddress } from '../../core/ip-addresses';
 import type { Problem } from '../../core/problem';
 import { grouped } from '../../core/records';
+import type { EnvironmentFile } from '../schema';
 import { LETS_ENCRYPT, type SiteEntry } from '../schema/https';
 import type { Models } from './routes';
 
@@ -46,6 +48,51 @@ function acmeRefusal(name: string, { http, acme }: Proxies): string | undefined 
   if (isIPv4(name)) return `${name} is an address, but the proxies only order certificates for domains`;
   const isRefused = acme.directory === LETS_ENCRYPT && PRIVATE_NAME.test(name);
   return isRefused ? `Let’s Encrypt doesn’t certify the private name ${name}` : undefined;
+}
+
+/** True if a site gets its certificates from Let's Encrypt or its staging server. */
+export function usesLetsEncrypt({ sites, acme }: Proxies): boolean {
+  return /^https:\/\/[\w-]+\.api\.letsencrypt\.org\//.test(acme.directory) && namesIssuedBy('acme', sites).length > 0;
+}
+
+/** Reports a contact for which Let's Encrypt opens no account. Source: letsencrypt/boulder, policy/pa.go, ValidEmail. */
+export function emailProblems(proxies: Proxies): Problem[] {
+  const domain = proxies.acme.email?.split('@')[1]?.toLowerCase();
+  if (domain === undefined || !usesLetsEncrypt(proxies)) return [];
+  // Unlike the other private endings, arpa is a top-level domain.
+  const isRefused = /^example\.(com|net|org)$/.test(domain) || (PRIVATE_NAME.test(domain) && !domain.endsWith('.arpa'));
+  const message = `Let’s Encrypt refuses addresses at ${domain}, and would issue no certificate; set your own, or remove the key`;
+  return isRefused ? [{ path: 'https.email', message }] : [];
+}
+
+/** Warns if the addresses that DNS is to point at are of no use to Let's Encrypt. @param proxyNodes names of nodes */
+export function privateAddressWarnings(
+  file: EnvironmentFile,
+  proxies: Proxies,
+  proxyNodes: readonly string[],
+): Problem[] {
+  const unreachable = usesLetsEncrypt(proxies) ? privateAddresses(file, proxyNodes) : [];
+  if (unreachable.length === 0) return [];
+  const message =
+    `Let’s Encrypt can’t reach the proxies at ${unreachable.join(', ')}; set the public address that leads to them, ` +
+    'such as that of your router, or set https.issuer: internal';
+  return [{ path: 'https.addresses', message }];
+}
+
+function privateAddresses({ https, machines, nodes, hosts }: EnvironmentFile, proxyNodes: readonly string[]): string[] {
+  const isPrivate = (text: string): boolean => isIP(text) !== 0 && !isPublicAddress(text);
+  if (https?.addresses) {
+    // Beside a public address, private ones are for clients in the same network.
+    const given = https.addresses.map((address) => knownText(address) ?? '');
+    return given.every(isPrivate) ? given : [];
+  }
+  if (machines.kind === 'aws') return machines.publicAddresses ? [] : ['their private addresses'];
+  // The lab has no route to Let's Encrypt at all.
+  if (machines.kind === 'uml') return [];
+  return nodes
+    .filter(({ name }) => proxyNodes.includes(name))
+    .map(({ host, address, network }) => knownText((hosts.network ?? network) ? address : (host ?? address)) ?? '')
+    .filter(isPrivate);
 }
 
 export function userProblems({ users }: SiteEntry, at: string): Problem[] {

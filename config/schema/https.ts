@@ -94,7 +94,11 @@ export const https = z.strictObject({
     .string()
     .regex(/^[\w.+'-]+@[\w-]+(\.[\w-]+)+$/, { error: 'must be a mail address' })
     .optional()
-    .meta({ description: 'Contact of the accounts at the ACME server.', examples: ['ops@example.org'] }),
+    .meta({
+      description:
+        'Contact of the accounts at the ACME server. Let’s Encrypt refuses example.org, .com and .net, and private domains.',
+      examples: ['ops@mail.example.org'],
+    }),
   issuer: issuer.default('acme').meta({
     description:
       'Who issues certificates: an ACME server, or an authority of this environment that clients must trust.',

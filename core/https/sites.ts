@@ -58,6 +58,8 @@ export interface Proxies {
 export interface HttpsAccess {
   /** Addresses or host names that DNS has to point at. */
   addresses: string[];
+  /** Set if names with the issuer `acme` need public addresses. */
+  usesLetsEncrypt?: true;
   /** The certificate of the internal authority, PEM, if a site uses it. */
   rootCertificate?: string;
 }

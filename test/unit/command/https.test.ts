@@ -100,6 +100,21 @@ describe('DNS', () => {
     ]);
   });
 
+  it('gets no private address as a record for Let’s Encrypt, and is fine with a public one', async () => {
+    const names = ['new.org', 'here.org', 'inside.org'];
+    const check = (...targets: string[]): Promise<unknown> => checkDns(names, targets, resolve, names.slice(0, 2));
+    expect(await check('192.168.1.5')).toEqual([
+      {
+        name: 'new.org',
+        warning: expect.stringContaining('can’t reach 192.168.1.5; point it at') as string,
+        records: [],
+      },
+      { name: 'here.org', warning: undefined, records: [] },
+      { name: 'inside.org', warning: 'inside.org is not in DNS yet', records: [['inside.org', 'A', '192.168.1.5']] },
+    ]);
+    expect(await check('192.168.1.5', '11.0.0.2')).toHaveProperty('0.records', [['new.org', 'A', '11.0.0.2']]);
+  });
+
   it('needs a CNAME for one host name, such as a load balancer’s, and addresses for several', async () => {
     const recordsFor = async (targets: string[]): Promise<unknown> =>
       (await checkDns(['new.org'], targets, resolve))[0]?.records;

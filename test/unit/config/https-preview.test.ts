@@ -64,6 +64,12 @@ describe('a preview', () => {
     ['a password of two lines', shopWith({ users: { ann: 'a\nb' } }), '.users.ann: a password must be one line'],
     ['a wildcard by ACME', at('shop_web:8080', '*.example.org'), 'by a challenge in DNS'],
     ['a private name at Let’s Encrypt', at('shop_web:8080', 'shop.lan'), 'private name shop.lan; set issuer: internal'],
+    [
+      'a mail address from an example',
+      { email: 'ops@Example.org' },
+      'https.email: Let’s Encrypt refuses addresses at example.org',
+    ],
+    ['a private mail address', { email: 'root@nas.lan' }, 'refuses addresses at nas.lan'],
     ['ACME without port 80', { http: false }, 'ACME needs port 80'],
     [
       'two addresses',
@@ -78,6 +84,24 @@ describe('a preview', () => {
     ],
   ])('refuses %s', (_, https, message) => {
     expect(problemsOf(https).split('\n')).toEqual([expect.stringContaining(message)]);
+  });
+
+  it.each([{ issuer: 'internal' }, { acme: { directory: 'https://ca.lan/acme' } }])(
+    'takes any mail address, and private addresses, with %j',
+    (issuer) => {
+      expect(read({ email: 'ops@example.org', addresses: ['10.0.0.1'], ...issuer }).warnings).toEqual([]);
+    },
+  );
+
+  it('warns of private addresses for Let’s Encrypt, until a public one is given', () => {
+    const existing = { machines: { kind: 'existing' }, ssh: { client: 'openssh' } };
+    const warnings = (https: object): string[] =>
+      read(https, existing).warnings.filter((line) => line.includes('https'));
+    expect(warnings({ nodes: ['node2'] })).toEqual([
+      expect.stringContaining('https.addresses: Let’s Encrypt can’t reach the proxies at 10.77.0.12; set the public'),
+    ]);
+    expect(warnings({ addresses: ['192.168.1.1'] })).toEqual([expect.stringContaining('at 192.168.1.1;')]);
+    expect(warnings({ addresses: ['192.168.1.1', '203.0.113.7'] })).toEqual([]);
   });
 
   it('refuses a stack that has port 80, or the name of the proxies’ stack', () => {
