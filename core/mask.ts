@@ -12,8 +12,9 @@ const PLACEHOLDER = '\0';
 /**
  * Returns a function that masks the secrets in a text. Each line of a multi-line secret is masked separately, because
  * errors and logs may show single lines.
+ * @param names public texts that stay whole, as a mask inside a known name would only tell what it hides
  */
-export function maskOf(secrets: Iterable<string>): (text: string) => string {
+export function maskOf(secrets: Iterable<string>, names: readonly string[] = []): (text: string) => string {
   const whole = [...secrets].map((secret) => secret.trim());
   const lines = whole.flatMap((secret) => (secret.includes('\n') ? secret.split('\n') : [])).map((line) => line.trim());
   const values = [
@@ -24,5 +25,14 @@ export function maskOf(secrets: Iterable<string>): (text: string) => string {
   const longestFirst = [...new Set(values)].sort((one, other) => other.length - one.length);
   // One by one: V8 refuses regular expressions above some 32 KB, and quotes the whole expression in its error.
   return (text) =>
-    longestFirst.reduce((rest, value) => rest.replaceAll(value, PLACEHOLDER), text).replaceAll(PLACEHOLDER, MASK);
+    longestFirst.reduce((rest, value) => without(rest, value, names), text).replaceAll(PLACEHOLDER, MASK);
+}
+
+/** Replaces a value wherever it isn't wholly inside one of the names. */
+function without(text: string, value: string, names: readonly string[]): string {
+  if (!text.includes(value)) return text;
+  const holders = names.filter((name) => name.includes(value));
+  const isInName = (at: number): boolean =>
+    holders.some((name) => text.slice(Math.max(at + value.length - name.length, 0), at + name.length).includes(name));
+  return text.replaceAll(value, (found, at: number) => (isInName(at) ? found : PLACEHOLDER));
 }

@@ -6,13 +6,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { diffTrees } from '../../core/compose/diff';
 import { withLogRotation } from '../../core/engine/daemon-file';
 import { StepError } from '../../core/errors';
-import { maskOf } from '../../core/mask';
 import { isRecord, mapValues } from '../../core/records';
 import { cluster } from '../../core/settings/cluster';
 import { DECLARING } from '../../core/state/import-source';
 import { childPath, containsUnknown, UNKNOWN, type PropertyMap, type Value } from '../../core/state/values';
+import { maskFor } from '../../provider/protocol/masking';
 import { type AnyResource, type Diff } from '../../provider/protocol/resource';
-import { secretTexts } from '../../provider/protocol/values';
 import { provider } from '../../provider/provider';
 import { ofType, type Plan, type PlannedResource, type ResourceChange, type Resources } from './plan';
 
@@ -52,8 +51,10 @@ export function planBetween(earlier: Resources, later: Resources): Plan {
       continue;
     }
     const kind = resources.find(({ token }) => token === resource.type && !OBSERVERS.includes(token));
-    const mask = maskOf(
-      [old, resource].flatMap(({ inputs: value, secretPaths }) => secretTexts({ value, secretPaths }, kind?.derived)),
+    const mask = maskFor(
+      urn,
+      kind,
+      [old, resource].map(({ inputs: value, secretPaths }) => ({ value, secretPaths })),
     );
     try {
       const change = kind ? askProvider(kind, urn, old, resource) : compareInputs(old, resource);

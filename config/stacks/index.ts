@@ -1,5 +1,5 @@
 import { isDeferred, knownText, knownTexts } from '../../components/deferred';
-import { withHidden } from '../../core/compose/hidden-values';
+import { type Hidden, withHidden } from '../../core/compose/hidden-values';
 import { VARIABLES_FROM } from '../../core/compose/load';
 import type { NetworkModel } from '../../core/compose/model';
 import { withStartFirst } from '../../core/compose/start-first';
@@ -75,9 +75,9 @@ export function inspectStacks(environment: Declared, load: LoadCompose, https?: 
   const problems: Problem[] = [];
   const composeProblems: string[] = [];
   const unused: Problem[] = [];
-  const hidden: string[][] = [];
+  const hidden: Hidden[] = [];
   const report = (found: readonly ComposeProblem[]): void => {
-    for (const problem of found.length === 0 ? [] : withHidden(found, hidden.flat())) {
+    for (const problem of found.length === 0 ? [] : withHidden(found, hidden)) {
       if (problem.file === '') problems.push({ path: problem.path, message: problem.message });
       else composeProblems.push(formatProblem(problem));
     }
@@ -98,7 +98,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose, https?: 
     );
     unused.push(...beside.map((message) => ({ path: `stacks.${name}.compose`, message })));
     const { model, root } = parsed;
-    hidden.push(parsed.hiddenValues);
+    hidden.push(parsed);
     const inEntry = (problem: ComposeProblem): ComposeProblem =>
       problem.file === '' && problem.path === VARIABLES_FROM
         ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
@@ -165,7 +165,7 @@ export function inspectStacks(environment: Declared, load: LoadCompose, https?: 
     missingSecrets: read.flatMap((stack) => missingSecrets(stack, environment.stacks[stack.name]?.secrets ?? {})),
     composeProblems,
     unused: [...unused, ...unknownVolumes(environment, read)],
-    warnings: withHidden(warnings, hidden.flat()).map(formatProblem),
+    warnings: withHidden(warnings, hidden).map(formatProblem),
   };
 }
 

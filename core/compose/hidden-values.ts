@@ -1,7 +1,10 @@
 /** A `.env` file mixes passwords with tags and ports, so its values are secret except where `docker service ls` shows them. */
 import { maskOf } from '../mask';
+import { isRecord } from '../records';
 import { type ModelPlace, placesOf } from './flow';
+import { looksSecret } from './from-swarm/variables';
 import type { Cursor } from './yaml/cursor';
+import { overlap } from './yaml/paths';
 import type { ComposeProblem } from './yaml/source';
 
 /** Returns true if values of `.env` files are no secret at this place. */
@@ -16,8 +19,65 @@ export function hiddenValuesOf(root: Cursor): string[] {
   return [...new Set(uses.flatMap(({ fromFiles }) => fromFiles))].filter((value) => !shown.has(value)).sort();
 }
 
-/** Masks values in the messages of problems. */
-export function withHidden(problems: readonly ComposeProblem[], values: readonly string[]): ComposeProblem[] {
-  const mask = maskOf(values);
+/** What stays readable in the messages about a stack. */
+export interface Readable {
+  /** Names, images and ports, in which nothing is masked. */
+  names: string[];
+  /** Values that aren't masked if they are only secret because a `.env` file has them, such as `true` or `production`. */
+  settings: string[];
+}
+
+/** Variables of containers that are settings, by their last word. Any other may be a password. */
+const SETTING =
+  /(?:^|_)(?:PORT|HOST|HOSTNAME|NAME|DB|DATABASE|ENV|ENVIRONMENT|MODE|LEVEL|DRIVER|CONNECTION|VERSION|TZ)$/i;
+
+/** A word, a number or a host; no URL or connection string. */
+const SIMPLE = /^[\w./-]{1,40}$/;
+
+/**
+ * @param model of the stack; parts of it may be unknown
+ * @param secrets the places of the model that are secret
+ */
+export function readableOf(stack: string | undefined, model: unknown, secrets: readonly ModelPlace[] = []): Readable {
+  const own = stack === undefined ? [] : [stack];
+  if (secrets.some(({ length }) => length === 0)) return { names: own, settings: [] };
+  const entriesOf = (value: unknown, key: string): [string, unknown][] =>
+    isRecord(value) && isRecord(value[key]) ? Object.entries(value[key]) : [];
+  const keys = ['services', 'networks', 'volumes', 'configs', 'secrets'].flatMap((section) =>
+    entriesOf(model, section).map(([key]) => key),
+  );
+  const services = entriesOf(model, 'services');
+  const listed = services.flatMap(([key, service]) => {
+    const publicAt = (part: string): unknown =>
+      isRecord(service) && !secrets.some((place) => overlap(['services', key, part], place))
+        ? service[part]
+        : undefined;
+    const ports = [publicAt('ports')].flat().flatMap((port) => (isRecord(port) ? [port.published, port.target] : []));
+    return [publicAt('image'), ...ports].filter((value) => typeof value === 'string' || typeof value === 'number');
+  });
+  const variables = services.flatMap(([, service]) => entriesOf(service, 'environment'));
+  const isSetting = (key: string): boolean => SETTING.test(key) && !looksSecret(key) && !/USER|KEY/i.test(key);
+  const others = new Set(variables.filter(([key]) => !isSetting(key)).map(([, value]) => value));
+  const settings = variables.flatMap(([, value]) =>
+    typeof value === 'string' && SIMPLE.test(value) && !others.has(value) ? [value] : [],
+  );
+  return {
+    names: [...own, ...keys, ...own.flatMap((name) => keys.map((key) => `${name}_${key}`)), ...listed.map(String)],
+    settings: [...settings, 'true', 'false'],
+  };
+}
+
+/** The secret values of the `.env` files of a stack, and the exceptions. */
+export interface Hidden {
+  hiddenValues: string[];
+  readable: Readable;
+}
+
+/** Masks the values of these stacks in the messages of problems. */
+export function withHidden(problems: readonly ComposeProblem[], stacks: readonly Hidden[]): ComposeProblem[] {
+  const mask = maskOf(
+    stacks.flatMap(({ hiddenValues, readable }) => hiddenValues.filter((value) => !readable.settings.includes(value))),
+    stacks.flatMap(({ readable }) => readable.names),
+  );
   return problems.map((problem) => ({ ...problem, message: mask(problem.message) }));
 }

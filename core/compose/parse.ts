@@ -4,7 +4,7 @@ import type { EnvFileFormat } from '../settings/values';
 import { type Built, checkUnbuilt } from './check/builds';
 import { checkReferences } from './check/references';
 import { dependentPaths } from './flow';
-import { hiddenValuesOf, withHidden } from './hidden-values';
+import { type Hidden, hiddenValuesOf, readableOf, withHidden } from './hidden-values';
 import { loadStack } from './load';
 import type { Profiles } from './load/profiles';
 import { type FileReader, Reading, type Referenced } from './load/reading';
@@ -62,14 +62,13 @@ export interface ComposeFile extends ComposeText, Partial<Referenced> {
   unknown?: readonly string[];
 }
 
-interface Parsed {
+/** The secret values of `.env` files are masked in the problems and warnings. */
+interface Parsed extends Hidden {
   warnings: ComposeProblem[];
   /** The content of the files, for callers that report problems at a place in it. */
   root: Cursor;
   /** The files that the compose files refer to. */
   referenced: Referenced;
-  /** The secret values of `.env` files that the stack uses. They are masked in its problems and warnings. */
-  hiddenValues: string[];
   /** All profiles that services name. */
   profiles: Profiles['declared'];
   /** True if unknown values decide which files are read, or which services there are. The model is then empty. */
@@ -97,10 +96,10 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
   if (profiles) checkStack(root, written, profiles, compose, reading);
   const { model = written, excess = loaded.excess } = replaceMounts(written, root, compose, reading);
   const { isOpen, referenced, sources } = reading;
-  const hiddenValues = hiddenValuesOf(root);
+  const hidden = { hiddenValues: hiddenValuesOf(root), readable: readableOf(compose.stack, model) };
   const parsed: Parsed = {
-    warnings: withHidden(joinRepeated(sources.flatMap(({ warnings }) => warnings)), hiddenValues),
-    hiddenValues,
+    warnings: withHidden(joinRepeated(sources.flatMap(({ warnings }) => warnings)), [hidden]),
+    ...hidden,
     root,
     referenced,
     profiles: profiles?.declared ?? new Set(),
@@ -110,7 +109,7 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
   // With parts of an open stack missing, its problems may be none.
   const problems = excess ? [excess] : joinRepeated(isOpen ? [] : sources.flatMap((source) => source.problems));
   return problems.length > 0
-    ? { problems: withHidden(problems, hiddenValues), ...parsed }
+    ? { problems: withHidden(problems, [hidden]), ...parsed }
     : { model, problems: [], ...parsed };
 }
 

@@ -1,9 +1,9 @@
 /** Status lines, messages and warnings of a resource, without the secrets of its inputs. */
-import { maskOf } from '../../core/mask';
 import { type PropertyMap } from '../../core/state/values';
 import { type EngineLog } from './engine';
+import { maskFor } from './masking';
 import { type AnyResource, type Existing, type OperationContext } from './resource';
-import { secretTexts, type Decoded } from './values';
+import { type Decoded } from './values';
 
 export interface OperationLines extends Pick<OperationContext, 'status' | 'info' | 'warn'> {
   /**
@@ -52,7 +52,7 @@ export async function showChanges(
 ): Promise<void> {
   if (!resource.describe) return;
   const before = { value: old?.inputs ?? {}, secretPaths: old?.secretPaths ?? new Set() };
-  const mask = maskOf([before, news].flatMap((inputs) => secretTexts(inputs, resource.derived)));
+  const mask = maskFor(urn, resource, [before, news]);
   const secretPaths = new Set([...before.secretPaths, ...news.secretPaths]);
   for (const line of resource.describe(news.value, old, secretPaths)) {
     log.info(urn, mask(line));

@@ -1,7 +1,6 @@
 /** The operations of the ResourceProvider service on resources: check, diff, create, read, update and delete. */
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
-import { maskOf } from '../../core/mask';
 import { typeOf } from '../../core/state/urn';
 import { containsUnknown, UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { type ProviderDefinition } from './definition';
@@ -9,10 +8,11 @@ import { diffResponse } from './diff-response';
 import { type EngineLog } from './engine';
 import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
+import { maskFor } from './masking';
 import { readProperties, writeInputs, writeOutputs } from './properties';
 import { type AnyResource, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
-import { decode, secretTexts, type Decoded, type Encoded } from './values';
+import { decode, type Decoded, type Encoded } from './values';
 
 interface OperationRequest {
   getUrn(): string;
@@ -37,15 +37,16 @@ export class Operations {
     const context = { urn: request.getUrn(), secretPaths: news.secretPaths };
     const { failures, warnings = [], ...result } = resource.check(news.value, context);
     const { derived = {}, derivedSecretPaths = [] } = result;
-    // Most checks have no message to mask.
-    let masking: ReturnType<typeof maskOf> | undefined;
-    const mask = (text: string): string => (masking ??= maskOf(secretTexts(news)))(text);
-    for (const warning of warnings) this.warnOnce(context.urn, mask(warning));
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
+    const checked = { value: { ...news.value, ...derived }, secretPaths };
+    // Most checks have no message to mask.
+    let masking: ReturnType<typeof maskFor> | undefined;
+    const mask = (text: string): string => (masking ??= maskFor(context.urn, resource, [checked]))(text);
+    for (const warning of warnings) this.warnOnce(context.urn, mask(warning));
     // If a failure names a property, the engine prints its whole value. The path is enough, and reveals no secret.
     const lines = failures.map(({ property, reason }) => (property === '' ? reason : `${property}: ${reason}`));
     this.definition.progress?.checked(context.urn, resource.blocksDeletions?.(news.value) ?? true);
-    const inputs = writeInputs(resource, { value: { ...news.value, ...derived }, secretPaths });
+    const inputs = writeInputs(resource, checked);
     const reasons = lines.map((line) => new rpc.CheckFailure().setReason(mask(line)));
     return new rpc.CheckResponse().setInputs(inputs).setFailuresList(reasons);
   }
@@ -205,11 +206,10 @@ export class Operations {
     inputs: Decoded,
     work: (context: OperationContext) => Promise<Response>,
   ): Promise<Response> {
-    const secrets = secretTexts(inputs, resource.derived);
-    let masking = maskOf(secrets);
+    let masking = maskFor(request.getUrn(), resource, [inputs]);
     const mask = (text: string): string => masking(text);
     const reveal = (names: readonly string[]): void => {
-      masking = maskOf(secrets.filter((secret) => !names.some((name) => name.includes(secret))));
+      masking = maskFor(request.getUrn(), resource, [inputs], names);
     };
     const { end, ...lines } = linesTo(this.log, request.getUrn(), mask);
     try {

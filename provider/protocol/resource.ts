@@ -1,4 +1,5 @@
 /** The interface of a resource type in a native Pulumi provider. */
+import { type Readable } from '../../core/compose/hidden-values';
 import { type PropertyMap, type PropertyPath, type Unknown, type StateEncoding } from '../../core/state/values';
 import { type StepContext } from '../../operations/context';
 
@@ -69,7 +70,7 @@ export interface OperationContext extends StepContext {
   urn: string;
   /** True during a refresh. Default false. */
   isRefresh?: boolean;
-  /** Stops masking secrets that are part of these public names, such as the value `shop` in the stack `shop`. */
+  /** Keeps further public names readable, besides those of the resource's `readable`. */
   reveal?(names: readonly string[]): void;
   /** Only in `create` of a resource with `mayTakeOver`: shows the lines of `describe`. */
   describe?(): Promise<void>;
@@ -140,6 +141,8 @@ export interface Resource<Inputs, Outputs> {
   ): ReadonlySet<PropertyPath>;
   /** Names of the inputs that `check` computes from others. Default none. */
   readonly derived?: readonly string[];
+  /** Returns what stays readable in messages, although a secret may have the same text. Default: nothing. */
+  readable?(inputs: PreviewInputs<Inputs>, secretPaths: ReadonlySet<PropertyPath>): Readable;
   /** Default: all properties are stored as they are. */
   readonly stateEncoding?: StateEncoding;
 }

@@ -216,10 +216,17 @@ function fixOf(switches: readonly VolumeSwitch[], context: OperationContext): st
   return `to keep the data, ${switches.map(keepingLine).join(', and ')}; to start empty: ${overrideCommand(context)}`;
 }
 
-/** The fix has to be copied, also if a `.env` file has a value such as `DB_NAME=shop`. A volume's `name` may be secret. */
+/** The fix has to be copied, and names the old stack too. A volume's `name` may be secret. */
 function revealNames(switches: readonly VolumeSwitch[], context: OperationContext): void {
-  const names = switches.flatMap(({ from, to }) => [serviceNameOf(from), serviceNameOf(to), to.key]);
-  context.reveal?.([environmentOf(context.urn), ...names]);
+  const names = switches.flatMap(({ from, to }) => [
+    from.stack,
+    to.stack,
+    serviceNameOf(from),
+    serviceNameOf(to),
+    from.key,
+    to.key,
+  ]);
+  context.reveal?.(names);
 }
 
 /** Returns the handler for a state that can't be read. */

@@ -1,10 +1,11 @@
 /** `swarm:index:Stack`: a compose application on the swarm. */
+import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { type Contents, missingContents } from '../../../core/compose/objects';
 import { contentsWithProblems } from '../../../core/compose/objects/sizes';
 import { formatProblem } from '../../../core/compose/yaml/source';
-import { stackEncoding } from '../../../core/state/stack-encoding';
+import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import { changedTriggers } from '../../../core/swarm/services/rebalance';
 import { outlineOf } from '../../../core/swarm/volumes/outline';
@@ -64,6 +65,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     private readonly importer: Importer,
     private readonly guard = new DataGuard(run),
   ) {}
+
+  readable({ name, model }: PreviewInputs<StackInputs>, secretPaths: ReadonlySet<PropertyPath>): Readable {
+    return readableOf(secretPaths.has('name') ? undefined : getResolved(name), model, secretPlaces(secretPaths));
+  }
 
   check(inputs: PreviewInputs<StackInputs>, { secretPaths, urn }: CheckContext): CheckResult {
     if (isResolved(inputs.name)) this.run.registerResource(idOf(inputs.name), urn);

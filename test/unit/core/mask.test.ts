@@ -13,6 +13,11 @@ describe('masking secrets in a text', () => {
     );
   });
 
+  it('keeps public names whole, and masks the same text anywhere else', () => {
+    const mask = maskOf(['word', 'shop_db1', '8000'], ['wordpress', 'shop_db', '8000']);
+    expect(mask('wordpress: word, shop_db1, shop_db, 28000')).toBe('wordpress: [secret], [secret], shop_db, 28000');
+  });
+
   it('handles a secret of any length', () => {
     expect(maskOf(['k'.repeat(500_000), 'password'])('a password')).toBe('a [secret]');
   });
