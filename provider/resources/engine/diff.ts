@@ -44,7 +44,7 @@ export function expectedRank(
   { name, version, daemon, managers }: PreviewInputs<EngineInputs>,
   changes: Changes,
 ): UpdateRank | undefined {
-  const restarts = !isResolved(daemon) || needsRestart(daemon, outputs.daemonFile);
+  const restarts = !isResolved(daemon) || needsRestart(daemon, outputs.daemonFile, outputs.installedVersion);
   const reinstalls = !isResolved(version) || !matchesPin(outputs.installedVersion, version);
   const moves = Object.keys(changes).some((path) => /^(source|packages)\b/.test(path));
   const disturbs = restarts || reinstalls || moves || 'answers' in changes;

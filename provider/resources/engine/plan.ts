@@ -1,6 +1,7 @@
 /** Plans the changes of an engine. */
 import { isDeepStrictEqual } from 'node:util';
 import { withLogRotation } from '../../../core/engine/daemon-file';
+import { losesPoolsOnReload } from '../../../core/engine/known-faults';
 import { REPOSITORY_MARK } from '../../../core/engine/repository';
 import { chooseSoftware, isRefusal, type Software } from '../../../core/engine/software';
 import { StepError } from '../../../core/errors';
@@ -84,12 +85,17 @@ export function changedDaemonKeys(
   return [...keys].filter((key) => !isDeepStrictEqual(wanted[key], found?.[key])).sort();
 }
 
-/** Returns true if a change of daemon.json requires a restart of the engine. */
+/**
+ * Returns true if a change of daemon.json requires a restart of the engine.
+ * @param version of the running engine; undefined if it is unknown
+ */
 export function needsRestart(
   wanted: DaemonConfiguration | undefined,
   found: DaemonConfiguration | string | undefined,
+  version?: string,
 ): boolean {
   return changedDaemonKeys(wanted, found).some((key) => {
+    if (wanted?.['default-address-pools'] !== undefined && losesPoolsOnReload(version)) return true;
     if (key === 'features' && !isDeepStrictEqual(startFeatures(wanted), startFeatures(found))) return true;
     const reloadable = RELOADABLE_KEYS.get(key);
     return reloadable === undefined || (wanted?.[key] === undefined && !reloadable.whenRemoved);
@@ -146,7 +152,7 @@ export function planEngine(wanted: WantedEngine, facts: MachineFacts): EnginePla
   const pinBroken = !matchesPin(versions[0], wanted.version);
   const isElsewhere = wanted.hasSource && (versions.includes(undefined) || conflicts.length > 0);
   const install = !facts.hasDocker || pinBroken || isElsewhere || facts.unfinishedPackages.length > 0;
-  const daemon = daemonAction(wanted.daemon, facts, install);
+  const daemon = daemonAction(wanted.daemon, facts, install, versions[0]);
   const isUp = facts.hasDocker && facts.isRunning;
   return {
     install,
@@ -172,12 +178,13 @@ function daemonAction(
   wanted: DaemonConfiguration | undefined,
   { daemonFile, hasDocker, isRunning, isRestartDue }: MachineFacts,
   install: boolean,
+  version: string | undefined,
 ): EnginePlan['daemon'] {
   const changed = changedDaemonKeys(wanted, daemonFile).length > 0;
   if (install || !hasDocker) return changed ? 'write' : 'keep';
   if (!isRunning || isRestartDue) return 'restart';
   if (!changed) return 'keep';
-  return needsRestart(wanted, daemonFile) ? 'restart' : 'reload';
+  return needsRestart(wanted, daemonFile, version) ? 'restart' : 'reload';
 }
 
 /** Features that dockerd reads each time it needs them. */

@@ -1,6 +1,7 @@
 /** Says when a stack's ports open or close, and keeps a port on loopback from being published unfiltered. */
 import { overlap } from '../../../core/compose/yaml/paths';
 import { type ApiNode } from '../../../core/docker/types';
+import { proxiesMeshPorts } from '../../../core/engine/known-faults';
 import { StepError } from '../../../core/errors';
 import {
   describePorts,
@@ -69,9 +70,17 @@ export function newLoopbackPorts(old: Inputs | undefined, news: Inputs): Service
   return onLoopback(news).filter((port) => !before.has(portName(port)));
 }
 
-/** @throws StepError if no port filter of this run closes one of the ports */
-export function assertFilterDeclared(stack: string, ports: readonly ServicePort[], { portFilters }: Run): void {
-  const open = ports.filter((port) => ![...portFilters.values()].some((filter) => mayClose(filter, port)));
+/**
+ * @param isProxied true if a node also takes IPv6 connections to the routing mesh, as it does in host mode
+ * @throws StepError if no port filter of this run closes one of the ports
+ */
+export function assertFilterDeclared(
+  stack: string,
+  ports: readonly ServicePort[],
+  { portFilters }: Run,
+  isProxied = false,
+): void {
+  const open = ports.filter((port) => ![...portFilters.values()].some((filter) => mayClose(filter, port, isProxied)));
   if (open.length === 0) return;
   throw refusal(
     stack,
@@ -89,7 +98,8 @@ export function assertFiltered(
   nodes: readonly ApiNode[],
   run: Run,
 ): void {
-  assertFilterDeclared(stack, ports, run);
+  const isProxied = nodes.some(({ Description }) => proxiesMeshPorts(Description.Engine.EngineVersion));
+  assertFilterDeclared(stack, ports, run, isProxied);
   const filters = new Map([...run.portFilters].map(([name, filter]) => [name.toLowerCase(), filter]));
   const unfiltered = nodes.map(hostnameOf).filter((name) => {
     const filter = filters.get(name.toLowerCase());
@@ -104,13 +114,12 @@ export function assertFiltered(
   );
 }
 
-function mayClose(filter: FilterState, port: ServicePort): boolean {
+function mayClose(filter: FilterState, port: ServicePort, isProxied: boolean): boolean {
   if (filter === 'unreachable') return true;
   const isListed = filter.ports.some((one) => one.loopback && portName(one) === portName(port));
-  // Without its number, a port in host mode stays open for IPv6.
-  return (
-    isListed || (port.mode === 'ingress' && sourcesOf({ ...port, loopback: undefined }, filter.rules).length === 0)
-  );
+  // Without its number, a port of docker-proxy stays open for IPv6.
+  if (isListed || isProxied || port.mode === 'host') return isListed;
+  return sourcesOf({ ...port, loopback: undefined }, filter.rules).length === 0;
 }
 
 function refusal(stack: string, ports: readonly ServicePort[], reason: string, fix: string): StepError {

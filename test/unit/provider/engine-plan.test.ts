@@ -224,6 +224,18 @@ describe('a changed daemon.json', () => {
     expect(needsRestart(wanted, found)).toBe(restart);
   });
 
+  it.each([
+    ['28.5.2', 'reload'],
+    ['5:29.0.0-1', 'restart'],
+    ['29.8.1', 'restart'],
+    ['29.8.2', 'reload'],
+  ])('with address pools takes Docker %s a %s, as a reload can break docker info', (version, action) => {
+    const daemonFile = { 'default-address-pools': [{ base: '172.30.0.0/16', size: 24 }] };
+    const found = withDocker({ daemonFile, packages: { 'docker.io': version, 'docker-cli': version } });
+    expect(plan({ daemon: { ...daemonFile, debug: true } }, found).daemon).toBe(action);
+    expect(plan({ daemon: daemonFile }, found).daemon).toBe('keep');
+  });
+
   it('is refused with dockerd’s message, without the name of a temporary file and without values', () => {
     const unknown =
       "unable to configure the Docker daemon with file /tmp/tmp.x: the following directives don't match any configuration option: nonsense";
