@@ -179,6 +179,28 @@ export interface PullFailure {
 }
 
 /**
+ * The errors of a pull, with either image store. Sources: moby, daemon/containerd/image_pull.go and registry_errors.go,
+ * daemon/internal/distribution.
+ */
+const PULL_ERROR = new RegExp(
+  [
+    'No such image',
+    '(Get|Head) "https?://',
+    'failed to (resolve reference|authorize|copy|register layer|extract layer)',
+    'error (pulling|from registry)|pull access denied|no basic auth|^(unauthorized|denied|toomanyrequests)',
+    'manifest (for|unknown)|no matching manifest|repository \\S+ not found|unexpected (HTTP )?status|GetImageBlob',
+  ].join('|'),
+);
+
+/**
+ * True if the error of a task without a container is about its image. Up to 29.6, Docker only says `No such image`;
+ * later versions give the error of the pull, which needn't name the image.
+ */
+export function isPullFailure(error: string): boolean {
+  return PULL_ERROR.test(error);
+}
+
+/**
  * Explains why the engine can't get an image from its registry.
  * @param message the engine's error
  * @param hasLogin true if the engine sent a login
@@ -201,10 +223,25 @@ export function explainPullFailure(image: string, message: string, hasLogin: boo
 
 const FIXES: { pattern: RegExp; fix: (host: string, image: string, hasLogin: boolean) => string }[] = [
   {
-    pattern: /too ?many ?requests/i,
+    pattern: /too ?many ?requests|rate limit/i,
     fix: (host, _image, hasLogin) =>
       `${host} limits the number of pulls: try again later` +
-      (hasLogin ? '' : `, or set username and password under registries.${host}`),
+      (hasLogin ? '' : `, or set username and password under registries.${host}`) +
+      (host === DOCKER_HUB ? ', or set registry-mirrors in engine.daemon' : ''),
+  },
+  {
+    pattern: /no space left on device/i,
+    fix: () => 'free some space on the node',
+  },
+  {
+    pattern: /no matching manifest/i,
+    fix: (_host, image) =>
+      `push ${image} for the platform of this node too, or keep the service off it by a constraint`,
+  },
+  {
+    pattern: /repository does not exist or may require/i,
+    fix: (host, _image, hasLogin) =>
+      `correct its name in the compose file, or ${hasLogin ? 'check' : 'set'} username and password under registries.${host}`,
   },
   {
     pattern: /unauthorized|authentication required|no basic auth|denied|incorrect username/i,

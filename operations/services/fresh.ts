@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { ApiError, type EngineApi, isNotFound } from '../../core/docker/engine-api';
 import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../core/errors';
-import { explainPullFailure } from '../../core/registries';
+import { explainPullFailure, isPullFailure } from '../../core/registries';
 import { quote } from '../../core/ssh/shell';
 import {
   FRESH_LABEL,
@@ -115,7 +115,7 @@ async function withService(
     }
     const cause = reasonOf(task) ?? `its task is ${task.Status.State}`;
     if (shell === IMAGE_SHELL && cause.includes('exec: "/bin/sh"')) throw new NoShell();
-    const explained = cause.includes('No such image') ? explainPullFailure(image, cause, hasLogin) : { cause };
+    const explained = !container && isPullFailure(cause) ? explainPullFailure(image, cause, hasLogin) : { cause };
     throw new StepError({
       machine: machine.name,
       step: `starting a fresh container of ${original.Name}`,

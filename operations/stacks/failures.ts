@@ -3,8 +3,9 @@ import { type Cursor } from '../../core/compose/yaml/cursor';
 import { formatProblem } from '../../core/compose/yaml/source';
 import { ApiError } from '../../core/docker/engine-api';
 import { StepError } from '../../core/errors';
-import { explainPullFailure, registryOf, type PullFailure } from '../../core/registries';
+import { explainPullFailure, isBuiltOnNodes, registryOf, type PullFailure } from '../../core/registries';
 import { type Convergence } from '../../core/swarm/services/convergence';
+import { type FailedPull } from '../../core/swarm/services/failure-signs';
 import { type ConnectedMachine } from '../access/access';
 import { askRegistry, type Logins } from '../access/registry-logins';
 import { type StepContext } from '../context';
@@ -35,16 +36,18 @@ export async function explainFailures(
 ): Promise<StepError> {
   const failing = convergence.services.filter(({ failed }) => failed);
   const causes = await Promise.all(
-    failing.map(async ({ name, line, errors, lastFailed }) => {
+    failing.map(async ({ name, line, errors, lastFailed, failedPull }) => {
       const log = lastFailed ? await lastLines(manager, lastFailed, context) : '';
       const message = `${[line, ...errors].join('; ')}${log ? `; last log lines: ${log}` : ''}`;
       if (!root) return message;
       const service = root.at('services').at(nameInStack(stack, { Name: name }));
-      return formatProblem(placeOf(service, errors).problem(message));
+      return formatProblem(placeOf(service, failedPull).problem(message));
     }),
   );
-  const images = new Set(failing.flatMap(({ errors }) => errors.flatMap(missingImages)));
-  const pulls = await Promise.all([...images].map((image) => explainPull(image, logins, manager, context)));
+  const byImage = new Map(
+    failing.flatMap(({ failedPull }) => (failedPull ? [[failedPull.image, failedPull] as const] : [])),
+  );
+  const pulls = await Promise.all([...byImage.values()].map((pull) => explainPull(pull, logins, manager, context)));
   const explained = pulls.filter((failure) => failure !== undefined);
   const fixes = [...explained, ...failing].flatMap(({ fix }) => fix ?? []);
   return new StepError({
@@ -62,32 +65,34 @@ export async function explainFailures(
  * Returns the place of the service in the compose file; or that of its image if the image does not exist and is set in
  * another file. An image with a digest was found in its registry, so its name is correct.
  */
-function placeOf(service: Cursor, errors: readonly string[]): Cursor {
+function placeOf(service: Cursor, pull: FailedPull | undefined): Cursor {
   const image = service.at('image');
   const isElsewhere = image.problem('').file !== service.problem('').file;
-  const isMissing = errors.flatMap(missingImages).some((name) => !name.includes('@'));
+  const isMissing = pull !== undefined && !pull.image.includes('@');
   return isElsewhere && isMissing ? image : service;
 }
 
-/** Returns the missing images that an error names. Nodes don't report why they could not pull an image. */
-function missingImages(error: string): string[] {
-  return [...error.matchAll(/No such image: (\S+?)(?=[;,"]|$)/g)].flatMap(([, image]) => image ?? []);
-}
-
-/** Asks the registry for an image through the manager. Returns the error, or undefined if the image is available. */
+/**
+ * Explains a failed pull by the node's error. If that has no cause, asks the registry through the manager, and returns
+ * undefined if the image is available.
+ */
 async function explainPull(
-  image: string,
+  { image, error: reported }: FailedPull,
   logins: Logins,
   { api }: ConnectedMachine,
   { signal }: StepContext,
 ): Promise<PullFailure | undefined> {
+  const hasLogin = logins[registryOf(image)] !== undefined;
+  if (isBuiltOnNodes(image)) return explainPullFailure(image, reported, hasLogin);
+  if (!reported.includes('No such image'))
+    return { ...explainPullFailure(image, reported, hasLogin), cause: `cannot pull ${image}` };
   try {
     await askRegistry(api, image, logins, signal);
     return undefined;
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof ApiError)) return undefined;
-    return explainPullFailure(image, error.parts.cause, logins[registryOf(image)] !== undefined);
+    return explainPullFailure(image, error.parts.cause, hasLogin);
   }
 }
 

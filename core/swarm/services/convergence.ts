@@ -6,6 +6,8 @@ import {
   startedBeforeNetwork,
   crashLoops,
   endedForGood,
+  type FailedPull,
+  failedPullOf,
   meantToRunOnce,
   placesOf,
   unsatisfiable,
@@ -51,6 +53,7 @@ export interface ServiceConvergence {
   errors: string[];
   /** Id of the last task that started and failed. Its log may contain the cause. */
   lastFailed?: string;
+  failedPull?: FailedPull;
   /** What to do if it doesn't converge, where its tasks show that. */
   fix?: string;
   converged: boolean;
@@ -160,6 +163,7 @@ function judge(
     line: lineOf(service, { desired, done, waiting, old, byId, updating: update.inProgress }),
     errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
     lastFailed: lastOf(failures.filter(({ Status }) => Status.ContainerStatus?.ContainerID))?.ID,
+    failedPull: failedPullOf(failures),
     fix: meantToRunOnce(service, tried),
     converged:
       done.length === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),

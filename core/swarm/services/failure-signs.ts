@@ -1,5 +1,6 @@
 /** Detects services that will not converge by themselves. */
 import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
+import { isPullFailure } from '../../registries';
 import { matchesConstraints } from './constraints';
 import { isGlobal, isJob } from './mode';
 import { groupTasks, isFailed, isWanted, lastOf, nodeNameOf, type NodesById } from './tasks';
@@ -65,4 +66,18 @@ export function unsatisfiable({ Spec }: ApiService, nodes: readonly ApiNode[]): 
  */
 export function startedBeforeNetwork(failures: readonly ApiTask[]): boolean {
   return failures.length > 0 && failures.every(({ Status }) => Status.Err?.includes('missing network attachments'));
+}
+
+/** An image that a node couldn't pull, with the node's error. */
+export interface FailedPull {
+  image: string;
+  error: string;
+}
+
+/** Returns the last pull that has failed. The image is the task's, as the service may have been rolled back. */
+export function failedPullOf(failures: readonly ApiTask[]): FailedPull | undefined {
+  const last = lastOf(
+    failures.filter(({ Status }) => !Status.ContainerStatus?.ContainerID && isPullFailure(Status.Err ?? '')),
+  );
+  return last && { image: last.Spec.ContainerSpec?.Image ?? '', error: last.Status.Err ?? '' };
 }

@@ -125,9 +125,25 @@ describe('the error of a failed pull', () => {
     ['x509: certificate is valid for other.lan, not registry.lan', /^give registry\.lan a certificate that is valid/],
     ['http: server gave HTTP response to HTTPS client', /insecure-registries/],
     ['manifest unknown: manifest unknown', /^push registry\.lan\/app:1 to registry\.lan/],
+    ['no matching manifest for linux/arm64 in the manifest list entries: not found', /for the platform of this node/],
+    [
+      "pull access denied for app, repository does not exist or may require 'docker login'",
+      /^correct its name .* or set/,
+    ],
+    ['failed to register layer: no space left on device', /^free some space/],
     ['dial tcp: lookup registry.lan: no such host', /^check that registry\.lan is running and reachable/],
   ])('has the fix for: %s', (message, expected) => {
     expect(fix(message)).toMatch(expected);
+  });
+
+  it.each([
+    'toomanyrequests: too many pulls',
+    'unexpected status from HEAD request: 429 Too Many Requests',
+    'error from registry: You have reached your unauthenticated pull rate limit.',
+  ])('advises a login or a mirror at Docker Hub’s limit: %s', (message) => {
+    expect(explainPullFailure('nginx:1', message, false).fix).toMatch(
+      /^docker.io limits .* registries.docker.io, .*mirrors/,
+    );
   });
 
   it('suggests checking the login if there is one', () => {

@@ -30,10 +30,17 @@ interface Logged {
   lastFailed?: string;
   at?: Cursor;
   fix?: string;
+  /** The image that the error is about. Default: the one in `No such image`. */
+  image?: string;
 }
 
 /** @param says what the registry has against a pull; nothing when undefined */
-function explain(error: string, says?: string, { logins = {}, lastFailed, at = root, fix }: Logged = {}) {
+function explain(
+  error: string,
+  says?: string,
+  { logins = {}, lastFailed, at = root, fix, image: pulled }: Logged = {},
+) {
+  const missing = pulled ?? /No such image: (.*)/.exec(error)?.[1];
   const asked: (string | undefined)[][] = [];
   const api: Partial<EngineApi> = {
     taskLogs: (id) => Promise.resolve(`${id}: no such setting\nit can not go on\n`),
@@ -51,6 +58,7 @@ function explain(error: string, says?: string, { logins = {}, lastFailed, at = r
     errors: [`node2: ${error}`],
     failed: true,
     lastFailed,
+    failedPull: missing === undefined ? undefined : { image: missing, error },
     fix,
   };
   const convergence = { services: [service], converged: false, failed: true } as unknown as Convergence;
@@ -86,6 +94,22 @@ it('the error for a missing image adds nothing if the registry has the image by 
   const { message } = await explain('No such image: registry.lan/app:1');
   expect(message).toMatch(/fix: fix these errors/);
 });
+
+it.each([
+  [
+    'registry.lan/app:1',
+    'no basic auth credentials',
+    'cannot pull registry.lan/app:1\n  fix: set username and password',
+  ],
+  ['localhost:0/app:1', 'Get "http://localhost:0/v2/": connection refused', 'fix: run `up` with --refresh'],
+])(
+  'the error of the pull of %s, as Docker 29.7 reports it, is explained without asking',
+  async (image, error, text) => {
+    const { message, asked } = await explain(error, undefined, { image });
+    expect(asked).toEqual([]);
+    expect(message).toContain(text);
+  },
+);
 
 it('no registry is asked about other failures', async () => {
   const { asked } = await explain('task: non-zero exit (1)');

@@ -29,6 +29,26 @@ describe('a failing service', () => {
     expect(judge(web, tasks)).toMatchObject({ failed: true, errors: ['replica 1 failed 3 times', `node2: ${error}`] });
   });
 
+  it.each([
+    'No such image: web:1',
+    'Get "https://registry.lan/v2/": dial tcp: lookup registry.lan: no such host',
+    'failed to resolve reference "registry.lan/web:1": registry.lan/web:1: not found',
+    'manifest for web:1 not found: manifest unknown',
+    'error from registry: You have reached your unauthenticated pull rate limit.',
+    'toomanyrequests: You have reached your pull rate limit.',
+    'failed to register layer: write /usr/bin/a: no space left on device',
+  ])('has the image of its task if that was rejected with: %s', (error) => {
+    const tasks = failures(3, { state: 'rejected', error });
+    expect(judge(web, tasks).failedPull).toEqual({ image: tasks[0]?.Spec.ContainerSpec?.Image, error });
+  });
+
+  it.each([
+    'invalid mount config for type "bind": stat /srv/a: permission denied',
+    'network sandbox join failed: network web_default not found',
+  ])('has no failed pull if a task was rejected with: %s', (error) => {
+    expect(judge(web, failures(3, { state: 'rejected', error })).failedPull).toBeUndefined();
+  });
+
   it('is not inferred from failures of the old version, or from before the deployment', () => {
     expect(judge(web, [...failures(5, { image: 'web:0' }), next]).failed).toBe(false);
     const history = failures(3);
