@@ -66,6 +66,15 @@ test('a release with its published checksum is installed', async () => {
   expect(await setUp()).toMatchObject({ status: 0, installed: [`release-${version}`], wasStarted: true });
 });
 
+test('a release that could not be reached is installed by the next run', async () => {
+  publish({ 'darwin-arm64': sha256(archive) });
+  const published = new Map(files);
+  files.clear();
+  expect(await setUp()).toMatchObject({ status: 1, errors: expect.stringContaining('toolchain/no-release') as string });
+  for (const [url, content] of published) files.set(url, content);
+  expect(await setUp()).toMatchObject({ status: 0, installed: [`release-${version}`] });
+});
+
 test('a release with another checksum is deleted without being started, and the error has both', async () => {
   publish({ 'darwin-arm64': sha256('the real one'), 'linux-x64': sha256(archive) });
   const { errors, ...result } = await setUp();
