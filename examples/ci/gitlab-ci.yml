@@ -14,9 +14,14 @@ preview:
     # Without credentials of AWS, the comment says that its changes are unknown.
     MAY_FAIL: aws
   script:
-    - OUTPUT=review.md make review BASE="$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-  after_script:
-    - setup/command comment review.md
+    - |
+      status=0
+      OUTPUT=review.md make review BASE="$CI_MERGE_REQUEST_DIFF_BASE_SHA" || status=$?
+      setup/command comment review.md || [ "$status" != 0 ] || status=78
+      exit "$status"
+  # The job ends with a warning if only the comment is missing. It needs GITLAB_TOKEN, without "Protect variable".
+  allow_failure:
+    exit_codes: 78
   artifacts:
     when: always
     paths: [review.md]

@@ -52,6 +52,9 @@ function adviceFor(system: string, settings: WorkflowSettings): string {
     ...(secrets.length > 0
       ? [`Add these secrets to the repository: ${secrets.join(', ')} (${page('pull-requests.md')})`]
       : []),
+    ...(system === 'gitlab'
+      ? ['Merge requests only get the variables for which you turn off "Protect variable".']
+      : []),
     ...(settings.backend === undefined
       ? [`Jobs that deploy and find drift need a shared state: ${subcommandLine('state move <url>')}, then this again.`]
       : []),

@@ -50,7 +50,7 @@ export function stateSecrets({ backend, usesAws }: WorkflowSettings): string[] {
 }
 
 /** A job without secrets, as for a fork, compares the two revisions. */
-function reviewScript(base: string): string[] {
+function reviewScript(base: string): [string, string] {
   return [
     '[ -n "${PULUMI_CONFIG_PASSPHRASE:-}${PULUMI_ACCESS_TOKEN:-}" ] || set -- --without-state',
     `OUTPUT=review.md npx ${PACKAGE} review "$${base}" "$@"`,
@@ -182,6 +182,29 @@ jobs:
 ${gitHubConnected(settings, variables, 'drift "$ENVIRONMENT"')}`;
 }
 
+/** An exit status that no command of the job has. */
+const NO_COMMENT = 78;
+
+/** The comment is not in `after_script`, whose failures GitLab ignores. */
+function gitLabReviewScript(): string[] {
+  const [chooseState, review] = reviewScript('CI_MERGE_REQUEST_DIFF_BASE_SHA');
+  const missing = `[ "$status" != 0 ] || status=${NO_COMMENT}`;
+  return [
+    chooseState,
+    `[ $# = 0 ] || echo 'This job has no secret for a shared state, so it compares the two revisions.'`,
+    'status=0',
+    `${review} || status=$?`,
+    'cat review.md',
+    'if [ -n "${GITLAB_TOKEN:-}" ]; then',
+    `  npx ${PACKAGE} comment review.md || ${missing}`,
+    'elif [ "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" = "$CI_MERGE_REQUEST_PROJECT_ID" ]; then',
+    `  echo 'No comment: add the CI/CD variable GITLAB_TOKEN, without "Protect variable".'`,
+    `  ${missing}`,
+    'fi',
+    'exit "$status"',
+  ];
+}
+
 function gitLabJobs(settings: WorkflowSettings): string {
   const script = (texts: readonly string[]): string => `    - |\n${lines(6, texts)}`;
   const review = `# Comments on each merge request what it changes in the swarm: ${page('pull-requests.md')}
@@ -200,9 +223,10 @@ swarm review:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   interruptible: true
   script:
-${script(reviewScript('CI_MERGE_REQUEST_DIFF_BASE_SHA'))}
-  after_script:
-${script(['cd "$PROJECT_FOLDER"', 'cat review.md', `[ -z "\${GITLAB_TOKEN:-}" ] || npx ${PACKAGE} comment review.md`])}
+${script(gitLabReviewScript())}
+  # The job ends with a warning if only the comment is missing.
+  allow_failure:
+    exit_codes: ${NO_COMMENT}
 `;
   if (!canDeploy(settings)) return review;
   return `${review}

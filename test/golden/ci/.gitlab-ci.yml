@@ -16,12 +16,20 @@ swarm review:
   script:
     - |
       [ -n "${PULUMI_CONFIG_PASSPHRASE:-}${PULUMI_ACCESS_TOKEN:-}" ] || set -- --without-state
-      OUTPUT=review.md npx pulumi-swarm review "$CI_MERGE_REQUEST_DIFF_BASE_SHA" "$@"
-  after_script:
-    - |
-      cd "$PROJECT_FOLDER"
+      [ $# = 0 ] || echo 'This job has no secret for a shared state, so it compares the two revisions.'
+      status=0
+      OUTPUT=review.md npx pulumi-swarm review "$CI_MERGE_REQUEST_DIFF_BASE_SHA" "$@" || status=$?
       cat review.md
-      [ -z "${GITLAB_TOKEN:-}" ] || npx pulumi-swarm comment review.md
+      if [ -n "${GITLAB_TOKEN:-}" ]; then
+        npx pulumi-swarm comment review.md || [ "$status" != 0 ] || status=78
+      elif [ "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" = "$CI_MERGE_REQUEST_PROJECT_ID" ]; then
+        echo 'No comment: add the CI/CD variable GITLAB_TOKEN, without "Protect variable".'
+        [ "$status" != 0 ] || status=78
+      fi
+      exit "$status"
+  # The job ends with a warning if only the comment is missing.
+  allow_failure:
+    exit_codes: 78
 
 # For machines in a private network, add the tag of a runner there.
 .swarm machines:

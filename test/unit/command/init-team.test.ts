@@ -1,5 +1,5 @@
 /** What `init` writes for a team; test/matrix/tutorial.test.ts and workflows.test.ts run it. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
@@ -78,6 +78,31 @@ it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the lin
     }
     expect(text).toBe(readFileSync(golden, 'utf8'));
   }
+});
+
+it.each([
+  ['writes its comment', { GITLAB_TOKEN: 't' }, 0, 'ran comment'],
+  ['warns without a token, as with a protected variable', {}, 78, 'without "Protect variable"'],
+  ['warns if the comment fails', { GITLAB_TOKEN: 't', FAILING: 'comment' }, 78, 'ran comment'],
+  ['comments on a failed review, and fails', { GITLAB_TOKEN: 't', FAILING: 'review' }, 1, 'ran comment'],
+  ['fails with a failed review and no token', { FAILING: 'review' }, 1, 'No comment'],
+  ['needs no token for a fork', { CI_MERGE_REQUEST_SOURCE_PROJECT_ID: '2' }, 0, 'ran review'],
+])('the review on GitLab %s', (_, variables, status, printed) => {
+  const files = workflowFiles('gitlab', { folder: '.', environments: [], usesAws: false });
+  const jobs = parse(files['.gitlab-ci.yml'] ?? '') as Record<string, { script: string[] }>;
+  expect(jobs['swarm review']).toHaveProperty('allow_failure.exit_codes', 78);
+  write('review.md', '');
+  const script = ['npx() { echo "ran $2"; [ "$2" != "$FAILING" ]; }', ...(jobs['swarm review']?.script ?? [])].join(
+    '\n',
+  );
+  const env = {
+    PATH: '/usr/bin:/bin',
+    CI_MERGE_REQUEST_PROJECT_ID: '1',
+    CI_MERGE_REQUEST_SOURCE_PROJECT_ID: '1',
+    ...variables,
+  };
+  const ended = spawnSync('bash', ['-ec', script], { cwd: folder(), env, encoding: 'utf8' });
+  expect([ended.status, ended.stdout]).toEqual([status, expect.stringContaining(printed)]);
 });
 
 it('copies a tarball from outside into the project, and makes npm use the copy', async () => {
