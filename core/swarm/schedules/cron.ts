@@ -16,13 +16,15 @@ interface Field {
   name: string;
   least: number;
   most: number;
+  /** Default: `most`. A step of a whole hour or day is usual in crontabs, and means the first value. */
+  longestStep?: number;
   /** Names of the values, from `least` on. */
   names?: readonly string[];
 }
 
 const FIELDS: readonly Field[] = [
-  { name: 'minute', least: 0, most: 59 },
-  { name: 'hour', least: 0, most: 23 },
+  { name: 'minute', least: 0, most: 59, longestStep: 60 },
+  { name: 'hour', least: 0, most: 23, longestStep: 24 },
   { name: 'day of the month', least: 1, most: 31 },
   { name: 'month', least: 1, most: 12, names: 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ') },
   { name: 'day of the week', least: 0, most: 7, names: 'sun mon tue wed thu fri sat sun'.split(' ') },
@@ -44,6 +46,9 @@ const ITEM = /^(?:\*|(\w{1,9})(?:-(\w{1,9}))?)(?:\/(\d{1,9}))?$/;
 
 /** Returns the times of an expression such as `15 4 * * 1-5`, or what is wrong with it. */
 export function parseCron(expression: string): CronTimes | { problem: string } {
+  const [prefix, zone] = /^\s*(?:CRON_)?TZ=(\S*)/.exec(expression) ?? [];
+  if (prefix !== undefined)
+    return { problem: `remove ${prefix.trim()}, and set \`timeZone: ${zone}\` beside the schedule` };
   const text = expression.trim().toLowerCase();
   const parts = (NICKNAMES.get(text) ?? text).split(/[ \t]+/);
   if (parts.length !== FIELDS.length) {
@@ -67,7 +72,7 @@ export function parseCron(expression: string): CronTimes | { problem: string } {
 }
 
 /** Returns the values of an entry of a list, or its problem. */
-function parseItem(item: string, { least, most, names = [] }: Field): number[] | string {
+function parseItem(item: string, { least, most, longestStep = most, names = [] }: Field): number[] | string {
   const match = ITEM.exec(item);
   if (!match) return 'must be *, a number, a range such as 1-5, a step such as */2, or a list of these';
   const [, first, last, step] = match;
@@ -83,7 +88,7 @@ function parseItem(item: string, { least, most, names = [] }: Field): number[] |
   }
   if (from > to) return `${item} runs backwards; write two ranges, with a comma`;
   const stride = Number(step ?? 1);
-  if (stride < 1 || stride > most) return `the step of ${item} is not within 1-${most}`;
+  if (stride < 1 || stride > longestStep) return `the step of ${item} is not within 1-${longestStep}`;
   return Array.from({ length: Math.floor((to - from) / stride) + 1 }, (_, index) => from + index * stride);
 }
 
@@ -97,15 +102,25 @@ export function formatTimes({ minutes, hours, days, months, weekdays, dayRule }:
   return [list(minutes, 60), list(hours, 24), list(days, 31), list(months, 12), list(weekdays, 7), dayRule].join(' ');
 }
 
+/** Leaves out old names such as US/Eastern, which Debian 13 and Ubuntu 24.04 have moved out of the package tzdata. */
+const ZONE = /^(?:UTC|[A-Z][a-z]+(?:\/[A-Z][\w+-]*){1,2})$/;
+
 /** Returns what is wrong with the name of a time zone, if anything. Managers look it up as a file, so case matters. */
 export function timeZoneProblem(name: string): string | undefined {
-  const problem = 'must be UTC, or a name of the tz database such as Europe/Berlin';
-  if (!/^(?:UTC|[A-Z][a-z]+(?:\/[A-Z][\w+-]*){1,2})$/.test(name)) return problem;
+  const problem = 'must be UTC, or a region and city of the tz database such as Europe/Berlin';
+  const known = knownZone(name);
+  if (known === undefined) return problem;
+  if (ZONE.test(name) && (known === name || known.toLowerCase() !== name.toLowerCase())) return undefined;
+  // An abbreviation stands for a zone that is rarely meant: EST for America/Panama.
+  const isAbbreviation = /^[a-z]{3}$/i.test(name) && known !== 'UTC';
+  return ZONE.test(known) && !isAbbreviation ? `must be written ${known}` : problem;
+}
+
+/** Returns the name that Node.js has for a time zone; undefined if it has none. */
+function knownZone(name: string): string | undefined {
   try {
-    const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
-    const isMiswritten = timeZone !== name && timeZone.toLowerCase() === name.toLowerCase();
-    return isMiswritten ? `must be written ${timeZone}` : undefined;
+    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone;
   } catch {
-    return problem;
+    return undefined;
   }
 }

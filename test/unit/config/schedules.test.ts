@@ -28,7 +28,7 @@ it.each([
   ["report: { schedule: '15 24 * * *' }", [`${at}.schedule: hour: 24 is not within 0-23`]],
   [
     "report: { schedule: '@daily', timeZone: CEST }",
-    [`${at}.timeZone: must be UTC, or a name of the tz database such as Europe/Berlin`],
+    [`${at}.timeZone: must be UTC, or a region and city of the tz database such as Europe/Berlin`],
   ],
   ['report: { timeZone: UTC }', [`${at}.timeZone: has no effect without a schedule`]],
   [

@@ -16,6 +16,8 @@ describe('a cron expression', () => {
     ['0 6 30 2 1', '0 6 30 2 1 or'],
     ['0 6 */15 * 1', '0 6 1,16,31 * 1 and'],
     ['0 0 29 2 *', '0 0 29 2 * and'],
+    ['*/60 * * * *', '0 * * * * and'],
+    ['0 */24 * * *', '0 0 * * * and'],
     ['@weekly', '0 0 * * 0 and'],
   ])('%j has the times %j', (expression, times) => {
     expect(read(expression)).toBe(times);
@@ -24,14 +26,16 @@ describe('a cron expression', () => {
   it.each([
     ['', 'must be five fields'],
     ['0 15 4 * * *', 'must be five fields'],
+    ['CRON_TZ=Asia/Tokyo 0 3 * * *', 'remove CRON_TZ=Asia/Tokyo, and set `timeZone: Asia/Tokyo`'],
+    ['TZ=UTC @daily', 'set `timeZone: UTC`'],
     ['@reboot', 'must be five fields'],
     ['60 * * * *', 'minute: 60 is not within 0-59'],
     ['0 24 * * *', 'hour: 24 is not within 0-23'],
     ['0 0 0 * *', 'day of the month: 0 is not within 1-31'],
     ['0 0 * * monday', 'day of the week: monday is not within 0-7 or sun-sat'],
     ['0 22-2 * * *', 'hour: 22-2 runs backwards'],
-    ['*/0 * * * *', 'minute: the step of */0 is not within 1-59'],
-    ['*/90 * * * *', 'minute: the step of */90 is not within 1-59'],
+    ['*/0 * * * *', 'minute: the step of */0 is not within 1-60'],
+    ['*/90 * * * *', 'minute: the step of */90 is not within 1-60'],
     ['1,,2 * * * *', 'minute: must be *, a number'],
     ['0 0 ? * 5#2', 'day of the month: must be *, a number'],
     ['0 0 31 2,4 *', 'would never run'],
@@ -57,11 +61,16 @@ describe('a time zone', () => {
     },
   );
 
-  it.each(['', 'CEST', '+01:00', 'europe/berlin', 'Europe/Atlantis', 'Europe/../UTC'])('%j is refused', (name) => {
+  it.each(['', 'CEST', 'EST', '+01:00', 'Europe/Atlantis', 'Europe/../UTC'])('%j is refused', (name) => {
     expect(timeZoneProblem(name)).toContain('such as Europe/Berlin');
   });
 
-  it('in the wrong case gets the right spelling', () => {
-    expect(timeZoneProblem('America/New_york')).toBe('must be written America/New_York');
+  it.each([
+    ['America/New_york', 'America/New_York'],
+    ['europe/berlin', 'Europe/Berlin'],
+    ['US/Eastern', 'America/New_York'],
+    ['utc', 'UTC'],
+  ])('%s gets the name %s', (name, right) => {
+    expect(timeZoneProblem(name)).toBe(`must be written ${right}`);
   });
 });
