@@ -12,11 +12,14 @@ import type { Environment } from './environment';
  */
 export function pluginProblems({ images }: Pick<Environment, 'images'>): Problem[] {
   if (process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== 'true') return [];
-  if (images.every(({ repository }) => isBuiltOnNodes(repository)) || hasPlugin('docker', dockerVersion)) return [];
+  const pushed = images.filter(({ repository }) => !isBuiltOnNodes(repository));
+  if (pushed.length === 0 || hasPlugin('docker', dockerVersion)) return [];
   const message =
-    `need the official Pulumi plugin docker ${dockerVersion}, which isn't installed; install it with: ` +
+    `pushing to a registry needs the official Pulumi plugin docker ${dockerVersion}, which isn't installed; install it with: ` +
     `pulumi plugin install resource docker ${dockerVersion}`;
-  return [{ path: 'images', message }];
+  // Only the image of a service with `build` has a dot in its name: <stack>.<service>.
+  const paths = new Set(pushed.map(({ name }) => (name.includes('.') ? 'build.registry' : 'images')));
+  return [...paths].map((at) => ({ path: at, message }));
 }
 
 /**

@@ -39,10 +39,14 @@ describe('the official plugin docker, if Pulumi may not download plugins,', () =
       {
         path: 'images',
         message:
-          `need the official Pulumi plugin docker ${version}, which isn't installed; ` +
+          `pushing to a registry needs the official Pulumi plugin docker ${version}, which isn't installed; ` +
           `install it with: pulumi plugin install resource docker ${version}`,
       },
     ]);
+  });
+
+  it('is reported at build.registry for the images of compose files', () => {
+    expect(pluginProblems({ images: [{ ...image, name: 'shop.web' }] })).toMatchObject([{ path: 'build.registry' }]);
   });
 
   it.each([[`plugins/resource-docker-v${version}`], ['bin']])('is found in %s', (folder) => {

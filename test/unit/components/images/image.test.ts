@@ -72,6 +72,14 @@ describe('an image', () => {
     });
   });
 
+  it.each([
+    ['one platform', undefined],
+    ['two platforms', both],
+  ])('for %s adds no error of its own if Pulumi has skipped it', async (_, more) => {
+    const { result } = await record(() => image(more));
+    expect(await valueOf(result.reference)).toMatch(/httpd:[0-9a-f]{16}$/);
+  });
+
   it('is known by its repository, tag and digest, so that what runs is what was pushed', async () => {
     const recording = await record(image, { outputs: pushed });
     const tag = tagOf(recording, 'index/image:Image httpd');
