@@ -1,7 +1,7 @@
 /** `swarm:index:Stack`: a compose application on the swarm. */
-import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { type Contents, missingContents } from '../../../core/compose/objects';
 import { contentsWithProblems } from '../../../core/compose/objects/sizes';
 import { formatProblem } from '../../../core/compose/yaml/source';
