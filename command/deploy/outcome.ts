@@ -20,7 +20,10 @@ export interface ServiceOutcome {
 }
 
 /** Returns the outcome for each service of the stacks. @param view undefined if no manager answers */
-export function serviceOutcomes(stacks: readonly Pick<StoredStack, 'name' | 'model'>[], view: SwarmSnapshot | undefined): ServiceOutcome[] {
+export function serviceOutcomes(
+  stacks: readonly Pick<StoredStack, 'name' | 'model'>[],
+  view: SwarmSnapshot | undefined,
+): ServiceOutcome[] {
   const health = view && healthOf(view);
   const byName = new Map(health?.services.map((service) => [service.name, service]));
   return stacks.flatMap(({ name: stack, model }) =>

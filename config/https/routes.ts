@@ -47,7 +47,7 @@ export function resolveRoute(path: string, target: string, models: Models): Reso
 
 /** Returns, by stack and service, the URLs that the service is behind, each with the first name of its site. */
 export function servedUrls(sites: readonly Site[], models: Models): Map<string, Record<string, string[]>> {
-  const routes = sites.flatMap(({ names: [name = ''], routes: own }) =>
+  const routes = sites.flatMap(({ names: [name], routes: own }) =>
     own.map(({ service, path }) => ({ service, url: `https://${name}${path}` })),
   );
   const byService = grouped(routes, ({ service }) => service);

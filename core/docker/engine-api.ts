@@ -188,7 +188,10 @@ export class EngineApi extends WorkloadApi {
 
   /** The engine refuses if the container runs. @param options `withVolumes` removes its unnamed volumes too */
   async containerRemove(id: string, options?: CallOptions & { withVolumes?: boolean }): Promise<void> {
-    await this.client.bytes({ step: 'removing a container', method: 'DELETE', path: `/containers/${id}`, query: { v: options?.withVolumes } }, options);
+    await this.client.bytes(
+      { step: 'removing a container', method: 'DELETE', path: `/containers/${id}`, query: { v: options?.withVolumes } },
+      options,
+    );
   }
 
   image(id: string, options?: CallOptions): Promise<ApiImage> {

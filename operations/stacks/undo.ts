@@ -3,6 +3,7 @@ import { messageOf } from '../../core/errors';
 import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { isJob } from '../../core/swarm/services/mode';
 import { type RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
@@ -55,7 +56,9 @@ export async function undoDeployment(
       )
       .map(({ name }) => name);
     const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), onManager, context);
-    return [...outcomeOf(back, plan), ...missing];
+    const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
+    const ran = jobs.map(({ Spec }) => `the job ${Spec.Name} has run in its new version, which is not undone`);
+    return [...outcomeOf(back, plan), ...ran, ...missing];
   } catch (error) {
     context.signal.throwIfAborted();
     return [`the rollback failed too: ${messageOf(error)}`];

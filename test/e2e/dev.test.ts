@@ -190,7 +190,10 @@ describe('the running swarm', () => {
 
 describe('an application under load (the long form: matrix/releases)', () => {
   const release = (variables: Record<string, string>): Promise<Outcome> => {
-    config.stacks.shop = { compose: 'test/e2e/release.compose.yaml', variables: { IMAGE: labImage('httpd:1'), ...variables } };
+    config.stacks.shop = {
+      compose: 'test/e2e/release.compose.yaml',
+      variables: { IMAGE: labImage('httpd:1'), ...variables },
+    };
     return swarm.tryUp();
   };
   const underLoad = <T>(work: () => Promise<T>): Promise<T> => swarm.answering(work, ':8081');

@@ -114,7 +114,6 @@ beforeAll(async () => {
 }, 1_800_000);
 
 afterAll(async () => {
-  if (process.env.KEEP) return;
   await machines.end();
   installation.remove();
 });

@@ -26,7 +26,7 @@ export async function exclusively<T>(target: Target, work: () => Promise<T>): Pr
 export function requireUnclaimed({ project, environment }: Target): void {
   const read = readText(project.statePath('changing', environment));
   const pid = 'text' in read ? Number(read.text) : process.pid;
-  if (pid !== process.pid && describeProcess(pid, 'cmdline').some((word) => CLAIMANTS.includes(word))) {
-    throw busyError(environment, 'command', pid);
-  }
+  if (pid === process.pid) return;
+  const claimant = describeProcess(pid, 'cmdline').find((word) => CLAIMANTS.includes(word));
+  if (claimant !== undefined) throw busyError(environment, `command, ${claimant}`, pid);
 }

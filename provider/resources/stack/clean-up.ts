@@ -41,14 +41,13 @@ export async function cleanUpNodes(
         api.nodes({}, { signal }),
       ]),
     );
-    const specs = [
-      ...services.flatMap(({ Spec, PreviousSpec }) => [Spec, PreviousSpec ?? Spec]),
-      ...records.flatMap((record) => releaseIn(record)?.services ?? []),
-    ];
+    const specs = [...services.map(({ Spec }) => Spec), ...records.flatMap((one) => releaseIn(one)?.services ?? [])];
+    // `docker service rollback` can pull the others again.
+    const previous = services.map(({ Spec, PreviousSpec }) => imageOf(PreviousSpec ?? Spec)).filter(isBuiltOnNodes);
     const use: ImageUse = {
       stack,
       former: dropped.flatMap((release) => release.services.map(imageOf)),
-      needed: [...new Set(specs.map(imageOf))],
+      needed: [...new Set([...specs.map(imageOf), ...previous])],
       built: [...run.declaredImages],
       scheduled: services.flatMap(({ Spec }) => (isScheduled(Spec) ? [Spec.Name] : [])),
     };

@@ -145,7 +145,7 @@ describe('an environment whose machines a command changes', () => {
     const other = spawn('sh', ['-c', 'sleep 60; :', 'run.js', 'command', subcommand, 'dev'], { detached: true });
     try {
       const { status, stderr } = upWithClaim(other.pid ?? 0);
-      expect([status, stderr.includes(`another command (process ${String(other.pid)})`)]).toEqual([
+      expect([status, stderr.includes(`another command, ${subcommand} (process ${String(other.pid)})`)]).toEqual([
         expected,
         expected === 1,
       ]);

@@ -7,7 +7,11 @@ import { type Declared, parseDeclared } from '../../../provider/resources/stack/
 const SITES = { web: ['https://shop.example.org/'] };
 
 function checked(services: object, more: object = {}): Declared & { model: StackModel } {
-  const compose = JSON.stringify({ services, volumes: { data: {}, nfs: { driver_opts: { device: ':/a' } } }, secrets: { key: {} } });
+  const compose = JSON.stringify({
+    services,
+    volumes: { data: {}, nfs: { driver_opts: { device: ':/a' } } },
+    secrets: { key: {} },
+  });
   const declared = { name: 'shop', file: '', compose, startFirst: true, sites: SITES, ...more };
   const { model, problems } = parseDeclared(declared, new Set());
   expect(problems).toEqual([]);
@@ -47,7 +51,9 @@ describe('a preview', () => {
     return describeStack(checked(...after) as never, old as never, new Set());
   }
   const pausesOf = (web: object, more?: object): string[] =>
-    linesOf([{ web: { image: 'a', ...web } }, more], [{ web: { image: 'b', ...web } }, more]).filter((line) => line.includes('pause'));
+    linesOf([{ web: { image: 'a', ...web } }, more], [{ web: { image: 'b', ...web } }, more]).filter((line) =>
+      line.includes('pause'),
+    );
 
   it('shows that the key restarts no task', () => {
     const services = { web: { image: 'a' } };

@@ -56,6 +56,7 @@ describe('a failed release', () => {
     await deploy(shop(1));
     const refusal = await refusalOf(deploy(shop(2, 'broken:1')));
     expect(refusal).toContain('rolled back to the previous version: app_web, app_worker');
+    expect(refusal).toContain('the job app_migrate has run in its new version');
     expect(images()).toEqual({ migrate: 'app:2', web: 'app:1', worker: 'app:1' });
     expect(await numbers()).toEqual([1]);
   });

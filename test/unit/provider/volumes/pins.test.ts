@@ -29,7 +29,11 @@ function plant(machine: string, volume = volumeNamed('app_data')): void {
 function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
   const { run, swarm, context } = app.scene;
   const machines = [...run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
-  return moveVolume(new VolumeSwarm(run.access, machines, swarm.managers, context, 'test'), { volume, from: node, to: node });
+  return moveVolume(new VolumeSwarm(run.access, machines, swarm.managers, context, 'test'), {
+    volume,
+    from: node,
+    to: node,
+  });
 }
 
 describe('a service with a local volume', () => {
