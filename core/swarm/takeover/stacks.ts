@@ -8,6 +8,7 @@ import { serviceSpecs } from '../../compose/swarm-spec';
 import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
+import { isOfHistory } from '../releases/history';
 import { changeOf } from '../services/change';
 import { matchesConstraints } from '../services/constraints';
 import { fingerprintService } from '../services/fingerprint';
@@ -193,7 +194,7 @@ function asExternal(kind: Kind, { name: stack, model }: DeclaredStack, now: Serv
 
 /**
  * Lists what would end with the swarm and isn't the environment's, such as `service notes`. Configs and secrets of
- * other stacks aren't listed beside their services.
+ * other stacks aren't listed beside their services, nor are the records of releases.
  * @param ownStacks names of the environment's stacks
  */
 export function foreignContents(
@@ -211,6 +212,9 @@ export function foreignContents(
   return [
     ...others.map(({ Spec }) => `service ${Spec.Name}`).sort(),
     ...loose('secret', secrets).sort(),
-    ...loose('config', configs).sort(),
+    ...loose(
+      'config',
+      configs.filter((config) => !isOfHistory(config)),
+    ).sort(),
   ];
 }
