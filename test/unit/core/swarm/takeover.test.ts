@@ -4,6 +4,7 @@ import { digestOf } from '../../../../core/compose/objects/kept';
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { FileIds } from '../../../../core/compose/swarm-spec/service';
 import type { ApiService } from '../../../../core/docker/types';
+import { RELEASE_LABEL } from '../../../../core/swarm/releases/history';
 import { harmsText, yamlText, type Harm } from '../../../../core/swarm/takeover/harm';
 import { firewallHarms, memberHarms, renameHarms, type DeclaredNode } from '../../../../core/swarm/takeover/nodes';
 import {
@@ -177,7 +178,8 @@ describe('a stack that runs', () => {
     });
     const inShop = { 'com.docker.stack.namespace': 'shop' };
     const secrets = [secret('shop_old', inShop), secret('shop_pw-0123456789ab', inShop), secret('loose')];
-    const swarm = { ...swarmWith(file('image: a')), secrets };
+    const configs = [secret('shop.release.1', { ...inShop, [RELEASE_LABEL]: '1' })];
+    const swarm = { ...swarmWith(file('image: a')), secrets, configs };
     expect(foreignContents(swarm, ['shop'])).toEqual(['secret loose', 'secret shop_old']);
     expect(foreignContents(swarm, [])).toEqual(['service shop_web', 'secret loose']);
   });
