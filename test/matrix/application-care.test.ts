@@ -90,6 +90,9 @@ async function leftovers(): Promise<string[]> {
   return (await Promise.all([services, ...containers])).flat();
 }
 
+/** On a busy computer, the start takes long enough to be reported. */
+const withoutProgress = (text: string): string => text.replaceAll(/^waiting for the container: .*\n/gm, '');
+
 /** Starts a command that reports SIGTERM in the database's volume. */
 async function startWaiting(service = 'shop_web'): Promise<Running> {
   const script = `trap 'echo ended >/var/lib/mysql/term; exit' TERM; echo begun; sleep 600 & wait`;
@@ -158,7 +161,7 @@ describe('a command in a fresh container', () => {
   it('has the image, variables, secrets and networks of a job, and ends with its own status', async () => {
     const script = 'echo "$DB_USER"; sql -e "select count(*) from migrations"; echo bad >&2; exit 7';
     const { status, stdout, text } = await fresh('shop_migrate', '--', 'sh', '-c', script);
-    expect([status, stdout, text]).toEqual([7, 'shop\n1\n', 'shop\n1\nbad\n']);
+    expect([status, stdout, withoutProgress(text)]).toEqual([7, 'shop\n1\n', 'shop\n1\nbad\n']);
   });
 
   it('passes any bytes through its pipes, in an image without a shell', async () => {
@@ -192,7 +195,7 @@ describe('a command in a fresh container', () => {
   it('gets no requests, and is left alone by status, drift, up and another such command', async () => {
     const running = await startWaiting();
     const lookUp = 'busybox nslookup -type=a tasks.web 127.0.0.11 | busybox grep -c "^Name:"';
-    expect((await fresh('shop_worker', '--', 'sh', '-c', lookUp)).text).toBe('1\n');
+    expect((await fresh('shop_worker', '--', 'sh', '-c', lookUp)).stdout).toBe('1\n');
     for (const words of [['status'], ['drift'], ['up', '--yes']])
       expect(await command(...words)).not.toMatch(/-fresh-/);
     expect(await leftovers()).toHaveLength(2);
@@ -202,7 +205,7 @@ describe('a command in a fresh container', () => {
 
   it('goes when its reader has had enough, and after SIGKILL', async () => {
     const { status, text } = await shell('pulumi-swarm exec --fresh production shop_web -- busybox yes | head -1');
-    expect([status, text]).toEqual([141, 'y\n']);
+    expect([status, withoutProgress(text)]).toEqual([141, 'y\n']);
     (await startWaiting()).child.kill('SIGKILL');
     expect(await lasting(leftovers)).toEqual([]);
   });
