@@ -195,7 +195,7 @@ describe('a command in a fresh container', () => {
   it('gets no requests, and is left alone by status, drift, up and another such command', async () => {
     const running = await startWaiting();
     const lookUp = 'busybox nslookup -type=a tasks.web 127.0.0.11 | busybox grep -c "^Name:"';
-    expect((await fresh('shop_worker', '--', 'sh', '-c', lookUp)).stdout).toBe('1\n');
+    expect(withoutProgress((await fresh('shop_worker', '--', 'sh', '-c', lookUp)).text)).toBe('1\n');
     for (const words of [['status'], ['drift'], ['up', '--yes']])
       expect(await command(...words)).not.toMatch(/-fresh-/);
     expect(await leftovers()).toHaveLength(2);
