@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseDocument } from 'yaml';
 import { type Keys, withValue } from '../../config/file/edit';
 import { LabMachines } from '../support/existing';
 import { Installation, type Result } from '../support/installation';
@@ -174,7 +175,7 @@ describe('a command in a fresh container', () => {
 
   it('is advised for a service that is down, and goes through its entrypoint', async () => {
     expect((await installation.command(['exec', 'production', 'tools_idle'])).text).toContain('add --fresh');
-    expect((await fresh('tools_idle', '--node', 'node2', '--', 'echo', 'hi')).text).toBe('entered\nhi\n');
+    expect((await fresh('tools_idle', '--node', 'node2', '--', 'echo', 'hi')).stdout).toBe('entered\nhi\n');
   });
 
   it('is a shell on a terminal, if there is no command', async () => {
@@ -226,7 +227,7 @@ describe('a command in a fresh container', () => {
     await machines.run(1, `docker service create ${options} ${labImage('httpd:1')} ls`);
     const unfinished = (): Promise<string[]> => machines.run(1, 'docker service ps -q -f desired-state=running left');
     expect(await lasting(unfinished)).toEqual([]);
-    succeeded(await fresh('shop_web', '--', 'true'));
+    succeeded(await fresh('shop_web', '--', 'busybox', 'true'));
   });
 });
 
@@ -314,7 +315,9 @@ describe('`volumes remove`', () => {
 
 it('a stack is removed with its network while a fresh container is on it', async () => {
   const running = await startWaiting('tools_idle');
-  set(['stacks'], { shop: { compose: ['compose.yaml', 'compose.production.yaml'], variablesFrom: '.env' } });
+  const file = parseDocument(installation.read(FILE));
+  file.deleteIn(['config', 'swarm:environment', 'stacks', 'tools']);
+  installation.write(FILE, file.toString());
   expect(await command('up', '--yes')).not.toMatch(/is not removed|timed out/);
   await running.status;
   expect([await leftovers(), await machines.run(1, 'docker network ls -q -f name=tools_')]).toEqual([[], []]);
