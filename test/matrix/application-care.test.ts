@@ -6,8 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseDocument } from 'yaml';
-import { type Keys, withValue } from '../../config/file/edit';
+import { type Keys, withoutKey, withValue } from '../../config/file/edit';
 import { LabMachines } from '../support/existing';
 import { Installation, type Result } from '../support/installation';
 import { labKeyFile } from '../support/lab';
@@ -315,9 +314,7 @@ describe('`volumes remove`', () => {
 
 it('a stack is removed with its network while a fresh container is on it', async () => {
   const running = await startWaiting('tools_idle');
-  const file = parseDocument(installation.read(FILE));
-  file.deleteIn(['config', 'swarm:environment', 'stacks', 'tools']);
-  installation.write(FILE, file.toString());
+  installation.write(FILE, withoutKey(installation.read(FILE), ['config', 'swarm:environment', 'stacks', 'tools']));
   expect(await command('up', '--yes')).not.toMatch(/is not removed|timed out/);
   await running.status;
   expect([await leftovers(), await machines.run(1, 'docker network ls -q -f name=tools_')]).toEqual([[], []]);
