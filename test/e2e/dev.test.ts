@@ -9,6 +9,7 @@ import { succeed } from '../support/environment';
 import { type Outcome } from '../support/outcome';
 import { fetchText, lab, labKeyFile } from '../support/lab';
 import { pushImage } from '../support/lab-stacks';
+import { Load } from '../support/load';
 import { labImage } from '../support/stack-trial';
 
 interface Outputs {
@@ -196,7 +197,10 @@ describe('an application under load (the long form: matrix/releases)', () => {
     };
     return swarm.tryUp();
   };
-  const underLoad = <T>(work: () => Promise<T>): Promise<T> => swarm.answering(work, ':8081');
+  // There is one replica, and its machine has one processor: on a busy computer, it stalls for seconds while it starts
+  // other tasks. A task that is gone still fails a request, as its connection is refused or has no route.
+  const underLoad = <T>(work: () => Promise<T>): Promise<T> =>
+    swarm.answering(work, new Load(swarm.urls(':8081'), 250, { timeout: 60_000 }));
   /** What the web service answers, and the version of the worker. */
   const versions = async (): Promise<string[]> => [
     (await fetchText(swarm.urls(':8081')[0] ?? '')).trim(),

@@ -143,11 +143,10 @@ export class DevSwarm {
   }
 
   /**
-   * Runs `work` while a client sends ten requests a second to httpd on all nodes. Fails if any request fails.
-   * @param path as for {@link urls}
+   * Runs `work` while a client sends requests to all nodes. Fails if any request fails.
+   * @param load default: ten requests a second to httpd
    */
-  async answering<T>(work: () => Promise<T>, path = ''): Promise<T> {
-    const load = new Load(this.urls(path), 100);
+  async answering<T>(work: () => Promise<T>, load = new Load(this.urls(), 100)): Promise<T> {
     const [result] = await Promise.allSettled([work()]);
     const { requests, failures } = await load.stop();
     if (result.status === 'rejected') throw result.reason;
