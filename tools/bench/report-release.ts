@@ -53,6 +53,9 @@ export function releaseSection({ origin, tiny, shop }: ReleaseFigures): string {
         row('no changes, shop: `confirm` relative to `--yes`', confirmRatio(shop), '', TARGETS.confirmRatio, 2),
       ],
     ),
+    'Most of the difference comes before the services: Pulumi starts the program and the provider and compares the other ' +
+      'resources before the build, and the services wait until the image is on all nodes. The script’s swarm pulls it only ' +
+      'where a task runs.',
   ];
   return `${paragraphs.join('\n\n')}\n\n`;
 }
