@@ -1,8 +1,10 @@
 /** Opens an environment for a command: its state is read once, and one pool of connections serves all of its work. */
 import { commandLine } from '../core/command-line';
+import { type ApiNode } from '../core/docker/types';
 import { withFix } from '../core/errors';
 import { type SshConnection } from '../core/ssh/session';
 import { type ManagerEndpoint, type MachineEndpoint } from '../core/swarm/endpoints';
+import { isAt } from '../core/swarm/membership/nodes';
 import { type Owner } from '../core/swarm/owner';
 import {
   type SwarmAccess,
@@ -12,9 +14,11 @@ import {
   type RunOnManager,
   type ConnectedMachine,
 } from '../operations/access/access';
+import { type Logins } from '../operations/access/registry-logins';
+import { type Investigation } from '../operations/services/diagnose';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
-import { resourcesOf, type StoredNode, nodesAmong, type StoredResource } from './stored';
+import { resourcesOf, type StoredNode, nodesAmong, stacksAmong, type StoredResource } from './stored';
 import { type NamedEnvironment } from './target';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */
@@ -41,7 +45,7 @@ export async function withEnvironment<T>(
   }
 }
 
-export class RunningEnvironment implements NamedEnvironment, SwarmAccess {
+export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Investigation {
   readonly project: Project;
   readonly environment: string;
   /** Refuses managers of another environment's swarm. */
@@ -93,6 +97,19 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess {
     await this.requireOwnSwarm();
     return this.access.connect(withOneTry(node), this.quietly);
   };
+
+  /** For a node that a manager has listed, so that its swarm is known. @returns undefined if it has no login */
+  readonly machineOf = async (node: ApiNode): Promise<ConnectedMachine | undefined> => {
+    const machine = this.storedNodes.find((one) => isAt(node, one));
+    return machine && this.access.connect(withOneTry(machine), this.quietly);
+  };
+
+  /** The logins of all stacks, to ask registries why a pull fails. */
+  get logins(): Logins {
+    return Object.fromEntries(
+      stacksAmong(this.resources).flatMap(({ registries }) => Object.entries(registries ?? {})),
+    );
+  }
 
   /**
    * For work on machines that needs no manager itself.

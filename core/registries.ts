@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { messageOf } from './errors';
 import type { Problem } from './problem';
+import type { Cause } from './swarm/causes/cause';
 
 /** Credentials for a registry. Password and token are secret. */
 export interface RegistryLogin {
@@ -172,12 +173,6 @@ function certificateRefusal(pem: string): string | undefined {
   }
 }
 
-/** Why an image can't be pulled, and what the user can do. */
-export interface PullFailure {
-  cause: string;
-  fix: string;
-}
-
 /**
  * The errors of a pull, with either image store. Sources: moby, daemon/containerd/image_pull.go and registry_errors.go,
  * daemon/internal/distribution.
@@ -205,7 +200,7 @@ export function isPullFailure(error: string): boolean {
  * @param message the engine's error
  * @param hasLogin true if the engine sent a login
  */
-export function explainPullFailure(image: string, message: string, hasLogin: boolean): PullFailure {
+export function explainPullFailure(image: string, message: string, hasLogin: boolean): Cause {
   if (isBuiltOnNodes(image)) {
     return {
       cause: `a node doesn't have ${image}`,

@@ -4,7 +4,7 @@ import { type Command } from 'commander';
 import { align } from '../../core/columns';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { declaredMounts } from '../../core/swarm/volumes/local';
-import { sizeText } from '../../operations/volumes/files';
+import { sizeText } from '../../core/sizes';
 import { type VolumeList } from '../../operations/volumes/list';
 import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '../../operations/volumes/remove';
 import { type VolumeSwarm } from '../../operations/volumes/swarm';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { align } from '../../core/columns';
 import { grouped } from '../../core/records';
-import { sizeText } from '../../operations/volumes/files';
+import { sizeText } from '../../core/sizes';
 import { type VolumeList } from '../../operations/volumes/list';
 import { type Move, moveVolume } from '../../operations/volumes/move';
 import { environmentCommand, targetOf } from '../target';

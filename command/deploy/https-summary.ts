@@ -7,6 +7,7 @@ import type { HttpsAccess } from '../../core/https/sites';
 import { type SwarmAccess } from '../../operations/access/access';
 import { type CertificateHealth, certificateProblems } from '../../operations/health/certificates';
 import { type DeployedHttps, readCertificates } from '../../operations/health/read-certificates';
+import { type RouteHealth, routeState } from '../../operations/health/routes';
 import { type RunningEnvironment } from '../open';
 import { hostNamesOf } from '../project/local-ssh';
 import { httpsAmong, type StoredResource } from '../stored';
@@ -25,6 +26,7 @@ export interface HttpsSummary {
 /** Returns undefined if the environment has no sites. Saves the certificate of the internal authority. */
 export async function summarizeHttps(
   running: RunningEnvironment,
+  routes: readonly RouteHealth[],
   resolve: Resolver = resolveHere,
 ): Promise<HttpsSummary | undefined> {
   const { resources } = running;
@@ -42,7 +44,12 @@ export async function summarizeHttps(
   );
   const certificates = await awaitCertificates(running, https, dns);
   const nodes = https.proxies.map(({ name }) => name);
-  return renderHttps({ sites: https.sites, nodes }, certificates, dns, saveRoot(running, access?.rootCertificate));
+  return renderHttps(
+    { sites: https.sites, nodes, routes },
+    certificates,
+    dns,
+    saveRoot(running, access?.rootCertificate),
+  );
 }
 
 /** Returns undefined if the program doesn't export `access`. */
@@ -81,14 +88,16 @@ function saveRoot({ project, environment }: NamedEnvironment, rootCertificate: s
 
 /** @param rootFile path of the internal authority's certificate, if there is one */
 export function renderHttps(
-  { sites, nodes }: Pick<DeployedHttps, 'sites'> & { nodes: readonly string[] },
+  { sites, nodes, routes }: Pick<DeployedHttps, 'sites'> & { nodes: readonly string[]; routes: readonly RouteHealth[] },
   certificates: readonly CertificateHealth[],
   dns: readonly DnsFinding[],
   rootFile?: string,
 ): HttpsSummary {
-  const rows = sites.map(({ name, service }) => {
+  const rows = sites.map(({ name, service, targets }) => {
     const own = certificates.filter((certificate) => certificate.name === name);
-    return [`https://${name}/`, service, stateOf(own)];
+    const ways = targets.flatMap((target) => routeState(routes.filter((route) => route.target === target)) ?? []);
+    const problems = [...(stateOf(own) === 'ok' ? [] : [stateOf(own)]), ...new Set(ways)];
+    return [`https://${name}/`, service, problems.join('; ') || 'ok'];
   });
   const table = (all: readonly string[][]): string => align(all).replace(/^/gm, '  ');
   const sections = [`HTTPS, through ${nodes.join(', ')}:\n${table(rows)}`];

@@ -13,6 +13,8 @@ export interface ServiceOutcome {
   /** Running and desired tasks, as in `1/2`; or `complete`, `scheduled`, `suspended`, `missing` or `unknown`. */
   tasks: string;
   problem?: string;
+  /** Default: correct the cause, and refresh. */
+  fix?: string;
   /** Why it doesn't run, if the user wants it so. */
   warning?: string;
   /** True if the swarm may solve the problem by itself. */
@@ -48,6 +50,8 @@ export function serviceOutcomes(
           ? { ...outcome, warning: text }
           : { ...outcome, problem: text, mayRecover: true };
       }
+      if (found.failedTask !== undefined)
+        return { ...outcome, problem: `${name}: ${problems.join('; ')}`, mayRecover: true };
       const isStopped = desired === 0 && deploy.mode === 'replicated' && deploy.replicas !== 0;
       return isStopped ? { ...outcome, problem: `${name}: was scaled to 0` } : outcome;
     }),

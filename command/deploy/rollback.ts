@@ -68,7 +68,7 @@ function historyOf(running: RunningEnvironment, stack: string): Promise<History>
 }
 
 async function rollBack(running: RunningEnvironment, stored: StoredStack, options: Options): Promise<void> {
-  const { environment, onManager, signal } = running;
+  const { environment, onManager, machineOf, signal } = running;
   const { name: stack, registries = {}, convergeTimeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = stored;
   const [history, now, nodes] = await Promise.all([
     historyOf(running, stack),
@@ -95,7 +95,7 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
   const reachable = running.nodes.filter(({ address }) => ready.includes(canonicalAddress(address)));
   await provideBuiltImages(plan, reachable, running, withDefaultLimits(reachable[0]?.limits).installSeconds, context);
   await refreshingAfter(running, stored, async () => {
-    await rollBackStack({ environment, stack, history, to, registries, limitSeconds }, onManager, context);
+    await rollBackStack({ environment, stack, history, to, registries, limitSeconds, machineOf }, onManager, context);
     console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
   }).catch((error: unknown) => {
     if (!signal.aborted) throw error;

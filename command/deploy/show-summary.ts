@@ -1,13 +1,17 @@
 import { commandLine } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
-import { runningPorts } from '../../core/hosts/published-ports';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { usesOpenSsh } from '../../core/ssh/connection';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { withDefaultLimits } from '../../operations/access/limits';
 import { ForeignSwarm } from '../../operations/access/ownership';
 import { readSwarm } from '../../operations/access/services';
 import { pollUntilDone } from '../../operations/access/wait';
 import { type PortStatus, portStatuses } from '../../operations/health/ports';
+import { withDiagnoses } from '../../operations/health/read';
+import { readRoutes, type RouteHealth, routeProblems } from '../../operations/health/routes';
+import { healthOf } from '../../operations/health/swarm';
+import { diagnosisLines } from '../../operations/services/diagnose';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, resourcesIn, type StoredNode } from '../stored';
 import type { Target } from '../target';
@@ -19,11 +23,15 @@ import { exportForSummary } from './summary-state';
 /** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
 const RECOVERY_SECONDS = 120;
 
+/** Time for a server that listens on some port to open that of its site, and for nodes to learn of a new task. */
+const ROUTE_SECONDS = 30;
+
 interface Findings {
   services: ServiceOutcome[];
   /** A line for each node that isn't ready. */
   nodes: string[];
   ports: PortStatus[];
+  routes: RouteHealth[];
   /** Why the swarm couldn't be asked. */
   failure?: string;
 }
@@ -56,7 +64,7 @@ async function summarize(running: RunningEnvironment, all: Outputs, options: Sum
     withoutAliases(stored.endpoints, connections),
   ]);
   const outputs = { ...stored, endpoints };
-  const [answers, https] = await Promise.all([askEndpoints(outputs), summarizeHttps(running)]);
+  const [answers, https] = await Promise.all([askEndpoints(outputs), summarizeHttps(running, findings.routes)]);
   // The proxies have a section of their own.
   const details = {
     services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK),
@@ -78,14 +86,24 @@ function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly Sto
   };
 }
 
-function assertRunning(environment: string, { services, nodes, failure }: Findings, allNodes: boolean): void {
+function assertRunning(environment: string, { services, nodes, routes, failure }: Findings, allNodes: boolean): void {
   if (failure !== undefined) throw new Error(`it is unknown whether ${environment} is running: ${failure}`);
-  const warnings = [...(allNodes ? [] : nodes), ...services.flatMap(({ warning }) => warning ?? [])];
+  const warnings = [
+    ...(allNodes ? [] : nodes),
+    ...services.flatMap(({ warning }) => warning ?? []),
+    ...routeProblems(routes, 'unknown'),
+  ];
   for (const line of warnings) console.error(`warning: ${line}`);
   const problems = [...(allNodes ? nodes : []), ...services.flatMap(({ problem }) => problem ?? [])];
-  if (problems.length === 0) return;
-  const fix = `correct the cause, then run: ${commandLine('up', environment, '--refresh')}`;
-  throw new Error(withFix([`not everything in ${environment} is running`, ...problems], fix));
+  const fixes = new Set(services.flatMap(({ fix }) => fix ?? []));
+  const again = `${fixes.size > 0 ? 'then' : 'correct the cause, then'} run: ${commandLine('up', environment, '--refresh')}`;
+  const errors = [
+    ...(problems.length > 0
+      ? [withFix([`not everything in ${environment} is running`, ...problems], [...fixes, again].join('; '))]
+      : []),
+    ...routeProblems(routes, 'broken'),
+  ];
+  if (errors.length > 0) throw new Error(errors.join('\n'));
 }
 
 /** Asks a manager what runs, and waits for services that may still be starting. */
@@ -93,12 +111,13 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
   const { access, storedNodes: nodes, signal } = running;
   const deployed = stacksAmong(running.resources);
   const stacks = deployed.filter(({ name }) => only?.includes(name) ?? true);
-  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [], ports: [] };
+  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [], ports: [], routes: [] };
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) return unknown;
   const swarm = { managers: running.managers, limits: nodes[0]?.limits };
   const context = { waitsForElectionsOnly: true, signal, status: console.error };
   const limits = new Map(stacks.map(({ name, convergeTimeoutSeconds }) => [name, convergeTimeoutSeconds]));
+  const stackOf = new Map(unknown.services.map(({ stack, service }) => [`${stack}_${service}`, stack]));
   const begin = Date.now();
   const isWithin = (seconds = RECOVERY_SECONDS): boolean => Date.now() - begin < seconds * 1000;
   try {
@@ -107,15 +126,40 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
       const found: Findings = {
         services: serviceOutcomes(stacks, view),
         nodes: nodeProblems(nodes, view),
-        ports: portStatuses(runningPorts(view.services), exposuresOf(deployed)),
+        routes: [],
+        ports: portStatuses(view, exposuresOf(deployed)),
       };
       const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
       const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);
       const pending = service?.problem ?? (waitsForNodes ? found.nodes[0] : undefined);
-      return pending === undefined ? { done: found } : { pending };
+      if (pending !== undefined) return { pending };
+      const routes = await readRoutes(view, running, (name) => stackOf.has(name));
+      const awaited = routes.find(({ state, target, mayBeStarting }) => {
+        const limit = limits.get(stackOf.get(target.split(':')[0] ?? '') ?? '');
+        return state === 'broken' && isWithin(limit ?? (mayBeStarting ? RECOVERY_SECONDS : ROUTE_SECONDS));
+      });
+      if (awaited) return { pending: `${awaited.target}: ${awaited.cause ?? ''}` };
+      return { done: { ...found, routes, services: await withCauses(found.services, view, running) } };
     });
   } catch (error) {
     if (error instanceof ForeignSwarm) throw error;
     return { ...unknown, failure: messageOf(error) };
   }
+}
+
+/** Adds to each problem what can be found out about it. */
+async function withCauses(
+  outcomes: ServiceOutcome[],
+  view: SwarmSnapshot,
+  running: RunningEnvironment,
+): Promise<ServiceOutcome[]> {
+  const failing = outcomes.flatMap(({ stack, service, problem }) => (problem ? `${stack}_${service}` : []));
+  if (failing.length === 0) return outcomes;
+  const services = healthOf(view).services.filter(({ name }) => failing.includes(name));
+  const diagnosed = await withDiagnoses(services, view, running);
+  return outcomes.map((outcome) => {
+    const diagnosis = diagnosed.find(({ name }) => name === `${outcome.stack}_${outcome.service}`)?.diagnosis;
+    if (!diagnosis) return outcome;
+    return { ...outcome, problem: [outcome.problem, ...diagnosisLines(diagnosis)].join('\n    '), fix: diagnosis.fix };
+  });
 }

@@ -8,6 +8,7 @@ import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
 import { DEFAULT_CONVERGE_SECONDS } from '../../operations/access/limits';
 import { loggingContext } from '../../operations/context';
+import { diagnose, diagnosisLines } from '../../operations/services/diagnose';
 import { restartService } from '../../operations/services/restart';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { exclusively } from '../project/state/exclusive';
@@ -27,7 +28,8 @@ export function addRestart(program: Command): void {
     const context = loggingContext(name, signal, (_, message) => {
       console.log(`${name}  ${message}`);
     });
-    const restart = async ({ onManager, resources }: RunningEnvironment): Promise<void> => {
+    const restart = async (running: RunningEnvironment): Promise<void> => {
+      const { onManager, resources } = running;
       const service = await onManager((manager) => serviceNamed(manager, name));
       assertRestartable(environment, service);
       const stack = stacksAmong(resources).find((one) => one.name === service.Spec.Labels?.[STACK_LABEL]);
@@ -35,8 +37,9 @@ export function addRestart(program: Command): void {
       const outcome = await restartService(service, limitSeconds, onManager, context);
       if (!outcome) throw new Error(`${name} was removed during its restart`);
       if (outcome.failed) {
-        const fix = outcome.fix ?? `see what its tasks say: ${inspectCommand('logs', environment, name)}`;
-        throw new Error(withFix([`the restart has failed: ${outcome.line}`, ...outcome.errors], fix));
+        const diagnosis = await diagnose(outcome, running);
+        const lines = [`the restart has failed: ${outcome.line}`, ...outcome.errors, ...diagnosisLines(diagnosis)];
+        throw new Error(withFix(lines, diagnosis.fix));
       }
       console.log(`${name}  restarted: ${outcome.running}/${outcome.desired} running on ${outcome.nodes.join(', ')}`);
     };

@@ -2,9 +2,13 @@
 import type { Command } from 'commander';
 import { align } from '../../core/columns';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
 import { compareNames, isReady } from '../../core/swarm/membership/nodes';
 import { isPlaceholder } from '../../core/swarm/schedules/marks';
 import { isEnded, isWanted, nodeNameOf, reasonOf } from '../../core/swarm/services/tasks';
+import { withDiagnoses } from '../../operations/health/read';
+import { healthOf } from '../../operations/health/swarm';
+import { diagnosisLines } from '../../operations/services/diagnose';
 import { withEnvironment } from '../open';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
@@ -16,14 +20,18 @@ export function addTasks(program: Command): void {
     'tasks',
     'show the current and earlier tasks of a service, with the reasons for failures',
   ).action(async (environment: string, service: string) => {
-    const table = await withEnvironment(targetOf(environment), { signal: interruption() }, ({ onManager }) =>
-      onManager(async (manager) => {
-        const { ID: id } = await serviceNamed(manager, service);
-        const [own, nodes] = await Promise.all([manager.api.tasks({ service: [id] }), manager.api.nodes()]);
-        return taskTable(own, nodes, Date.now());
-      }),
-    );
-    console.log(table);
+    await withEnvironment(targetOf(environment), { signal: interruption() }, async (running) => {
+      const look = await running.onManager(async (manager) => {
+        const found = await serviceNamed(manager, service);
+        const [tasks, nodes] = await Promise.all([manager.api.tasks({ service: [found.ID] }), manager.api.nodes()]);
+        return { services: [found], tasks, nodes };
+      });
+      console.log(taskTable(look.tasks, look.nodes, Date.now()));
+      for (const { name, problems, diagnosis } of await withDiagnoses(healthOf(look).services, look, running)) {
+        if (diagnosis)
+          console.log(`\n${withFix([`${name}: ${problems[0]}`, ...diagnosisLines(diagnosis)], diagnosis.fix)}`);
+      }
+    });
   });
 }
 

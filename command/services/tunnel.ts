@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { isConnectionFailure, messageOf, withFix } from '../../core/errors';
 import { whenAborted } from '../../core/time-limit';
-import { type ContainerNetwork, listeningPorts, networkOf, relay } from '../../operations/tunnel/container-port';
+import { type ContainerNetwork, listenersOf, networkOf, portsOf, relay } from '../../operations/tunnel/container-port';
 import { Listener, LOOPBACK } from '../../operations/tunnel/listener';
 import { withEnvironment } from '../open';
 import { UsageError } from '../project/project';
@@ -71,7 +71,7 @@ export async function serveTunnel(
     task = next;
     return network;
   };
-  assertListening({ service, port }, await listeningPorts(await currentNetwork(), signal));
+  assertListening({ service, port }, portsOf(await listenersOf(await currentNetwork(), signal)));
   const listener = new Listener(
     async (socket) => relay(await currentNetwork(), port, socket),
     (error) => {

@@ -64,7 +64,14 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   const certificateAuthority = given && certificatesIn(given)?.join('');
   const acme = { directory, email: https.email, certificateAuthority };
   const nodes = proxyNodes(file, https);
-  const proxies: Proxies = { image: https.image, areSeveral: nodes.length > 1, http: https.http, sites, acme };
+  const proxies: Proxies = {
+    image: https.image,
+    areSeveral: nodes.length > 1,
+    http: https.http,
+    trustedProxies: https.trustedProxies?.toSorted() ?? [],
+    sites,
+    acme,
+  };
   const problems = [
     ...found.problems,
     ...nameProblems(proxies),

@@ -1,5 +1,5 @@
 /** Reads the sites of an environment. */
-import { FILES, loginsOf, type Site } from '../../core/https/sites';
+import { FILES, isWildcard, loginsOf, type Site } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import type { HttpsEntry, SiteEntry } from '../schema/https';
 import type { StackEntry } from '../schema/stack';
@@ -23,7 +23,8 @@ export function readSites(https: HttpsEntry, models: Models): Sites {
   const passwords = new Map<Site, SiteEntry['users']>();
   const sites = sorted(https.sites).map(([name, written]): Site => {
     const entry: SiteEntry = typeof written === 'string' ? { service: written, names: [], paths: {} } : written;
-    const names = [name, ...entry.names.toSorted()] as const;
+    const redirects = entry.redirects?.toSorted() ?? [];
+    const names = [name, ...entry.names.toSorted(), ...redirects] as const;
     const at = sitePath({ names });
     const targets = [['/', entry.service] as const, ...sorted(entry.paths)];
     const routes = targets.flatMap(([path, target]) => {
@@ -34,10 +35,15 @@ export function readSites(https: HttpsEntry, models: Models): Sites {
     });
     const own = readOwnCertificate(entry, names, at);
     problems.push(...own.problems, ...userProblems(entry, at), ...doubledPaths(Object.keys(entry.paths), at));
+    if (redirects.length > 0 && isWildcard(name))
+      problems.push({ path: `${at}.redirects`, message: 'can’t lead to a wildcard; move that to the site’s names' });
     warnings.push(...own.warnings);
     if (own.privateKey !== undefined) secrets[FILES.key({ names })] = own.privateKey;
     const site: Site = {
       names,
+      redirects,
+      compress: entry.compress ?? false,
+      headers: Object.fromEntries(sorted(entry.headers ?? {})),
       routes,
       issuer: entry.certificateFile === undefined ? (entry.issuer ?? https.issuer) : 'own',
       chain: own.chain,

@@ -1,4 +1,4 @@
-/** Domains that are served by HTTPS. No text here may have braces, which the proxy would read as placeholders. */
+/** Domains that are served by HTTPS. Only headers may have braces, which the proxy would read as placeholders. */
 import { isIPv4 } from 'node:net';
 import * as z from 'zod';
 import { network } from './hosts/places';
@@ -28,6 +28,15 @@ const path = z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.~@:+=,-]+)+$/, {
 
 const user = z.string().regex(/^[\w.@+-]+$/, { error: 'a user’s name consists of letters, digits and . _ @ + -' });
 
+const headerName = z
+  .string()
+  .regex(/^[A-Za-z][A-Za-z\d-]*$/, { error: 'a header’s name consists of letters, digits and -' });
+
+/** Caddy would read a backslash as an escape. */
+const headerValue = z
+  .string({ error: 'must be text; put a number in quotes' })
+  .regex(/^[ -[\]-~]{0,4000}$/, { error: 'must be one line of at most 4000 ASCII characters, without a backslash' });
+
 const issuer = z.enum(['acme', 'internal']);
 
 const site = z.strictObject({
@@ -39,6 +48,24 @@ const site = z.strictObject({
     .array(name)
     .default([])
     .meta({ description: 'Further names of the site.', examples: [['www.example.org']] }),
+  redirects: z
+    .array(name)
+    .optional()
+    .meta({
+      description: 'Further names that redirect to the site’s domain, with path and query. They get certificates too.',
+      examples: [['www.example.org']],
+    }),
+  compress: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Whether to compress text with zstd or gzip, if the client accepts that. Default: false.' }),
+  headers: z
+    .record(headerName, headerValue)
+    .optional()
+    .meta({
+      description: 'Headers of the responses. They replace those of the service; an empty text removes one.',
+      examples: [{ 'Strict-Transport-Security': 'max-age=31536000' }],
+    }),
   paths: z
     .record(path, service)
     .default({})
@@ -122,11 +149,21 @@ export const https = z.strictObject({
         'Default: those of the nodes, or the load balancer.',
       examples: [['203.0.113.7']],
     }),
+  trustedProxies: z
+    .array(network)
+    .min(1)
+    .optional()
+    .meta({
+      description:
+        'Networks of a CDN or load balancer in front of the proxies. Its `X-Forwarded-For` then counts as the ' +
+        'client’s address. Needs Caddy 2.8 or later.',
+      examples: [['198.51.100.0/24']],
+    }),
   http: z.boolean().default(true).meta({
     description: 'Whether the proxies have port 80, for redirects and ACME. With `false`, a stack can publish it.',
   }),
   image: text.default('caddy:2.11').meta({
-    description: 'Image of the proxies: Caddy 2.6 or later, with a shell, grep and ip.',
+    description: 'Image of the proxies: Caddy 2.11.2 or later, or with limits 2.6; with a shell, grep and ip.',
     examples: ['registry.example.org/caddy:2.11'],
   }),
 });

@@ -5,6 +5,7 @@ import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import { parseNetwork } from '../../core/ip-addresses';
 import { grouped } from '../../core/records';
+import { usableAddresses } from '../../core/swarm/causes/addresses';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
 
 /** A service on one of its networks. */
@@ -77,9 +78,6 @@ function connectsTo({ environment }: ServiceModel, host: string): boolean {
   );
 }
 
-/** The first address of a subnet, the last one, and the gateway. */
-const RESERVED_ADDRESSES = 3;
-
 /** An overlay network with the services on it. */
 interface Demand {
   /** The network in a message. */
@@ -107,7 +105,7 @@ export function addressFindings(
 ): { problems: ComposeProblem[]; warnings: ComposeProblem[] } {
   const findings = [...ownNetworks(stacks, subnetSize), ...ingressNetwork(stacks, subnetSize)].flatMap((demand) => {
     const { title, members, prefixes, isExact, isOnAllNodes, problem, fix } = demand;
-    const usable = sum(prefixes.map((prefix) => Math.max(2 ** (32 - prefix) - RESERVED_ADDRESSES, 0)));
+    const usable = usableAddresses(prefixes);
     const needs = members.map(({ service }) => needsOf(service, nodes));
     const [tasks, updates, virtual, certain] = [
       sum(needs.map((need) => need.tasks)),

@@ -51,8 +51,17 @@ export interface ApiVolume {
 export interface ApiContainer {
   /** Id of its image. */
   Image: string;
-  /** The process id is 0 unless it runs. */
-  State: { Running: boolean; Pid: number };
+  State: {
+    Running: boolean;
+    /** 0 unless it runs. */
+    Pid: number;
+    OOMKilled?: boolean;
+    /** The log has the last five checks. */
+    Health?: { FailingStreak: number; Log?: { ExitCode: number; Output: string }[] | null };
+  };
+  Config?: { Healthcheck?: { Retries?: number } };
+  /** Path of its resolv.conf on the machine. */
+  ResolvConfPath?: string;
   NetworkSettings: { Networks: Record<string, { IPAddress: string }> | null };
 }
 

@@ -95,6 +95,8 @@ export interface ContainerSpec {
   Mounts?: ApiMount[];
   Secrets?: { SecretID: string; SecretName: string; File?: object }[];
   Configs?: { ConfigID: string; ConfigName: string; File?: object }[];
+  Healthcheck?: { Test?: readonly string[] };
+  Sysctls?: Record<string, string>;
   /** Nanoseconds between the signal to end and the end by force. */
   StopGracePeriod?: number;
   [more: string]: unknown;
@@ -102,7 +104,7 @@ export interface ContainerSpec {
 
 export interface TaskSpec {
   ContainerSpec?: ContainerSpec;
-  Resources?: { Reservations?: ApiResources; [more: string]: unknown };
+  Resources?: { Reservations?: ApiResources; Limits?: ApiResources & { Pids?: number }; [more: string]: unknown };
   /** The delay is in nanoseconds. */
   RestartPolicy?: { Condition?: string; Delay?: number; [more: string]: unknown };
   Placement?: {
@@ -156,7 +158,7 @@ export interface ApiService {
   UpdatedAt: string;
   Spec: ServiceSpec;
   PreviousSpec?: ServiceSpec;
-  Endpoint?: { Ports?: ApiPort[] };
+  Endpoint?: { Ports?: ApiPort[]; VirtualIPs?: { NetworkID: string }[] };
   UpdateStatus?: { State: string; StartedAt?: string; CompletedAt?: string; Message?: string };
   ServiceStatus?: { RunningTasks: number; DesiredTasks: number; CompletedTasks?: number };
   /** Only on jobs. */
@@ -182,6 +184,8 @@ export interface ApiTask {
   JobIteration?: JobIteration;
   Spec: TaskSpec;
   DesiredState: string;
+  /** Absent until it has its addresses. */
+  NetworksAttachments?: { Network: { ID: string } }[];
   Status: {
     Timestamp: string;
     State: string;

@@ -1,6 +1,6 @@
 /**
  * Generates Caddy's configuration. It is JSON, so no text of a user is syntax; braces, which Caddy would read as
- * placeholders, are refused by the schema. Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
+ * placeholders, are refused by the schema or escaped. Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
  */
 import { isIPv4 } from 'node:net';
 import {
@@ -48,7 +48,7 @@ export function caddyConfiguration(proxies: Proxies): object {
       http: {
         grace_period: `${GRACE_SECONDS}s`,
         servers: {
-          https: httpsServer(sites),
+          https: httpsServer(proxies),
           ...(http && { http: httpServer(sites, ordered) }),
           ...(ordered.length > 0 && { peers: peerServer() }),
         },
@@ -59,7 +59,9 @@ export function caddyConfiguration(proxies: Proxies): object {
   };
 }
 
-function httpsServer(sites: readonly Site[]): object {
+function httpsServer({ sites, trustedProxies }: Proxies): object {
+  const isBehindProxy = trustedProxies.length > 0;
+  const ordered = namesIssuedBy('acme', sites);
   const logins = loginsOf(sites);
   const routesFor = (isWanted: (name: string) => boolean): object[] =>
     sites.flatMap((site) => {
@@ -67,7 +69,7 @@ function httpsServer(sites: readonly Site[]): object {
       const accounts = logins
         .filter((login) => login.site === site)
         .map(({ user, number }) => ({ username: user, password: `{env.PASSWORD_${number}}` }));
-      const handle = [{ handler: 'subroute', routes: siteRoutes(site, accounts) }];
+      const handle = [{ handler: 'subroute', routes: siteRoutes(site, accounts, isBehindProxy) }];
       return host.length === 0 ? [] : [{ match: [{ host }], handle, terminal: true }];
     });
   return {
@@ -81,47 +83,81 @@ function httpsServer(sites: readonly Site[]): object {
     },
     // A client that asks for an address sends no name.
     tls_connection_policies: [{ default_sni: sites.flatMap(({ names }) => names).find((name) => isIPv4(name)) }],
+    // Strict: the last address in X-Forwarded-For that isn't trusted counts, as a client can write those before it.
+    ...(isBehindProxy && { trusted_proxies: { source: 'static', ranges: trustedProxies }, trusted_proxies_strict: 1 }),
     // The first match counts, and a wildcard must not take the name of another site.
-    routes: [...routesFor((name) => !isWildcard(name)), ...routesFor(isWildcard), NOT_FOUND],
+    routes: [
+      // A CDN may redirect challenges to HTTPS.
+      ...(isBehindProxy && ordered.length > 0 ? [challengeRelay(ordered)] : []),
+      ...routesFor((name) => !isWildcard(name)),
+      ...routesFor(isWildcard),
+      NOT_FOUND,
+    ],
   };
 }
 
-function siteRoutes({ allow, routes }: Site, accounts: readonly object[]): object[] {
+function siteRoutes(site: Site, accounts: readonly object[], isBehindProxy: boolean): object[] {
+  const { allow, routes, names, redirects } = site;
   const refusal = {
-    match: [{ not: [{ remote_ip: { ranges: allow } }] }],
+    match: [{ not: [{ [isBehindProxy ? 'client_ip' : 'remote_ip']: { ranges: allow } }] }],
     handle: [{ handler: 'static_response', status_code: 403 }],
   };
   const basic = { accounts, hash: { algorithm: 'bcrypt' }, hash_cache: {} };
   const login = { handle: [{ handler: 'authentication', providers: { http_basic: basic } }] };
   const longestFirst = routes.toSorted((one, other) => other.path.length - one.path.length);
-  return [...(allow.length > 0 ? [refusal] : []), ...(accounts.length > 0 ? [login] : []), ...longestFirst.map(proxy)];
+  const client = isBehindProxy ? '{http.vars.client_ip}' : '{http.request.remote.host}';
+  return [
+    ...responseChanges(site).map((handler) => ({ handle: [handler] })),
+    ...(allow.length > 0 ? [refusal] : []),
+    ...(redirects.length > 0 ? [redirect(redirects, names[0])] : []),
+    ...(accounts.length > 0 ? [login] : []),
+    ...longestFirst.map((route) => proxy(route, client)),
+  ];
 }
 
-function proxy({ path, service, port, network }: Route): object {
+function responseChanges({ headers, compress }: Site): object[] {
+  const given = Object.entries(headers);
+  const set = given.flatMap(([name, value]) => (value === '' ? [] : [[name, [value.replaceAll('{', '\\{')]] as const]));
+  const removed = given.flatMap(([name, value]) => (value === '' ? name : []));
+  // Deferred: after the service has set its own.
+  const response = { set: Object.fromEntries(set), delete: removed, deferred: true };
+  return [
+    ...(given.length > 0 ? [{ handler: 'headers', response }] : []),
+    ...(compress ? [{ handler: 'encode', encodings: { zstd: {}, gzip: {} }, prefer: ['zstd', 'gzip'] }] : []),
+  ];
+}
+
+function redirect(host: readonly string[], to: string): object {
+  const headers = { Location: [`https://${to}{http.request.uri}`] };
+  return { match: [{ host }], handle: [{ handler: 'static_response', status_code: 308, headers }] };
+}
+
+/** @param client the placeholder for the client's address */
+function proxy({ path, service, port, network }: Route, client: string): object {
   const handler = {
     handler: 'reverse_proxy',
     // With the network's name, an alias in another stack can't be mistaken for the service.
     upstreams: [{ dial: `${service}.${network}:${port}` }],
     // Caddy replaces X-Forwarded-For by itself, but would pass on what a client claims here.
-    headers: { request: { set: { 'X-Real-Ip': ['{http.request.remote.host}'] }, delete: ['Forwarded'] } },
+    headers: { request: { set: { 'X-Real-Ip': [client] }, delete: ['Forwarded'] } },
     // Swarm balances connections, and stops a task two seconds after its last new one. A connection that is kept would
     // send requests to that task until it dies.
     transport: { protocol: 'http', dial_timeout: '2s', keep_alive: { enabled: false } },
-    // Bridges the restart of a single replica, and the time until swarm notices a dead node.
-    load_balancing: { try_duration: '15s', try_interval: '500ms' },
+    // Bridges the restart of a single replica, and the time until swarm notices a dead node. No method matches, so
+    // only a request that got no connection is repeated: one that kills its server would go on to every replica.
+    load_balancing: { try_duration: '15s', try_interval: '500ms', retry_match: [{ method: [] }] },
   };
   return { ...(path !== '/' && { match: [{ path: [path, `${path}/*`] }] }), handle: [handler] };
 }
 
 function httpServer(sites: readonly Site[], ordered: readonly string[]): object {
-  const location = 'https://{http.request.host}{http.request.uri}';
-  const redirect = {
-    match: [{ host: sites.flatMap(({ names }) => names) }],
-    handle: [{ handler: 'static_response', status_code: 308, headers: { Location: [location] } }],
-  };
+  const toHttps = redirect(
+    sites.flatMap(({ names }) => names),
+    '{http.request.host}',
+  );
   return {
     listen: [`:${HTTP_PORT}`],
-    routes: [...(ordered.length > 0 ? [challengeRelay(ordered)] : []), redirect, NOT_FOUND],
+    routes: [...(ordered.length > 0 ? [challengeRelay(ordered)] : []), toHttps, NOT_FOUND],
   };
 }
 
@@ -152,6 +188,9 @@ function tls({ sites, acme }: Proxies): object {
     acme: {
       module: 'acme',
       ca: acme.directory,
+      // Caddy would retry with Let's Encrypt's staging server, and give up if only the real one fails then (certmagic,
+      // acmeissuer.go, Issue).
+      test_ca: acme.directory,
       email: acme.email,
       // Only challenges over HTTP can be passed on.
       challenges: { 'tls-alpn': { disabled: true } },

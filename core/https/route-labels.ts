@@ -1,5 +1,5 @@
 /** The routes as labels of the proxies' service, from which a preview names each one that changes, and `status` the sites. */
-import { isRecord } from '../records';
+import { grouped, isRecord } from '../records';
 import type { Issuer, Route, Site } from './sites';
 
 const PREFIX = 'pulumi-swarm.route.';
@@ -9,35 +9,61 @@ const CERTIFICATES = { internal: 'internal authority', own: 'own certificate' };
 /** Returns a label for each name and path. The settings of a site stand at its path `/`. */
 export function routeLabels(sites: readonly Site[]): Record<string, string> {
   const labels = sites.flatMap((site) =>
-    site.names.flatMap((name) => site.routes.map((route) => [`${PREFIX}${name}${route.path}`, describe(site, route)])),
+    site.names.flatMap((name) =>
+      site.routes
+        .filter(({ path }) => path === '/' || !site.redirects.includes(name))
+        .map((route) => [`${PREFIX}${name}${route.path}`, describe(site, name, route)]),
+    ),
   );
   return Object.fromEntries(labels) as Record<string, string>;
 }
 
-function describe({ issuer, users, allow }: Site, { path, service, port }: Route): string {
+function describe(site: Site, name: string, { path, service, port }: Route): string {
+  const { issuer, users, allow, names, redirects, compress, headers } = site;
   const settings = [
     ...(issuer === 'acme' ? [] : [CERTIFICATES[issuer]]),
+    ...(redirects.includes(name) ? [`redirects to ${names[0]}`] : []),
     ...(users.length > 0 ? [`for ${users.join(', ')}`] : []),
     ...(allow.length > 0 ? [`from ${allow.join(', ')}`] : []),
+    ...(compress ? ['compressed'] : []),
+    ...(Object.keys(headers).length > 0 ? [`headers ${JSON.stringify(headers)}`] : []),
   ];
   return `${service}:${port}${path === '/' && settings.length > 0 ? ` (${settings.join('; ')})` : ''}`;
 }
 
-/** A name of a site, with the service behind its path `/`. */
+/** Reads the settings back, up to the headers, which may contain any text. */
+function settingsIn(description: string): string[] {
+  return /\(([^{]*)[{)]/.exec(description)?.[1]?.split('; ') ?? [];
+}
+
+/** A name of a site. */
 export interface ServedName {
   name: string;
+  /** The service behind its path `/`, with its port; or where it redirects to. */
   service: string;
+  /** The services behind all of its paths, with their ports. */
+  targets: string[];
   issuer: Issuer;
 }
 
 /** Reads the names back from the labels. */
 export function servedNames(labels: Readonly<Record<string, string>>): ServedName[] {
-  return routesIn(labels).flatMap(({ name, path, description }): ServedName[] => {
-    if (path !== '/') return [];
-    const [service = '', settings = ''] = description.split(' (');
-    const issuer = (['internal', 'own'] as const).find((one) => settings.startsWith(CERTIFICATES[one])) ?? 'acme';
-    return [{ name, service, issuer }];
+  const routes = routesIn(labels);
+  const byName = grouped(routes, ({ name }) => name);
+  return routes.flatMap((root): ServedName[] => {
+    if (root.path !== '/') return [];
+    const { name, description } = root;
+    const settings = settingsIn(description);
+    const issuer = (['internal', 'own'] as const).find((one) => settings[0] === CERTIFICATES[one]) ?? 'acme';
+    const redirect = settings.find((setting) => setting.startsWith('redirects to '));
+    const targets = redirect ? [] : (byName.get(name) ?? []).map(targetOf);
+    return [{ name, service: redirect ?? targetOf(root), targets, issuer }];
   });
+}
+
+/** Returns `shop_web:8080`. */
+export function targetOf({ service, port }: Pick<Route, 'service' | 'port'>): string {
+  return `${service}:${port}`;
 }
 
 /** A route as its label has it. */
@@ -46,6 +72,7 @@ export interface LabelledRoute {
   path: string;
   /** Name in the swarm, `shop_web`. */
   service: string;
+  port: number;
   hasLogin: boolean;
   /** With the port, and the settings of the site. */
   description: string;
@@ -56,8 +83,9 @@ export function routesIn(labels: Readonly<Record<string, string>>): LabelledRout
   return Object.entries(labels).flatMap(([label, description]): LabelledRoute[] => {
     if (!label.startsWith(PREFIX)) return [];
     const [name = '', ...path] = label.slice(PREFIX.length).split('/');
-    const hasLogin = /(\(|; )for /.test(labels[`${PREFIX}${name}/`] ?? '');
-    return [{ name, path: `/${path.join('/')}`, service: description.split(':')[0] ?? '', hasLogin, description }];
+    const hasLogin = settingsIn(labels[`${PREFIX}${name}/`] ?? '').some((setting) => setting.startsWith('for '));
+    const [service = '', port] = description.split(/[: ]/);
+    return [{ name, path: `/${path.join('/')}`, service, port: Number(port), hasLogin, description }];
   });
 }
 

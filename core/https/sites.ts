@@ -32,6 +32,12 @@ export interface Route {
 export interface Site {
   /** Domains, wildcards like `*.example.org`, or an IPv4 address. The first one is the site's key in the environment. */
   names: readonly [string, ...string[]];
+  /** Those of the names that redirect to the first one. */
+  redirects: readonly string[];
+  /** True to compress responses. */
+  compress: boolean;
+  /** Headers of all responses. An empty text removes one. */
+  headers: Readonly<Record<string, string>>;
   /** One of them has the path `/`. */
   routes: readonly Route[];
   issuer: Issuer;
@@ -51,6 +57,8 @@ export interface Proxies {
   areSeveral: boolean;
   /** False if port 80 is left to a stack. */
   http: boolean;
+  /** Networks of the proxies in front of these, whose word on the client's address counts. */
+  trustedProxies: readonly string[];
   acme: { directory: string; email?: string; certificateAuthority?: string };
 }
 

@@ -14,7 +14,7 @@ import { type StepContext } from '../context';
 import { KnownManagers } from './known-managers';
 import { withDefaultLimits, type Limits } from './limits';
 import { Mutexes } from './mutex';
-import { isServerError, mayComeBack, NoManager } from './no-manager';
+import { isServerError, mayComeBack, NoManager, withEngineError } from './no-manager';
 import { assertOwnedBy, ForeignSwarm } from './ownership';
 
 /** A swarm, identified by its managers and, if known, by its id. Managers of another swarm are refused. */
@@ -227,7 +227,9 @@ export class Access {
     context: AccessContext,
   ): Promise<LiveManager> {
     const reached = await this.connect(manager, context);
-    const swarm = await reached.api.swarmInspect({ signal: context.signal });
+    const swarm = await reached.api.swarmInspect({ signal: context.signal }).catch(async (error: unknown) => {
+      throw await withEngineError(error, reached.api, context.signal);
+    });
     if (clusterId !== undefined && swarm.ID !== clusterId) throw foreignManager(manager.name, swarm.ID, clusterId);
     return { ...reached, swarm };
   }

@@ -1,7 +1,8 @@
 /** Errors for a swarm without a working manager, and whether it makes sense to wait. */
 import { page } from '../../core/command-line';
-import { ApiError, isLocked } from '../../core/docker/engine-api';
+import { ApiError, type EngineApi, isLocked } from '../../core/docker/engine-api';
 import { isConnectionFailure, messageOf, StepError, type FailureParts } from '../../core/errors';
+import { invalidCertificate } from '../../core/swarm/causes/node';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 
 /** No manager answers and has quorum. */
@@ -29,6 +30,21 @@ export class NoManager extends StepError {
   }
 }
 
+/** An engine that can't start its part in the swarm only answers that it is no manager. Its state has the reason. */
+export async function withEngineError(error: unknown, api: EngineApi, signal: AbortSignal): Promise<unknown> {
+  if (!(error instanceof ApiError && error.parts.cause.includes('not a swarm manager'))) return error;
+  const reason = (await api.info({ signal }).catch(() => undefined))?.Swarm.Error;
+  if (!reason) return error;
+  const { machine, step } = error.parts;
+  const invalid = invalidCertificate(reason, 'manager');
+  return invalid
+    ? new InvalidCertificate({ machine, step, ...invalid })
+    : new ApiError(machine, step, error.status, reason);
+}
+
+/** Waiting doesn't help, as a node can only renew its certificate while that is valid. */
+class InvalidCertificate extends StepError {}
+
 /** Returns true for a lost connection, and for the server error of a manager that was demoted or has no leader. */
 function isManagerLost(error: unknown): boolean {
   return isConnectionFailure(error) || isServerError(error);
@@ -49,7 +65,8 @@ function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   const start = `start the managers that are down; if too many are lost for good, see ${page('quorum.md')}`;
   // One manager that let us in would do, unless the swarm has no leader.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
-  const fix = refusal?.parts.fix ?? start;
+  const invalid = errors.find((error) => error instanceof InvalidCertificate);
+  const fix = invalid?.parts.fix ?? refusal?.parts.fix ?? start;
   return { kind: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
 }
 

@@ -6,6 +6,7 @@ import { withFix } from '../../core/errors';
 import { isPlaceholder, jobStateOf } from '../../core/swarm/schedules/marks';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import { isFailed, lastOf } from '../../core/swarm/services/tasks';
+import { diagnosisLines } from '../services/diagnose';
 
 export interface JobHealth {
   name: string;
@@ -94,7 +95,7 @@ function rfc3339(seconds: number | undefined): string | undefined {
 export function jobHealthText(
   environment: string,
   jobs: readonly JobHealth[],
-  logs: ReadonlyMap<string, string> = new Map(),
+  logs: ReadonlyMap<string, string[]> = new Map(),
 ): string {
   const rows = jobs.map(({ name, schedule, timeZone, state, last, next, runningSince }) => [
     name,
@@ -106,8 +107,7 @@ export function jobHealthText(
   const problems = jobs
     .filter((job) => job.problems.length > 0)
     .map((job) => {
-      const log = (logs.get(job.name) ?? '').split('\n').filter(Boolean);
-      const shown = log.length > 0 ? ['last log lines:', ...log.map((line) => `  ${line}`)] : [];
+      const shown = diagnosisLines({ log: logs.get(job.name) ?? [] });
       return withFix([`${job.name}: ${job.state}`, ...job.problems, ...shown], fixOf(environment, job));
     });
   return [align([['JOB', 'SCHEDULE', 'LAST', 'RESULT', 'NEXT'], ...rows]), ...problems].join('\n\n');

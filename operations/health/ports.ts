@@ -1,15 +1,21 @@
 /** Says who may reach the ports that a running swarm publishes. */
 import { align } from '../../core/columns';
 import { commandLine } from '../../core/command-line';
+import { isBefore, type Release, releaseOf } from '../../core/engine/release';
 import { withFix } from '../../core/errors';
 import {
   describeSources,
   type Exposure,
   inRanges,
   portName,
+  runningPorts,
   type ServicePort,
   sourcesOf,
 } from '../../core/hosts/published-ports';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+
+/** From this release, a program of the node also takes IPv6 connections for the routing mesh (moby pull request 53118). */
+const MESH_OVER_IPV6: Release = [29, 8];
 
 /** A published port or a range of them, as `status --json` shows it. */
 export interface PortStatus {
@@ -25,13 +31,22 @@ export interface PortStatus {
  * Says who may reach each port, also those of services that the environment doesn't declare.
  * @param declared the stacks of the environment, which all have the same rules or none
  */
-export function portStatuses(running: readonly ServicePort[], declared: readonly Exposure[]): PortStatus[] {
+export function portStatuses(
+  look: Pick<SwarmSnapshot, 'services' | 'nodes'>,
+  declared: readonly Exposure[],
+): PortStatus[] {
+  const running = runningPorts(look.services);
+  const hasMeshOverIPv6 = look.nodes.some(({ Description }) => {
+    const { major = 0, minor = 0 } = releaseOf(Description.Engine.EngineVersion) ?? {};
+    return !isBefore([major, minor], MESH_OVER_IPV6);
+  });
   const rules = declared.find((stack) => stack.rules)?.rules;
   const known = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
   const reachedBy = (port: ServicePort): string => {
     const own = known.get(portName(port));
     const sources = describeSources({ ...port, loopback: own?.loopback }, rules);
-    const isOpenForIPv6 = port.mode === 'host' && own?.mode !== 'host' && sourcesOf(port, rules) !== 'anybody';
+    const lacksRule = port.mode === 'host' ? own?.mode !== 'host' : hasMeshOverIPv6 && !own;
+    const isOpenForIPv6 = lacksRule && sourcesOf(port, rules) !== 'anybody';
     return isOpenForIPv6 ? `${sources}; over IPv6 maybe anybody` : sources;
   };
   return inRanges(running, (port) => `${port.service} ${port.mode} ${reachedBy(port)}`).map(({ first, numbers }) => ({

@@ -8,10 +8,12 @@ import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type ConnectedMachine, type SwarmAccess } from '../access/access';
 import { runScheduler } from '../schedules/program';
+import { diagnose, type Investigation, lastLogLines } from '../services/diagnose';
 import stateScript from './backup-state.sh';
 import { type BackupHealth, backupHealthOf, unknownBackup } from './backups';
 import { type JobHealth, jobHealthOf } from './jobs';
 import { type FilterProblem } from './ports';
+import { failingService, type ServiceHealth } from './swarm';
 
 export function readJobHealth(
   manager: ConnectedMachine,
@@ -55,21 +57,26 @@ export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }:
   }
 }
 
-/** Lines of a failed task's log: enough for the reason, few enough to keep the table visible. */
-const LOG_LINES = 5;
-/** Timeout for the log, as its node may be unreachable. */
-const LOG_SECONDS = 10;
+/** Looks for the causes of the services' problems. @returns the services, with a diagnosis where their tasks allow one */
+export function withDiagnoses(
+  services: readonly ServiceHealth[],
+  look: SwarmSnapshot,
+  investigation: Investigation,
+): Promise<ServiceHealth[]> {
+  return Promise.all(
+    services.map(async (service): Promise<ServiceHealth> => {
+      const failing = service.problems.length > 0 ? failingService(service, look) : undefined;
+      return failing ? { ...service, diagnosis: await diagnose(failing, investigation) } : service;
+    }),
+  );
+}
 
-/** Returns the last log lines of the failed tasks, by the names of their services. */
-export async function failureLogs(
-  { api }: ConnectedMachine,
-  services: readonly { name: string; failedTask?: string }[],
-): Promise<Map<string, string>> {
-  const failed = services.flatMap(({ name, failedTask }) => (failedTask === undefined ? [] : [{ name, failedTask }]));
-  const logs = failed.map(async ({ name, failedTask }): Promise<[string, string]> => {
-    const log = api.taskLogs(failedTask, { tail: LOG_LINES, timeoutSeconds: LOG_SECONDS });
-    return [name, await log.catch((error: unknown) => `its log can't be read: ${messageOf(error)}`)];
-  });
+/** Returns the last log lines of the failed runs, by the names of their jobs. */
+export async function jobLogs(jobs: readonly JobHealth[], access: SwarmAccess): Promise<Map<string, string[]>> {
+  const logs = jobs.map(
+    async ({ name, failedTask }) =>
+      [name, failedTask === undefined ? [] : await lastLogLines(failedTask, access)] as const,
+  );
   return new Map(await Promise.all(logs));
 }
 

@@ -3,16 +3,20 @@ import { align } from '../../core/columns';
 import { commandLine } from '../../core/command-line';
 import type { ApiNode, ApiService, ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
+import { type Usage, usageCells } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { addressOf, compareNames, isManager, isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { quorumOf } from '../../core/swarm/membership/quorum';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { recentCrashLoops } from '../../core/swarm/services/failure-signs';
 import { isStoppedJob } from '../../core/swarm/services/jobs';
-import { isFailed, lastOf, reasonOf } from '../../core/swarm/services/tasks';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { hasContainer, isFailed, lastOf, reasonOf } from '../../core/swarm/services/tasks';
 import { lostVolumeFix } from '../../core/swarm/volumes/advice';
 import { reasonToWait, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
 import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
+import { type Diagnosis, diagnosisLines, type FailingService } from '../services/diagnose';
 
 export interface NodeHealth {
   name: string;
@@ -28,6 +32,12 @@ export interface NodeHealth {
   engine: string;
   /** Undefined if the node is healthy. */
   problem?: string;
+  /** Default: start the machine. */
+  fix?: string;
+  /** Something that isn't right, and doesn't make the swarm unhealthy. */
+  warning?: string;
+  /** Absent if the machine wasn't asked, or didn't answer. */
+  usage?: Usage;
 }
 
 export interface ServiceHealth {
@@ -40,6 +50,8 @@ export interface ServiceHealth {
   problems: string[];
   /** Id of a failed task, whose log may contain the cause. */
   failedTask?: string;
+  /** What was found out about its problems. */
+  diagnosis?: Diagnosis;
   /** A volume that it waits for, whose node is down or has left the swarm. */
   missingVolume?: string;
 }
@@ -60,12 +72,8 @@ export interface SwarmHealth {
 
 const STOPPED = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
 
-/** @param look the current state; services need the status from `GET /services?status=true` */
-export function healthOf(look: {
-  nodes: readonly ApiNode[];
-  services: readonly ApiService[];
-  tasks: readonly ApiTask[];
-}): SwarmHealth {
+/** @param now milliseconds since 1970 */
+export function healthOf(look: SwarmSnapshot, now = Date.now()): SwarmHealth {
   const nodes = look.nodes.map(nodeHealth).sort((one, other) => compareNames(one.name, other.name));
   const members = look.nodes.filter(isManager);
   const reachable = members.filter(({ ManagerStatus }) => ManagerStatus?.Reachability === 'reachable').length;
@@ -81,7 +89,7 @@ export function healthOf(look: {
   );
   const jobs = new Set(look.services.filter(({ Spec }) => isStoppedJob(Spec)).map(({ ID }) => ID));
   const services = judged.services.map((service) => ({
-    ...serviceHealth(service, updates.get(service.id)),
+    ...serviceHealth(service, updates.get(service.id), recentCrashLoops(service.places, now)),
     ...volumeProblem(service, stateful.get(service.id)),
     ...(stopped.has(service.id) && { problems: [STOPPED] }),
     ...(jobs.has(service.id) && stoppedJobProblem(service, look.tasks)),
@@ -116,19 +124,31 @@ function nodeProblem(node: ApiNode): string | undefined {
   return undefined;
 }
 
-function serviceHealth(judged: ServiceConvergence, update: ApiService['UpdateStatus']): ServiceHealth {
-  const { name, running, desired, nodes, line, errors, lastFailed, ended, fix } = judged;
+/** @param loops a line for each replica that only runs for a moment */
+function serviceHealth(judged: ServiceConvergence, update: ApiService['UpdateStatus'], loops: string[]): ServiceHealth {
+  const { name, running, desired, nodes, line, errors, suspect } = judged;
   const paused = update?.State.endsWith('paused') ? [`its update is paused: ${update.Message ?? ''}`.trim()] : [];
   const isShort = running < desired;
-  const advice = ended && fix !== undefined ? [fix] : [];
+  const own = isShort ? [line.replace(`${name} `, '')] : loops;
+  const taskErrors = isShort ? errors : errors.filter((error) => !/ failed \d+ times$/.test(error));
   return {
     name,
     running,
     desired,
     nodes,
-    problems: [...(isShort ? [line.replace(`${name} `, ''), ...errors, ...advice] : []), ...paused],
-    ...(isShort && lastFailed !== undefined && { failedTask: lastFailed }),
+    problems: [...own, ...(own.length > 0 ? taskErrors : []), ...paused],
+    ...(own.length > 0 && hasContainer(suspect) && { failedTask: suspect?.ID }),
   };
+}
+
+/** Returns what a diagnosis begins with; undefined if the problem isn't one of its tasks, or has its own explanation. */
+export function failingService({ name, failedTask }: ServiceHealth, look: SwarmSnapshot): FailingService | undefined {
+  const service = look.services.find(({ Spec }) => Spec.Name === name);
+  if (!service || replicasBeforeStop(service.Spec) !== undefined) return undefined;
+  if (isStoppedJob(service.Spec)) return { name, errors: [], suspect: look.tasks.find(({ ID }) => ID === failedTask) };
+  const [judged] = judgeConvergence([service], look.tasks, look.nodes).services;
+  const stateful = statefulServices(look).find((one) => one.service === service);
+  return judged?.suspect && !volumeProblem(judged, stateful).problems ? judged : undefined;
 }
 
 /** Explains a job that a failed deployment has stopped: swarm only says that no node meets its constraints. */
@@ -140,7 +160,7 @@ function stoppedJobProblem({ id }: ServiceConvergence, tasks: readonly ApiTask[]
   const reason = failed && reasonOf(failed);
   return {
     problems: ['stopped after its deployment failed; the next one runs it again', ...(reason ? [reason] : [])],
-    failedTask: failed?.Status.ContainerStatus?.ContainerID ? failed.ID : undefined,
+    failedTask: hasContainer(failed) ? failed?.ID : undefined,
   };
 }
 
@@ -177,24 +197,21 @@ export function withEnvironmentNames(
   };
 }
 
-/** @param logs by name of a service, the last log lines of its failed task */
-export function healthText(
-  environment: string,
-  health: SwarmHealth,
-  logs: ReadonlyMap<string, string> = new Map(),
-): string {
+export function healthText(environment: string, health: SwarmHealth): string {
   const { nodes, services } = health;
   const sections = [
     `${environment}: ${health.isHealthy ? 'healthy' : 'unhealthy, see below'}; ${quorumText(health)}`,
-    align([['NODE', 'ROLE', 'STATE', 'AVAILABILITY', 'ADDRESS', 'DOCKER'], ...nodes.map(nodeRow)]),
+    align([
+      ['NODE', 'ROLE', 'STATE', 'AVAILABILITY', 'ADDRESS', 'DOCKER', 'MEMORY', 'DISK', 'LOAD'],
+      ...nodes.map(nodeRow),
+    ]),
   ];
   if (services.length > 0) sections.push(align([['SERVICE', 'RUNNING', 'ON'], ...services.map(serviceRow)]));
   const problems = [
     ...nodes.filter(({ problem }) => problem !== undefined).map(nodeProblemText),
+    ...nodes.flatMap(({ name, warning }) => (warning === undefined ? [] : `warning: ${name}: ${warning}`)),
     ...nodes.flatMap((node) => hostnameWarning(environment, node)),
-    ...services
-      .filter(({ problems: own }) => own.length > 0)
-      .map((service) => serviceProblem(environment, service, logs)),
+    ...services.filter(({ problems: own }) => own.length > 0).map((service) => serviceProblem(environment, service)),
   ];
   return [...sections, ...problems].join('\n\n');
 }
@@ -204,20 +221,20 @@ function quorumText({ managers: { total, reachable, spare } }: SwarmHealth): str
   return `${reachable} of ${total} managers reachable, ${margin}`;
 }
 
-function nodeRow({ name, role, isLeader, state, availability, address, engine }: NodeHealth): string[] {
-  return [name, isLeader ? 'leader' : role, state, availability, address, engine];
+function nodeRow({ name, role, isLeader, state, availability, address, engine, usage }: NodeHealth): string[] {
+  return [name, isLeader ? 'leader' : role, state, availability, address, engine, ...usageCells(usage)];
 }
 
 function serviceRow({ name, running, desired, nodes }: ServiceHealth): string[] {
   return [name, `${running}/${desired}`, nodes.join(' ')];
 }
 
-function nodeProblemText({ name, role, problem = '' }: NodeHealth): string {
-  const fix =
+function nodeProblemText({ name, role, problem = '', fix }: NodeHealth): string {
+  const start =
     role === 'manager'
       ? 'start the machine; if it is lost for good, remove it from the environment file and make another node a manager'
       : 'start the machine; its tasks run on other nodes in the meantime, unless they are pinned to it';
-  return withFix(`${name}: ${problem}`, fix);
+  return withFix(`${name}: ${problem}`, fix ?? start);
 }
 
 function hostnameWarning(environment: string, { name, hostname }: NodeHealth): string[] {
@@ -226,13 +243,8 @@ function hostnameWarning(environment: string, { name, hostname }: NodeHealth): s
   return [withFix(`warning: ${name} has the host name ${hostname}, which constraints on node.hostname go by`, fix)];
 }
 
-function serviceProblem(
-  environment: string,
-  { name, problems, missingVolume }: ServiceHealth,
-  logs: ReadonlyMap<string, string>,
-): string {
-  const log = logs.get(name)?.trimEnd().split('\n') ?? [];
-  const lines = [...problems, ...(log.length > 0 ? ['last log lines:', ...log.map((line) => `  ${line}`)] : [])];
-  const text = `${name}: ${lines.join('\n  ')}`;
-  return missingVolume ? withFix(text, `bring that node back, or ${lostVolumeFix(environment, missingVolume)}`) : text;
+function serviceProblem(environment: string, { name, problems, missingVolume, diagnosis }: ServiceHealth): string {
+  const text = `${name}: ${[...problems, ...(diagnosis ? diagnosisLines(diagnosis) : [])].join('\n  ')}`;
+  const fix = missingVolume ? `bring that node back, or ${lostVolumeFix(environment, missingVolume)}` : diagnosis?.fix;
+  return fix === undefined ? text : withFix(text, fix);
 }

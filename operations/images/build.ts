@@ -19,7 +19,7 @@ import buildScript from './build.sh';
 import buildKitScript from './buildkit.sh';
 import { sendContext } from './context';
 import { BUILT_LABEL } from './stock';
-import { formatSize } from './streams';
+import { sizeText } from '../../core/sizes';
 
 export interface Build extends ImageSource {
   /** Name and tag. */
@@ -103,7 +103,7 @@ export async function buildImage(
     throw new StepError({ machine, step, ...explainBuildFailure(stdout + stderr, failed) });
   }
   const builder = withoutBuildKit === undefined ? machine : `${machine} without BuildKit`;
-  operation.info(`built on ${builder}; sent ${formatSize(bytes)} of ${context}`);
+  operation.info(`built on ${builder}; sent ${sizeText(bytes)} of ${context}`);
 }
 
 function optionsOf(build: Build): string[] {

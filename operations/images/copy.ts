@@ -14,7 +14,8 @@ import loadScript from './load.sh';
 import { sharedLayers } from './plan';
 import saveScript from './save.sh';
 import { allLayers, layersOf } from './stock';
-import { formatSize, pipe, type Piped } from './streams';
+import { sizeText } from '../../core/sizes';
+import { pipe, type Piped } from './streams';
 
 const CHUNK_BYTES = 256 * 1024;
 
@@ -46,7 +47,7 @@ export class Original {
       bytes += loaded.bytes;
       failure = loaded.text;
       if (loaded.code !== 0) continue;
-      context.info(`copied ${part}: ${formatSize(bytes)}`);
+      context.info(`copied ${part}: ${sizeText(bytes)}`);
       return;
     }
     throw new StepError({

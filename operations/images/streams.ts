@@ -63,8 +63,3 @@ export async function pipe(ssh: SshConnection, command: string, piping: Piping):
     stdin.destroy();
   }
 }
-
-/** Returns a size for messages, such as `12 kB` or `204 MB`. */
-export function formatSize(bytes: number): string {
-  return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${Math.round(bytes / 1e6)} MB`;
-}

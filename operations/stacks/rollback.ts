@@ -12,6 +12,7 @@ import { readSwarm, viewStack } from '../access/services';
 import { type StepContext } from '../context';
 import { Original } from '../images/copy';
 import { stockOf } from '../images/stock';
+import { type Investigation } from '../services/diagnose';
 import { hold, release, servicesToHold } from '../volumes/holds';
 import { markRolledBack } from './history';
 import { pruneServices } from './services';
@@ -31,7 +32,7 @@ export async function readRunningStack(
   return { ...view, configs, secrets };
 }
 
-export interface Rollback {
+export interface Rollback extends Pick<Investigation, 'machineOf'> {
   environment: string;
   stack: string;
   history: History;
@@ -44,7 +45,7 @@ export interface Rollback {
 
 /** @throws StepError if a service fails; the stack then runs what it ran before */
 export async function rollBackStack(rollback: Rollback, onManager: RunOnManager, context: StepContext): Promise<void> {
-  const { environment, stack, history, to, registries, limitSeconds } = rollback;
+  const { environment, stack, history, to, registries, limitSeconds, machineOf } = rollback;
   const { signal } = context;
   const plan = async (): Promise<RollbackPlan> =>
     planRollback(to, await onManager((manager) => readRunningStack(manager, stack, signal)));
@@ -75,7 +76,7 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
   await mark(to === history.releases[0] ? undefined : to.number);
   try {
     await deployWaves(
-      { environment, stack, specs, logins, waiting, limitSeconds, waves, isUnwanted },
+      { environment, stack, specs, logins, waiting, limitSeconds, waves, isUnwanted, machineOf },
       found,
       onManager,
       context,

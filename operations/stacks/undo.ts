@@ -1,9 +1,11 @@
 /** Takes a failed deployment back, unless the compose file sets another failure action. */
+import { type ApiService, type ApiTask } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
 import { isJob } from '../../core/swarm/services/mode';
+import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
@@ -57,12 +59,20 @@ export async function undoDeployment(
       .map(({ name }) => name);
     const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), onManager, context);
     const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
-    const ran = jobs.map(({ Spec }) => `the job ${Spec.Name} has run in its new version, which is not undone`);
+    const ran = jobs.flatMap((job) => runOf(job, tasks));
     return [...outcomeOf(back, plan), ...ran, ...missing];
   } catch (error) {
     context.signal.throwIfAborted();
     return [`the rollback failed too: ${messageOf(error)}`];
   }
+}
+
+/** Says how far a job has come in its new version; nothing if none of its tasks has started. */
+function runOf(job: ApiService, tasks: readonly ApiTask[]): string[] {
+  const started = tasks.filter((task) => task.ServiceID === job.ID && isCurrent(task, job) && hasContainer(task));
+  if (started.length === 0) return [];
+  const verb = started.every(isComplete) ? 'run' : 'started';
+  return [`the job ${job.Spec.Name} has ${verb} in its new version, which is not undone`];
 }
 
 async function revert(

@@ -7,6 +7,7 @@ import { type Convergence } from '../../core/swarm/services/convergence';
 import { type RunOnManager } from '../access/access';
 import { type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
+import { type Investigation } from '../services/diagnose';
 import { waitForServices } from '../services/wait';
 import { explainFailures } from './failures';
 import { watchingJobs } from './jobs';
@@ -23,7 +24,7 @@ import {
 import { undoDeployment } from './undo';
 import { nameInStack } from './view';
 
-export interface WavePlan extends Omit<WantedServices, 'forced'> {
+export interface WavePlan extends Omit<WantedServices, 'forced'>, Pick<Investigation, 'machineOf'> {
   /** Names of services. Each wave starts when the earlier ones have converged. */
   waves: readonly (readonly string[])[];
   /** True for a service that the caller removes afterwards. It goes earlier if a new one can't run beside it. */
@@ -91,7 +92,7 @@ async function deployOrUndo(
 }
 
 async function deployInOrder(
-  { stack, waves, limitSeconds, isUnwanted, predecessors = [], logins, root }: WavePlan,
+  { environment, stack, waves, limitSeconds, isUnwanted, predecessors = [], logins, root, machineOf }: WavePlan,
   all: Wave,
   found: StackView,
   onManager: RunOnManager,
@@ -117,13 +118,9 @@ async function deployInOrder(
         context,
       );
       if (!convergence.failed) return;
-      const error = await onManager((manager) =>
-        explainFailures({ stack, logins, root }, convergence, manager, context),
-      );
-      throw new ServicesFailed(
-        error,
-        convergence.services.filter(({ failed }) => failed),
-      );
+      const failing = convergence.services.filter(({ failed }) => failed);
+      const investigation = { environment, onManager, machineOf, logins, signal: context.signal };
+      throw new ServicesFailed(await explainFailures({ stack, root }, failing, investigation), failing);
     });
   }
 }

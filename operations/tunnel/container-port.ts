@@ -6,6 +6,7 @@ import { type Socket } from 'node:net';
 import { isNotFound } from '../../core/docker/engine-api';
 import { lastLines, Output } from '../../core/ssh/output';
 import { quote } from '../../core/ssh/shell';
+import { type Listener } from '../../core/swarm/causes/route';
 import { type ConnectedMachine } from '../access/access';
 import relayScript from './relay.sh';
 
@@ -38,23 +39,30 @@ export async function networkOf(
   }
 }
 
-/** Lists the TCP ports on which a container listens, without connecting to any. */
-export async function listeningPorts({ machine, pid }: ContainerNetwork, signal: AbortSignal): Promise<number[]> {
+/** Lists the TCP sockets on which a container listens, without connecting to any. */
+export async function listenersOf({ machine, pid }: ContainerNetwork, signal: AbortSignal): Promise<Listener[]> {
   // A kernel without IPv6 has no tcp6.
   const command = `cd /proc/${pid}/net && { cat tcp tcp6 2>/dev/null | grep ' 0A ' || true; }`;
-  return parseListening(await machine.ssh.run("reading a container's ports", command, { signal }));
+  return parseListeners(await machine.ssh.run("reading a container's ports", command, { signal }));
 }
+
+/** Returns their ports, each once. */
+export function portsOf(listeners: readonly Listener[]): number[] {
+  return [...new Set(listeners.map(({ port }) => port))];
+}
+
+/** 127.0.0.0/8, also mapped into IPv6, and ::1, as little-endian machines print them. */
+const LOOPBACK = /^((0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
 /** 127.0.0.11 in either byte order: Docker's DNS server listens there in every container. */
 const DOCKER_DNS = ['0B00007F', '7F00000B'];
 
 /** @param table lines of /proc/net/tcp and tcp6, in which the state 0A is LISTEN (Linux, proc_net_tcp.rst) */
-export function parseListening(table: string): number[] {
-  const sockets = [...table.matchAll(/^ *\d+: (\w+):([\dA-F]{4}) \S+ 0A /gm)];
-  const ports = sockets.flatMap(([, address = '', port = '']) =>
-    DOCKER_DNS.includes(address) ? [] : parseInt(port, 16),
-  );
-  return [...new Set(ports)].sort((one, other) => one - other);
+export function parseListeners(table: string): Listener[] {
+  return [...table.matchAll(/^ *\d+: (\w+):([\dA-F]{4}) \S+ 0A /gm)]
+    .filter(([, address = '']) => !DOCKER_DNS.includes(address))
+    .map(([, address = '', port = '']) => ({ port: parseInt(port, 16), isLoopback: LOOPBACK.test(address) }))
+    .sort((one, other) => one.port - other.port);
 }
 
 /** Carries a connection to the port until one side closes it. @throws Error if the port or the node doesn't answer */

@@ -3,6 +3,7 @@ import { type Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { messageOf, StepError } from '../../core/errors';
 import { wholeNumber } from '../../core/hosts/numbers';
+import { sizeText } from '../../core/sizes';
 import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type ConnectedMachine } from '../access/access';
@@ -71,11 +72,6 @@ export async function keptFolders(
     const volume = beside ?? apart;
     return volume === undefined ? [] : [{ volume, path: `${root}/${folder}` }];
   });
-}
-
-export function sizeText(bytes: number): string {
-  if (bytes >= 1e9) return `${(bytes / 1e9).toFixed(1)} GB`;
-  return bytes >= 1e6 ? `${Math.round(bytes / 1e6)} MB` : `${Math.round(bytes / 1e3)} kB`;
 }
 
 /** Copies a folder to a new one. @throws StepError if that fails, or if the two differ afterwards */

@@ -8,7 +8,8 @@ import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../c
 import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine } from '../access/access';
-import { copyFolder, runOnFiles, sizesOf, sizeText } from './files';
+import { copyFolder, runOnFiles, sizesOf } from './files';
+import { sizeText } from '../../core/sizes';
 import { startUsers, stopUsers, switchCopies } from './handover';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 

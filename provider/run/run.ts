@@ -3,6 +3,7 @@ import { type ApiNode } from '../../core/docker/types';
 import { type PortFilterInputs } from '../../core/settings/values';
 import { type Unknown } from '../../core/state/values';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { allowsKeepalive } from '../../core/swarm/services/keepalive';
 import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
 import { Access } from '../../operations/access/access';
@@ -63,6 +64,8 @@ export class Run {
   readonly foundBefore = new Set<string>();
   /** Names of the machines whose interface has a larger MTU than their network. */
   sendingTooLarge: ReadonlySet<string> = new Set();
+  /** True if the kernels of all machines are known to have a keepalive for each container. */
+  allowsKeepalive = false;
   /** The declared nodes that were checked so far, by advertise address in its canonical spelling. */
   readonly nodesByAddress = new Map<string, MachineEndpoint>();
   /** The policies that the environment declares; undefined until Preflight has been checked. */
@@ -90,8 +93,10 @@ export class Run {
     for (const [name, { address }] of Object.entries(machines)) this.machines.set(address, name);
   }
 
-  /** Sets which machines send packets that are too large. @param machines by name */
-  declareMtus(machines: Readonly<Record<string, { sendsTooLarge?: true }>>): void {
+  /** Records what preflight has found out. @param machines by name */
+  declareFindings(machines: Readonly<Record<string, { sendsTooLarge?: true; kernelVersion: string }>>): void {
+    const kernels = Object.values(machines).map(({ kernelVersion }) => kernelVersion);
+    this.allowsKeepalive = kernels.length > 0 && kernels.every(allowsKeepalive);
     this.sendingTooLarge = new Set(Object.keys(machines).filter((name) => machines[name]?.sendsTooLarge));
   }
 

@@ -61,7 +61,7 @@ describe('a swarm that is upgraded from Docker 26 to 29', () => {
   });
 
   it('carries an encrypted network between both versions when it has stopped after the first node', async () => {
-    environment.configure(settings({ source, version: '29.5' }));
+    environment.configure(settings({ source, version: '29.8' }));
     const { resources } = (await environment.state()).deployment;
     const targets = resources.map(({ urn }) => urn).filter((urn) => urn.endsWith(':Engine::node3'));
     succeed(await environment.up({ targets }));

@@ -31,7 +31,7 @@ type Package = (typeof PACKAGES)[number];
 export const REPOSITORY_VERSION = '5:28.5.2-1~debian.13~trixie';
 
 /** The version that tools/docker-29 builds. */
-export const DOCKER_29 = '29.5.2';
+export const DOCKER_29 = '29.8.1';
 
 /** Creates a repository with the newer Docker of the lab in a folder. @returns the key that signed it */
 export function makeDockerRepository(folder: string): RepositoryKey {

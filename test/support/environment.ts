@@ -153,6 +153,14 @@ export class Environment {
     return cutOff([target, `ENV=${this.name}`, ...variables], this.variables, at, by);
   }
 
+  /** Returns what a target prints; if its exit status isn't 0, with its errors and after a line `failed`. */
+  async makeOrFail(target: Action, ...variables: string[]): Promise<string> {
+    return this.make(target, ...variables).catch((error: unknown) => {
+      const { stdout, stderr } = error as { stdout: string; stderr: string };
+      return `failed\n${stdout}${stderr}`;
+    });
+  }
+
   async outputs<Shape>(): Promise<Shape> {
     const args = ['stack', 'output', '--json', '--show-secrets', ...this.stack];
     return JSON.parse(await pulumi(args, { environment: this.variables })) as Shape;

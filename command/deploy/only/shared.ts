@@ -65,7 +65,8 @@ function haveSameSettings(...composes: [ProxyCompose, ProxyCompose]): boolean {
     const { image, ports } = services[PROXY_SERVICE] ?? {};
     const files = [FILES.start, FILES.serve, FILES.ready, FILES.acmeAuthority].map((name) => configs[name]);
     const acme = new Set(configs[FILES.configuration]?.content.match(/"(ca":"http|email":")[^"]*/g));
-    return { fixed: { image, ports, files }, acme };
+    const trusted = configs[FILES.configuration]?.content.match(/"trusted_proxies":[^}]*/)?.[0];
+    return { fixed: { image, ports, files, trusted }, acme };
   });
   // The configuration only names an ACME account while a site uses it.
   const usesAcme = Boolean(before?.acme.size) && Boolean(after?.acme.size);

@@ -22,7 +22,7 @@ interface Clock {
  * @param concerned names of the machines to check; the others only count for the median
  */
 export function clockFindings(
-  states: ReadonlyMap<string, MachineState>,
+  states: ReadonlyMap<string, Pick<MachineState, 'clockAheadSeconds'>>,
   concerned: ReadonlySet<string> = new Set(states.keys()),
 ): Finding[] {
   const clocks = [...states].flatMap(([machine, { clockAheadSeconds: aheadSeconds }]): Clock[] =>

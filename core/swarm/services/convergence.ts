@@ -10,15 +10,19 @@ import {
   failedPullOf,
   meantToRunOnce,
   placesOf,
+  suspectAmong,
+  type TasksBySlot,
   unsatisfiable,
 } from './failure-signs';
 import { isGlobal, isJob } from './mode';
 import {
   isScheduledRestart,
   groupTasks,
+  isComplete,
   isCurrent,
   isFailed,
   isWanted,
+  lacksAddresses,
   lastOf,
   nodeNameOf,
   reasonOf,
@@ -51,8 +55,12 @@ export interface ServiceConvergence {
   line: string;
   /** Errors of tasks and of swarm, without duplicates. */
   errors: string[];
-  /** Id of the last task that started and failed. Its log may contain the cause. */
-  lastFailed?: string;
+  /** The tasks of its current version. */
+  places: TasksBySlot;
+  /** The task whose container, node or log may show why the service fails. */
+  suspect?: ApiTask;
+  /** A task that has no addresses. Every task is like that for a moment. */
+  unaddressed?: ApiTask;
   failedPull?: FailedPull;
   /** What to do if it doesn't converge, where its tasks show that. */
   fix?: string;
@@ -146,7 +154,7 @@ function judge(
   const lives = tasks.filter((task) => isWanted(task) && (onReady(task) || !isGlobal(service.Spec.Mode)));
   const ended = endedForGood(service, places, desired - placesOf(service, [...lives, ...done], byId).size);
   const problems = [
-    ...crashLoops(places),
+    ...crashLoops(service, places),
     ...ended,
     ...update.errors,
     ...(waiting.length > 0 ? unsatisfiable(service, nodes) : []),
@@ -162,7 +170,9 @@ function judge(
     ...pausesOf(service),
     line: lineOf(service, { desired, done, waiting, old, byId, updating: update.inProgress }),
     errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
-    lastFailed: lastOf(failures.filter(({ Status }) => Status.ContainerStatus?.ContainerID))?.ID,
+    places,
+    suspect: suspectAmong(service, tried, waiting),
+    unaddressed: [...waiting, ...failures].find(lacksAddresses),
     failedPull: failedPullOf(failures),
     fix: meantToRunOnce(service, tried),
     converged:
@@ -171,10 +181,6 @@ function judge(
     ended: ended.length > 0 || service.UpdateStatus?.State === 'paused',
     early: startedBeforeNetwork(failures),
   };
-}
-
-function isComplete({ Status }: ApiTask): boolean {
-  return Status.State === 'complete';
 }
 
 function isRunning({ Status }: ApiTask): boolean {

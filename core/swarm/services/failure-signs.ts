@@ -3,13 +3,23 @@ import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { isPullFailure } from '../../registries';
 import { matchesConstraints } from './constraints';
 import { isGlobal, isJob } from './mode';
-import { groupTasks, isFailed, isWanted, lastOf, nodeNameOf, type NodesById } from './tasks';
+import {
+  groupTasks,
+  isComplete,
+  isEnded,
+  isFailed,
+  isScheduledRestart,
+  isWanted,
+  lastOf,
+  nodeNameOf,
+  type NodesById,
+} from './tasks';
 
 /** Number of failures of one replica in the current version after which the service is considered failed. */
 const CRASH_LOOP = 3;
 
 /** Tasks by the place that they fill, in the user's words: `replica 2`. */
-type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
+export type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
 
 /** Groups tasks by replica number, which starts at 0 for a job, or by node for a global service. */
 export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): TasksBySlot {
@@ -18,11 +28,51 @@ export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes:
   );
 }
 
-export function crashLoops(places: TasksBySlot): string[] {
+export function crashLoops({ Spec }: ApiService, places: TasksBySlot): string[] {
+  const [test] = Spec.TaskTemplate.ContainerSpec?.Healthcheck?.Test ?? ['NONE'];
+  // Swarm stops a task whose health check fails. If its server ends cleanly then, the task is `complete`.
+  const mayBeUnhealthy = (task: ApiTask): boolean => test !== 'NONE' && !isJob(Spec.Mode) && isComplete(task);
   return [...places].flatMap(([place, tasks]) => {
-    const { length } = tasks.filter(isFailed);
+    const isUp = tasks.some((task) => task.Status.State === 'running' || isScheduledRestart(task, tasks));
+    const { length } = tasks.filter((task) => isFailed(task) || (!isUp && mayBeUnhealthy(task)));
     return length < CRASH_LOOP ? [] : [`${place} failed ${length} times`];
   });
+}
+
+/** Failures that are further apart than this are no loop. */
+const LOOP_MS = 10 * 60_000;
+
+/**
+ * Finds places whose task may run at this moment, but has just failed {@link CRASH_LOOP} times. A place has recovered
+ * once its task has run twice as long as each of the two before it lived.
+ * @param places the tasks of the current version
+ * @param now milliseconds since 1970
+ */
+export function recentCrashLoops(places: TasksBySlot, now: number): string[] {
+  const changedAt = ({ Status }: ApiTask): number => Date.parse(Status.Timestamp);
+  return [...places].flatMap(([place, tasks]) => {
+    const running = tasks.find((task) => isWanted(task) && task.Status.State === 'running');
+    const ended = tasks.filter(isEnded).sort((one, other) => changedAt(other) - changedAt(one));
+    const last = ended.slice(0, CRASH_LOOP);
+    if (!running || last.length < CRASH_LOOP || !last.every(isFailed)) return [];
+    const ends = last.map(changedAt);
+    const longestLife = Math.max(...last.slice(0, -1).map((task) => changedAt(task) - Date.parse(task.CreatedAt)));
+    const isLoop = Math.max(...ends) - Math.min(...ends) < LOOP_MS && now - changedAt(running) < 2 * longestLife;
+    return isLoop ? [`${place} has just failed ${CRASH_LOOP} times`] : [];
+  });
+}
+
+/**
+ * Returns the task that shows best why a service fails: the last one that has ended by itself, or one that doesn't start.
+ * @param tried the tasks whose failures count
+ */
+export function suspectAmong(
+  { Spec }: ApiService,
+  tried: readonly ApiTask[],
+  waiting: readonly ApiTask[],
+): ApiTask | undefined {
+  const ended = tried.filter((task) => isFailed(task) || (isComplete(task) && !isJob(Spec.Mode)));
+  return lastOf(ended) ?? lastOf(waiting);
 }
 
 /**
@@ -47,7 +97,7 @@ export function endedForGood({ Spec }: ApiService, places: TasksBySlot, missing:
  * failure of each update, and a server ends in the same way when its node shuts down.
  */
 export function meantToRunOnce({ Spec }: ApiService, tasks: readonly ApiTask[]): string | undefined {
-  const hasCompleted = tasks.some(({ Status }) => Status.State === 'complete');
+  const hasCompleted = tasks.some(isComplete);
   if (isJob(Spec.Mode) || !hasCompleted || tasks.some(isFailed)) return undefined;
   return `if ${Spec.Name} is meant to run once, set its deploy.mode to ${isGlobal(Spec.Mode) ? 'global' : 'replicated'}-job`;
 }

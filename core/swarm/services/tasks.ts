@@ -21,6 +21,20 @@ export function isEnded(task: ApiTask): boolean {
   return ENDED_STATES.includes(task.Status.State);
 }
 
+/** True if a task has got as far as its container, which has a log. */
+export function hasContainer(task: ApiTask | undefined): boolean {
+  return Boolean(task?.Status.ContainerStatus?.ContainerID);
+}
+
+/** True if a task has no addresses yet, or its node has none. Swarm only tells the leader's journal why. */
+export function lacksAddresses({ Status }: ApiTask): boolean {
+  return Status.State === 'new' || (Status.Err?.includes('missing network attachments') ?? false);
+}
+
+export function isComplete({ Status }: ApiTask): boolean {
+  return Status.State === 'complete';
+}
+
 /** Returns the tasks that haven't ended. Leaves out those on unreachable nodes, which don't report any more. */
 export function unfinished(tasks: readonly ApiTask[], nodes: readonly ApiNode[]): ApiTask[] {
   const ready = new Set(nodes.filter(isReady).map(({ ID }) => ID));

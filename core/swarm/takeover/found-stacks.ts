@@ -14,6 +14,8 @@ import { cluster } from '../../settings/cluster';
 import { type ClusterSettings, firstOverlayNetworks } from '../cluster-settings';
 import { isScheduled, jobStateOf, withoutSchedule } from '../schedules/marks';
 import { judgeConvergence } from '../services/convergence';
+import { withoutKeepalive } from '../services/keepalive';
+import { hasContainer } from '../services/tasks';
 import { isJob } from '../services/mode';
 import { refusalsOf, stackOf } from '../services/refusals';
 import { withoutMarks } from '../volumes/marks';
@@ -39,11 +41,11 @@ export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): Foun
   return [...grouped(inStacks, ({ Spec }) => stackOf(Spec) ?? '')]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([name, services]) => {
-      const specs = services.map(({ Spec }) => withoutSchedule(withoutMarks(Spec)));
+      const specs = services.map(({ Spec }) => withoutKeepalive(withoutSchedule(withoutMarks(Spec))));
       const stack = { name, overrides: schedulesOf(name, services), ...composeFromSwarm(name, specs, objects) };
       const states = judgeConvergence(services, swarm.tasks, swarm.nodes).services;
       const stopped = states.filter(
-        ({ ended, converged, failed, lastFailed }) => ended || (!converged && failed && lastFailed !== undefined),
+        ({ ended, converged, failed, suspect }) => ended || (!converged && failed && hasContainer(suspect)),
       );
       return {
         ...stack,

@@ -76,7 +76,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (isSame) return old.outputs;
     const found = expectedToFind(news.machines, old?.outputs);
     this.run.members = membersAmong(news.machines, found);
-    this.run.declareMtus(old?.outputs.found ?? {});
+    this.run.declareFindings(old?.outputs.found ?? {});
     return { found, settings: knownSettings(news) ?? UNKNOWN };
   }
 
@@ -178,7 +178,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   /** Tells the other resources of this run about the machines. */
   private declare(machines: PreviewInputs<PreflightInputs>['machines'], found: PreflightOutputs['found']): void {
     this.run.declareMachines(found);
-    this.run.declareMtus(found);
+    this.run.declareFindings(found);
     this.run.members = membersAmong(machines, found);
   }
 

@@ -9,6 +9,7 @@ import { filesOf } from '../../../core/swarm/releases/history';
 import { judgeConvergence } from '../../../core/swarm/services/convergence';
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
+import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../../core/swarm/services/rebalance';
 import { waitingServices } from '../../../core/swarm/services/refusals';
@@ -27,7 +28,7 @@ import { findImages, type ServiceImage, withImage } from './images';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
 import { observeStack } from './observe';
-import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './pins';
+import { assertNoneLost, machineOf, pinServices, releaseServices, waitingForVolumes } from './pins';
 import { removeAbandonedNetworks } from './remove';
 
 /**
@@ -52,7 +53,9 @@ export async function deploy(
     onManager((manager) => provideObjects(manager, deployment, objects, context)),
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
-  const resolved = declared.map(([service, spec]) => withImage(runningOnce(spec), images.get(service)));
+  const resolved = declared.map(([service, spec]) =>
+    withImage(runningOnce(run.allowsKeepalive ? withKeepalive(spec) : spec), images.get(service)),
+  );
   const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs, placements } = await pinServices(toPin, run, onManager, context);
   const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
@@ -74,6 +77,7 @@ export async function deploy(
       predecessors: deployment.predecessors,
       waves,
       isUnwanted,
+      machineOf: (node) => machineOf(run, node, context),
       forcedIn: (found) => forceUpdateValues(found, deployment),
     },
     before,

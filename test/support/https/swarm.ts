@@ -40,13 +40,11 @@ export class HttpsSwarm {
   browser!: Browser;
 
   async begin(): Promise<void> {
-    const { machines, https } = this;
-    const programs = execFileSync(path.join(projectRoot, 'tools/https-programs'), { encoding: 'utf8' }).trim();
+    const { machines } = this;
+    const programs = httpsPrograms();
     await machines.start();
     await machines.boot(1, 2, 3);
-    const commit = `docker create --name base ${labImage('caddy:1')} && docker cp - base:/ && docker commit base ${https.image}`;
-    const caddy = readFileSync(path.join(programs, 'caddy.tar'));
-    await machines.shell.run(machines.get(1), `${commit} && docker push -q ${https.image}`, 600, caddy);
+    await pushCurrentCaddy(machines);
     this.browser = new Browser(LAB);
     this.browser.roots.push(this.own.certificate);
     this.pebble = new Pebble(LAB, programs, CLIENT, this.folder);
@@ -91,9 +89,8 @@ export class HttpsSwarm {
     return succeed(await this.tryUp());
   }
 
-  /** Returns what `status` prints, after a line `failed` if its exit status isn't 0. */
   status(): Promise<string> {
-    return this.environment.make('status').catch((error: unknown) => `failed\n${(error as { stdout: string }).stdout}`);
+    return this.environment.makeOrFail('status');
   }
 
   proxyTasks(): Promise<string[]> {
@@ -135,6 +132,19 @@ export class HttpsSwarm {
     const backup = { repository: '/var/backups/swarm', password: 'of the backups' };
     return existingEnvironment(nodes, { hosts: { firewall: { policy: 'drop' } }, backup, stacks, https });
   }
+}
+
+function httpsPrograms(): string {
+  return execFileSync(path.join(projectRoot, 'tools/https-programs'), { encoding: 'utf8' }).trim();
+}
+
+/** Puts an image with a current Caddy into the lab's registry. @returns its name */
+export async function pushCurrentCaddy(machines: LabMachines): Promise<string> {
+  const image = labImage('caddy:2');
+  const commit = `docker create --name base ${labImage('caddy:1')} && docker cp - base:/ && docker commit base ${image}`;
+  const caddy = readFileSync(path.join(httpsPrograms(), 'caddy.tar'));
+  await machines.shell.run(machines.get(1), `${commit} && docker push -q ${image}`, 600, caddy);
+  return image;
 }
 
 /** Returns a stack with the service `web`, on the machine that never loses power. */

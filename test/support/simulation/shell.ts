@@ -71,6 +71,12 @@ const SCRIPTS: Script[] = [
   },
   { name: 'kept files and sizes', matches: (_, stdin) => /^set -- '(kept|sizes)'/m.test(stdin), run: () => '' },
   {
+    name: 'usage',
+    matches: (_, stdin) => stdin.includes('/proc/loadavg'),
+    run: ({ clockAheadSeconds }) =>
+      `clock=${Math.floor(Date.now() / 1000) + clockAheadSeconds}\ndisk=4000000 20480000 5% /\n`,
+  },
+  {
     name: 'running engine',
     matches: (command) => command.startsWith('grep -lsx dockerd '),
     run: ({ isOnline }) => (isOnline ? '/proc/700/comm\n' : ''),

@@ -127,13 +127,19 @@ describe('DNS', () => {
 
   it('is in the summary with the URLs, and status says why a certificate is missing', async () => {
     const nodes = ['node1', 'node2'];
-    const sites = ['here.org', 'new.org'].map((name) => ({ name, service: 'shop_web:8080', issuer: 'acme' as const }));
+    const sites = ['here.org', 'new.org'].map((name) => ({
+      name,
+      service: 'shop_web:8080',
+      targets: ['shop_web:8080'],
+      issuer: 'acme' as const,
+    }));
+    const routes = nodes.map((node) => ({ target: 'shop_web:8080', node, state: 'ok' as const }));
     const certificates = nodes.flatMap((node): CertificateHealth[] => [
       { name: 'here.org', node, issuer: 'acme', state: 'valid', end: '2027-03-26T00:00:00Z' },
       { name: 'new.org', node, issuer: 'acme', state: 'missing', reason: 'NXDOMAIN' },
     ]);
     const dns = await checkDns(['here.org', 'new.org'], ['11.0.0.1', '11.0.0.2'], resolve);
-    const { text, warnings } = renderHttps({ sites, nodes }, certificates, dns);
+    const { text, warnings } = renderHttps({ sites, nodes, routes }, certificates, dns);
     expect(text.split('\n')).toEqual([
       'HTTPS, through node1, node2:',
       '  https://here.org/  shop_web:8080  ok',

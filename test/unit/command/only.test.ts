@@ -126,11 +126,24 @@ describe('the proxies', () => {
     issuer: 'acme',
     users: [],
     allow: [],
+    redirects: [],
+    compress: false,
+    headers: {},
     ...more,
   });
   const serving = (sites: Site[], more: Partial<Proxies> = {}): Inputs => {
     const acme = { directory: 'https://acme.test/', email: 'ann@a.org' };
-    return { compose: proxyCompose({ image: 'caddy:2', areSeveral: false, http: true, acme, sites, ...more }) };
+    return {
+      compose: proxyCompose({
+        image: 'caddy:2',
+        areSeveral: false,
+        http: true,
+        trustedProxies: [],
+        acme,
+        sites,
+        ...more,
+      }),
+    };
   };
   const [shop, blog] = [site('shop'), site('blog', { issuer: 'own', chain: 'first' })];
   const to = (after: Inputs, names = ['shop'], detailedDiff = {}) =>

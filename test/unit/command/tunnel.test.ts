@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { serveTunnel } from '../../../command/services/tunnel';
 import { EngineApi } from '../../../core/docker/engine-api';
 import { ConnectionPool } from '../../../core/ssh/pool';
-import { parseListening } from '../../../operations/tunnel/container-port';
+import { parseListeners, portsOf } from '../../../operations/tunnel/container-port';
 import { FakeEngine, Refusal } from '../docker/engine';
 import { SshServer, until } from '../ssh/server';
 
@@ -131,14 +131,14 @@ describe('the ports of a container', () => {
       '   2: 0100007F:C350 0100007F:1538 01 00000000:00000000',
       `   0: ${'0'.repeat(32)}:0050 ${'0'.repeat(32)}:0000 0A 00000000:00000000`,
     ];
-    expect(parseListening(table.join('\n'))).toEqual([80, 5432]);
+    expect(portsOf(parseListeners(table.join('\n')))).toEqual([80, 5432]);
   });
 
   it('are valid numbers, whatever the table contains', () => {
     const part = fc.oneof(fc.string(), fc.constantFrom('\n 0: 00000000:', 'FFFF', '0050', ' 0:0 0A '));
     fc.assert(
       fc.property(fc.array(part), (parts) =>
-        parseListening(parts.join('')).every((port) => port >= 0 && port <= 65_535),
+        parseListeners(parts.join('')).every(({ port }) => port >= 0 && port <= 65_535),
       ),
       { seed: 1 },
     );

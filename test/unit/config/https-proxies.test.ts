@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import type { Environment } from '../../../config';
-import { servedNames } from '../../../core/https/route-labels';
+import { routesIn, servedNames } from '../../../core/https/route-labels';
 import { selfSigned } from '../../support/https/certificates';
 import {
   home,
@@ -63,6 +63,7 @@ describe('the proxies', () => {
     const shop = {
       service: 'shop_web:8080',
       names: ['a.org'],
+      redirects: ['www.b.org'],
       paths: { '/api': 'shop_api:80' },
       users: { own: 'secret' },
     };
@@ -73,11 +74,27 @@ describe('the proxies', () => {
       'other.example.org': mine,
     };
     expect(servedNames(modelOf(read({ sites })).services['tls-proxy']?.labels ?? {})).toEqual([
-      { name: '*.c.lan', service: 'blog_web:80', issuer: 'internal' },
-      { name: 'a.org', service: 'shop_web:8080', issuer: 'acme' },
-      { name: 'b.org', service: 'shop_web:8080', issuer: 'acme' },
-      { name: 'other.example.org', service: 'blog_web:80', issuer: 'own' },
+      { name: '*.c.lan', service: 'blog_web:80', targets: ['blog_web:80'], issuer: 'internal' },
+      { name: 'a.org', service: 'shop_web:8080', targets: ['shop_web:8080', 'shop_api:80'], issuer: 'acme' },
+      { name: 'b.org', service: 'shop_web:8080', targets: ['shop_web:8080', 'shop_api:80'], issuer: 'acme' },
+      { name: 'other.example.org', service: 'blog_web:80', targets: ['blog_web:80'], issuer: 'own' },
+      { name: 'www.b.org', service: 'redirects to b.org', targets: [], issuer: 'acme' },
     ]);
+  });
+
+  it('take no text of a header for a setting of their site', () => {
+    const parts = fc.constantFrom('; ', '(', ')', '{', '"', 'for a', 'redirects to a', 'own certificate', ':1 ');
+    const property = fc.property(fc.string({ unit: parts, minLength: 1 }), (text) => {
+      const labels = modelOf(read(shopWith({ headers: { 'X-Text': text } }))).services['tls-proxy']?.labels ?? {};
+      expect(servedNames(labels)).toMatchObject([{ service: 'shop_web:8080', issuer: 'acme' }]);
+      expect(routesIn(labels)).toMatchObject([{ service: 'shop_web', port: 8080, hasLogin: false }]);
+    });
+    fc.assert(property, { seed: 45, numRuns: 40 });
+  });
+
+  it('repeat a failed order at the same ACME server', () => {
+    const configuration = modelOf(read({})).configs['caddy.json']?.content;
+    expect(configuration).toMatch(/"ca":("[^"]+"),"test_ca":\1/);
   });
 
   it('leave port 80 to a stack with http: false', () => {

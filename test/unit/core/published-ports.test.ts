@@ -8,10 +8,10 @@ import {
   type PortRules,
   type ServicePort,
   sourcesOf,
-  runningPorts,
 } from '../../../core/hosts/published-ports';
 import { portHarms } from '../../../core/swarm/takeover/ports';
 import { portStatuses, portsText } from '../../../operations/health/ports';
+import { aNode } from './swarm/builders';
 
 const port = (published: number, more: Partial<ServicePort> = {}): ServicePort => ({
   ...{ published, target: 80, protocol: 'tcp', mode: 'ingress', service: 'shop_web' },
@@ -110,13 +110,23 @@ describe('the ports of a running swarm', () => {
 
   it('are listed with who may reach them', () => {
     const declared = [{ ports: [port(3306, { loopback: true })], rules }];
-    expect(portsText(portStatuses(runningPorts(services), declared)).split('\n')).toEqual([
+    expect(portsText(portStatuses({ services, nodes: [] }, declared)).split('\n')).toEqual([
       'PORT           SERVICE   PUBLISHED ON       OPEN TO',
       '80/tcp         shop_web  all nodes          anybody',
       '3306/tcp       shop_db   all nodes          no other machine (127.0.0.1 only)',
       '5000/tcp       registry  all nodes          members',
       '8000-8001/tcp  shop_web  all nodes          no other machine',
       '9100/tcp       by-hand   nodes with a task  no other machine; over IPv6 maybe anybody',
+    ]);
+  });
+
+  it('may be open over IPv6 from Docker 29.8, unless the environment declares them', () => {
+    const node = aNode({ name: 'node1' });
+    node.Description.Engine.EngineVersion = '29.8.0';
+    const statuses = portStatuses({ services: services.slice(1, 3), nodes: [node] }, [{ ports: [port(3306)], rules }]);
+    expect(statuses.map(({ reachedBy }) => reachedBy)).toEqual([
+      'no other machine',
+      'members; over IPv6 maybe anybody',
     ]);
   });
 

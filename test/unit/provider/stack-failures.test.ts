@@ -3,17 +3,11 @@ import type { ServiceOverride } from '../../../core/compose/merge/overrides';
 import { parseCompose } from '../../../core/compose/parse';
 import type { Cursor } from '../../../core/compose/yaml/cursor';
 import { ApiError, type EngineApi } from '../../../core/docker/engine-api';
-import type { Convergence } from '../../../core/swarm/services/convergence';
+import type { ServiceConvergence } from '../../../core/swarm/services/convergence';
 import type { ConnectedMachine } from '../../../operations/access/access';
 import { explainFailures } from '../../../operations/stacks/failures';
+import { aNode, aService, aTask } from '../core/swarm/builders';
 
-const context = {
-  urn: 'urn',
-  signal: new AbortController().signal,
-  status: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-};
 const { root } = parseCompose({ text: 'services:\n  web: {image: web}', file: 'home/compose.yaml' });
 const login = { username: 'puller', password: 'the word' };
 
@@ -43,6 +37,7 @@ function explain(
   const missing = pulled ?? /No such image: (.*)/.exec(error)?.[1];
   const asked: (string | undefined)[][] = [];
   const api: Partial<EngineApi> = {
+    node: () => Promise.resolve(aNode({ name: 'node2' })),
     taskLogs: (id) => Promise.resolve(`${id}: no such setting\nit can not go on\n`),
     distribution: (image, authentication) => {
       asked.push([image, authentication]);
@@ -51,23 +46,23 @@ function explain(
         : Promise.reject(new ApiError('node1', 'asking', 401, says));
     },
   };
+  const suspect = aTask(aService(), { id: lastFailed, node: 'node2', state: 'failed', error });
+  if (lastFailed) suspect.Status.ContainerStatus = { ContainerID: 'c' };
   const service = {
-    id: 's1',
     name: 'home_web',
     line: 'home_web 0/1 running',
     errors: [`node2: ${error}`],
-    failed: true,
-    lastFailed,
+    suspect,
     failedPull: missing === undefined ? undefined : { image: missing, error },
     fix,
-  };
-  const convergence = { services: [service], converged: false, failed: true } as unknown as Convergence;
-  const done = explainFailures(
-    { stack: 'home', logins, root: at },
-    convergence,
-    { api } as unknown as ConnectedMachine,
-    context,
-  );
+  } as ServiceConvergence;
+  const done = explainFailures({ stack: 'home', root: at }, [service], {
+    environment: 'dev',
+    onManager: (work) => work({ api } as ConnectedMachine),
+    machineOf: () => Promise.resolve(undefined),
+    logins,
+    signal: new AbortController().signal,
+  });
   return done.then(({ message }) => ({ message, asked }));
 }
 
@@ -90,9 +85,9 @@ it('the registry is asked with the stack’s login, which no message shows', asy
   expect(message).not.toContain(login.password);
 });
 
-it('the error for a missing image adds nothing if the registry has the image by now', async () => {
+it('the error for a missing image says that its cause is unknown if the registry has the image', async () => {
   const { message } = await explain('No such image: registry.lan/app:1');
-  expect(message).toMatch(/fix: fix these errors/);
+  expect(message).toMatch(/node2 could not pull registry.lan\/app:1 for an unknown reason\n  fix: run `docker pull/);
 });
 
 it.each([
@@ -119,6 +114,7 @@ it('no registry is asked about other failures', async () => {
 it('the error of a deployment quotes the last log lines of the failed task', async () => {
   const { message } = await explain('task: non-zero exit (1)', undefined, { lastFailed: 't7' });
   expect(message).toContain('node2: task: non-zero exit (1); last log lines: t7: no such setting | it can not go on\n');
+  expect(message).toMatch(/fix: no further cause is known; see: make logs ENV=dev SERVICE=home_web$/);
 });
 
 describe('a service that an environment overrides', () => {

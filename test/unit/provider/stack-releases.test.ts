@@ -38,7 +38,7 @@ async function rollBack(number?: number): Promise<number> {
   const to = known.releases.find((one) => one.number === number) ?? releaseBefore(known, scene.services, false);
   if (!to) throw new RangeError('no release');
   const rollback = { environment: 'e', stack: 'app', history: known, to, registries: {}, limitSeconds: 20 };
-  await rollBackStack(rollback, onManager, scene.context);
+  await rollBackStack({ ...rollback, machineOf: () => Promise.resolve(undefined) }, onManager, scene.context);
   return to.number;
 }
 

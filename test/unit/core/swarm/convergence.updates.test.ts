@@ -49,16 +49,13 @@ describe('an update', () => {
     ]);
   });
 
-  it('names the last task that has run and failed, for its log', () => {
-    const failed = (ID: string, minute: number, ran = true): ApiTask => {
+  it('suspects the last task that has failed', () => {
+    const failed = (ID: string, minute: number): ApiTask => {
       const task = aTask(web, { slot: 1, node: 'node2', state: 'failed', wanted: 'shutdown' });
-      const ContainerStatus = ran ? { ContainerID: 'c', ExitCode: 1 } : undefined;
       const CreatedAt = new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString();
-      return { ...task, ID, CreatedAt, Status: { ...task.Status, ContainerStatus } };
+      return { ...task, ID, CreatedAt };
     };
-    expect(judge(web, [failed('t1', 1), failed('t3', 3), failed('t2', 2), failed('t4', 4, false)]).lastFailed).toBe(
-      't3',
-    );
+    expect(judge(web, [failed('t1', 1), failed('t3', 3), failed('t2', 2)]).suspect?.ID).toBe('t3');
   });
 
   it('from before the deployment is ignored, unless it is still running', () => {

@@ -1,5 +1,5 @@
 import { taskTable } from '../../../../command/services/tasks';
-import { withEnvironmentNames, healthOf, healthText } from '../../../../operations/health/swarm';
+import { failingService, withEnvironmentNames, healthOf, healthText } from '../../../../operations/health/swarm';
 import { aNode, aService, aTask } from './builders';
 import { running } from './judge';
 
@@ -30,11 +30,11 @@ describe('a swarm', () => {
       [
         'home: healthy; 3 of 3 managers reachable, 1 more can fail',
         '',
-        'NODE    ROLE     STATE  AVAILABILITY  ADDRESS   DOCKER',
-        'node1   leader   ready  active        10.0.0.1  26.1.5',
-        'node2   manager  ready  active        10.0.0.2  26.1.5',
-        'node4   worker   ready  active        10.0.0.4  26.1.5',
-        'node10  manager  ready  active        10.0.0.3  26.1.5',
+        'NODE    ROLE     STATE  AVAILABILITY  ADDRESS   DOCKER  MEMORY  DISK  LOAD',
+        'node1   leader   ready  active        10.0.0.1  26.1.5  -       -     -',
+        'node2   manager  ready  active        10.0.0.2  26.1.5  -       -     -',
+        'node4   worker   ready  active        10.0.0.4  26.1.5  -       -     -',
+        'node10  manager  ready  active        10.0.0.3  26.1.5  -       -     -',
         '',
         'SERVICE   RUNNING  ON',
         'home_web  3/3      node1 node2 node4',
@@ -66,7 +66,9 @@ describe('a swarm', () => {
     const tasks = [...running(web, 'node1', 'node2'), failed];
     const health = healthOf({ nodes: [...managers, worker], services: [web], tasks });
     expect(health.services).toMatchObject([{ running: 2, desired: 3, failedTask: failed.ID }]);
-    expect(healthText('home', health, new Map([['home_web', 'no database\nending\n']]))).toContain(
+    const diagnosis = { log: ['no database', 'ending'], fix: 'start it' };
+    const services = health.services.map((service) => ({ ...service, diagnosis }));
+    expect(healthText('home', { ...health, services })).toContain(
       [
         'home_web: 2/3 running',
         '  replica 3 has ended, and its restart policy does not restart it',
@@ -74,6 +76,7 @@ describe('a swarm', () => {
         '  last log lines:',
         '    no database',
         '    ending',
+        '  fix: start it',
       ].join('\n'),
     );
   });
@@ -81,7 +84,9 @@ describe('a swarm', () => {
   it('isn’t while a service has ended without an error, and advises a job', () => {
     const completed = aTask(web, { slot: 3, node: 'node4', state: 'complete', wanted: 'shutdown' });
     const tasks = [...running(web, 'node1', 'node2'), completed];
-    expect(healthOf({ nodes: [...managers, worker], services: [web], tasks }).services[0]?.problems).toEqual([
+    const look = { nodes: [...managers, worker], services: [web], tasks };
+    const { services } = healthOf(look);
+    expect(services.flatMap((service) => [...service.problems, failingService(service, look)?.fix])).toEqual([
       '2/3 running',
       'replica 3 has ended with status 0, and its restart policy does not restart it',
       'if home_web is meant to run once, set its deploy.mode to replicated-job',

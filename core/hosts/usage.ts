@@ -1,0 +1,96 @@
+/** How full and how busy a machine is. */
+import { sizeText } from '../sizes';
+import { wholeNumber } from './numbers';
+
+/** Sizes are bytes. */
+export interface Disk {
+  /** Where it is mounted. */
+  path: string;
+  used: number;
+  free: number;
+  /** From 0 to 1; 0 for a file system without a fixed number of inodes. */
+  inodesUsed: number;
+}
+
+/** Figures that the machine didn't give are absent. */
+export interface Usage {
+  /** Bytes. `available` includes the caches that the kernel would give up. */
+  memory?: { total: number; available: number };
+  /** The fullest of the file systems with the system and with Docker's data. */
+  disk?: Disk;
+  /** Average of five minutes. */
+  load?: number;
+  processors?: number;
+  /** Seconds that its clock is ahead of this computer's; 0 if the difference is too small to measure. */
+  clockAheadSeconds?: number;
+}
+
+/** A disk is nearly full if both hold: a tenth of a large one is still much, and a small one never has 5 GB. */
+const NEARLY_FULL = { share: 0.9, freeBytes: 5e9 };
+const FEW_INODES = 0.95;
+
+/**
+ * @param text output of operations/health/usage.sh
+ * @param asked when the script was started, and when it had answered: milliseconds since 1970
+ */
+export function parseUsage(text: string, asked: { begin: number; end: number }): Usage {
+  const numberAfter = (key: string): number | undefined =>
+    wholeNumber(new RegExp(`^${key} *(\\d{1,15})\\b`, 'm').exec(text)?.[1]);
+  const [total, available, clock] = ['MemTotal:', 'MemAvailable:', 'clock='].map(numberAfter);
+  const load = /^load=[\d.]+ (\d{1,6}\.\d+) /m.exec(text)?.[1];
+  return {
+    memory: total && available !== undefined ? { total: total * 1024, available: available * 1024 } : undefined,
+    disk: disksIn(text).sort((one, other) => fullnessOf(other) - fullnessOf(one))[0],
+    load: load === undefined ? undefined : Number(load),
+    processors: numberAfter('processors='),
+    clockAheadSeconds:
+      clock === undefined ? undefined : clock - Math.min(Math.max(clock, seconds(asked.begin)), seconds(asked.end)),
+  };
+}
+
+function seconds(milliseconds: number): number {
+  return Math.floor(milliseconds / 1000);
+}
+
+function disksIn(text: string): Disk[] {
+  return [...text.matchAll(/^disk= *(\d{1,15}) +(\d{1,15}) +(\d{1,3}%|-) +(.+)$/gm)].map(
+    ([, used, free, inodes = '', path = '']) => ({
+      path,
+      used: Number(used) * 1024,
+      free: Number(free) * 1024,
+      inodesUsed: (parseInt(inodes, 10) || 0) / 100,
+    }),
+  );
+}
+
+/** As df counts: without the blocks that are reserved for root. */
+function usedShare({ used, free }: Disk): number {
+  return used === 0 ? 0 : used / (used + free);
+}
+
+function fullnessOf(disk: Disk): number {
+  return usedShare(disk) + (isNearlyFull(disk) ? 1 : 0);
+}
+
+export function isNearlyFull(disk: Disk): boolean {
+  return (usedShare(disk) >= NEARLY_FULL.share && disk.free < NEARLY_FULL.freeBytes) || disk.inodesUsed >= FEW_INODES;
+}
+
+/** Returns `8 MB of 5.2 GB free on /`. */
+export function freeSpaceText({ path, used, free, inodesUsed }: Disk): string {
+  const inodes = inodesUsed >= FEW_INODES ? `, and ${percent(inodesUsed)} of its inodes in use` : '';
+  return `${sizeText(free)} of ${sizeText(used + free)} free on ${path}${inodes}`;
+}
+
+/** Returns the cells for memory, disk and load. */
+export function usageCells({ memory, disk, load, processors }: Usage = {}): [string, string, string] {
+  return [
+    memory ? `${percent(1 - memory.available / memory.total)} of ${sizeText(memory.total)}` : '-',
+    disk ? `${percent(usedShare(disk))} of ${sizeText(disk.used + disk.free)}` : '-',
+    load === undefined ? '-' : `${load.toFixed(2)}${processors ? `/${processors}` : ''}`,
+  ];
+}
+
+function percent(share: number): string {
+  return `${Math.round(share * 100)}%`;
+}

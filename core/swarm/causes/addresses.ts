@@ -1,0 +1,50 @@
+/** Finds the network that has no address left for a task. */
+import type { ApiNetwork, ApiService } from '../../docker/types';
+import { parseNetwork } from '../../ip-addresses';
+import type { SwarmSnapshot } from '../services/replicas';
+import { isEnded } from '../services/tasks';
+import type { Cause } from './cause';
+
+/** The network's own address, its gateway and its broadcast address. */
+const RESERVED_ADDRESSES = 3;
+
+/** Returns the number of addresses that subnets have for tasks, services and nodes. */
+export function usableAddresses(prefixes: readonly number[]): number {
+  return prefixes.reduce((sum, prefix) => sum + Math.max(2 ** (32 - prefix) - RESERVED_ADDRESSES, 0), 0);
+}
+
+export function fullNetwork(
+  service: ApiService,
+  networks: readonly ApiNetwork[],
+  look: SwarmSnapshot,
+): Cause | undefined {
+  const targets = (service.Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target);
+  const isInMesh = service.Spec.EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== 'host') ?? false;
+  for (const network of networks.filter(({ Id, Ingress }) => (Ingress ? isInMesh : targets.includes(Id)))) {
+    const subnets = (network.IPAM?.Config ?? []).flatMap(({ Subnet, IPRange }) => IPRange ?? Subnet ?? []);
+    const usable = usableAddresses(subnets.flatMap((subnet) => parseNetwork(subnet)?.prefix ?? []));
+    const { tasks, services, nodes } = usersOf(network, look);
+    if (usable === 0 || tasks + services + nodes < usable) continue;
+    return {
+      cause:
+        `the network ${network.Name} (${subnets.join(', ')}) has no address left: it has ${usable}, ` +
+        `and tasks need ${tasks}, services ${services}, nodes ${nodes}`,
+      fix: network.Ingress
+        ? 'put services behind a site instead of publishing their ports, or publish them in mode host'
+        : 'run fewer tasks on it, or move them to a network with another name and a larger subnet in ipam.config',
+    };
+  }
+  return undefined;
+}
+
+/** Each node has an address in the ingress network, and in each network of its tasks. */
+function usersOf({ Id, Ingress }: ApiNetwork, look: SwarmSnapshot): Record<'tasks' | 'services' | 'nodes', number> {
+  const tasks = look.tasks.filter(
+    (task) => !isEnded(task) && task.NetworksAttachments?.some(({ Network }) => Network.ID === Id),
+  );
+  const services = look.services.filter(({ Endpoint }) =>
+    Endpoint?.VirtualIPs?.some(({ NetworkID }) => NetworkID === Id),
+  );
+  const nodes = Ingress ? look.nodes.length : new Set(tasks.flatMap(({ NodeID }) => NodeID ?? [])).size;
+  return { tasks: tasks.length, services: services.length, nodes };
+}

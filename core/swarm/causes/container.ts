@@ -1,0 +1,59 @@
+/** Finds out from a task's container why it has ended, or doesn't become ready. */
+import type { ApiContainer, ApiTask } from '../../docker/types';
+import { printable } from '../../printable';
+import { sizeText } from '../../sizes';
+import type { Cause } from './cause';
+
+/** 128 + SIGKILL. */
+const KILLED = 137;
+
+/** Source: Dockerfile reference, HEALTHCHECK. */
+const DEFAULT_RETRIES = 3;
+
+const LONGEST_OUTPUT = 300;
+
+/** @param container undefined if it can't be read */
+export function causeInContainer(task: ApiTask, node: string, container?: ApiContainer): Cause | undefined {
+  const limit = task.Spec.Resources?.Limits?.MemoryBytes;
+  if (container?.State.OOMKilled && !container.State.Running) return outOfMemory(node, limit, 'was killed');
+  const unhealthy = container && failingHealthCheck(container);
+  if (unhealthy) return unhealthy;
+  // Docker misses the kernel's event if the container ends at once: one time in four on Docker 28.
+  const isKilled = task.Status.ContainerStatus?.ExitCode === KILLED && !task.Status.Err?.includes('unhealthy');
+  return isKilled && limit ? outOfMemory(node, limit, 'was probably killed') : undefined;
+}
+
+function outOfMemory(node: string, limit: number | undefined, killed: string): Cause {
+  if (!limit) {
+    return {
+      cause: `it ${killed} because ${node} ran out of memory`,
+      fix: `give ${node} more memory, or set deploy.resources.reservations.memory so that swarm chooses a node with room`,
+    };
+  }
+  // Compose files count in powers of two.
+  const size = limit % 2 ** 20 === 0 ? `${limit / 2 ** 20}M` : sizeText(limit);
+  return {
+    cause: `it ${killed} at its memory limit of ${size}`,
+    fix: 'raise deploy.resources.limits.memory, or make the service use less',
+  };
+}
+
+/** Doesn't go by the health status: Docker calls every container unhealthy once it has ended. */
+function failingHealthCheck({ State: { Health, Running }, Config }: ApiContainer): Cause | undefined {
+  const last = Health?.Log?.at(-1);
+  if (!Health || !last) return undefined;
+  // Docker sends 0 for the default.
+  const retries = Math.max(Config?.Healthcheck?.Retries ?? 0, 0) || DEFAULT_RETRIES;
+  // Failures within start_period don't count, so such a container is still running.
+  const isFailing = Running ? last.ExitCode !== 0 : Health.FailingStreak >= retries;
+  if (!isFailing) return undefined;
+  const output = printable(last.Output.trim().replace(/\s+/g, ' ').slice(-LONGEST_OUTPUT));
+  const lacksProgram =
+    /executable file not found|no such file or directory: unknown/.test(output) || last.ExitCode === 127;
+  return {
+    cause: `its health check fails${output === '' ? ` with status ${last.ExitCode}, and prints nothing` : `: ${output}`}`,
+    fix: lacksProgram
+      ? 'use a program that the image has in healthcheck.test, or add this one to the image'
+      : 'correct the service or its healthcheck.test; if it only needs more time to start, raise healthcheck.start_period',
+  };
+}

@@ -1,0 +1,71 @@
+/** Explains why a proxy doesn't reach a service. */
+import { page } from '../../command-line';
+import type { Cause } from './cause';
+
+/** What became of a connection. */
+export type ConnectionResult = 'ok' | Failure;
+
+type Failure = 'unknown-name' | 'refused' | 'silent';
+
+export interface Listener {
+  port: number;
+  isLoopback: boolean;
+}
+
+/** What was seen in a running task of the service. */
+export interface TaskSockets {
+  node: string;
+  listeners: readonly Listener[];
+}
+
+export interface RouteCause extends Cause {
+  /** True if it listens on no port at all, as a server that is still starting. */
+  mayBeStarting?: true;
+}
+
+/** @param task undefined if none could be looked at */
+export function brokenRoute(
+  { service, port }: { service: string; port: number },
+  result: Failure,
+  task: TaskSockets | undefined,
+): RouteCause {
+  if (!task) {
+    const what = { 'unknown-name': 'its name is unknown', refused: 'it refuses', silent: 'nothing answers' }[result];
+    return { cause: `${what}, and its task can’t be looked at`, fix: `check that it listens on 0.0.0.0:${port}` };
+  }
+  const onPort = task.listeners.filter((listener) => listener.port === port);
+  const others = [...new Set(task.listeners.flatMap((listener) => (listener.isLoopback ? [] : listener.port)))];
+  if (onPort.some(({ isLoopback }) => !isLoopback)) return brokenOverlay(port, result, task.node);
+  if (onPort.length > 0)
+    return {
+      cause: `it listens on port ${port}, but only on loopback`,
+      fix: `let its server listen on 0.0.0.0:${port}`,
+    };
+  if (others.length > 0) {
+    return {
+      cause: `it listens on port ${others.join(' and ')}, not on ${port}`,
+      fix: `write ${others.map((other) => `${service}:${other}`).join(' or ')} in https.sites`,
+    };
+  }
+  return {
+    cause: 'it listens on no port that others can reach',
+    fix: `let its server listen on 0.0.0.0:${port}; if it needs long to start, give it a healthcheck`,
+    mayBeStarting: true,
+  };
+}
+
+function brokenOverlay(port: number, result: Failure, node: string): Cause {
+  const listens = `it listens on port ${port} on ${node}`;
+  if (result === 'unknown-name') {
+    return {
+      cause: `${listens}, but the proxy’s node doesn’t know its name`,
+      fix: `let TCP and UDP port 7946 pass between the nodes; if they do, restart the service, and see the known faults in ${page('docker.md')}`,
+    };
+  }
+  if (result === 'refused')
+    return { cause: `${listens}, but connections are refused`, fix: `let all its tasks listen on 0.0.0.0:${port}` };
+  return {
+    cause: `${listens}, but the overlay network doesn’t carry traffic there`,
+    fix: 'let UDP port 4789 (or cluster.dataPathPort) pass between the nodes, and ESP for encrypted networks, also in the firewall of their hoster',
+  };
+}

@@ -1,0 +1,23 @@
+/** What to do about the errors that swarm itself reports for a task. */
+
+const FIXES: readonly [RegExp, string][] = [
+  [/bind source path does not exist/, 'create that path on the node, or keep the service off it by a constraint'],
+  [/insufficient resources/, 'lower deploy.resources.reservations, or add a node'],
+  [/max replicas per node/, 'lower the replicas, raise max_replicas_per_node, or add a node'],
+  [/host-mode port already in use/, 'run at most one task with this port on each node, and update it with stop-first'],
+  [/unsupported platform/, 'push the image for the platform of these nodes too'],
+  [
+    /no node of the swarm matches|scheduling constraints not satisfied/,
+    'correct deploy.placement or the labels of the nodes',
+  ],
+  [
+    /address already in use|port is already allocated/,
+    'stop the program that has this port on the node, or publish another one',
+  ],
+  [/executable file not found/, 'correct command or entrypoint, or add the program to the image'],
+];
+
+/** Returns the fix for the first error that has one. */
+export function fixForErrors(errors: readonly string[]): string | undefined {
+  return FIXES.find(([pattern]) => errors.some((error) => pattern.test(error)))?.[1];
+}

@@ -1,0 +1,67 @@
+/** Asks the machines of a swarm what swarm doesn't know: their disks, their clocks, and why an engine is out. */
+import { messageOf } from '../../core/errors';
+import { isNearlyFull, type Usage } from '../../core/hosts/usage';
+import { canonicalAddress } from '../../core/ip-addresses';
+import { EngineApi } from '../../core/docker/engine-api';
+import { type Cause } from '../../core/swarm/causes/cause';
+import { fullDisk, invalidCertificate } from '../../core/swarm/causes/node';
+import { type NodeEndpoint } from '../../core/swarm/endpoints';
+import { clockFindings } from '../../core/swarm/preflight/together';
+import { within } from '../../core/time-limit';
+import { type SwarmAccess } from '../access/access';
+import { type NodeHealth } from './swarm';
+import { readUsage } from './usage';
+
+/** A node that is down is usually off, and a login would only wait for its timeout. */
+const DOWN_SECONDS = 3;
+
+/** Returns the nodes with their usage, and with the problems that only their machines show. */
+export async function withMachines(
+  nodes: readonly NodeHealth[],
+  machines: readonly NodeEndpoint[],
+  access: SwarmAccess,
+): Promise<NodeHealth[]> {
+  const asked = nodes.map(async (node): Promise<NodeHealth> => {
+    const machine = machines.find(({ address }) => canonicalAddress(address) === node.address);
+    if (!machine) return node;
+    if (node.state !== 'ready') return withCauses(node, await engineProblems(node, machine, access).catch(() => []));
+    try {
+      return { ...node, usage: await readUsage(await access.logIn(machine), access.signal) };
+    } catch (error) {
+      return { ...node, warning: `its disk and clock are unknown: ${messageOf(error).split('\n')[0] ?? ''}` };
+    }
+  });
+  return withUsageProblems(await Promise.all(asked));
+}
+
+async function engineProblems({ role }: NodeHealth, machine: NodeEndpoint, access: SwarmAccess): Promise<Cause[]> {
+  const { Swarm } = await within({ signal: access.signal, seconds: DOWN_SECONDS }, async (signal) =>
+    new EngineApi(await access.logIn(machine)).info({ signal }),
+  );
+  if (!Swarm.Error) return [];
+  const fix = 'correct that, and restart Docker there; `journalctl -u docker` has more';
+  return [invalidCertificate(Swarm.Error, role) ?? { cause: `its engine says: ${Swarm.Error}`, fix }];
+}
+
+/** Judges clocks as preflight does. */
+export function withUsageProblems(nodes: readonly NodeHealth[]): NodeHealth[] {
+  const usages = new Map(nodes.flatMap(({ name, usage }): [string, Usage][] => (usage ? [[name, usage]] : [])));
+  const wrongClocks = clockFindings(usages).filter(({ severity }) => severity === 'error');
+  return nodes.map((node) => {
+    const disk = node.usage?.disk;
+    const clocks = wrongClocks.filter(({ machine }) => node.usage && machine === node.name);
+    return withCauses(node, [
+      ...(disk && isNearlyFull(disk) ? [fullDisk(node.name, disk)] : []),
+      ...clocks.map(({ what, fix }) => ({ cause: what, fix })),
+    ]);
+  });
+}
+
+function withCauses(node: NodeHealth, causes: readonly Cause[]): NodeHealth {
+  if (causes.length === 0) return node;
+  return {
+    ...node,
+    problem: [node.problem ?? [], causes.map(({ cause }) => cause)].flat().join('; '),
+    fix: causes.map(({ fix }) => fix).join('; '),
+  };
+}

@@ -1,0 +1,130 @@
+/** Finds out whether each proxy reaches each service behind a site. */
+import { type ApiNode } from '../../core/docker/types';
+import { messageOf, withFix } from '../../core/errors';
+import { routesIn, targetOf } from '../../core/https/route-labels';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
+import { grouped } from '../../core/records';
+import { scriptCall } from '../../core/ssh/script';
+import { brokenRoute, type ConnectionResult, type TaskSockets } from '../../core/swarm/causes/route';
+import { compareNames, nameOf } from '../../core/swarm/membership/nodes';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
+import { within } from '../../core/time-limit';
+import { type ConnectedMachine } from '../access/access';
+import { type Investigation } from '../services/diagnose';
+import { listenersOf, networkOf } from '../tunnel/container-port';
+import routesScript from './routes.sh';
+
+/** The way from one proxy to one port of a service. */
+export interface RouteHealth {
+  /** `shop_web:8080`. */
+  target: string;
+  /** Name of the proxy's node. */
+  node: string;
+  /** `stopped`: the service has no running task, which is reported as that. `unknown`: it couldn't be tried. */
+  state: 'ok' | 'broken' | 'stopped' | 'unknown';
+  cause?: string;
+  fix?: string;
+  mayBeStarting?: true;
+}
+
+type Ways = Pick<Investigation, 'machineOf' | 'signal'>;
+
+/** Three tries of five seconds at most, and a login. */
+const PROXY_SECONDS = 30;
+
+/** @param isWanted by the name of a service. Default: all */
+export async function readRoutes(
+  look: SwarmSnapshot,
+  ways: Ways,
+  isWanted: (service: string) => boolean = () => true,
+): Promise<RouteHealth[]> {
+  const serviceNamed = (name: string): SwarmSnapshot['services'][number] | undefined =>
+    look.services.find(({ Spec }) => Spec.Name === name);
+  const tasksOf = (name: string): RunningTask[] => {
+    const id = serviceNamed(name)?.ID;
+    // A task that isn't healthy yet has no entry in swarm's DNS.
+    const own = look.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
+    return runningTasks(own, look.nodes);
+  };
+  const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
+  const routes = routesIn(serviceNamed(proxy)?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {}).filter(({ service }) => isWanted(service));
+  const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
+  const live = targets.filter(([, { service }]) => tasksOf(service).length > 0).map(([target]) => target);
+  const proxies = tasksOf(proxy)
+    .sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)))
+    .map((task) => ({ node: nameOf(task.node), results: connectFrom(task, live, ways) }));
+  const byTarget = targets.flatMap(([target, route]) => {
+    let sockets: Promise<TaskSockets | undefined> | undefined;
+    return proxies.map(async ({ node, results }): Promise<RouteHealth> => {
+      const [task] = tasksOf(route.service);
+      if (!task) return { target, node, state: 'stopped' };
+      const found = await results;
+      if (typeof found === 'string') return { target, node, state: 'unknown', cause: found };
+      const result = found.get(target) ?? 'silent';
+      if (result === 'ok') return { target, node, state: 'ok' };
+      return {
+        target,
+        node,
+        state: 'broken',
+        ...brokenRoute(route, result, await (sockets ??= socketsOf(task, ways))),
+      };
+    });
+  });
+  return Promise.all(byTarget);
+}
+
+/** @returns the result by target, or why there is none */
+async function connectFrom(
+  { node, container }: RunningTask,
+  targets: readonly string[],
+  ways: Ways,
+): Promise<Map<string, ConnectionResult> | string> {
+  if (targets.length === 0) return new Map();
+  return onNode(node, ways, async ({ api, ssh }, signal) => {
+    const { State, ResolvConfPath = '' } = await api.container(container, { signal });
+    const variables = { PROXY_PID: String(State.Pid), RESOLV_CONF: ResolvConfPath };
+    const { command, stdin } = scriptCall({ shell: 'bash', text: routesScript, variables, parameters: targets });
+    const text = await ssh.run('connecting from the proxy', command, { stdin, signal });
+    return new Map(text.split('\n').map((line) => line.split(' ') as [string, ConnectionResult]));
+  }).catch((error: unknown) => messageOf(error).split('\n')[0] ?? '');
+}
+
+async function socketsOf({ node, container }: RunningTask, ways: Ways): Promise<TaskSockets | undefined> {
+  return onNode(node, ways, async (machine, signal) => {
+    const network = await networkOf(machine, container, signal);
+    return network && { node: machine.name, listeners: await listenersOf(network, signal) };
+  }).catch(() => undefined);
+}
+
+function onNode<T>(
+  node: ApiNode,
+  ways: Ways,
+  work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return within({ signal: ways.signal, seconds: PROXY_SECONDS }, async (signal) => {
+    const machine = await ways.machineOf(node);
+    if (!machine) throw new Error(`there is no login for ${nameOf(node)}`);
+    return work(machine, signal);
+  });
+}
+
+/** Returns each problem once, with all proxies that have it. */
+export function routeProblems(routes: readonly RouteHealth[], state: 'broken' | 'unknown'): string[] {
+  const bad = routes.filter((route) => route.state === state);
+  return [...grouped(bad, ({ target, cause }) => `${target}: ${cause}`)].map(([problem, all]) => {
+    const proxies = `${all.length > 1 ? 'proxies' : 'proxy'} on ${all.map(({ node }) => node).join(', ')}`;
+    const fix = all[0]?.fix;
+    return fix === undefined
+      ? `it is unknown whether the ${proxies} can reach ${problem}`
+      : withFix(`the ${proxies} can’t reach ${problem}`, fix);
+  });
+}
+
+/** Returns what the routes to one target have in common; undefined if all proxies reach it. */
+export function routeState(routes: readonly RouteHealth[]): string | undefined {
+  if (routes.some(({ state }) => state === 'stopped')) return 'the service has no running task';
+  const reached = routes.filter(({ state }) => state === 'ok').length;
+  if (routes.some(({ state }) => state === 'broken')) return `${reached} of ${routes.length} proxies reach the service`;
+  return reached === routes.length && reached > 0 ? undefined : 'the service was not tried';
+}

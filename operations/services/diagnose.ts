@@ -1,0 +1,192 @@
+/** Looks for the reason why a service fails: in its task's container, on its node, in the registry and in the swarm. */
+import { inspectCommand } from '../../core/command-line';
+import { ApiError } from '../../core/docker/engine-api';
+import { type ApiNode, type ApiTask } from '../../core/docker/types';
+import { freeSpaceText, isNearlyFull } from '../../core/hosts/usage';
+import { printable } from '../../core/printable';
+import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
+import { quote } from '../../core/ssh/shell';
+import { fullNetwork } from '../../core/swarm/causes/addresses';
+import { type Cause } from '../../core/swarm/causes/cause';
+import { causeInContainer } from '../../core/swarm/causes/container';
+import { fullDisk } from '../../core/swarm/causes/node';
+import { fixForErrors } from '../../core/swarm/causes/task';
+import { isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { type FailedPull } from '../../core/swarm/services/failure-signs';
+import { hasContainer } from '../../core/swarm/services/tasks';
+import { within } from '../../core/time-limit';
+import { type ConnectedMachine, type RunOnManager } from '../access/access';
+import { askRegistry, type Logins } from '../access/registry-logins';
+import { readSwarm } from '../access/services';
+import { readUsage } from '../health/usage';
+
+/** The ways to the evidence. */
+export interface Investigation {
+  /** For commands in fixes. */
+  environment: string;
+  onManager: RunOnManager;
+  /** Connects to a node. @returns undefined if the environment has no login for it */
+  machineOf: (node: ApiNode) => Promise<ConnectedMachine | undefined>;
+  logins: Logins;
+  signal: AbortSignal;
+}
+
+export type FailingService = Pick<
+  ServiceConvergence,
+  'name' | 'errors' | 'suspect' | 'unaddressed' | 'failedPull' | 'fix'
+>;
+
+export interface Diagnosis {
+  /** Absent if swarm's own errors name it, or it is unknown. */
+  cause?: string;
+  fix: string;
+  /** The last lines of the task's log. */
+  log: string[];
+}
+
+/** Enough for the reason, few enough to keep a table visible. */
+const LOG_LINES = 5;
+
+/** Time for each look, as the node may be unreachable. */
+const LOOK_SECONDS = 15;
+
+/** Evidence that can't be read is left out: the failure itself has to be reported in any case. */
+export async function diagnose(service: FailingService, investigation: Investigation): Promise<Diagnosis> {
+  const { name, errors, suspect, fix } = service;
+  const [found, log] = await Promise.all([
+    suspect && findCause(service, suspect, investigation),
+    suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : [],
+  ]);
+  if (found) return { ...found, log };
+  const look = inspectCommand(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
+  return { fix: fix ?? fixForErrors(errors) ?? `no further cause is known; see: ${look}`, log };
+}
+
+/** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */
+export async function lastLogLines(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string[]> {
+  const text = await attempt(ways, (signal) =>
+    ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
+  );
+  return text?.trim() ? text.trim().split('\n').slice(-LOG_LINES) : [];
+}
+
+async function attempt<T>(
+  { signal }: Pick<Investigation, 'signal'>,
+  look: (signal: AbortSignal) => Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await within({ signal, seconds: LOOK_SECONDS }, look);
+  } catch {
+    signal.throwIfAborted();
+    return undefined;
+  }
+}
+
+/** The node of a task. */
+interface Scene {
+  node: string;
+  machine?: ConnectedMachine;
+}
+
+async function findCause(
+  { failedPull, unaddressed }: FailingService,
+  task: ApiTask,
+  ways: Investigation,
+): Promise<Cause | undefined> {
+  const full = unaddressed && (await attempt(ways, (signal) => findFullNetwork(unaddressed, ways.onManager, signal)));
+  if (full) return full;
+  const scene = await sceneOf(task, ways);
+  const { node, machine } = scene;
+  const id = task.Status.ContainerStatus?.ContainerID;
+  if (!id && failedPull) return explainPull(failedPull, task, scene, ways);
+  const container = id && machine ? await attempt(ways, (signal) => machine.api.container(id, { signal })) : undefined;
+  const found = causeInContainer(task, node, container);
+  if (found || !machine) return found;
+  const disk = (await attempt(ways, (signal) => readUsage(machine.ssh, signal)))?.disk;
+  return disk && isNearlyFull(disk) ? fullDisk(node, disk) : undefined;
+}
+
+async function sceneOf({ NodeID: id }: ApiTask, ways: Investigation): Promise<Scene> {
+  const node = id ? await attempt(ways, (signal) => ways.onManager(({ api }) => api.node(id, { signal }))) : undefined;
+  if (!node) return { node: 'its node' };
+  return { node: nameOf(node), machine: isReady(node) ? await attempt(ways, () => ways.machineOf(node)) : undefined };
+}
+
+async function findFullNetwork(
+  task: ApiTask,
+  onManager: RunOnManager,
+  signal: AbortSignal,
+): Promise<Cause | undefined> {
+  const [look, networks] = await Promise.all([
+    readSwarm(onManager, { signal }),
+    onManager(({ api }) => api.networks({}, { signal })),
+  ]);
+  const service = look.services.find(({ ID }) => ID === task.ServiceID);
+  // The service may have been rolled back since.
+  return service && fullNetwork({ ...service, Spec: { ...service.Spec, TaskTemplate: task.Spec } }, networks, look);
+}
+
+/** Up to Docker 29.6, a task only says `No such image`. Then the registry is asked, and else the node's journal. */
+async function explainPull(
+  { image, error: reported }: FailedPull,
+  task: ApiTask,
+  { node, machine }: Scene,
+  ways: Investigation,
+): Promise<Cause | undefined> {
+  const hasLogin = ways.logins[registryOf(image)] !== undefined;
+  if (isBuiltOnNodes(image)) return explainPullFailure(image, reported, hasLogin);
+  const isSilent = reported.includes('No such image');
+  const refusal = isSilent ? await attempt(ways, (signal) => refusalOf(image, ways, signal)) : undefined;
+  if (refusal !== undefined) return explainPullFailure(image, refusal, hasLogin);
+  const [usage, logged] = await Promise.all([
+    machine && attempt(ways, (signal) => readUsage(machine.ssh, signal)),
+    machine && isSilent ? attempt(ways, (signal) => loggedPullError(machine, task, signal)) : undefined,
+  ]);
+  const error = isSilent ? logged : reported;
+  const disk = usage?.disk;
+  // A pull that has filled the disk gives its space back.
+  const lacksSpace = error === undefined ? disk && isNearlyFull(disk) : /no space left/i.test(error);
+  if (disk && lacksSpace)
+    return { ...fullDisk(node, disk), cause: `${node} has no room for ${image}: ${freeSpaceText(disk)}` };
+  if (error === undefined) {
+    const space = disk ? `, with ${freeSpaceText(disk)}` : '';
+    return {
+      cause: `${node} could not pull ${image} for an unknown reason${space}`,
+      fix: `run \`docker pull ${image}\` there to see why`,
+    };
+  }
+  const explained = explainPullFailure(image, error, hasLogin);
+  return isSilent ? explained : { ...explained, cause: `cannot pull ${image}` };
+}
+
+/** @returns undefined if the registry has the image */
+async function refusalOf(image: string, ways: Investigation, signal: AbortSignal): Promise<string | undefined> {
+  return ways.onManager(({ api }) =>
+    askRegistry(api, image, ways.logins, signal).then(
+      () => undefined,
+      (error: unknown) => (error instanceof ApiError ? error.parts.cause : undefined),
+    ),
+  );
+}
+
+/** Source of the message: moby, daemon/cluster/executor/container/controller.go, Prepare. */
+async function loggedPullError(
+  { ssh }: ConnectedMachine,
+  task: ApiTask,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const command = `journalctl -u docker -o cat -n 2000 | grep -F ${quote(task.ID)} || true`;
+  const journal = await ssh.run('reading the log of Docker', command, { signal });
+  const error = /msg="pulling image failed" error="((?:[^"\\]|\\.)*)"/.exec(journal)?.[1];
+  return error && printable(error.replace(/\\(["\\])/g, '$1'));
+}
+
+/** Returns the lines that follow a service's problems, without the fix. */
+export function diagnosisLines({ cause, log }: Pick<Diagnosis, 'cause' | 'log'>): string[] {
+  return [
+    ...(cause === undefined ? [] : [cause]),
+    ...(log.length > 0 ? ['last log lines:'] : []),
+    ...log.map((line) => `  ${line}`),
+  ];
+}

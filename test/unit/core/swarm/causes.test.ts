@@ -1,0 +1,140 @@
+/** Why a service fails, from what its container, its networks and its node show. */
+import * as fc from 'fast-check';
+import type { ApiContainer, ApiNetwork, ApiTask } from '../../../../core/docker/types';
+import { fullNetwork } from '../../../../core/swarm/causes/addresses';
+import { causeInContainer } from '../../../../core/swarm/causes/container';
+import { invalidCertificate } from '../../../../core/swarm/causes/node';
+import { brokenRoute } from '../../../../core/swarm/causes/route';
+import { judgeConvergence } from '../../../../core/swarm/services/convergence';
+import { recentCrashLoops } from '../../../../core/swarm/services/failure-signs';
+import { aNode, aService, aTask } from './builders';
+
+const web = aService();
+
+describe('a container', () => {
+  function causeOf(State: Partial<ApiContainer['State']>, { code = 0, limit = 0, error = '' } = {}): string {
+    const task = aTask(web, { state: 'failed', error });
+    task.Status.ContainerStatus = { ContainerID: 'c', ExitCode: code };
+    task.Spec.Resources = { Limits: { MemoryBytes: limit } };
+    const container = { State: { Running: false, ...State } } as ApiContainer;
+    return Object.values(causeInContainer(task, 'node2', container) ?? ['none']).join(' / ');
+  }
+  const checks = (FailingStreak: number, ExitCode: number, Output = ''): Partial<ApiContainer['State']> => ({
+    Health: { FailingStreak, Log: [{ ExitCode, Output }] },
+  });
+  const limit = 64 * 2 ** 20;
+
+  it.each([
+    ['killed at its limit', causeOf({ OOMKilled: true }, { limit }), /^it was killed at its memory limit of 64M/],
+    ['killed without a limit', causeOf({ OOMKilled: true }), /node2 ran out of memory.*reservations.memory/],
+    ['killed without the kernel’s report', causeOf({}, { code: 137, limit }), /probably killed at its memory limit/],
+    ['killed by somebody', causeOf({}, { code: 137 }), /^none$/],
+    ['killed as unhealthy', causeOf({}, { code: 137, limit, error: 'unhealthy container' }), /^none$/],
+    ['without the check’s program', causeOf(checks(3, 127, 'sh: curl: not found\n')), /not found \/ use a program/],
+    ['with a silent check', causeOf(checks(3, 1)), /with status 1, and prints nothing.*start_period/],
+    ['that is still starting', causeOf({ ...checks(0, 1, 'refused'), Running: true }), /check fails: refused/],
+    ['that has crashed after one failed check', causeOf(checks(1, 1), { code: 1 }), /^none$/],
+  ])('%s', (_, found, expected) => {
+    expect(found).toMatch(expected);
+  });
+
+  it('can’t send control characters or long text through its health check', () => {
+    const property = fc.property(fc.string({ unit: 'binary-ascii', maxLength: 2000, size: 'max' }), (output) => {
+      expect(causeOf(checks(3, 1, output))).toMatch(/^\P{Cc}{1,1500}$/u);
+    });
+    fc.assert(property, { seed: 45 });
+  });
+});
+
+it('the task to look at is the one that has failed, not its successor that has no addresses yet', () => {
+  const failed = aTask(web, { slot: 1, node: 'node1', state: 'failed', wanted: 'shutdown' });
+  const successor = aTask(web, { slot: 1, state: 'new', wanted: 'ready' });
+  const { services } = judgeConvergence([web], [failed, successor], [aNode({ name: 'node1' })]);
+  expect(services).toMatchObject([{ suspect: { ID: failed.ID }, unaddressed: { ID: successor.ID } }]);
+});
+
+describe('a replica that runs at this moment', () => {
+  const at = (seconds: number): string => new Date(seconds * 1000).toISOString();
+  function loopsOf(lives: number[], runsFor: number, state = 'failed'): string[] {
+    let now = 0;
+    const tasks = lives.map((life): ApiTask => {
+      const task = aTask(web, { state, wanted: 'shutdown', created: at(now) });
+      task.Status.Timestamp = at((now += life));
+      return task;
+    });
+    return recentCrashLoops(
+      new Map([['replica 1', [...tasks, aTask(web, { created: at(now) })]]]),
+      (now + runsFor) * 1000,
+    );
+  }
+
+  it('is in a loop for as long as its tasks have lived', () => {
+    const property = fc.property(fc.integer({ min: 1, max: 290 }), fc.integer({ min: 0, max: 100 }), (life, share) => {
+      expect(loopsOf([life, life, life], (life * share) / 100)).toEqual(['replica 1 has just failed 3 times']);
+      expect(loopsOf([life, life, life], 2 * life)).toEqual([]);
+    });
+    fc.assert(property, { seed: 45 });
+  });
+
+  it('is in none after two failures, after rare ones, or after restarts', () => {
+    expect([loopsOf([20, 20], 1), loopsOf([3600, 3600, 3600], 1), loopsOf([20, 20, 20], 1, 'shutdown')].flat()).toEqual(
+      [],
+    );
+  });
+});
+
+describe('a network with five addresses', () => {
+  const network = { Id: 'n', Name: 'small', IPAM: { Config: [{ Subnet: '10.9.0.0/29' }] } } as ApiNetwork;
+  const service = { ...aService(), Endpoint: { VirtualIPs: [{ NetworkID: 'n' }] } };
+  service.Spec.TaskTemplate.Networks = [{ Target: 'n' }];
+  const causeWith = (...states: string[]): string | undefined => {
+    const tasks = states.map((state) => ({
+      ...aTask(service, { node: 'node1', state }),
+      NetworksAttachments: [{ Network: { ID: 'n' } }],
+    }));
+    return fullNetwork(service, [network], { services: [service], tasks, nodes: [aNode({ name: 'node1' })] })?.cause;
+  };
+
+  it('is full with three tasks, their service and their node', () => {
+    expect(causeWith('running', 'running', 'ready')).toContain('it has 5, and tasks need 3, services 1, nodes 1');
+  });
+
+  it('has the addresses of ended tasks back', () => {
+    expect(causeWith('running', 'running', 'failed')).toBeUndefined();
+  });
+});
+
+describe('a proxy that gets no connection to port 80', () => {
+  it.each([
+    ['refused', [{ port: 3000, isLoopback: false }], 'write shop_web:3000 in https.sites'],
+    ['refused', [{ port: 80, isLoopback: true }], 'but only on loopback'],
+    ['refused', [{ port: 9000, isLoopback: true }], 'on no port that others can reach'],
+    ['silent', [{ port: 80, isLoopback: false }], 'UDP port 4789'],
+    ['unknown-name', [{ port: 80, isLoopback: false }], 'port 7946'],
+  ] as const)('%s, with %j', (result, listeners, expected) => {
+    const { cause, fix } = brokenRoute({ service: 'shop_web', port: 80 }, result, { node: 'node2', listeners });
+    expect(`${cause} ${fix}`).toContain(expected);
+  });
+});
+
+describe('the error of an engine', () => {
+  const error = (side: string): string =>
+    `error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: certificate (1 - x) not valid ${side} ` +
+    'Sun, 28 Mar 2027 03:00:00 UTC, and it is currently Wed, 07 Apr 2027 03:00:00 UTC: x509: certificate has expired or is not yet valid';
+
+  it('names the end of a certificate, and the fix for the node’s role', () => {
+    expect(invalidCertificate(error('after'), 'worker')?.cause).toMatch(
+      /expired on Sun, 28 Mar.*clock says Wed, 07 Apr/,
+    );
+    expect(invalidCertificate(error('after'), 'worker')?.fix).toContain('docker swarm leave --force');
+    expect(invalidCertificate(error('after'), 'manager')?.fix).not.toContain('docker swarm leave --force');
+  });
+
+  it('blames the clock for a certificate of the future', () => {
+    expect(invalidCertificate(error('before'), 'worker')?.fix).toMatch(/^correct the clock[^;]*$/);
+  });
+
+  it('is left as it is otherwise', () => {
+    expect(invalidCertificate('context deadline exceeded', 'worker')).toBeUndefined();
+  });
+});

@@ -1,0 +1,67 @@
+/** Whether the proxies, as they are deployed, reach the services of their sites. */
+import { serviceSpecs } from '../../../core/compose/swarm-spec';
+import type { ApiService, ApiTask } from '../../../core/docker/types';
+import { mapValues } from '../../../core/records';
+import type { ConnectedMachine } from '../../../operations/access/access';
+import { readRoutes, routeProblems, routeState } from '../../../operations/health/routes';
+import { modelOf, read } from '../../support/https/settings';
+import { aNode, aService, aTask } from '../core/swarm/builders';
+
+const LISTENS_ON_3000 = '   0: 00000000:0BB8 00000000:0000 0A 00000000:00000000\n';
+
+const model = modelOf(read({}));
+const ids = { configs: mapValues(model.configs, () => ({ id: 'c', name: 'c' })), secrets: {} };
+const proxy = { ...aService({ name: 'proxy' }), Spec: serviceSpecs(model, 'https', ids)['tls-proxy'] } as ApiService;
+const web = aService({ name: 'shop_web' });
+
+function taskOn(service: ApiService, node: string, state = 'running'): ApiTask {
+  const task = aTask(service, { node, state });
+  task.Status.ContainerStatus = { ContainerID: task.ID };
+  return task;
+}
+
+/** @param results what becomes of a connection, by the proxy's node; there is no login for the others */
+async function routesWith(results: Record<string, string>, state = 'running'): Promise<(string | undefined)[]> {
+  const nodes = [aNode({ name: 'node1' }), aNode({ name: 'node2' })];
+  const tasks = [taskOn(proxy, 'node1'), taskOn(proxy, 'node2'), taskOn(web, 'node2', state)];
+  const machine = (name: string): object => ({
+    name,
+    api: { container: () => Promise.resolve({ State: { Running: true, Pid: 7 }, NetworkSettings: { Networks: {} } }) },
+    ssh: {
+      run: (step: string) =>
+        Promise.resolve(step.includes('proxy') ? `shop_web:8080 ${results[name]}\n` : LISTENS_ON_3000),
+    },
+  });
+  const routes = await readRoutes(
+    { nodes, services: [proxy, web], tasks },
+    {
+      signal: new AbortController().signal,
+      machineOf: ({ Description: { Hostname } }) =>
+        Promise.resolve(results[Hostname] ? (machine(Hostname) as ConnectedMachine) : undefined),
+    },
+  );
+  return [routeState(routes), ...routeProblems(routes, 'broken'), ...routeProblems(routes, 'unknown')];
+}
+
+it('a site is well if all proxies reach its service', async () => {
+  expect(await routesWith({ node1: 'ok', node2: 'ok' })).toEqual([undefined]);
+});
+
+it('a wrong port is reported once for all proxies', async () => {
+  expect(await routesWith({ node1: 'refused', node2: 'refused' })).toEqual([
+    '0 of 2 proxies reach the service',
+    'the proxies on node1, node2 can’t reach shop_web:8080: it listens on port 3000, not on 8080\n  fix: write shop_web:3000 in https.sites',
+  ]);
+});
+
+it('a proxy that can’t be asked is not taken for one that works', async () => {
+  expect(await routesWith({ node2: 'ok' })).toEqual([
+    'the service was not tried',
+    'it is unknown whether the proxy on node1 can reach shop_web:8080: there is no login for node1',
+  ]);
+});
+
+it('the network isn’t blamed for a service that is not healthy yet', async () => {
+  const results = { node1: 'unknown-name', node2: 'unknown-name' };
+  expect(await routesWith(results, 'starting')).toEqual(['the service has no running task']);
+});
