@@ -21,7 +21,7 @@ config:
       entries: true
       sshKeys: [root, odroid]
       packages: [dnsutils]
-      # The first board shares its SSD, which has to be mounted at /srv/share before the first run (docs/odroid.md). Without
+      # The first board shares its SSD, which has to be mounted at /srv/share before the first run (docs/machines.md). Without
       # an SSD, take out `nfs`: set-up would stop at that board.
       nfs:
         server: c2-swarm-00

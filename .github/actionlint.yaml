@@ -1,3 +1,3 @@
 self-hosted-runner:
-  # Runners in the network of the machines; see docs/pull-requests.md.
+  # Runners in the network of the machines; see docs/teams.md.
   labels: [swarm]

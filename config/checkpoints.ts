@@ -16,7 +16,7 @@ export function checkpointWarnings(file: EnvironmentFile): Problem[] {
   if (file.checkpoints !== undefined || file.nodes.length < MANY_NODES || lossAfterKill(file)) return [];
   const message =
     `with ${file.nodes.length} nodes, writing the state after each step takes most of a run; set it to false, or to ` +
-    `true to end this warning: ${page('state.md')}`;
+    `true to end this warning: ${page('teams.md#state-and-outputs')}`;
   return [{ path: 'checkpoints', message }];
 }
 

@@ -1,4 +1,4 @@
-# Comments on each pull request what it changes in the swarm. docs/pull-requests.md says how to set it up.
+# Comments on each pull request what it changes in the swarm. docs/teams.md says how to set it up.
 name: preview
 on: pull_request
 

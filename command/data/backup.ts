@@ -109,7 +109,7 @@ async function storeProject({ nodes, running }: Fleet): Promise<number> {
   const key =
     valueAt(JSON.parse(state), ['deployment', 'secrets_providers', 'type']) === 'passphrase'
       ? 'and its passphrase'
-      : `but not the key of its secrets: ${page('state.md')}`;
+      : `but not the key of its secrets: ${page('teams.md#state-and-outputs')}`;
   let refusals = 0;
   for (const node of nodes) {
     const result = await runOnNode(running, node, `${BACKUP_PROGRAM} store`, archive);

@@ -69,7 +69,7 @@ function gitLab(variables: Variables): Forge {
 
 function needed(variables: Variables, name: string): string {
   const value = variables[name];
-  if (!value) throw new Error(`${name} is not set; see ${page('pull-requests.md')}`);
+  if (!value) throw new Error(`${name} is not set; see ${page('teams.md#pull-requests-and-ci')}`);
   return value;
 }
 

@@ -1,4 +1,4 @@
-/** The subcommands for CI (docs/pull-requests.md). Their code is loaded on demand, as it includes the whole provider. */
+/** The subcommands for CI (docs/teams.md). Their code is loaded on demand, as it includes the whole provider. */
 import type { Command } from 'commander';
 import { messageOf } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';

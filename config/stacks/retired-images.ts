@@ -11,7 +11,7 @@ const RETIRED: readonly { pattern: RegExp; successor: string; page?: string; not
     pattern: /^wordpress:6[\d.]*-php8\.4-apache$/,
     successor: 'wordpress:apache',
     note: 'WordPress 6.9.0 to 6.9.4 can be taken over without a login',
-    page: 'wordpress.md',
+    page: 'stacks.md',
   },
   { pattern: /^nginx:1\.29-alpine$/, successor: 'nginx:stable-alpine' },
   { pattern: /^nginx:1\.28$/, successor: 'nginx:stable' },

@@ -1,5 +1,5 @@
 # Deploys merged changes with `make up`, after an approval. Copy this file to .github/workflows/, replace `production`
-# with the name of your environment, and add reviewers to the GitHub environment of that name. docs/pull-requests.md
+# with the name of your environment, and add reviewers to the GitHub environment of that name. docs/teams.md
 # lists the requirements of the runner.
 name: deploy
 on:

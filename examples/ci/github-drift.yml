@@ -1,5 +1,5 @@
 # Checks every night for manual changes of the swarm (drift), and reports them in a single issue. Copy this file to
-# .github/workflows/, and replace `production` with the name of your environment. docs/pull-requests.md lists the
+# .github/workflows/, and replace `production` with the name of your environment. docs/teams.md lists the
 # requirements of the runner.
 name: drift
 on:

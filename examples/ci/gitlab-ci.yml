@@ -1,6 +1,6 @@
 # Adds a comment to each merge request with its effects on the swarm. Merged changes are deployed when somebody starts
 # the job `deploy`. Copy this file to .gitlab-ci.yml, and replace `production` with the name of your environment.
-# docs/pull-requests.md explains the set-up.
+# docs/teams.md explains the set-up.
 stages: [preview, deploy]
 
 preview:

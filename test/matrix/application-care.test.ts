@@ -241,7 +241,7 @@ it('`logs --follow` prints new lines of all services of a stack, until Ctrl-C', 
 });
 
 describe('the password of the database, with the commands of the manual', () => {
-  const page = readFileSync(path.join(projectRoot, 'docs/passwords.md'), 'utf8');
+  const page = readFileSync(path.join(projectRoot, 'docs/backups.md'), 'utf8');
   const [prepare = '', accept = '', release = '', revoke = ''] = [...page.matchAll(/```sh\n([^]*?)```/g)].map(
     ([, lines = '']) => lines.replaceAll('npx ', ''),
   );

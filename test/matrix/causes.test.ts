@@ -153,7 +153,7 @@ describe('expired certificates', () => {
 
   it('of the manager are named by status and up, and a wrong clock can be corrected', async () => {
     await restartAt(1, '+100 days');
-    const named = /node1: its certificate for the swarm has expired[^]*quorum.md#expired-certificates/;
+    const named = /node1: its certificate for the swarm has expired[^]*recovery.md#expired-certificates/;
     expect(await make('status')).toMatch(named);
     expect(await make('up', 'ARGS=--refresh')).toMatch(named);
     await restartAt(1, '-100 days');

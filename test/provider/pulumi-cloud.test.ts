@@ -69,7 +69,7 @@ describe('a project that has no passphrase, as released versions began it in Pul
     expect(run('down home')).toContain("Stack 'home' has been removed");
   });
 
-  it('gets a passphrase as state.md says, after which its values need no stack', () => {
+  it('gets a passphrase as teams.md says, after which its values need no stack', () => {
     setPassword();
     write('.state/passphrase', 'of the project');
     const variables = { ...ADA, PULUMI_CONFIG_PASSPHRASE_FILE: '.state/passphrase' };

@@ -15,7 +15,7 @@ interface ShippedEnvironment {
 }
 
 /**
- * The manual steps of docs/odroid.md on the first board: creates a user and mounts the SSD, here the data disk vdb. The lab's
+ * The manual steps of docs/machines.md on the first board: creates a user and mounts the SSD, here the data disk vdb. The lab's
  * boards have no udev, without which systemd takes everything in /dev for missing; so the disk gets a name outside of it.
  */
 const PREPARE = `set -e

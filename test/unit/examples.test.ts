@@ -1,4 +1,4 @@
-/** The programs that docs/languages.md shows are those of examples/, which test/matrix/languages.test.ts runs. */
+/** The programs that docs/library.md shows are those of examples/, which test/matrix/languages.test.ts runs. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 
@@ -10,7 +10,7 @@ it('docs/library.md shows examples/hetzner/index.ts as it is', () => {
   expect(read('docs/library.md')).toContain(read('examples/hetzner/index.ts'));
 });
 
-it.each(FILES)('docs/languages.md shows examples/%s as it is', (file) => {
-  const blocks = read('docs/languages.md').split(/^```\w*\n/m);
+it.each(FILES)('docs/library.md shows examples/%s as it is', (file) => {
+  const blocks = read('docs/library.md').split(/^```\w*\n/m);
   expect(blocks).toContain(read(`examples/${file}`));
 });

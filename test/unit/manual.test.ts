@@ -11,7 +11,7 @@ const tracked = (...patterns: string[]): string[] =>
     .split('\n');
 
 /** Pages for those who have a clone. */
-const FOR_CLONES = /^((lab|setup|stacks|tools|test\/released)\/)?README\.md$|^docs\/development\.md$/;
+const FOR_CLONES = /^((lab|setup|stacks|tools|test\/released)\/)?README\.md$|^CONTRIBUTING\.md$/;
 const PRODUCT = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
 const pages = tracked('*.md', ':!test/golden');
 

@@ -18,7 +18,7 @@ Generated from \`config/schema\` and \`core/settings\`. Manual changes will be o
 
 An environment is described by one file, \`Pulumi.<name>.yaml\`, under \`swarm:environment\`. This page lists all its keys.
 An unknown key is an error in a preview. The YAML on other pages goes under \`swarm:environment\`, too; where a key is there
-already, add to it. Several environments can take settings from a [shared file](staging.md).
+already, add to it. Several environments can take settings from a [shared file](teams.md).
 
 Editors can check and complete the file with \`environment.schema.json\`. For Visual Studio Code and other editors with
 the YAML language server, \`init\` makes this the first line of the file:
@@ -30,7 +30,7 @@ the YAML language server, \`init\` makes this the first line of the file:
 ## Secrets
 
 Passwords, keys, and the secrets and variables of stacks can stand in the file encrypted, as \`secure: …\`.
-[\`pulumi-swarm secret set\`](package.md#secrets) writes them; with plain Pulumi, that is
+[\`pulumi-swarm secret set\`](command.md#secrets) writes them; with plain Pulumi, that is
 \`pulumi config set --secret --path 'swarm:environment.ssh.password'\`.
 `;
 

@@ -50,7 +50,7 @@ function adviceFor(system: string, settings: WorkflowSettings): string {
   ];
   return [
     ...(secrets.length > 0
-      ? [`Add these secrets to the repository: ${secrets.join(', ')} (${page('pull-requests.md')})`]
+      ? [`Add these secrets to the repository: ${secrets.join(', ')} (${page('teams.md#pull-requests-and-ci')})`]
       : []),
     ...(system === 'gitlab'
       ? ['Merge requests only get the variables for which you turn off "Protect variable".']

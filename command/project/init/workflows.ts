@@ -1,4 +1,4 @@
-/** Creates the files for GitHub Actions and GitLab CI that `init --ci` writes (docs/pull-requests.md). */
+/** Creates the files for GitHub Actions and GitLab CI that `init --ci` writes (docs/teams.md). */
 import { PACKAGE, page } from '../../../core/command-line';
 
 export const CI_SYSTEMS = ['github', 'gitlab'] as const;
@@ -85,7 +85,7 @@ function gitHubSetUp({ folder }: WorkflowSettings): string {
 }
 
 function gitHubReview(settings: WorkflowSettings): string {
-  return `# Comments on each pull request what it changes in the swarm: ${page('pull-requests.md')}
+  return `# Comments on each pull request what it changes in the swarm: ${page('teams.md#pull-requests-and-ci')}
 name: swarm review
 on: pull_request
 
@@ -137,7 +137,7 @@ ${lines(10, [...variables, ...fromSecrets(stateSecrets(settings))])}
 }
 
 function gitHubDeploy(settings: WorkflowSettings): string {
-  return `# Deploys an environment when somebody starts this workflow: ${page('pull-requests.md')}
+  return `# Deploys an environment when somebody starts this workflow: ${page('teams.md#pull-requests-and-ci')}
 name: swarm deploy
 on:
   workflow_dispatch:
@@ -160,7 +160,7 @@ ${gitHubConnected(settings, ['ENVIRONMENT: ${{ inputs.environment }}'], 'up "$EN
 
 function gitHubDrift(settings: WorkflowSettings): string {
   const variables = ['ENVIRONMENT: ${{ matrix.environment }}', 'GITHUB_TOKEN: ${{ github.token }}'];
-  return `# Looks for manual changes every night, and reports them in one issue: ${page('pull-requests.md')}
+  return `# Looks for manual changes every night, and reports them in one issue: ${page('teams.md#pull-requests-and-ci')}
 name: swarm drift
 on:
   schedule:
@@ -207,7 +207,7 @@ function gitLabReviewScript(): string[] {
 
 function gitLabJobs(settings: WorkflowSettings): string {
   const script = (texts: readonly string[]): string => `    - |\n${lines(6, texts)}`;
-  const review = `# Comments on each merge request what it changes in the swarm: ${page('pull-requests.md')}
+  const review = `# Comments on each merge request what it changes in the swarm: ${page('teams.md#pull-requests-and-ci')}
 .swarm:
   image: node:22
   variables:

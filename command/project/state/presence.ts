@@ -98,7 +98,7 @@ export function missingPassphrase(cause: string): Error {
   return new Error(
     withFix(
       cause,
-      `copy .state/passphrase from a checkout that has it, or set PULUMI_CONFIG_PASSPHRASE: ${page('state.md')}`,
+      `copy .state/passphrase from a checkout that has it, or set PULUMI_CONFIG_PASSPHRASE: ${page('teams.md#state-and-outputs')}`,
     ),
   );
 }
@@ -112,7 +112,7 @@ function requireOwnState(stack: NamedEnvironment): void {
     withFix(
       `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
       `share it from there, and commit Pulumi.yaml: ${subcommandLine('state move <url>')}`,
-      `or copy that folder here. If it is lost, see ${page('state.md')}`,
+      `or copy that folder here. If it is lost, see ${page('teams.md#state-and-outputs')}`,
     ),
   );
 }
@@ -134,7 +134,7 @@ function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
   const { project, environment } = stack;
   if (stackExists(stack) || !(isSalted || readEnvironment(project, environment, hasEncryptedValues))) return;
   const lost = readEnvironment(project, environment, needsKeyOfState)
-    ? `so is the key for the file's encrypted values: ${page('state.md')}`
+    ? `so is the key for the file's encrypted values: ${page('teams.md#state-and-outputs')}`
     : `begin an empty one: ${subcommandLine('state new', environment)}`;
   throw new Error(
     withFix(

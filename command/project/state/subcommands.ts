@@ -1,4 +1,4 @@
-/** The subcommands that decide where a state is (docs/state.md). */
+/** The subcommands that decide where a state is (docs/teams.md). */
 import type { Command } from 'commander';
 import { page, subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
@@ -51,7 +51,7 @@ function destinationOf({ folder }: Project, url: string | undefined): string {
   throw new UsageError(
     withFix(
       'the project uses a shared backend already, and this only moves states out of .state',
-      `see ${page('state.md')}`,
+      `see ${page('teams.md#state-and-outputs')}`,
     ),
   );
 }

@@ -6,7 +6,7 @@ import type { Cause } from './cause';
 export function fullDisk(node: string, disk: Disk): Cause {
   return {
     cause: `the disk of ${node} is nearly full: ${freeSpaceText(disk)}`,
-    fix: `free some space on ${node}: \`docker system df\` there shows what Docker takes; see ${page('failures.md#full-disk')}`,
+    fix: `free some space on ${node}: \`docker system df\` there shows what Docker takes; see ${page('recovery.md#full-disk')}`,
   };
 }
 
@@ -24,7 +24,7 @@ export function invalidCertificate(error: string, role: 'manager' | 'worker'): C
   const renewal =
     role === 'worker'
       ? 'run `docker swarm leave --force` there, and then `up` with --refresh'
-      : `see ${page('quorum.md#expired-certificates')}`;
+      : `see ${page('recovery.md#expired-certificates')}`;
   return {
     cause: `its certificate for the swarm has expired on ${date}; its clock says ${now}`,
     fix: `if that date is wrong, ${clock}; otherwise ${renewal}`,

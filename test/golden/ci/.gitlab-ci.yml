@@ -1,4 +1,4 @@
-# Comments on each merge request what it changes in the swarm: docs/pull-requests.md
+# Comments on each merge request what it changes in the swarm: docs/teams.md
 .swarm:
   image: node:22
   variables:

@@ -1,4 +1,4 @@
-# Deploys an environment when somebody starts this workflow: docs/pull-requests.md
+# Deploys an environment when somebody starts this workflow: docs/teams.md
 name: swarm deploy
 on:
   workflow_dispatch:

@@ -1,4 +1,4 @@
-# Looks for manual changes every night, and reports them in one issue: docs/pull-requests.md
+# Looks for manual changes every night, and reports them in one issue: docs/teams.md
 name: swarm drift
 on:
   schedule:

@@ -1,4 +1,4 @@
-# Comments on each pull request what it changes in the swarm: docs/pull-requests.md
+# Comments on each pull request what it changes in the swarm: docs/teams.md
 name: swarm review
 on: pull_request
 

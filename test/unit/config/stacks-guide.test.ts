@@ -45,13 +45,13 @@ it('the example of stacks/README.md is a valid environment with three stacks', a
   expect(nodes[0]?.machine).toMatchObject({ ports: [4000] });
 });
 
-it('the example of pull in deployments.md is a valid environment', async () => {
-  const { stacks } = await environmentOf(exampleOf('## Update images', 'deployments.md'));
+it('the example of pull in stacks.md is a valid environment', async () => {
+  const { stacks } = await environmentOf(exampleOf('## Update images', 'stacks.md'));
   expect(stacks).toMatchObject([{ name: 'dataapp', pull: '2026-11-21' }]);
 });
 
-it('the example of wordpress.md is a valid environment with two images and two stacks', async () => {
-  const example = changedAt(exampleOf('## With the data on NFS', 'wordpress.md'), ['stacks', 'wordpress', 'secrets'], {
+it('the example of stacks.md is a valid environment with two images and two stacks', async () => {
+  const example = changedAt(exampleOf('## With the data on NFS', 'stacks.md'), ['stacks', 'wordpress', 'secrets'], {
     'db-password': 'x',
   });
   const { images, stacks } = await environmentOf({ ...BOARDS, ...(example as object) }, ['c2-swarm-00', 'c2-swarm-01']);
