@@ -67,7 +67,8 @@ describe('the program', () => {
 
   it('reads the example of the manual', () => {
     const page = readFileSync(path.join(__dirname, '../../../docs/teams.md'), 'utf8');
-    const [shared = '', staging = ''] = [...page.matchAll(/```yaml\n([^]*?)```/g)].map(([, text]) => text);
+    const section = page.slice(page.indexOf('## Staging: shared settings'));
+    const [shared = '', staging = ''] = [...section.matchAll(/```yaml\n([^]*?)```/g)].map(([, text]) => text);
     share(shared.replace('sudo: true', 'password: x').replaceAll('compose: ', 'compose: HOME/'));
     write('shop/compose.yaml', 'services: { web: { image: web } }');
     const value = environmentIn(parseEnvironmentFile(staging));
