@@ -32,7 +32,7 @@ function sourceText(): string {
 it('the messages that the page explains are those of the program', () => {
   const page = readFileSync(path.join(projectRoot, 'docs/troubleshooting.md'), 'utf8');
   const [ours = ''] = page.split(NOT_OURS);
-  const quoted = [...ours.matchAll(/^\| `([^`]+)`/gm)].flatMap(([, quote = '']) => quote.split('…'));
+  const quoted = [...ours.matchAll(/^- `([^`]+)`/gm)].flatMap(([, quote = '']) => quote.split('…'));
   const source = sourceText();
   expect(quoted.length).toBeGreaterThan(30);
   expect(quoted.filter((words) => !source.includes(plain(words.trim())))).toEqual([]);
