@@ -149,13 +149,13 @@ test-all: ## run all end-to-end test files, as before a release, or some: ONLY='
 lint: ## check style and types
 	@exec tools/test lint
 
-reliability: ## inject faults into a running swarm, and write the results to docs/reliability.md
+reliability: ## inject faults into a running swarm, and write the results to docs/measurements.md
 	@exec tools/reliability
 
 reference: ## generate docs/environments.md, its JSON schema and docs/compose.md from the program's own schema
 	@exec tools/run node --import tsx tools/reference/main.ts
 
-bench: ## compare the speed with a shell script that does the same, and measure large swarms: PARTS='service stacks release clients scale setup'
+bench: ## measure speed, and write the results to docs/measurements.md: PARTS='service stacks release clients scale setup'
 	@exec tools/run tools/bench/run $(PARTS)
 
 clean: ## remove build results and npm packages of this clone; state and environments stay

@@ -98,13 +98,13 @@ describe('a swarm in trouble', () => {
     await struck.done;
     await repair?.();
     const more = await between?.();
-    const second = succeed(await environment.up());
+    succeed(await environment.up());
     const { requests, failures } = await load.stop();
     const recovered = Date.now();
     const lost = await lasting(losses);
     reports.push({
       ...{ fault, requests, failed: failures.length, lost },
-      happened: `${describeEnd(first)}${[repaired, more].map((part) => (part ? `; ${part}` : '')).join('')}; the next run: ${describeEnd(second)}`,
+      happened: [describeEnd(first), repaired, more].filter(Boolean).join('; '),
       secondsToRecover: (recovered - struck.at) / 1000,
     });
     const { at } = struck;
@@ -162,7 +162,7 @@ describe('a swarm in trouble', () => {
   it('goes on when every SSH connection is dropped in the middle of a command', async () => {
     replicas = 4;
     await endure({
-      fault: 'every SSH connection of the managers is dropped in the middle of a deployment',
+      fault: 'every SSH connection of the managers is dropped during a deployment',
       during: /^web: changing the service/,
       strike: () => Promise.allSettled([1, 2, 3].map((number) => machines.run(number, 'pkill -KILL sshd-session'))),
     });
@@ -180,7 +180,7 @@ describe('a swarm in trouble', () => {
   it('goes on when the network of a node is cut in the middle of its drain', async () => {
     workers = [4];
     await endure({
-      fault: 'the network of a node that is being removed is cut in the middle of its drain',
+      fault: 'the network of a node that is being removed is cut during its drain',
       during: /^node5: waiting for its tasks/,
       strike: () => machines.disconnect(5),
       silent: true,
@@ -193,7 +193,7 @@ describe('a swarm in trouble', () => {
     const dead = await leader();
     workers = [4, 5];
     await endure({
-      fault: 'the leader’s machine loses power in the middle of a join',
+      fault: 'the leader’s machine loses power during a join',
       during: /^node5: joining as worker/,
       strike: () => machines.off(dead),
       silent: true,
@@ -205,7 +205,7 @@ describe('a swarm in trouble', () => {
   it('goes on when a machine reboots by itself', async () => {
     replicas = 5;
     await endure({
-      fault: 'a worker reboots by itself in the middle of a deployment',
+      fault: 'a worker reboots by itself during a deployment',
       during: /^web: waiting for its services/,
       strike: () => machines.run(4, 'systemctl reboot'),
       silent: true,

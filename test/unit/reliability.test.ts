@@ -9,15 +9,16 @@ describe('the table of faults', () => {
   it('has a row for each fault, in their order', () => {
     const text = renderReliability([report(), report({ fault: 'a disk is full' })], 'Measured now.');
     expect(text.split('\n').filter((line) => line.startsWith('| a '))).toEqual([
-      '| a cable is pulled | it went on | 12 s | 0 of 60 | nothing |',
-      '| a disk is full | it went on | 12 s | 0 of 60 | nothing |',
+      '| a cable is pulled | it went on | 12 | 0 of 60 |',
+      '| a disk is full | it went on | 12 | 0 of 60 |',
     ]);
     expect(text).toContain('Measured now.');
+    expect(text).toContain('No node, label or task was lost.');
   });
 
   it('shows what was lost, and escapes vertical bars', () => {
-    const text = renderReliability([report({ failed: 2, lost: ['node5', 'a | b'] })], '');
-    expect(text).toContain('| 2 of 60 | node5; a \\| b |');
+    const text = renderReliability([report({ failed: 2, happened: 'a | b', lost: ['node5', 'node6'] })], '');
+    expect(text).toContain('| a \\| b | 12 | 2 of 60 |\n\nLost when a cable is pulled: node5; node6.');
   });
 });
 
@@ -31,7 +32,7 @@ describe('the description of a run', () => {
       '    error: node5: joining failed: no answer',
     ].join('\n');
     expect(describeEnd({ succeeded: false, text })).toBe(
-      'it failed with “node1: deploying the stack web failed: the connection was lost”, “node5: joining failed: no answer”',
+      'failed with “node1: deploying the stack web failed: the connection was lost”, “node5: joining failed: no answer”',
     );
   });
 
@@ -42,10 +43,10 @@ describe('the description of a run', () => {
 
   it('leaves out the long output of a program that has failed', () => {
     const text = `    error: node5: installing Docker failed: ${'dpkg: error processing archive; '.repeat(4)}`;
-    expect(describeEnd({ succeeded: false, text })).toBe('it failed with “node5: installing Docker failed: …”');
+    expect(describeEnd({ succeeded: false, text })).toBe('failed with “node5: installing Docker failed: …”');
   });
 
   it('is short for a successful run', () => {
-    expect(describeEnd({ succeeded: true, text: 'error: none' })).toBe('it was completed');
+    expect(describeEnd({ succeeded: true, text: 'error: none' })).toBe('completed');
   });
 });

@@ -23,8 +23,6 @@ export interface Origin {
 /** From nothing to a working service in both ways, and later changes. */
 export interface ServiceFigures {
   origin: Origin;
-  /** The ways in the order of measurement. */
-  order: Way[];
   script: PhaseSeconds[];
   pulumi: PhaseSeconds[];
   /** A run without changes. */

@@ -1,41 +1,41 @@
 /**
- * `make bench`: runs the benchmark with the installed npm package, and writes docs/benchmarks.md, docs/scale.md and
- * docs/ssh-clients.md. Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four),
- * `release` (one changed file, beside a script), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and, only on request,
- * `setup` (a fresh clone, with cold and warm cache; about ten). Earlier results of the other parts on this computer stay in the
- * report. BENCH_ROUNDS: number of measurements of each way (default 3). BENCH_NODES: numbers of simulated nodes (default
- * 5,200,1000).
+ * `make bench`: runs the benchmark with the installed npm package. Each part replaces its section of docs/measurements.md.
+ * Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four), `release` (one
+ * changed file, beside a script), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and,
+ * only on request, `setup` (a fresh clone, with cold and warm cache; about ten). BENCH_ROUNDS: number of measurements of
+ * each way (default 3). BENCH_NODES: numbers of simulated nodes (default 5,200,1000).
  */
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { Installation } from '../../test/support/installation';
 import { measureAgain } from './again';
 import { measureChanges } from './changes';
 import { measureClients } from './clients';
-import { orderOf, type ScaleFigures, type ServiceFigures, type SetupFigures, type StackFigures } from './figures';
+import { orderOf, type ScaleFigures, type ServiceFigures, type StackFigures } from './figures';
 import { removeLab, withStacks } from './lab';
 import { originNow } from './origin';
+import { withSection } from './page';
 import { createPackageProject } from './projects';
 import { measureRelease } from './release';
-import { report } from './report';
-import { clientsReport } from './report-clients';
-import { releaseSection, releaseSectionIn, withReleaseSection } from './report-release';
-import { scaleReport } from './report-scale';
+import { clientsSection } from './report-clients';
+import { releaseSection } from './report-release';
+import { scaleSection } from './report-scale';
+import { serviceSection } from './report-service';
+import { setupSection } from './report-setup';
+import { stacksSection } from './report-stacks';
 import { measureSize } from './scale';
 import { measureSetup } from './set-up';
 import { measureDeployments, measurePreviews } from './stacks';
 import { BenchEnvironment, byHand, type Context } from './ways';
 
 const root = path.resolve(__dirname, '../..');
-const figuresFolder = path.join(process.env.SWARM_CACHE ?? '', 'bench');
 const REPETITIONS = 5;
-const PAGE = 'benchmarks.md';
+const PAGE = path.join(root, 'docs/measurements.md');
 
 async function measureService(context: Context, rounds: number): Promise<ServiceFigures> {
   const figures: ServiceFigures = {
     origin: originNow(),
-    order: orderOf(rounds),
     script: [],
     pulumi: [],
     providerBytes: [],
@@ -43,8 +43,9 @@ async function measureService(context: Context, rounds: number): Promise<Service
   };
   if (figures.origin.load > 0.5) context.say(`this computer is busy (load ${figures.origin.load.toFixed(1)})`);
   await removeLab(root);
-  for (const [index, way] of figures.order.entries()) {
-    context.say(`run ${index + 1} of ${figures.order.length}: ${way}`);
+  const order = orderOf(rounds);
+  for (const [index, way] of order.entries()) {
+    context.say(`run ${index + 1} of ${order.length}: ${way}`);
     if (way === 'script') await measureScript(context, figures);
     else await measurePulumi(context, figures);
   }
@@ -101,37 +102,10 @@ async function measureScale(context: Context, numbers: readonly number[]): Promi
   return figures;
 }
 
-/** Returns the last results of a part on this computer. */
-function stored(part: string): unknown {
-  try {
-    return JSON.parse(readFileSync(path.join(figuresFolder, `${part}.json`), 'utf8'));
-  } catch {
-    return undefined;
-  }
-}
-
-function store(part: string, figures: object): void {
-  mkdirSync(figuresFolder, { recursive: true });
-  writeFileSync(path.join(figuresFolder, `${part}.json`), JSON.stringify(figures, undefined, 2));
-}
-
-async function writeReport(): Promise<void> {
-  const service = stored('service') as ServiceFigures | undefined;
-  const setup = stored('setup') as SetupFigures | undefined;
-  const stacks = stored('stacks') as StackFigures | undefined;
-  await writePage(PAGE, withReleaseSection(report({ service, setup, stacks }), releaseSectionIn(readPage(PAGE))));
-}
-
-function readPage(name: string): string {
-  return readFileSync(path.join(root, 'docs', name), 'utf8');
-}
-
-async function writePage(name: string, text: string): Promise<void> {
-  const file = path.join(root, 'docs', name);
-  const style = { ...(await resolveConfig(file)), parser: 'markdown' };
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, await format(text, style));
-  process.stdout.write(`${text}\nwritten to ${path.relative(root, file)}\n`);
+async function write(section: string): Promise<void> {
+  const style = { ...(await resolveConfig(PAGE)), parser: 'markdown' };
+  writeFileSync(PAGE, await format(withSection(readFileSync(PAGE, 'utf8'), section), style));
+  process.stdout.write(`${section}written to ${path.relative(root, PAGE)}\n`);
 }
 
 const PARTS = ['service', 'setup', 'scale', 'stacks', 'release', 'clients'];
@@ -167,17 +141,12 @@ async function main(parts: string[], rounds: number, nodes: number[]): Promise<v
 }
 
 async function measure(context: Context, parts: string[], rounds: number, nodes: number[]): Promise<void> {
-  if (parts.includes('service')) store('service', await measureService(context, rounds));
-  if (parts.includes('stacks')) store('stacks', await measureStacks(context, rounds));
-  if (parts.includes('setup')) store('setup', { origin: originNow(), ...(await measureSetup(context)) });
-  if (parts.some((part) => ['service', 'stacks', 'setup'].includes(part))) await writeReport();
-  if (parts.includes('release')) {
-    const section = releaseSection(await measureRelease(context, rounds));
-    await writePage(PAGE, withReleaseSection(readPage(PAGE), section));
-  }
-  if (parts.includes('clients'))
-    await writePage('ssh-clients.md', clientsReport(await measureClients(context, rounds)));
-  if (parts.includes('scale')) await writePage('scale.md', scaleReport(await measureScale(context, nodes)));
+  if (parts.includes('service')) await write(serviceSection(await measureService(context, rounds)));
+  if (parts.includes('stacks')) await write(stacksSection(await measureStacks(context, rounds)));
+  if (parts.includes('setup')) await write(setupSection({ origin: originNow(), ...(await measureSetup(context)) }));
+  if (parts.includes('release')) await write(releaseSection(await measureRelease(context, rounds)));
+  if (parts.includes('clients')) await write(clientsSection(await measureClients(context, rounds)));
+  if (parts.includes('scale')) await write(scaleSection(await measureScale(context, nodes)));
 }
 
 class Interruption extends Error {}

@@ -1,20 +1,26 @@
-/** Shared parts of the report. */
+/** Shared parts of the sections in docs/measurements.md. */
 import { type Origin } from './figures';
 
 /** Describes computer and time of a measurement in a sentence. */
 export function originLine({ date, processor, cores, memoryGigabytes, kernel, pulumi, node, load }: Origin): string {
   return (
-    `Measured ${date} on ${String(cores)} cores of ${processor}, ${memoryGigabytes.toFixed(0)} GB of memory, Linux ` +
-    `${kernel}, Pulumi ${pulumi}, Node.js ${node}; load average when it began: ${load.toFixed(1)}.`
+    `Measured ${date}: ${cores} cores of ${processor}, ${memoryGigabytes.toFixed(0)} GB, Linux ${kernel}, ` +
+    `Pulumi ${pulumi}, Node.js ${node}, initial load ${load.toFixed(1)}.`
   );
 }
 
-/** Formats a row of the table of targets: measured value, target, and whether it was reached. */
-export function row(title: string, value: number | undefined, unit: string, target?: number, digits = 1): string[] {
-  const limit = target === undefined ? '' : `≤ ${String(target)}${unit}`;
-  if (value === undefined) return [title, 'not measured', limit, ''];
-  const verdict = target === undefined ? '' : value <= target ? 'met' : '**missed**';
-  return [title, `${value.toFixed(digits)}${unit}`, limit, verdict];
+/** Formats a value with its target, an upper limit, and whether it was met. Without a unit, it is a ratio. */
+export function judged(value: number, target: number, unit = '', digits = unit === '' ? 2 : 1): string {
+  return `${value.toFixed(digits)}${unit} (target ${target}${unit}: ${value <= target ? 'met' : '**missed**'})`;
+}
+
+/** Lists the seconds of single runs. */
+export function each(seconds: readonly number[]): string {
+  return seconds.map((value) => value.toFixed(1)).join(', ');
+}
+
+export function list(items: readonly string[]): string {
+  return items.map((item) => `- ${item}`).join('\n');
 }
 
 /** Formats a Markdown table whose columns are right-aligned, except for the first. */

@@ -1,5 +1,6 @@
 import { type ServiceFigures } from '../../../../tools/bench/figures';
-import { report } from '../../../../tools/bench/report';
+import { serviceSection } from '../../../../tools/bench/report-service';
+import { setupSection } from '../../../../tools/bench/report-setup';
 import { origin } from './origin';
 
 /** Returns the times of a run whose services answer after this many seconds. */
@@ -13,7 +14,6 @@ const run = (service: number) => ({
 
 const service = (more: Partial<ServiceFigures> = {}): ServiceFigures => ({
   origin,
-  order: ['script', 'pulumi', 'pulumi', 'script'],
   script: [run(100), run(120)],
   pulumi: [run(118), run(124)],
   again: {
@@ -28,59 +28,29 @@ const service = (more: Partial<ServiceFigures> = {}): ServiceFigures => ({
   ...more,
 });
 
-/** Returns the cells of each table row, without its title. */
-const rowsOf = (figures: Parameters<typeof report>[0]): string[][] =>
-  report(figures)
-    .split('\n')
-    .filter((line) => line.startsWith('| '))
-    .map((line) =>
-      line
-        .split('|')
-        .slice(2, -1)
-        .map((cell) => cell.trim()),
-    );
-
 describe('the report of the benchmark', () => {
   it('compares both ways phase by phase, with medians and their ratio', () => {
-    expect(rowsOf({ service: service() })).toEqual(
-      expect.arrayContaining([
-        ['30.0', '41.0', '1.37'],
-        ['110.0', '121.0', '1.10'],
-      ]),
-    );
+    const text = serviceSection(service());
+    expect(text).toContain('| 30.0 | 41.0 | 1.37 |');
+    expect(text).toContain('| 110.0 | 121.0 | 1.10 (target 1.1: met) |');
   });
 
   it('subtracts the time of a run without changes from that of a label', () => {
     const changes = { label: [2.1, 2.4, 9], workerSeconds: 11.5 };
-    expect(rowsOf({ service: service({ changes }) })).toContainEqual(['1.4 s', '≤ 1.5 s', 'met']);
+    expect(serviceSection(service({ changes }))).toContain('label adds 1.4 s (target 1.5 s: met)');
   });
 
   it('divides each run without changes by that of the empty program', () => {
-    expect(rowsOf({ service: service() })).toEqual(
-      expect.arrayContaining([
-        ['4.0', '1.33'],
-        ['2.4', '0.80'],
-      ]),
-    );
+    const text = serviceSection(service());
+    expect(text).toContain('| 4.0 | 1.33 (target 1.25: **missed**) |');
+    expect(text).toContain('| 2.4 | 0.80 |');
   });
 
-  it('compares each figure with its target, by its exact value', () => {
-    const setup = { origin, coldSeconds: 468, warmSeconds: 153 };
-    expect(rowsOf({ service: service({ providerBytes: [150.4e6] }), setup })).toEqual(
-      expect.arrayContaining([
-        ['1.10', '≤ 1.1', 'met'],
-        ['1.33', '≤ 1.25', '**missed**'],
-        ['150 MB', '≤ 150 MB', '**missed**'],
-        ['7.8 min', '≤ 8 min', 'met'],
-      ]),
-    );
+  it('compares a figure with its target by its exact value', () => {
+    expect(serviceSection(service({ providerBytes: [150.4e6] }))).toContain('150 MB (target 150 MB: **missed**)');
   });
 
-  it('gives no verdict on a figure that was not measured', () => {
-    expect(rowsOf({ setup: { origin, coldSeconds: 60, warmSeconds: 60 } })).toContainEqual([
-      'not measured',
-      '≤ 1.25',
-      '',
-    ]);
+  it('gives the times of a fresh clone in minutes', () => {
+    expect(setupSection({ origin, coldSeconds: 468, warmSeconds: 153 })).toContain('7.8 min (target 8 min: met)');
   });
 });

@@ -1,5 +1,5 @@
 import { cpuSecondsOf, type ScaleRun, type SizeFigures } from '../../../../tools/bench/figures';
-import { scaleReport } from '../../../../tools/bench/report-scale';
+import { scaleSection } from '../../../../tools/bench/report-scale';
 import { cpuSeconds, roleOf } from '../../../../tools/bench/usage';
 import { origin } from './origin';
 
@@ -30,19 +30,18 @@ const rowOf = (text: string, beginning: string): string =>
   text.split('\n').find((line) => line.startsWith(`| ${beginning}`)) ?? '';
 
 describe('the report about many nodes', () => {
-  const text = scaleReport({ origin, sizes: [size(5, 200), size(200, 95), size(1000, 199)] });
+  const text = scaleSection({ origin, sizes: [size(5, 200), size(200, 95), size(1000, 199)] });
 
   it('shows time and processor time for each size', () => {
     expect(rowOf(text, 'new swarm |')).toBe('| new swarm | 4.0 (2.0) | 40.0 (20.0) | 400.0 (200.0) |');
   });
 
   it.each([
-    ['200 nodes, new swarm: time, relative', '| 2.00 | ≤ 1.5 | **missed** |'],
-    ['1000 nodes, new swarm: time per node, relative to 200', '| 2.00 | ≤ 1.25 | **missed** |'],
-    ['1000 nodes, no changes: time per node', '| 0.20 | ≤ 1.25 | met |'],
-    ['time that a new node adds', '| 0.0 s | ≤ 5 s | met |'],
-  ])('compares with its target: %s', (title, cells) => {
-    expect(rowOf(text, title)).toContain(cells);
+    'state written once: 2.00 (target 1.5: **missed**) with 200 nodes',
+    '1000 relative to 200: new swarm 2.00 (target 1.25: **missed**), no changes 0.20 (target 1.25: met)',
+    'A new node adds 0.0 s (target 5 s: met)',
+  ])('compares with its target: %s', (comparison) => {
+    expect(text).toContain(comparison);
   });
 });
 

@@ -2,7 +2,7 @@ import { parseCompose } from '../../../../core/compose/parse';
 import { type PreviewRun, type StackFigures } from '../../../../tools/bench/figures';
 import { withStacks } from '../../../../tools/bench/lab';
 import { startedBy } from '../../../../tools/bench/progress';
-import { report } from '../../../../tools/bench/report';
+import { stacksSection } from '../../../../tools/bench/report-stacks';
 import { manyServices, SERVICES } from '../../../../tools/bench/stacks';
 import { devInLab } from '../../../support/e2e-config';
 import { origin } from './origin';
@@ -32,28 +32,22 @@ const lineOf = (text: string, beginning: string): string =>
 
 describe('the report about stacks', () => {
   it('compares the whole deployment, without the time of an unchanged run, and only the resource', () => {
-    const text = report({ stacks: stacks() });
+    const text = stacksSection(stacks());
     expect(lineOf(text, 'deployment: whole command |')).toBe('| deployment: whole command | 5.0 | 7.4 | 1.48 |');
-    expect(lineOf(text, 'deployment: whole command minus')).toContain('| 5.0 | 5.4 | 1.08 |');
+    expect(lineOf(text, 'deployment: whole command minus')).toContain('| 5.0 | 5.4 | 1.08 (target 1.1: met) |');
     expect(lineOf(text, 'deployment: only the stack resource')).toContain('| 5.0 | 5.1 | 1.02 |');
     expect(lineOf(text, 'removal')).toContain('| 10.0 | 11.0 | 1.10 |');
   });
 
   it('compares the time that the stack adds with the target', () => {
-    expect(lineOf(report({ stacks: stacks() }), '`home` on a running swarm')).toMatch(/\| 1\.08 \| ≤ 1\.1 \| met \|$/);
     const slow = stacks({ pulumi: [{ deploy: 8, remove: 9, resource: 5, again: 2 }] });
-    expect(lineOf(report({ stacks: slow }), '`home` on a running swarm')).toMatch(/1\.20 .*\*\*missed\*\*/);
+    expect(lineOf(stacksSection(slow), 'deployment: whole command minus')).toContain('1.20 (target 1.1: **missed**)');
   });
 
   it('subtracts the time of a preview without a stack', () => {
-    const text = report({ stacks: stacks() });
-    expect(lineOf(text, 'preview, 50 new services')).toMatch(/\| 0\.50 s \| ≤ 1 s \| met \|$/);
-    expect(lineOf(text, 'preview, 50 services with new images')).toMatch(/\| 1\.20 s \| ≤ 1 s \| \*\*missed\*\* \|$/);
-    expect(lineOf(text, '50 unchanged services')).toBe('| 50 unchanged services | 3.0 s | 3.0 s |');
-  });
-
-  it('marks figures that were not measured', () => {
-    expect(lineOf(report({}), '`home` on a running swarm')).toContain('not measured');
+    const text = stacksSection(stacks());
+    expect(lineOf(text, '50 new services')).toBe('| 50 new services | 2.5 | 2.5 | 0.50 s (target 1 s: met) |');
+    expect(lineOf(text, '50 services with new images')).toContain('| 1.20 s (target 1 s: **missed**) |');
   });
 });
 
