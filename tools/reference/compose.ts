@@ -1,7 +1,6 @@
 /** Renders the reference of compose files: how swarm treats every key. */
-import type { SupportTable } from '../../core/compose/support';
+import type { Support, SupportTable } from '../../core/compose/support';
 import { SUPPORT } from '../../core/compose/support/levels';
-import { table } from './markdown';
 
 const HEAD = `# Compose files
 
@@ -10,7 +9,7 @@ Generated from \`core/compose\`. Manual changes will be overwritten.
 A stack consists of a compose file and its settings under \`stacks.<name>\` in the environment file, see
 [environments.md](environments.md). Previews read the file by the rules of \`docker stack deploy\`, with short and long
 forms, anchors, aliases and merge keys. \`include\`, \`extends\`, \`profiles\`, \`!reset\` and \`!override\` work as in docker
-compose, see [stacks.md](stacks.md#include-and-extends). The tables below show how each key of the [Compose
+compose, see [stacks.md](stacks.md#include-and-extends). The lists below show how each key of the [Compose
 specification](https://compose-spec.io) is treated:
 
 - **honoured**: swarm supports the key as specified.
@@ -20,7 +19,7 @@ specification](https://compose-spec.io) is treated:
 - **refused**: swarm would run something else than the file describes. The preview fails with file, line, key, cause and
   fix. An empty list is accepted.
 
-Keys that aren't in any table are errors, too, with the most similar key as a suggestion. Extension keys, which begin
+Keys that aren't in any list are errors, too, with the most similar key as a suggestion. Extension keys, which begin
 with \`x-\`, are allowed at the top level and inside everything that the file declares.
 
 ## Variables
@@ -30,16 +29,14 @@ from \`variables\`, \`images\` and [\`variablesFrom\`](stacks.md#variables-from-
 also has those of its own \`.env\` file. The shell's environment isn't read, so that a run has the same result on every
 computer.
 
-| written            | result                                                        |
-| ------------------ | ------------------------------------------------------------- |
-| \`\${NAME}\`          | the variable; an error in the preview if it isn't set        |
-| \`\${NAME-default}\`  | the variable, or the default if it isn't set                  |
-| \`\${NAME:-default}\` | the variable, or the default if it isn't set or empty         |
-| \`\${NAME?message}\`  | the variable, or an error with the message if it isn't set    |
-| \`\${NAME:?message}\` | the variable, or an error if it isn't set or empty            |
-| \`\${NAME+other}\`    | the other text if the variable is set, else nothing           |
-| \`\${NAME:+other}\`   | the other text if the variable is set and not empty           |
-| \`$$\`               | one dollar sign                                               |
+- \`\${NAME}\`: the variable; an error in the preview if it isn't set
+- \`\${NAME-default}\`: the variable, or the default if it isn't set
+- \`\${NAME:-default}\`: the variable, or the default if it isn't set or empty
+- \`\${NAME?message}\`: the variable, or an error with the message if it isn't set
+- \`\${NAME:?message}\`: the variable, or an error if it isn't set or empty
+- \`\${NAME+other}\`: the other text if the variable is set, else nothing
+- \`\${NAME:+other}\`: the other text if the variable is set and not empty
+- \`$$\`: one dollar sign
 
 Defaults and messages can contain variables. A dollar sign that doesn't begin a variable, as in a password hash, is
 kept. A variable without value and default is an error, where Docker would print a warning and insert nothing. A key of
@@ -102,30 +99,47 @@ Swarm can't change existing configs and secrets. Each is therefore created under
 content. New content results in a new object and a regular update of the services; old objects are deleted when no task
 uses them. For secrets, the hash is computed with a secret key, so that it can't be used to guess passwords.`;
 
-/** Returns the reference as Markdown, with one section for each part of a compose file. */
+const FATES = ['honoured', 'translated', 'warned', 'refused'] as const;
+
+/** Returns the reference as Markdown, with one section for each part of a compose file. Equal neighbours share theirs. */
 export function renderComposeReference(): string {
-  return [HEAD, ...Object.entries(SUPPORT).map(([place, keys]) => renderPlace(place, keys))].join('\n');
+  const sections: { places: [string, ...string[]]; text: string }[] = [];
+  for (const [place, keys] of Object.entries(SUPPORT)) {
+    const [text, last] = [renderKeys(keys), sections.at(-1)];
+    if (last?.text === text) last.places.push(place);
+    else sections.push({ places: [place], text });
+  }
+  return [HEAD, ...sections.flatMap(({ places, text }) => [headingOf(places), text])].join('\n\n');
 }
 
-/** Lists the keys without a note first, then a table of the others. */
-function renderPlace(place: string, keys: SupportTable): string {
-  const title = `## ${place === '' ? 'The file' : `\`${place}\``}`;
+function headingOf(places: readonly [string, ...string[]]): string {
+  const [first] = places;
+  if (first === '') return '## The file';
+  return `${first.replace('.<name>', '').includes('.') ? '###' : '##'} ${codes(places)}`;
+}
+
+/** Lists the keys without a note first, then the others by their fate. Keys with the same note share an item. */
+function renderKeys(keys: SupportTable): string {
+  const byNote = new Map<string, string[]>();
+  for (const fate of FATES) {
+    for (const [key, support] of Object.entries(keys)) {
+      const note = noteOf(support, fate);
+      if (note !== undefined) byNote.set(note, [...(byNote.get(note) ?? []), key]);
+    }
+  }
   const plain = Object.keys(keys).filter((key) => keys[key] === 'honoured');
-  const parts = [
-    title,
-    plain.length > 0 ? `Honoured: ${codes(plain)}.` : '',
-    table(['key', 'becomes', 'note'], rows(keys)),
-  ];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+  const items = [...byNote].map(([note, names]) => `- ${codes(names)} ${note}`);
+  return [plain.length > 0 ? `Honoured: ${codes(plain)}.` : '', items.join('\n')].filter(Boolean).join('\n\n');
 }
 
-function rows(keys: SupportTable): string[][] {
-  return Object.entries(keys).flatMap(([key, support]) => {
-    const noted = typeof support === 'string' ? [] : Object.entries(support).filter(([fate]) => fate !== 'unless');
-    const accepted = typeof support === 'object' && 'refused' in support ? support.unless : undefined;
-    const exception = accepted === undefined ? '' : ` (\`${accepted}\` is accepted)`;
-    return noted.map(([fate, note]) => [codes([key]), fate === 'refused' ? `**${fate}**` : fate, note + exception]);
-  });
+/** Returns the fate with its note; undefined if the key has another fate, or no note. */
+function noteOf(support: Support, fate: (typeof FATES)[number]): string | undefined {
+  if (typeof support === 'string') return undefined;
+  const notes: Partial<Record<typeof fate | 'unless', string>> = support;
+  const note = notes[fate];
+  if (note === undefined) return undefined;
+  const exception = notes.unless === undefined ? '' : ` (\`${notes.unless}\` is accepted)`;
+  return `(${fate === 'refused' ? `**${fate}**` : fate}): ${note}${exception}`;
 }
 
 function codes(keys: readonly string[]): string {

@@ -1,79 +1,95 @@
-/** Renders the reference of environment files: every key with type, default, description and example. */
+/** Renders the reference of environment files: every key with type, description, default and example. */
 import { stringify } from 'yaml';
-import { exampleAt } from './examples';
+import { exampleOf, join, partsIn, partsOf, type Part } from './keys';
 import type { JsonSchema } from './schema';
 import { typeOf } from './types';
 
-/** A section of an environment file with keys. */
-interface Part {
-  /** For example `nodes[]`, `ssh.jumpHost`, `stacks.<name>`. */
-  path: string;
-  schema: JsonSchema;
-}
+const LEGEND =
+  'A key is optional unless it is marked as required, and has no default unless one is given. A linked key has its own section.';
+
+/** How the default of a node or a jump host begins if it is the value under `ssh`. */
+const INHERITED = 'as under `ssh`, otherwise ';
 
 /** Returns the reference as Markdown, with one heading for each section of the file. */
 export function renderReference(environment: JsonSchema): string {
   const parts = partsOf({ path: '', schema: environment });
-  return parts.map(renderPart).join('\n\n');
+  return parts.map((part, index) => renderPart(part, parts.slice(0, index))).join('\n\n');
 }
 
-/** A key of an environment file with a simple value. */
-export interface Key {
-  path: string;
-  schema: JsonSchema;
-  /** Undefined if the type only allows obvious values. */
-  example: unknown;
+function renderPart(part: Part, earlier: readonly Part[]): string {
+  const { path, schema } = part;
+  const level = path.replace('.<name>', '').includes('.') ? '###' : '##';
+  const head = path === '' ? ['## Top level', LEGEND] : [`${level} \`${path}\``, explain(schema).meaning];
+  return [...head, renderKeys(part, earlier)].filter(Boolean).join('\n\n');
 }
 
-/** Lists all keys with a simple value. */
-export function keysOf(environment: JsonSchema): Key[] {
-  return partsOf({ path: '', schema: environment }).flatMap(({ path, schema }) =>
-    Object.entries(schema.properties ?? {})
-      .filter(([, property]) => !inner(property))
-      .map(([key, property]) => ({
-        path: join(path, key),
-        schema: property,
-        example: exampleOf(join(path, key), property),
-      })),
+/** Lists the keys of a section. Those that it shares with an earlier section refer to that. */
+function renderKeys(part: Part, earlier: readonly Part[]): string {
+  const keys = namesIn(part);
+  if (keys.length === 0) return 'This kind has no further keys.';
+  const twin = earlier.find((other) => renderItems(other, namesIn(other)) === renderItems(part, keys));
+  if (twin) return `The same keys as ${link(twin)}.`;
+  for (const other of earlier) {
+    const same = keys.filter((key) => renderItem(part, key) === renderItem(other, key));
+    const inherited = other.path === 'ssh' ? keys.filter((key) => inherits(part, other, key)) : [];
+    // A single key is easier to read in place.
+    const shared = inherited.length > 1 ? inherited : same;
+    if (shared.length < 2) continue;
+    const note = shared === inherited ? ', which also gives their defaults' : '';
+    const own = renderItems(
+      part,
+      keys.filter((key) => !shared.includes(key)),
+    );
+    return `${own}- ${shared.map((key) => `\`${key}\``).join(', ')}: as under ${link(other)}${note}.`;
+  }
+  return renderItems(part, keys);
+}
+
+/** Lists the names of a section's keys, without `kind`, which is in its heading. */
+function namesIn({ schema }: Part): string[] {
+  return Object.entries(schema.properties ?? {}).flatMap(([key, property]) =>
+    property.const === undefined ? key : [],
   );
 }
 
-/** Lists a section, followed by the sections inside it. */
-function partsOf({ path, schema }: Part): Part[] {
-  const below = Object.entries(schema.properties ?? {}).flatMap(([key, property]) => {
-    const within = inner(property);
-    if (!within) return [];
-    return within.schemas.flatMap((one) => {
-      const kind = one.properties?.kind?.const;
-      const place = `${join(path, key)}${within.suffix}${kind === undefined ? '' : ` (kind: ${kind})`}`;
-      return partsOf({ path: place, schema: { description: property.description, ...one } });
-    });
-  });
-  return [{ path, schema }, ...below];
+/** True if a key means the same as under `ssh`, and has the value there as its default. */
+function inherits(part: Part, ssh: Part, key: string): boolean {
+  const [own, theirs] = [part.schema.properties?.[key], ssh.schema.properties?.[key]];
+  if (!own || !theirs) return false;
+  const { meaning, fallback } = explain(own);
+  return meaning === explain(theirs).meaning && fallback === INHERITED + defaultOf(theirs);
 }
 
-/** Returns the objects inside a key, if it contains any. */
-function inner(schema: JsonSchema): { suffix: string; schemas: JsonSchema[] } | undefined {
-  if (schema.properties) return { suffix: '', schemas: [schema] };
-  if (schema.items?.properties) return { suffix: '[]', schemas: [schema.items] };
-  const others = typeof schema.additionalProperties === 'object' ? schema.additionalProperties : {};
-  const named = (others.anyOf ?? [others]).filter(({ properties }) => properties);
-  if (named.length > 0) return { suffix: '.<name>', schemas: named };
-  const kinds = (schema.oneOf ?? []).filter(({ properties }) => properties);
-  return kinds.length > 0 ? { suffix: '', schemas: kinds } : undefined;
+function renderItems(part: Part, keys: readonly string[]): string {
+  return keys.map((key) => `${renderItem(part, key)}\n`).join('');
 }
 
-function renderPart({ path, schema }: Part): string {
-  const title = path === '' ? '## Top level' : `## \`${path}\``;
-  const { meaning } = explain(schema);
-  const rows = Object.entries(schema.properties ?? {}).map(([key, property]) => [
-    `\`${key}\``,
-    typeOf(property),
-    schema.required?.includes(key) ? '**required**' : defaultOf(property),
-    explain(property).meaning,
-    inner(property) ? 'below' : `\`${inline(exampleOf(join(path, key), property))}\``,
-  ]);
-  return [title, meaning, table(['key', 'type', 'default', 'meaning', 'example'], rows)].filter(Boolean).join('\n\n');
+/** Returns the list item of a key; empty if the section has no such key. */
+function renderItem({ path, schema }: Part, key: string): string {
+  const property = schema.properties?.[key];
+  if (!property) return '';
+  const inside = partsIn(join(path, key), property);
+  const only = inside.length === 1 ? inside[0] : undefined;
+  const { meaning } = explain(property);
+  const fallback = defaultOf(property);
+  const example = inside.length > 0 ? undefined : usefulExample(join(path, key), property);
+  const kinds = only ? [] : inside.map((kind) => link(kind, kind.schema.properties?.kind?.const));
+  const sentences = [
+    only && explain(only.schema).meaning === meaning ? '' : meaning,
+    kinds.length > 0 && `\`kind\` is one of ${kinds.join(', ')}.`,
+    fallback !== 'none' && `Default: ${fallback}.`,
+    example !== undefined && `Example: \`${example}\`.`,
+  ].filter(Boolean);
+  const type = `${typeOf(property)}${schema.required?.includes(key) ? '; **required**' : ''}`;
+  return `- ${only ? link(only, key) : `\`${key}\``} (${type})${sentences.length > 0 ? ': ' : ''}${sentences.join(' ')}`;
+}
+
+function link({ path }: Part, text = path): string {
+  const anchor = path
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+  return `[\`${text}\`](#${anchor})`;
 }
 
 /** Splits a description into its text and the sentence at the end that states the default. */
@@ -91,28 +107,15 @@ function defaultOf(schema: JsonSchema): string {
   return `\`${inline(value)}\``;
 }
 
-/** Returns an example for a key: a defined one, or a value that the type allows. Undefined if there is none. */
-function exampleOf(path: string, schema: JsonSchema): unknown {
-  const { examples, enum: words, const: only, type, default: value } = schema;
-  return (
-    examples?.[0] ??
-    exampleAt(path) ??
-    only ??
-    words?.[words.length - 1] ??
-    (type === 'boolean' ? value !== true : undefined)
-  );
+/** Returns the example of a key, unless its type, description or default shows as much. */
+function usefulExample(path: string, schema: JsonSchema): string | undefined {
+  if (schema.enum || ['boolean', 'integer', 'number'].includes(schema.type ?? '')) return undefined;
+  const example = inline(exampleOf(path, schema));
+  const isShown =
+    defaultOf(schema).replaceAll('`', '') === example || schema.description?.includes(`such as ${example}`);
+  return isShown ? undefined : example;
 }
 
 function inline(value: unknown): string {
   return stringify(value, { collectionStyle: 'flow', lineWidth: 0, blockQuote: false }).trim();
-}
-
-function join(path: string, key: string): string {
-  return path === '' ? key : `${path}.${key}`;
-}
-
-/** Renders a Markdown table; empty if there are no rows. */
-export function table(head: string[], rows: string[][]): string {
-  const line = (cells: string[]): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return rows.length === 0 ? '' : [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }

@@ -4,7 +4,7 @@ import type { JsonSchema } from './schema';
 export function typeOf(schema: JsonSchema): string {
   if (schema.const !== undefined) return `\`${schema.const}\``;
   if (schema.enum) return schema.enum.map((word) => `\`${word}\``).join(', ');
-  if (schema.oneOf?.some(({ properties }) => properties)) return 'by kind';
+  if (schema.oneOf?.some(({ properties }) => properties)) return 'keys by kind';
   const choices = schema.oneOf ?? schema.anyOf;
   if (choices) return choices.map(typeOf).join(' or ');
   switch (schema.type) {
@@ -15,7 +15,7 @@ export function typeOf(schema: JsonSchema): string {
     case 'number':
       return `number${bounds(schema)}`;
     case 'boolean':
-      return '`true`, `false`';
+      return 'boolean';
     case 'array':
       return `list of ${plural(schema.items)}`;
     case 'object':

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import { CONFIG_KEY } from '../../../config/file/environment-file';
 import { examples } from '../../../tools/reference/examples';
-import { keysOf } from '../../../tools/reference/markdown';
+import { keysOf } from '../../../tools/reference/keys';
 import { environmentJsonSchema, fileJsonSchema } from '../../../tools/reference/schema';
 
 const root = resolve(__dirname, '../../..');
@@ -22,7 +22,7 @@ describe('the reference of environment files', () => {
     expect(silent.map(({ path }) => path)).toEqual([]);
   });
 
-  it('shows an example of every key', () => {
+  it('has an example of every key', () => {
     expect(keys.filter(({ example }) => example === undefined).map(({ path }) => path)).toEqual([]);
   });
 

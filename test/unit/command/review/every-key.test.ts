@@ -4,7 +4,7 @@ import * as pulumi from '@pulumi/pulumi';
 import { stringify } from 'yaml';
 import { environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
 import { messageOf } from '../../../../core/errors';
-import { keysOf, type Key } from '../../../../tools/reference/markdown';
+import { keysOf, type Key } from '../../../../tools/reference/keys';
 import { environmentJsonSchema, type JsonSchema } from '../../../../tools/reference/schema';
 import { worthShowing } from '../../../../command/review/changes';
 import { renderComment } from '../../../../command/review/comment';
