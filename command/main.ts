@@ -1,6 +1,6 @@
 /** The command `pulumi-swarm`. Exit status: 0; 2 for usage errors; 1 or Pulumi's status for other failures. */
 import { Command, CommanderError } from 'commander';
-import { PACKAGE } from '../core/command-line';
+import { PACKAGE, page } from '../core/command-line';
 import { messageOf } from '../core/errors';
 import { description, version } from '../package.json';
 import { addBackup } from './data/backup';
@@ -35,12 +35,34 @@ import { addTunnel } from './services/tunnel';
 import { addCompletion } from './terminal/completion';
 import { ProgramFailure } from './terminal/process';
 
-const SUBCOMMANDS = [
-  ...[addInit, addAdd, addSecret, addPreview, addUp, addRollback, addDown],
-  ...[addStatus, addLogs, addTasks, addExec, addTunnel, addRestart, addJob],
-  ...[addSsh, addDocker, addRun, addUpdate],
-  ...[addOff, addOn, addVolumes, addBackup, addRestore],
-  ...[addReview, addState, addOutputs, addEnv, addSetup, addCompletion],
+/** The subcommands under their headings in `--help`, by the pages of the manual that explain them. */
+const GROUPS = [
+  { title: 'Start', page: 'tutorial.md', subcommands: [addInit, addAdd, addSecret] },
+  { title: 'Releases', page: 'releases.md', subcommands: [addPreview, addUp, addRollback] },
+  { title: 'Schedules', page: 'schedules.md', subcommands: [addJob] },
+  {
+    title: 'Operations',
+    page: 'operations.md',
+    subcommands: [
+      addStatus,
+      addLogs,
+      addTasks,
+      addExec,
+      addTunnel,
+      addRestart,
+      addSsh,
+      addDocker,
+      addRun,
+      addUpdate,
+      addOff,
+      addOn,
+      addDown,
+    ],
+  },
+  { title: 'Volumes', page: 'volumes.md', subcommands: [addVolumes] },
+  { title: 'Backups', page: 'backups.md', subcommands: [addBackup, addRestore] },
+  { title: 'State, staging and CI', page: 'teams.md', subcommands: [addState, addOutputs, addReview] },
+  { title: 'This computer', page: 'command.md', subcommands: [addEnv, addSetup, addCompletion] },
 ];
 
 export function createProgram(): Command {
@@ -48,9 +70,13 @@ export function createProgram(): Command {
     .description(description)
     .version(version)
     .exitOverride()
-    .showHelpAfterError(`see: ${PACKAGE} --help`);
-  for (const add of SUBCOMMANDS) add(program);
-  return program;
+    .showHelpAfterError(`see: ${PACKAGE} --help`)
+    .addHelpText('after', () => `\nThe manual: ${page('')}`);
+  for (const { title, page: name, subcommands } of GROUPS) {
+    program.commandsGroup(`${title} (${name}):`);
+    for (const add of subcommands) add(program);
+  }
+  return program.helpCommand(true);
 }
 
 /** Runs the command. @param words arguments after the command's name */

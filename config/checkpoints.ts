@@ -3,7 +3,7 @@ import { page } from '../core/command-line';
 import type { Problem } from '../core/problem';
 import type { EnvironmentFile } from './schema';
 
-/** From about this number of nodes on, writing the state takes most of the time of a run (docs/scale.md). */
+/** From about this number of nodes on, writing the state takes most of the time of a run (docs/measurements.md#many-nodes). */
 const MANY_NODES = 100;
 
 export function checkpointProblems(file: EnvironmentFile): Problem[] {
@@ -16,7 +16,7 @@ export function checkpointWarnings(file: EnvironmentFile): Problem[] {
   if (file.checkpoints !== undefined || file.nodes.length < MANY_NODES || lossAfterKill(file)) return [];
   const message =
     `with ${file.nodes.length} nodes, writing the state after each step takes most of a run; set it to false, or to ` +
-    `true to end this warning: ${page('teams.md#state-and-outputs')}`;
+    `true to end this warning: ${page('teams.md#many-nodes')}`;
   return [{ path: 'checkpoints', message }];
 }
 

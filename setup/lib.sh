@@ -104,6 +104,34 @@ at_least() {
 NPM_STAMP=$ROOT/node_modules/.package-lock.digest
 has_npm_packages() { [ "$(cat "$NPM_STAMP" 2>/dev/null)" = "$(digest "$ROOT/package-lock.json")" ]; }
 
+# install_command <packages of Debian> <of Fedora> <of Homebrew>: prints the command that installs a program here.
+install_command() {
+  if command -v apt-get >/dev/null; then
+    printf 'as root: apt-get update && apt-get install -y --no-install-recommends %s' "$1"
+  elif command -v dnf >/dev/null; then
+    printf 'as root: dnf install -y %s' "$2"
+  else
+    printf 'brew install %s' "$3"
+  fi
+}
+
+# require_go <what needs it> <lowest version>: since Go 1.21, go downloads the version that a module requires, unless
+# GOTOOLCHAIN=local is set.
+require_go() {
+  local found fix
+  found=$(cd / && go version 2>/dev/null | sed -n 's|^go version go\([0-9.]*\).*$|\1|p') || true
+  if at_least "$found" "$2"; then return 0; fi
+  if at_least "$found" 1.21 && [ "$(cd / && go env GOTOOLCHAIN)" != local ]; then return 0; fi
+  fix=$(install_command golang-go golang go)
+  # Debian 12 has Go 1.19.
+  if grep -qsx VERSION_CODENAME=bookworm /etc/os-release; then
+    fix="as root: apt-get update && apt-cache policy | sed -n 's|.* \\(http.*\\) bookworm/main .*|deb \\1 bookworm-backports main|p'"
+    fix="$fix >/etc/apt/sources.list.d/backports.list && apt-get update && apt-get install -y golang-{go,src}/bookworm-backports"
+  fi
+  if at_least "$found" 1.21; then fix="unset GOTOOLCHAIN, or install Go $2 or later (https://go.dev/dl)"; fi
+  fail "$1 needs Go $2 or later, but found ${found:-none}" "$fix"
+}
+
 # go_settings <folder>: makes Go store downloads and compiled packages in the folder, and build without a C compiler.
 go_settings() {
   mkdir -p "$1/tmp"

@@ -61,14 +61,11 @@ function bundle(name) {
     write: false,
     logLevel: 'error',
   });
-  const sources = Object.keys(result.metafile.inputs).filter((input) => !input.startsWith('node_modules/'));
-  // A different version of the SDK can be installed without a change of package-lock.json.
-  const inputs = [
-    ...sources,
-    'setup/bundles/bundle.js',
-    'package-lock.json',
-    'node_modules/@pulumi/pulumi/package.json',
-  ];
+  // A package counts by its package.json: another version can be installed without a change of package-lock.json.
+  const sources = Object.keys(result.metafile.inputs).map((input) =>
+    input.replace(/^(.*node_modules\/(@[^/]+\/)?[^/]+)\/.*/, '$1/package.json'),
+  );
+  const inputs = [...new Set(sources), 'setup/bundles/bundle.js', 'package-lock.json'];
   fs.mkdirSync(path.dirname(outfile), { recursive: true });
   write(outfile, result.outputFiles[0].text, started);
   write(inputsFile, JSON.stringify(inputs), started);

@@ -1,32 +1,21 @@
 /** An environment on AWS that the release 1764206 has created, which is taken from the history of this clone. */
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { CALLER } from '../support/aws/account';
 import { AwsEnvironment, shippedSettings } from '../support/aws/environment';
 import { SimulatedInstances } from '../support/aws/simulated-instances';
-import { projectRoot } from '../support/plugin';
+import { checkOut } from '../support/released/check-out';
 
 const hardware = new SimulatedInstances();
 const { simulation } = hardware;
 let environment: AwsEnvironment;
 let emptyAccount: string[];
 
-/** Returns a folder with the files of a commit. It shares this clone's npm packages, so nothing may install any there. */
-function checkOut(commit: string): string {
-  const folder = path.join(environment.account.folder, commit);
-  mkdirSync(folder);
-  execFileSync('git', ['archive', `--output=${folder}.tar`, commit], { cwd: projectRoot });
-  execFileSync('tar', ['--extract', `--file=${folder}.tar`, `--directory=${folder}`]);
-  symlinkSync(path.join(projectRoot, 'node_modules'), path.join(folder, 'node_modules'));
-  return folder;
-}
-
 beforeAll(async () => {
   environment = new AwsEnvironment('e2e-aws-released', hardware);
   await environment.account.publishImage();
   emptyAccount = await environment.account.inventory();
-  const release = checkOut('1764206');
+  const release = checkOut('1764206', environment.account.folder);
   const shipped = shippedSettings(CALLER, release);
   const settings = { ...shipped, machines: { ...shipped.machines, loadBalancer: true, sharedFiles: true } };
   const file = path.join(release, path.basename(environment.file));

@@ -24,7 +24,6 @@ const S3 = `${SUBNET}.1:9000`;
 /** Images of the lab, with the names and tags that they have on Docker Hub. */
 const PUBLIC_IMAGES = {
   nginx: 'stable-alpine',
-  wordpress: 'apache',
   mariadb: '11',
   caddy: '2.11',
   registry: '3',
@@ -105,26 +104,30 @@ it('step 1 makes a swarm of three managers that serves the example', async () =>
   );
 });
 
-it('step 2 runs WordPress, whose database has the generated password', async () => {
-  expect(await reader.follow(step(2))).toMatch(/Installer password[^]*\b[\da-f-]{36}\n[^]*healthy[^]*\bibdata1\b/);
+it('step 2 builds and runs the application, whose database has the generated password', async () => {
+  expect(await reader.follow(step(2))).toMatch(/: healthy[^]*shop_web +1\/1[^]*\bibdata1\b/);
 });
 
-it('step 3 makes a verified backup, and leaves no secret in the file', async () => {
-  const printed = await reader.follow(step(3));
-  expect(printed).toMatch(/wordpress_database.*restored and compared[^]*\n[\da-f]{48}\n$/);
+it('step 3 serves it by HTTPS, with a certificate that curl verifies', async () => {
+  expect(await reader.follow(step(3))).toMatch(/shop.home.arpa +A +10\.[^]*Version 1\n/);
+});
+
+it('step 4 makes a verified backup, and leaves no secret in the file', async () => {
+  const printed = await reader.follow(step(4));
+  expect(printed).toMatch(/shop_data.*restored and compared[^]*\n[\da-f]{48}\n$/);
   const file = readFileSync(path.join(reader.place, 'Pulumi.production.yaml'), 'utf8');
   for (const secret of [PASSWORD, 'dummy', printed.slice(-49, -1)]) expect(file).not.toContain(secret);
 });
 
-it('step 4 serves the example by HTTPS, with a certificate that curl verifies', async () => {
-  expect(await reader.follow(step(4))).toMatch(/www.home.arpa +A +10\.[^]*Welcome to nginx/);
+it('step 5 releases a second version, and returns to the first', async () => {
+  expect(await reader.follow(step(5))).toMatch(/Version 2\n[^]*runs release 1[^]*Version 1\n/);
 });
 
-it('step 5 shows the visualizer through a tunnel, and at no node', async () => {
+it('step 6 shows the visualizer through a tunnel, and at no node', async () => {
   const go = await packGo('amd64');
   await Promise.all(NUMBERS.map((number) => provideBaseImages(machines, number, go)));
-  await reader.follow(step(5).slice(0, -1));
-  const tunnel = reader.start(step(5).at(-1)?.text ?? '');
+  await reader.follow(step(6).slice(0, -1));
+  const tunnel = reader.start(step(6).at(-1)?.text ?? '');
   try {
     const get = 'curl --silent --fail --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:8080';
     expect(await reader.run(`${get}/ && ${get}/alarms`)).toMatch(/<html[^]*\nok\n$/);
@@ -135,7 +138,7 @@ it('step 5 shows the visualizer through a tunnel, and at no node', async () => {
   }
 });
 
-it('before step 6, another checkout says where the state is, and makes neither state nor passphrase', async () => {
+it('before step 7, another checkout says where the state is, and makes neither state nor passphrase', async () => {
   const copy = 'mkdir ~/early && cp Pulumi.* index.js package.json ~/early && ln -s "$PWD/node_modules" ~/early/';
   await expect(reader.run(`${copy} && cd ~/early && npx pulumi-swarm up`)).rejects.toThrow(
     /the state of production is not in this checkout.*\n.*npx pulumi-swarm state move/,
@@ -143,26 +146,26 @@ it('before step 6, another checkout says where the state is, and makes neither s
   expect(existsSync(path.join(reader.home, 'early/.state'))).toBe(false);
 });
 
-it('step 6 moves the state to S3, and a second checkout works with it', async () => {
-  await reader.follow(step(6).slice(0, 1));
+it('step 7 moves the state to S3, and a second checkout works with it', async () => {
+  await reader.follow(step(7).slice(0, 1));
   // A teammate has neither the first user's host keys and tarball, nor the same umask.
   await reader.run(': >~/.ssh/known_hosts && rm "$PACKAGE"');
   reader.values += '\numask 002';
-  await reader.follow(step(6).slice(1, 2));
+  await reader.follow(step(7).slice(1, 2));
   await expect(reader.run('npx pulumi-swarm status')).rejects.toThrow(
     'passphrase of production is not in this checkout',
   );
-  expect(await reader.follow(step(6).slice(2))).toContain('healthy');
+  expect(await reader.follow(step(7).slice(2))).toContain('healthy');
   await reader.run('npx pulumi-swarm preview -- --expect-no-changes');
 });
 
-it('step 7 reviews a change, deploys it from the second checkout, and finds no drift', async () => {
-  expect(await reader.follow(step(7))).toMatch(/replicas: 2 => 3[^]*production: nothing was changed by hand/);
-  expect(await machines.services(1)).toContain('web_web 3/3');
+it('step 8 reviews a change, deploys it from the second checkout, and finds no drift', async () => {
+  expect(await reader.follow(step(8))).toMatch(/replicas: 1 => 3[^]*production: nothing was changed by hand/);
+  expect(await machines.services(1)).toContain('shop_web 3/3');
 });
 
 it('the page has no further step', () => {
-  expect(STEPS).toHaveLength(8);
+  expect(STEPS).toHaveLength(9);
 });
 
 describe('in the same project, beyond the page', () => {

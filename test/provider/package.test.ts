@@ -84,6 +84,12 @@ describe('the npm package', () => {
     expect(installation.read('node_modules/pulumi-swarm/dist/library.js').includes('Unbekannter Schl')).toBe(false);
   });
 
+  it('carries the licence of each package that it bundles', () => {
+    const licences = installation.read('node_modules/pulumi-swarm/dist/third-party-licences.txt');
+    for (const name of ['@grpc/grpc-js', '@pulumi/command', 'commander', 'ssh2', 'tweetnacl', 'yaml', 'zod'])
+      expect(licences).toMatch(new RegExp(`^${name} [\\d.]+\\n=+\\n\\n\\s*\\S`, 'm'));
+  });
+
   it('has types, with which a program compiles that checks those of its packages as well', async () => {
     installation.write('typed/program.ts', PROGRAM);
     installation.write('typed/tsconfig.json', JSON.stringify(TSCONFIG));

@@ -43,7 +43,7 @@ describe('a preview', () => {
     expect(result.unchanged).toBeGreaterThan(35);
   });
 
-  it('of the program in command.md of 1764206 creates a node and a stack', async () => {
+  it('of the program in package.md of 1764206 creates a node and a stack', async () => {
     project = createProject('production', programOf('1764206', 'package.ts'));
     await project.open();
     const { changes } = await project.run('preview');

@@ -45,10 +45,10 @@ export class Installation {
     mkdirSync(this.folder);
   }
 
-  /** Packs the working tree, one test file at a time, as npm builds the package in it. */
-  async pack(): Promise<Tarball> {
+  /** Packs a working tree, one test file at a time, as npm builds the package in it. */
+  async pack(tree = projectRoot): Promise<Tarball> {
     const args = ['pack', '--json', '--pack-destination', this.base];
-    const { stdout } = await run('flock', [projectRoot, 'npm', ...args], { cwd: projectRoot, env: this.variables });
+    const { stdout } = await run('flock', [tree, 'npm', ...args], { cwd: tree, env: this.variables });
     const [packed] = JSON.parse(stdout.slice(stdout.search(/^\[/m))) as {
       filename: string;
       size: number;

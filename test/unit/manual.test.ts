@@ -78,3 +78,25 @@ it('every link between pages leads to a file, and to a heading that it has', () 
   );
   expect(broken).toEqual([]);
 });
+
+it('every page that a message names exists, with its heading', () => {
+  const sources = tracked(...PRODUCT.map((folder) => `${folder}/*.ts`));
+  const named = sources.flatMap((file) => [...read(file).matchAll(/\bpage\('([\w-]+\.md)(?:#([\w-]+))?'\)/g)]);
+  expect(named.length).toBeGreaterThan(20);
+  const broken = named.filter(
+    ([, page, anchor]) => !pages.includes(`docs/${page}`) || (anchor && !anchorsOf(`docs/${page}`).includes(anchor)),
+  );
+  expect(broken.map(([call]) => call)).toEqual([]);
+});
+
+it('the pages that messages and files of released versions name are still there', () => {
+  const released =
+    'backups compose environments images machines odroid pull-requests quorum schedules stacks state virtualbox volumes';
+  expect(released.split(' ').filter((name) => !pages.includes(`docs/${name}.md`))).toEqual([]);
+});
+
+it('the README lists every page that hasn’t moved', () => {
+  const manual = pages.filter((page) => page.startsWith('docs/') && read(page).startsWith('# '));
+  const [, list = ''] = read('README.md').split('\n## Manual\n');
+  expect(manual.filter((page) => !list.includes(`](${page})`))).toEqual([]);
+});

@@ -1,14 +1,14 @@
 /**
  * `make test-all`: runs all end-to-end test files, or only the given ones, on lab machines. An interrupted run is
  * continued by the next one, unless files of the clone have changed.
- * Arguments: the folder for logs and results; names of test files (default: all).
+ * Arguments: the folder for logs and results; names of test files, or a part of all as `2/8` (default: all).
  */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { sumOf } from '../test-report';
 import { DURATIONS } from './durations';
-import { choose, divide, estimate, longestFirst, remaining } from './plan';
+import { choose, divide, estimate, longestFirst, partOf, remaining } from './plan';
 import { digestOfSources, readProgress, writeProgress } from './progress';
 import { runFile, type Result } from './run';
 
@@ -19,7 +19,10 @@ const MEMORY = 6 * 2 ** 30;
 
 async function main(folder: string, only: string[]): Promise<void> {
   const files = new Map(FOLDERS.flatMap(testFiles));
-  const chosen = choose([...files.keys()].sort(), only);
+  const all = [...files.keys()].sort();
+  const [, part, parts] = /^(\d+)\/(\d+)$/.exec(only.join(' ')) ?? [];
+  // Not by this computer's measurements: all computers have to divide the files in the same way.
+  const chosen = part === undefined ? choose(all, only) : partOf(all, DURATIONS, Number(part), Number(parts));
   mkdirSync(folder, { recursive: true });
   const progressFile = join(folder, 'progress.json');
   const progress = readProgress(progressFile);

@@ -19,6 +19,15 @@ export function choose(all: readonly string[], only: readonly string[]): string[
   return only.length === 0 ? [...all] : all.filter((name) => only.includes(name));
 }
 
+/**
+ * Divides the files into parts of about the same duration, for computers that each run one.
+ * @param part from 1 to `parts`
+ */
+export function partOf(all: readonly string[], durations: Durations, part: number, parts: number): string[] {
+  if (part < 1 || part > parts) throw new RangeError(`there is no part ${part} of ${parts}`);
+  return longestFirst(all, durations).filter((_, index) => index % parts === part - 1);
+}
+
 /** Returns the files that haven't passed yet, or all of them if none is left. */
 export function remaining(chosen: readonly string[], passed: readonly string[]): string[] {
   const left = chosen.filter((name) => !passed.includes(name));

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } f
 import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import { writeDeclarations } from './declarations';
+import { licencesOf } from './licences';
 
 const root = path.resolve(__dirname, '../..');
 const dist = path.join(root, 'dist');
@@ -47,7 +48,13 @@ function main(): void {
   delete process.env.SWARM_DEBUG;
   const load = createRequire(__filename);
   const { bundle } = load('../../setup/bundles/bundle') as { bundle: (name: string) => string };
-  for (const entry of ENTRIES) bundle(entry);
+  writeFileSync(
+    path.join(dist, 'third-party-licences.txt'),
+    licencesOf(
+      root,
+      ENTRIES.map((entry) => bundle(entry)),
+    ),
+  );
   const { '.': main, ...folders } = load(bundle('library')) as Record<string, object>;
   rmSync(path.join(dist, 'types'), { recursive: true, force: true });
   writeDeclarations(root, path.join(dist, 'types'), Object.keys(folders));

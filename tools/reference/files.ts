@@ -1,9 +1,11 @@
 /**
  * The generated files: types from the settings in core/settings, the reference of environment files and their schema for
- * editors from config/schema, and the reference of compose files from core/compose.
+ * editors from config/schema, the reference of compose files from core/compose, and that of the subcommands.
  */
+import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';
+import { withSubcommands } from './command';
 import { renderComposeReference } from './compose';
 import { renderReference } from './markdown';
 import { environmentJsonSchema, fileJsonSchema, sharedJsonSchema } from './schema';
@@ -18,7 +20,7 @@ Generated from \`config/schema\` and \`core/settings\`. Manual changes will be o
 
 An environment is described by one file, \`Pulumi.<name>.yaml\`, under \`swarm:environment\`. This page lists all its keys.
 An unknown key is an error in a preview. The YAML on other pages goes under \`swarm:environment\`, too; where a key is there
-already, add to it. Several environments can take settings from a [shared file](teams.md).
+already, add to it. Several environments can take settings from a [shared file](teams.md#staging-shared-settings).
 
 Editors can check and complete the file with \`environment.schema.json\`. For Visual Studio Code and other editors with
 the YAML language server, \`init\` makes this the first line of the file:
@@ -39,11 +41,13 @@ export async function referenceFiles(): Promise<Record<string, string>> {
   const [reference, schema] = [path.join(docs, 'environments.md'), path.join(docs, 'environment.schema.json')];
   const shared = path.join(docs, 'shared.schema.json');
   const compose = path.join(docs, 'compose.md');
+  const command = path.join(docs, 'command.md');
   const values = path.join(root, 'core/settings/values.ts');
   const args = path.join(root, 'components/resources/arguments.ts');
   return {
     [values]: await styled(values, 'typescript', renderValues()),
     [args]: await styled(args, 'typescript', renderArguments()),
+    [command]: await styled(command, 'markdown', withSubcommands(readFileSync(command, 'utf8'))),
     [compose]: await styled(compose, 'markdown', renderComposeReference()),
     [reference]: await styled(reference, 'markdown', `${HEAD}\n${renderReference(environmentJsonSchema())}\n`),
     [schema]: await styled(schema, 'json', JSON.stringify(fileJsonSchema())),

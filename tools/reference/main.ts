@@ -2,6 +2,7 @@
  * `make reference`: writes all files that are generated from definitions, see files.ts.
  * With --check, it writes nothing, lists the files that are out of date, and then exits with status 1.
  */
+import '../scripts-as-text';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { referenceFiles } from './files';

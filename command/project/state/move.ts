@@ -51,7 +51,7 @@ function exportState(stack: NamedEnvironment): ExportedState {
   requireCompleteState(target);
   recover(target);
   const resources = storedResources(stack);
-  // Only a folder or a bucket lets the provider read the managers of these nodes: docs/teams.md.
+  // Only a folder or a bucket lets the provider read the managers of these nodes: CHANGELOG.md.
   if (resources.some(({ type, inputs = {} }) => type === 'swarm:index:Node' && !('managers' in inputs))) {
     throw new Error(
       withFix(

@@ -112,7 +112,7 @@ function requireOwnState(stack: NamedEnvironment): void {
     withFix(
       `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
       `share it from there, and commit Pulumi.yaml: ${subcommandLine('state move <url>')}`,
-      `or copy that folder here. If it is lost, see ${page('teams.md#state-and-outputs')}`,
+      `or copy that folder here. If it is lost, see ${page('teams.md#if-the-state-is-lost')}`,
     ),
   );
 }

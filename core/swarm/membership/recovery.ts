@@ -45,13 +45,17 @@ export function planRecovery(survivors: readonly [Survivor, ...Survivor[]]): Rec
     return {
       allowed: false,
       cause,
-      fix: `start the managers that are down; if they are lost for good, see ${page('recovery.md#a-swarm-that-has-lost-quorum')}`,
+      fix: `start the managers that are down; if they are lost for good, see ${page('recovery.md#lost-quorum')}`,
     };
   }
   const unread = survivors.filter(({ commit }) => commit === undefined).map(({ name }) => name);
   if (survivors.length > 1 && unread.length > 0) {
     const cause = `${reason}; it is unknown which of ${names} has the newest state: the log of ${unread.join(', ')} can't be read`;
-    return { allowed: false, cause, fix: `start the managers that are down, or recover by hand: ${page('recovery.md#a-swarm-that-has-lost-quorum')}` };
+    return {
+      allowed: false,
+      cause,
+      fix: `start the managers that are down, or recover by hand: ${page('recovery.md#lost-quorum')}`,
+    };
   }
   const newest = survivors.reduce((best, other) => ((other.commit ?? 0) > (best.commit ?? 0) ? other : best));
   return { allowed: true, on: newest.name, reason };

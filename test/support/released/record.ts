@@ -4,7 +4,7 @@
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import './scripts-as-text';
+import '../../../tools/scripts-as-text';
 import { makeHome, removeHome } from '../environment-file';
 import { programOf, RELEASED } from './fixtures';
 import { environmentOf, HOME_FILES, KINDS, projectWithStandIns, recordingOf } from './registered';

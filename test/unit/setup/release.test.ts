@@ -93,5 +93,7 @@ test('a release that the checksums do not list is refused', async () => {
 test('without published checksums, the release is not used and Pulumi has to be built', async () => {
   const { errors, ...result } = await setUp();
   expect(result).toEqual(REFUSED);
-  expect(errors).toMatch(/the download of \S+checksums.txt failed[^]*Pulumi must be built from source/);
+  expect(errors).toMatch(
+    /the download of \S+checksums.txt failed[^]*building it needs Go [\d.]+ or later, but found none\n  fix: ./,
+  );
 });

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { choose, divide, estimate, longestFirst, remaining } from '../../../tools/matrix/plan';
+import { choose, divide, estimate, longestFirst, partOf, remaining } from '../../../tools/matrix/plan';
 
 const ALL = ['dev', 'quorum', 'storage'];
 
@@ -8,6 +8,12 @@ describe('the test files of make test-all', () => {
     expect(choose(ALL, [])).toEqual(ALL);
     expect(choose(ALL, ['storage', 'quorum'])).toEqual(['quorum', 'storage']);
     expect(() => choose(ALL, ['quorom'])).toThrow('unknown test file quorom; available: dev quorum storage');
+  });
+
+  it.each([1, 2, 5])('are each in exactly one of %i parts', (parts) => {
+    const all = Array.from({ length: parts }, (_, index) => partOf(ALL, { storage: 600 }, index + 1, parts));
+    expect(all.flat().sort()).toEqual(ALL);
+    expect(() => partOf(ALL, {}, parts + 1, parts)).toThrow('there is no part');
   });
 
   it('are those that have not passed yet, and all again once all have', () => {

@@ -64,5 +64,7 @@ describe.each([
 });
 
 it('a variable that is missing is named', () => {
-  expect(() => forgeOf({ GITHUB_REPOSITORY: 'o/r' })).toThrow('GITHUB_TOKEN is not set; see docs/teams.md');
+  expect(() => forgeOf({ GITHUB_REPOSITORY: 'o/r' })).toThrow(
+    'GITHUB_TOKEN is not set; see docs/teams.md#pull-requests-and-ci',
+  );
 });

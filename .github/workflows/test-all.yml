@@ -1,0 +1,40 @@
+# Every end-to-end test, once a week. All of them would take longer than a job may, so each job runs a part.
+name: test-all
+on:
+  schedule:
+    - cron: '17 2 * * 0'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test-all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6, 7, 8]
+    # The lab needs root, apt and network namespaces.
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+          # The tests of upgrades take the releases from the history.
+          fetch-depth: 0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: '20.19'
+          cache: npm
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
+      - name: Let git read the checkout, which belongs to the runner's user
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Part ${{ matrix.part }}
+        run: make test-all ONLY=${{ matrix.part }}/${{ strategy.job-total }}
+      - name: Show the ends of the logs
+        if: failure()
+        run: tail -n 100 ~/.cache/pulumi-swarm/test-all/*.log
