@@ -185,7 +185,7 @@ export interface ApiTask {
   Spec: TaskSpec;
   DesiredState: string;
   /** Absent until it has its addresses. */
-  NetworksAttachments?: { Network: { ID: string } }[];
+  NetworksAttachments?: { Network: { ID: string }; Addresses?: string[] }[];
   Status: {
     Timestamp: string;
     State: string;

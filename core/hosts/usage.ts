@@ -23,6 +23,7 @@ export interface Usage {
   processors?: number;
   /** Seconds that its clock is ahead of this computer's; 0 if the difference is too small to measure. */
   clockAheadSeconds?: number;
+  isDockerStopped?: boolean;
 }
 
 /** A disk is nearly full if both hold: a tenth of a large one is still much, and a small one never has 5 GB. */
@@ -43,6 +44,7 @@ export function parseUsage(text: string, asked: { begin: number; end: number }):
     disk: disksIn(text).sort((one, other) => fullnessOf(other) - fullnessOf(one))[0],
     load: load === undefined ? undefined : Number(load),
     processors: numberAfter('processors='),
+    isDockerStopped: /^docker=stopped$/m.test(text),
     clockAheadSeconds:
       clock === undefined ? undefined : clock - Math.min(Math.max(clock, seconds(asked.begin)), seconds(asked.end)),
   };

@@ -62,7 +62,7 @@ export function isServerError(error: unknown): boolean {
 
 function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
-  const start = `start the managers that are down; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
+  const start = `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
   // One manager that let us in would do, unless the swarm has no leader.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
   const invalid = errors.find((error) => error instanceof InvalidCertificate);

@@ -4,7 +4,7 @@ import { isNearlyFull, type Usage } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { EngineApi } from '../../core/docker/engine-api';
 import { type Cause } from '../../core/swarm/causes/cause';
-import { fullDisk, invalidCertificate } from '../../core/swarm/causes/node';
+import { fullDisk, invalidCertificate, STOPPED_DOCKER } from '../../core/swarm/causes/node';
 import { type NodeEndpoint } from '../../core/swarm/endpoints';
 import { clockFindings } from '../../core/swarm/preflight/together';
 import { within } from '../../core/time-limit';
@@ -24,7 +24,7 @@ export async function withMachines(
   const asked = nodes.map(async (node): Promise<NodeHealth> => {
     const machine = machines.find(({ address }) => canonicalAddress(address) === node.address);
     if (!machine) return node;
-    if (node.state !== 'ready') return withCauses(node, await engineProblems(node, machine, access).catch(() => []));
+    if (node.state !== 'ready') return withEngineProblem(node, machine, access).catch(() => node);
     try {
       return { ...node, usage: await readUsage(await access.logIn(machine), access.signal) };
     } catch (error) {
@@ -34,13 +34,16 @@ export async function withMachines(
   return withUsageProblems(await Promise.all(asked));
 }
 
-async function engineProblems({ role }: NodeHealth, machine: NodeEndpoint, access: SwarmAccess): Promise<Cause[]> {
-  const { Swarm } = await within({ signal: access.signal, seconds: DOWN_SECONDS }, async (signal) =>
-    new EngineApi(await access.logIn(machine)).info({ signal }),
-  );
-  if (!Swarm.Error) return [];
+/** For a node that is down, but whose machine may run. */
+async function withEngineProblem(node: NodeHealth, machine: NodeEndpoint, access: SwarmAccess): Promise<NodeHealth> {
+  const { signal } = access;
+  const ssh = await within({ signal, seconds: DOWN_SECONDS }, () => access.logIn(machine));
+  const usage = await readUsage(ssh, signal);
+  const error = usage.isDockerStopped ? undefined : (await new EngineApi(ssh).info({ signal })).Swarm.Error;
+  if (!error) return { ...node, usage };
   const fix = 'correct that, and restart Docker there; `journalctl -u docker` has more';
-  return [invalidCertificate(Swarm.Error, role) ?? { cause: `its engine says: ${Swarm.Error}`, fix }];
+  const cause = invalidCertificate(error, node.role) ?? { cause: `its engine says: ${error}`, fix };
+  return withCauses({ ...node, usage }, [cause]);
 }
 
 /** Judges clocks as preflight does. */
@@ -51,6 +54,7 @@ export function withUsageProblems(nodes: readonly NodeHealth[]): NodeHealth[] {
     const disk = node.usage?.disk;
     const clocks = wrongClocks.filter(({ machine }) => node.usage && machine === node.name);
     return withCauses(node, [
+      ...(node.usage?.isDockerStopped ? [STOPPED_DOCKER] : []),
       ...(disk && isNearlyFull(disk) ? [fullDisk(node.name, disk)] : []),
       ...clocks.map(({ what, fix }) => ({ cause: what, fix })),
     ]);
@@ -62,6 +66,6 @@ function withCauses(node: NodeHealth, causes: readonly Cause[]): NodeHealth {
   return {
     ...node,
     problem: [node.problem ?? [], causes.map(({ cause }) => cause)].flat().join('; '),
-    fix: causes.map(({ fix }) => fix).join('; '),
+    fix: [node.fix ?? [], causes.map(({ fix }) => fix)].flat().join('; '),
   };
 }

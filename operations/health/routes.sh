@@ -1,14 +1,15 @@
 # shellcheck shell=bash
-# routes.sh <service>:<port>...: connects to services as a proxy does, from its network and through its DNS server, with
-# programs of the node. Prints `<service>:<port> <result>` for each: ok, unknown-name, refused or silent.
+# routes.sh <name or address>:<port>...: connects to each as a proxy does, from its network and through its DNS server, with
+# programs of the node. Prints each with its result: ok, unknown-name, refused or silent.
 set -eu
 
 try() {
   local name=${1%:*} port=${1##*:} address error result
-  # Swarm gives each connection to another replica, and the proxy tries again too.
+  # The proxy tries again too.
   for _ in 1 2 3; do
     result=unknown-name
-    read -r address _ < <(timeout 3 getent -s dns ahostsv4 "$name.") || continue
+    address=$name
+    [[ $name =~ ^[0-9.]+$ ]] || read -r address _ < <(timeout 3 getent -s dns ahostsv4 "$name.") || continue
     result=ok
     # shellcheck disable=SC2016 # for the inner shell
     error=$(LC_ALL=C timeout 2 bash --norc -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" 2>&1) && break

@@ -1,7 +1,7 @@
 /** Finds out whether each proxy reaches each service behind a site. */
-import { type ApiNode } from '../../core/docker/types';
+import { type ApiNode, type ApiTask } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
-import { routesIn, targetOf } from '../../core/https/route-labels';
+import { type LabelledRoute, routesIn, targetOf } from '../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { scriptCall } from '../../core/ssh/script';
@@ -33,6 +33,9 @@ type Ways = Pick<Investigation, 'machineOf' | 'signal'>;
 /** Three tries of five seconds at most, and a login. */
 const PROXY_SECONDS = 30;
 
+/** For each service. Every connection takes three processes on the proxy's node. */
+const MOST_NODES = 10;
+
 /** @param isWanted by the name of a service. Default: all */
 export async function readRoutes(
   look: SwarmSnapshot,
@@ -48,30 +51,62 @@ export async function readRoutes(
     return runningTasks(own, look.nodes);
   };
   const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
-  const routes = routesIn(serviceNamed(proxy)?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {}).filter(({ service }) => isWanted(service));
+  const routes = routesIn(serviceNamed(proxy)?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {}).filter(({ service }) =>
+    isWanted(service),
+  );
   const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
-  const live = targets.filter(([, { service }]) => tasksOf(service).length > 0).map(([target]) => target);
-  const proxies = tasksOf(proxy)
-    .sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)))
-    .map((task) => ({ node: nameOf(task.node), results: connectFrom(task, live, ways) }));
-  const byTarget = targets.flatMap(([target, route]) => {
-    let sockets: Promise<TaskSockets | undefined> | undefined;
-    return proxies.map(async ({ node, results }): Promise<RouteHealth> => {
-      const [task] = tasksOf(route.service);
-      if (!task) return { target, node, state: 'stopped' };
-      const found = await results;
-      if (typeof found === 'string') return { target, node, state: 'unknown', cause: found };
-      const result = found.get(target) ?? 'silent';
-      if (result === 'ok') return { target, node, state: 'ok' };
-      return {
-        target,
-        node,
-        state: 'broken',
-        ...brokenRoute(route, result, await (sockets ??= socketsOf(task, ways))),
-      };
+  const proxies = tasksOf(proxy).sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)));
+  const sockets = new Map<string, Promise<TaskSockets | undefined>>();
+  const byProxy = proxies.map(async (from) => {
+    const node = nameOf(from.node);
+    const probed = targets.map(([target, route]) => ({
+      target,
+      route,
+      probes: probesOf(route, tasksOf(route.service), from, look),
+    }));
+    const results = await connectFrom(
+      from,
+      probed.flatMap(({ probes }) => probes.map(({ to }) => to)),
+      ways,
+    );
+    const states = probed.map(async ({ target, route, probes }): Promise<RouteHealth> => {
+      if (probes.length === 0) return { target, node, state: 'stopped' };
+      if (typeof results === 'string') return { target, node, state: 'unknown', cause: results };
+      for (const { to, task } of probes) {
+        const result = results.get(to) ?? 'silent';
+        if (result === 'ok') continue;
+        if (!sockets.has(task.container)) sockets.set(task.container, socketsOf(task, ways));
+        return { target, node, state: 'broken', ...brokenRoute(route, result, await sockets.get(task.container)) };
+      }
+      return { target, node, state: 'ok' };
     });
+    return Promise.all(states);
   });
-  return Promise.all(byTarget);
+  return (await Promise.all(byProxy)).flat();
+}
+
+/** A connection to try, and the task to look at if it fails. */
+interface Probe {
+  to: string;
+  task: RunningTask;
+}
+
+/** Returns a task on each node, as swarm's balancer would hide a node that is cut off, and then the service's name. */
+function probesOf(
+  route: LabelledRoute,
+  tasks: readonly RunningTask[],
+  proxy: RunningTask,
+  look: SwarmSnapshot,
+): Probe[] {
+  const attachmentsOf = ({ container }: RunningTask): NonNullable<ApiTask['NetworksAttachments']> =>
+    look.tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === container)?.NetworksAttachments ?? [];
+  const networks = new Set(attachmentsOf(proxy).map(({ Network }) => Network.ID));
+  const onePerNode = [...new Map(tasks.map((task) => [task.node.ID, task])).values()].slice(0, MOST_NODES);
+  const direct = onePerNode.flatMap((task) => {
+    const [address] = attachmentsOf(task).find(({ Network }) => networks.has(Network.ID))?.Addresses ?? [];
+    return address === undefined ? [] : { to: `${address.replace(/\/.*/, '')}:${route.port}`, task };
+  });
+  return [...direct, ...tasks.slice(0, 1).map((task) => ({ to: targetOf(route), task }))];
 }
 
 /** @returns the result by target, or why there is none */

@@ -1,6 +1,6 @@
 /** Judges the nodes, quorum and services of a swarm, and formats the result. */
 import { align } from '../../core/columns';
-import { commandLine } from '../../core/command-line';
+import { commandLine, subcommandLine } from '../../core/command-line';
 import type { ApiNode, ApiService, ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { type Usage, usageCells } from '../../core/hosts/usage';
@@ -70,6 +70,8 @@ export interface SwarmHealth {
   services: ServiceHealth[];
 }
 
+const PAUSED = 'its update is paused';
+
 const STOPPED = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
 
 /** @param now milliseconds since 1970 */
@@ -127,7 +129,7 @@ function nodeProblem(node: ApiNode): string | undefined {
 /** @param loops a line for each replica that only runs for a moment */
 function serviceHealth(judged: ServiceConvergence, update: ApiService['UpdateStatus'], loops: string[]): ServiceHealth {
   const { name, running, desired, nodes, line, errors, suspect } = judged;
-  const paused = update?.State.endsWith('paused') ? [`its update is paused: ${update.Message ?? ''}`.trim()] : [];
+  const paused = update?.State.endsWith('paused') ? [`${PAUSED}: ${update.Message ?? ''}`.trim()] : [];
   const isShort = running < desired;
   const own = isShort ? [line.replace(`${name} `, '')] : loops;
   const taskErrors = isShort ? errors : errors.filter((error) => !/ failed \d+ times$/.test(error));
@@ -245,6 +247,9 @@ function hostnameWarning(environment: string, { name, hostname }: NodeHealth): s
 
 function serviceProblem(environment: string, { name, problems, missingVolume, diagnosis }: ServiceHealth): string {
   const text = `${name}: ${[...problems, ...(diagnosis ? diagnosisLines(diagnosis) : [])].join('\n  ')}`;
-  const fix = missingVolume ? `bring that node back, or ${lostVolumeFix(environment, missingVolume)}` : diagnosis?.fix;
+  // All its tasks run again, so the cause of the pause is gone.
+  const isOnlyPaused = problems.every((problem) => problem.startsWith(PAUSED));
+  const own = isOnlyPaused ? `finish the update: ${subcommandLine('restart', environment, name)}` : diagnosis?.fix;
+  const fix = missingVolume ? `bring that node back, or ${lostVolumeFix(environment, missingVolume)}` : own;
   return fix === undefined ? text : withFix(text, fix);
 }

@@ -14,7 +14,7 @@ import { fixForErrors } from '../../core/swarm/causes/task';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { type ServiceConvergence } from '../../core/swarm/services/convergence';
 import { type FailedPull } from '../../core/swarm/services/failure-signs';
-import { hasContainer } from '../../core/swarm/services/tasks';
+import { hasContainer, isEnded } from '../../core/swarm/services/tasks';
 import { within } from '../../core/time-limit';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
 import { askRegistry, type Logins } from '../access/registry-logins';
@@ -60,7 +60,9 @@ export async function diagnose(service: FailingService, investigation: Investiga
   ]);
   if (found) return { ...found, log };
   const look = inspectCommand(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
-  return { fix: fix ?? fixForErrors(errors) ?? `no further cause is known; see: ${look}`, log };
+  const unknown =
+    suspect && !isEnded(suspect) && errors.length === 0 ? 'it may still be starting' : 'no further cause is known';
+  return { fix: fix ?? fixForErrors(errors) ?? `${unknown}; see: ${look}`, log };
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */

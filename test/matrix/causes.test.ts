@@ -129,6 +129,15 @@ it('a full disk fails status, and is the cause of a failed pull', async () => {
   await expectSuccess('up');
 });
 
+it('a stopped Docker is named, before and after its node is down', async () => {
+  await machines.run(2, 'systemctl stop docker.socket docker');
+  const stopped = 'the machine runs, but Docker is stopped\n  fix: run `systemctl start docker` there';
+  expect(await make('status')).toContain(stopped);
+  expect(await lasting(async () => (/node2: down/.test(await make('status')) ? [] : ['not down']))).toEqual([]);
+  expect(await make('status')).toContain(stopped);
+  await expectSuccess('up', 'ARGS=--refresh');
+});
+
 it('a clock that is far off fails status', async () => {
   await machines.run(2, "date -s '+5 minutes'");
   expect(await make('status')).toMatch(/^failed\n[^]*node2: its clock is \d+ s ahead of the others/);

@@ -17,7 +17,7 @@ const FILE = 'Pulumi.production.yaml';
 
 const SITE = {
   web: { image: labImage('demo:1'), deploy: { replicas: 2 } },
-  tick: { image: labImage('httpd:1'), command: ['echo', 'tock'], deploy: { mode: 'replicated-job' } },
+  tick: { image: labImage('demo:1'), command: ['sh', '-c', 'echo tock'], deploy: { mode: 'replicated-job' } },
 };
 
 const machines = LabMachines.withDocker('upgrade', '10.213.0', '22 6379', 768);

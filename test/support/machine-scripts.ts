@@ -7,6 +7,8 @@ import { type Access } from '../../operations/access/access';
 import { PROGRAM_TEXT as backupProgram } from '../../operations/backup/program';
 import startBackup from '../../operations/backup/start.sh';
 import backupState from '../../operations/health/backup-state.sh';
+import routes from '../../operations/health/routes.sh';
+import usage from '../../operations/health/usage.sh';
 import { provideBuildKit } from '../../operations/images/build';
 import buildImage from '../../operations/images/build.sh';
 import listContext from '../../operations/images/list-context.sh';
@@ -104,6 +106,8 @@ export async function machineScripts(): Promise<Record<string, string>> {
     'state of backups': backupState,
     'files of volumes': volumeFiles,
     relay,
+    routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF'), routes),
+    usage,
   };
 }
 

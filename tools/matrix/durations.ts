@@ -76,7 +76,7 @@ export const DURATIONS: Durations = {
   storage: 280,
   tutorial: 1200,
   update: 430,
-  upgrade: 600,
+  upgrade: 700,
   'virtualbox-boot': 700,
   volumes: 900,
   workflows: 240,

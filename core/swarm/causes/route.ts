@@ -31,7 +31,10 @@ export function brokenRoute(
 ): RouteCause {
   if (!task) {
     const what = { 'unknown-name': 'its name is unknown', refused: 'it refuses', silent: 'nothing answers' }[result];
-    return { cause: `${what}, and its task can’t be looked at`, fix: `check that it listens on 0.0.0.0:${port}` };
+    return {
+      cause: `${what}, and its task can’t be looked at`,
+      fix: `if its node works, check that it listens on 0.0.0.0:${port}`,
+    };
   }
   const onPort = task.listeners.filter((listener) => listener.port === port);
   const others = [...new Set(task.listeners.flatMap((listener) => (listener.isLoopback ? [] : listener.port)))];

@@ -8,13 +8,16 @@ const FIXES: readonly [RegExp, string][] = [
   [/unsupported platform/, 'push the image for the platform of these nodes too'],
   [
     /no node of the swarm matches|scheduling constraints not satisfied/,
-    'correct deploy.placement or the labels of the nodes',
+    'if its nodes are down or drained, bring them back; otherwise correct deploy.placement or the labels of the nodes',
   ],
   [
     /address already in use|port is already allocated/,
     'stop the program that has this port on the node, or publish another one',
   ],
-  [/executable file not found/, 'correct command or entrypoint, or add the program to the image'],
+  [
+    /executable file not found|exec: .*no such file or directory/,
+    'correct command or entrypoint, or add the program to the image',
+  ],
 ];
 
 /** Returns the fix for the first error that has one. */

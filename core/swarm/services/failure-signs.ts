@@ -44,7 +44,8 @@ const LOOP_MS = 10 * 60_000;
 
 /**
  * Finds places whose task may run at this moment, but has just failed {@link CRASH_LOOP} times. A place has recovered
- * once its task has run twice as long as each of the two before it lived.
+ * once its task has run twice as long as these three lived, by their median: one of them may have ended for another
+ * reason, such as a reboot.
  * @param places the tasks of the current version
  * @param now milliseconds since 1970
  */
@@ -56,8 +57,10 @@ export function recentCrashLoops(places: TasksBySlot, now: number): string[] {
     const last = ended.slice(0, CRASH_LOOP);
     if (!running || last.length < CRASH_LOOP || !last.every(isFailed)) return [];
     const ends = last.map(changedAt);
-    const longestLife = Math.max(...last.slice(0, -1).map((task) => changedAt(task) - Date.parse(task.CreatedAt)));
-    const isLoop = Math.max(...ends) - Math.min(...ends) < LOOP_MS && now - changedAt(running) < 2 * longestLife;
+    const [, life = 0] = last
+      .map((task) => changedAt(task) - Date.parse(task.CreatedAt))
+      .sort((one, other) => one - other);
+    const isLoop = Math.max(...ends) - Math.min(...ends) < LOOP_MS && now - changedAt(running) < 2 * life;
     return isLoop ? [`${place} has just failed ${CRASH_LOOP} times`] : [];
   });
 }

@@ -1,4 +1,4 @@
-# Comments on each merge request what it changes in the swarm: docs/teams.md
+# Comments on each merge request what it changes in the swarm: docs/teams.md#pull-requests-and-ci
 .swarm:
   image: node:22
   variables:

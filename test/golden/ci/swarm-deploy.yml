@@ -1,4 +1,4 @@
-# Deploys an environment when somebody starts this workflow: docs/teams.md
+# Deploys an environment when somebody starts this workflow: docs/teams.md#pull-requests-and-ci
 name: swarm deploy
 on:
   workflow_dispatch:

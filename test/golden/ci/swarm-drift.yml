@@ -1,4 +1,4 @@
-# Looks for manual changes every night, and reports them in one issue: docs/teams.md
+# Looks for manual changes every night, and reports them in one issue: docs/teams.md#pull-requests-and-ci
 name: swarm drift
 on:
   schedule:

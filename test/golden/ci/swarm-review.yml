@@ -1,4 +1,4 @@
-# Comments on each pull request what it changes in the swarm: docs/teams.md
+# Comments on each pull request what it changes in the swarm: docs/teams.md#pull-requests-and-ci
 name: swarm review
 on: pull_request
 

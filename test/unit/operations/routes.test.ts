@@ -17,11 +17,16 @@ const web = aService({ name: 'shop_web' });
 function taskOn(service: ApiService, node: string, state = 'running'): ApiTask {
   const task = aTask(service, { node, state });
   task.Status.ContainerStatus = { ContainerID: task.ID };
+  task.NetworksAttachments = [{ Network: { ID: 'front' }, Addresses: ['10.0.1.5/24'] }];
   return task;
 }
 
 /** @param results what becomes of a connection, by the proxy's node; there is no login for the others */
-async function routesWith(results: Record<string, string>, state = 'running'): Promise<(string | undefined)[]> {
+async function routesWith(
+  results: Record<string, string>,
+  state = 'running',
+  byName?: string,
+): Promise<(string | undefined)[]> {
   const nodes = [aNode({ name: 'node1' }), aNode({ name: 'node2' })];
   const tasks = [taskOn(proxy, 'node1'), taskOn(proxy, 'node2'), taskOn(web, 'node2', state)];
   const machine = (name: string): object => ({
@@ -29,7 +34,11 @@ async function routesWith(results: Record<string, string>, state = 'running'): P
     api: { container: () => Promise.resolve({ State: { Running: true, Pid: 7 }, NetworkSettings: { Networks: {} } }) },
     ssh: {
       run: (step: string) =>
-        Promise.resolve(step.includes('proxy') ? `shop_web:8080 ${results[name]}\n` : LISTENS_ON_3000),
+        Promise.resolve(
+          step.includes('proxy')
+            ? `shop_web:8080 ${byName ?? results[name]}\n10.0.1.5:8080 ${results[name]}\n`
+            : LISTENS_ON_3000,
+        ),
     },
   });
   const routes = await readRoutes(
@@ -52,6 +61,11 @@ it('a wrong port is reported once for all proxies', async () => {
     '0 of 2 proxies reach the service',
     'the proxies on node1, node2 can’t reach shop_web:8080: it listens on port 3000, not on 8080\n  fix: write shop_web:3000 in https.sites',
   ]);
+});
+
+it('a node that is cut off is found, although the service’s name leads to another replica', async () => {
+  const [, problem] = await routesWith({ node1: 'silent', node2: 'ok' }, 'running', 'ok');
+  expect(problem).toMatch(/^the proxy on node1 can’t reach shop_web:8080/);
 });
 
 it('a proxy that can’t be asked is not taken for one that works', async () => {

@@ -94,6 +94,6 @@ test('without published checksums, the release is not used and Pulumi has to be 
   const { errors, ...result } = await setUp();
   expect(result).toEqual(REFUSED);
   expect(errors).toMatch(
-    /the download of \S+checksums.txt failed[^]*building it needs Go [\d.]+ or later, but found none\n  fix: ./,
+    /the download of \S+checksums.txt failed[^]*building it needs Go [\d.]+ or later, but found 1.19.0\n  fix: ./,
   );
 });

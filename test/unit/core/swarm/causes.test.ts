@@ -76,6 +76,10 @@ describe('a replica that runs at this moment', () => {
     fc.assert(property, { seed: 45 });
   });
 
+  it('has recovered if a task that worked after a loop was only ended by a reboot', () => {
+    expect(loopsOf([5, 5, 420], 120)).toEqual([]);
+  });
+
   it('is in none after two failures, after rare ones, or after restarts', () => {
     expect([loopsOf([20, 20], 1), loopsOf([3600, 3600, 3600], 1), loopsOf([20, 20, 20], 1, 'shutdown')].flat()).toEqual(
       [],

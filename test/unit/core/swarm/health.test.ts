@@ -98,6 +98,7 @@ describe('a swarm', () => {
     const health = healthOf({ nodes: managers, services: [paused], tasks: running(paused, 'node1', 'node2', 'node2') });
     expect(health.isHealthy).toBe(false);
     expect(health.services[0]?.problems).toEqual(['its update is paused: update paused due to failure']);
+    expect(healthText('home', health)).toContain('fix: finish the update: setup/command restart home home_web');
   });
 });
 
