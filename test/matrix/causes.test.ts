@@ -133,7 +133,7 @@ it('a stopped Docker is named, before and after its node is down', async () => {
   await machines.run(2, 'systemctl stop docker.socket docker');
   const stopped = 'the machine runs, but Docker is stopped\n  fix: run `systemctl start docker` there';
   expect(await make('status')).toContain(stopped);
-  expect(await lasting(async () => (/node2: down/.test(await make('status')) ? [] : ['not down']))).toEqual([]);
+  expect(await lasting(async () => ((await make('status')).includes('node2: down') ? [] : ['not down']))).toEqual([]);
   expect(await make('status')).toContain(stopped);
   await expectSuccess('up', 'ARGS=--refresh');
 });

@@ -102,7 +102,9 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   checkKept(folder, kept, { [`Pulumi.${environment}.yaml`]: needed });
   if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) console.log(notice);
   if (!isNew && new Project(folder).environments.length > 1 && !kept.includes(`Pulumi.${environment}.yaml`))
-    console.log(`\nEnvironments can take their common settings from one file, by extends: ${page('teams.md#staging-shared-settings')}`);
+    console.log(
+      `\nEnvironments can take their common settings from one file, by extends: ${page('teams.md#staging-shared-settings')}`,
+    );
   if (!isNew || backend === undefined) return next;
   const needsFile = !hasPassphrase(folder);
   if (needsFile) createPassphrase(folder);
