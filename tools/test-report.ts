@@ -85,13 +85,18 @@ function countJest(results: string): Count {
   return { passed, failed: failures.length, skipped, failures };
 }
 
-/** Returns the first lines of an error, indented. Often only the end of a log is kept, without the error itself. */
+/**
+ * Returns the first lines of an error, indented, and of the diagnostics that end Pulumi's output. Often only the end of
+ * a log is kept, without the error itself.
+ */
 function firstLines(message: string): string {
   const lines = stripVTControlCharacters(message)
     .split('\n')
     .filter((line) => line.trim() !== '' && !/^\s+at /.test(line));
-  return lines
-    .slice(0, 12)
+  const diagnostics = lines.findIndex((line) => line.trim().startsWith('Diagnostics:'));
+  const shown = diagnostics > 3 ? [...lines.slice(0, 3), ...lines.slice(diagnostics)] : lines;
+  return shown
+    .slice(0, 15)
     .map((line) => `\n    ${line.slice(0, 300)}`)
     .join('');
 }

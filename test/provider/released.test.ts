@@ -20,6 +20,8 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   // Their firewall has rules with `from`, which now hold for published ports too.
   const filtered = ['host-settings', 'combined'].includes(name) ? nodes.map((node) => node.name) : [];
   const filters = filtered.map((node) => `create swarm:index:PortFilter ${node}`);
+  // The only restarts that the changelog names.
+  const proxy = 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
   const firstChanges = [
     ...upgradeChanges(released.state),
     ...filters,
@@ -35,16 +37,16 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     const updated = [...simulation.swarm.workload.services.values()].filter(({ ID, Version }) => {
       return released.swarm.services.find((service) => service.ID === ID)?.Version.Index !== Version.Index;
     });
-    expect(updated.map(({ Spec }) => Spec.Name)).toEqual(pinned);
+    expect(updated.map(({ Spec }) => Spec.Name)).toEqual([...pinned, ...proxy]);
     // A pin takes labels of the node and a constraint of the service.
     expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
     // The mark is the only change, but for the two scripts that set up a port filter.
-    if (pinned.length === 0) expect(changed).toHaveLength(1 + 2 * filtered.length);
+    if (updated.length === 0) expect(changed).toHaveLength(1 + 2 * filtered.length);
     const Labels = { 'pulumi-swarm.owner': expect.stringMatching(`/e2e-${name}$`) as string };
     expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
     const tasks = simulation.swarm.workload
       .list()
-      .filter(({ ServiceID }) => updated.some(({ ID }) => ID === ServiceID));
+      .filter(({ ServiceID }) => updated.some(({ ID, Spec }) => ID === ServiceID && pinned.includes(Spec.Name)));
     expect(tasks.map(({ DesiredState }) => DesiredState)).toEqual(pinned.map(() => 'running'));
     expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp)).toEqual(filtered.map(() => 'publishedPorts'));
   };

@@ -135,7 +135,7 @@ describe('the diff of the provider swarm', () => {
     });
     const foundAs = ({ name, address, role, connection }: PropertyMap): [string, PropertyMap] => [
       name as string,
-      { address, role, hostKey: (connection as PropertyMap).hostKey },
+      { address, role, hostKey: (connection as PropertyMap).hostKey, kernelVersion: '6.1.0' },
     ];
     const two = [machine(1), machine(2)];
     const old = {

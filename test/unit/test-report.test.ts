@@ -43,6 +43,15 @@ describe('Jest', () => {
     ]);
   });
 
+  test('the diagnostics of a failed Pulumi run take the place of its progress', () => {
+    const message = `Updating (a):\n${'creating\n'.repeat(20)}Diagnostics:\nerror: no route`;
+    const assertionResults = [{ fullName: 'b', status: 'failed', failureMessages: [message] }];
+    const results = JSON.stringify({ testResults: [{ name: 'a', status: 'failed', assertionResults }] });
+    expect(countPart(part({ status: 1, results })).failures).toEqual([
+      'b\n    Updating (a):\n    creating\n    creating\n    Diagnostics:\n    error: no route',
+    ]);
+  });
+
   test('a file that could not run is a failure of its own', () => {
     const results = jestReport({ status: 'passed', tests: { a: 'passed' } }, { status: 'failed', tests: {} });
     expect(countPart(part({ status: 1, results }))).toMatchObject({

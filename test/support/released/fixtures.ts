@@ -111,12 +111,17 @@ export function hostConversion({ deployment }: ExportedState): string[] {
   return hosts.flatMap((host) => [`create swarm:index:Host ${host}`, `delete command:remote:Command ${host}`]).sort();
 }
 
-/** Returns all changes of the first run on a released state: its hosts are converted, and its swarm gets the owner's mark. */
+/**
+ * Returns all changes of the first run on a released state: its hosts are converted, its swarm gets the owner's mark,
+ * and its proxy gets today's configuration.
+ */
 export function upgradeChanges(state: ExportedState): string[] {
+  const proxies = state.deployment.resources.filter(({ urn }) => urn.endsWith('swarm:index:Stack::https'));
   const swarms = state.deployment.resources.filter(({ type }) => type === 'swarm:index:Cluster');
   return [
     ...hostConversion(state),
     ...swarms.map(({ urn }) => `update swarm:index:Cluster ${urn.replace(/.*::/, '')}`),
+    ...proxies.map(() => 'update swarm:index:Stack https'),
   ];
 }
 

@@ -53,5 +53,6 @@ export function restore(
   for (const config of objects.configs) swarm.objects.configs.set(config.ID, config);
   for (const secret of objects.secrets) swarm.objects.secrets.set(secret.ID, secret);
   for (const service of objects.services) swarm.workload.services.set(service.ID, service);
+  swarm.version = Math.max(swarm.version, ...objects.services.map(({ Version }) => Version.Index));
   simulation.swarms.push(swarm);
 }

@@ -16,11 +16,12 @@ export class SimulatedSwarm {
   spec: SwarmSpec;
   tokens = { Worker: newToken(), Manager: newToken() };
   leader: Member | undefined;
+  /** The highest version of any object. */
+  version = 10;
   /** Names of the machines on which `docker swarm init --force-new-cluster` was run. */
   readonly forced: string[] = [];
   private readonly createdAt = new Date().toISOString();
   private readonly byId = new Map<string, Member>();
-  private version = 10;
   private leaderlessSince: number | undefined;
   private withoutQuorumSince: number | undefined;
 
