@@ -126,20 +126,17 @@ describe('a new swarm with Docker 29', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('rolls a changed image out, and keeps the newest five versions of it', async () => {
+  it('rolls a changed image out, and keeps only the versions of its releases', async () => {
     const [first = ''] = await machines.run(2, "docker image ls --format '{{.Repository}}:{{.Tag}}' 'localhost:0/*'");
     const repository = first.slice(0, first.lastIndexOf(':'));
-    // Built at different times, and not in the order of their names.
-    await machines.run(
-      2,
-      `id=$(docker create ${first}); for tag in b d a e c; do sleep 1; docker commit $id ${repository}:$tag; done; docker rm $id`,
-    );
+    await machines.run(2, `id=$(docker create ${first}); docker commit $id ${repository}:unused; docker rm $id`);
     writePage('second');
     succeed(await environment.up());
     expect(await answer(2, 80, 'built')).toBe('second\n');
     const tags = await machines.run(2, `docker image ls --format '{{.Tag}}' ${repository}`);
-    expect(tags).toHaveLength(5);
-    expect(tags.filter((tag) => tag.length === 1).sort()).toEqual(['a', 'c', 'e']);
+    expect(tags).toHaveLength(2);
+    expect(tags).toContain(first.slice(repository.length + 1));
+    expect(tags).not.toContain('unused');
   });
 
   it('moves a volume to the other node, and restores it from a backup', async () => {
