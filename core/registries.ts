@@ -234,7 +234,8 @@ const FIXES: { pattern: RegExp; fix: (host: string, image: string, hasLogin: boo
       `push ${image} for the platform of this node too, or keep the service off it by a constraint`,
   },
   {
-    pattern: /repository does not exist or may require/i,
+    // containerd says this of every refusal, also where the registry has asked for a login.
+    pattern: /repository does not exist or may require(?!.*no basic auth)/i,
     fix: (host, _image, hasLogin) =>
       `correct its name in the compose file, or ${hasLogin ? 'check' : 'set'} username and password under registries.${host}`,
   },

@@ -110,7 +110,7 @@ describe('a new swarm with Docker 29', () => {
       return text;
     };
     expect(await failure({}, '1')).toMatch(/fix: .*set registries\.registry\.lab:5443\.certificateAuthority/);
-    expect(await failure({ [REGISTRY]: { certificateAuthority } }, '1')).toMatch(/fix: .*set username and password/);
+    expect(await failure({ [REGISTRY]: { certificateAuthority } }, '1')).toContain('fix: set username and password');
     expect(await failure({ [REGISTRY]: { certificateAuthority, ...LOGIN } }, '2')).toContain(
       `fix: push ${REGISTRY}/swarm/httpd:2`,
     );

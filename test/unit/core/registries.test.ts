@@ -130,6 +130,10 @@ describe('the error of a failed pull', () => {
       "pull access denied for app, repository does not exist or may require 'docker login'",
       /^correct its name .* or set/,
     ],
+    [
+      'pull access denied, repository does not exist or may require authorization: authorization failed: no basic auth credentials',
+      /^set username and password/,
+    ],
     ['failed to register layer: no space left on device', /^free some space/],
     ['dial tcp: lookup registry.lan: no such host', /^check that registry\.lan is running and reachable/],
   ])('has the fix for: %s', (message, expected) => {
