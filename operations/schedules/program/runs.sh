@@ -7,7 +7,7 @@ LATE_SECONDS=600
 
 # judge_tasks: sets `outcome` for the last run, and `reason`.
 #   running: a task of any run hasn't ended.   waiting: no node has taken one of its tasks.
-#   lost: their nodes went down before any task began.   complete, failed.
+#   lost: no task began, as its node went down or lacked its network.   complete, failed.
 judge_tasks() {
   local tasks nodes id name status own place node state desired error has_begun='' is_waiting=''
   local -A names=() is_up=() problems=()
@@ -35,7 +35,9 @@ judge_tasks() {
     [ "$own" = "$run" ] || continue
     # Swarm hasn't decided yet whether the restart policy replaces this task.
     [[ $state =~ complete|pending || ! $desired =~ ready|running ]] || return 0
-    [[ $state =~ pending|assigned|accepted|preparing|ready ]] || has_begun=yes
+    # A busy node can get a task before its network, and fails it without a container.
+    [[ $state =~ pending|assigned|accepted|preparing|ready || $error == *'missing network attachments'* ]] ||
+      has_begun=yes
     if [ "$state" = complete ]; then problems[$place]=''; else problems[$place]=${problems[$place]-$error}; fi
   done <<<"$tasks"
   for error in "${problems[@]}"; do reason=${reason:-$error}; done

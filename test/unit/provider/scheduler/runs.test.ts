@@ -130,6 +130,12 @@ describe('during a run, a manager', () => {
   it('starts it again if its node went down before the task began', () => {
     expect(stateAfter(running, 30, ['2 1 n3 assigned shutdown'])).toMatchObject({ isRunning: true, run: 3, due: NOON });
   });
+
+  it('starts it again for ten minutes if its node got the task before its network', () => {
+    const tasks = ['2 1 n2 rejected shutdown node is missing network attachments, ip addresses may be exhausted'];
+    expect(stateAfter(running, 30, tasks)).toMatchObject({ isRunning: true, run: 3 });
+    expect(stateAfter(running, 661, tasks)).toMatchObject({ isRunning: false, result: 'failed' });
+  });
 });
 
 describe('status', () => {
