@@ -46,6 +46,7 @@ export const DURATIONS: Durations = {
   'lab-swarm': 90,
   languages: 300,
   logins: 60,
+  'rare-logins': 60,
   'many-nodes': 80,
   membership: 570,
   mixed: 900,

@@ -3,22 +3,21 @@
  * continued by the next one, unless files of the clone have changed.
  * Arguments: the folder for logs and results; names of test files, or a part of all as `2/8` (default: all).
  */
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { sumOf } from '../test-report';
 import { DURATIONS } from './durations';
+import { testFiles } from './files';
 import { choose, divide, estimate, longestFirst, partOf, remaining } from './plan';
 import { digestOfSources, readProgress, writeProgress } from './progress';
 import { runFile, type Result } from './run';
 
-const FOLDERS = ['test/e2e', 'test/matrix'];
-const SUFFIX = '.test.ts';
 /** Memory for the machines of one test file and the processes that create them, in bytes. */
 const MEMORY = 6 * 2 ** 30;
 
 async function main(folder: string, only: string[]): Promise<void> {
-  const files = new Map(FOLDERS.flatMap(testFiles));
+  const files = testFiles();
   const all = [...files.keys()].sort();
   const [, part, parts] = /^(\d+)\/(\d+)$/.exec(only.join(' ')) ?? [];
   // Not by this computer's measurements: all computers have to divide the files in the same way.
@@ -58,12 +57,6 @@ async function main(folder: string, only: string[]): Promise<void> {
   console.log(sumOf(counts));
   const hasFailed = signal.aborted || counts.some(({ failed }) => failed > 0);
   process.exitCode = hasFailed ? 1 : 0;
-}
-
-/** Lists the test files in a folder with their names and paths. */
-function testFiles(folder: string): [string, string][] {
-  const files = readdirSync(folder).filter((file) => file.endsWith(SUFFIX));
-  return files.map((file) => [basename(file, SUFFIX), join(folder, file)]);
 }
 
 function interruption(): AbortSignal {

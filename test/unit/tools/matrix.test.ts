@@ -1,9 +1,17 @@
 import * as fc from 'fast-check';
+import { testFiles } from '../../../tools/matrix/files';
 import { choose, divide, estimate, longestFirst, partOf, remaining } from '../../../tools/matrix/plan';
 
 const ALL = ['dev', 'quorum', 'storage'];
 
 describe('the test files of make test-all', () => {
+  it('have a name each: of two with the same name, only one would run', () => {
+    expect(testFiles().get('quorum')).toBe('test/matrix/quorum.test.ts');
+    expect(() => testFiles(['test/provider', 'test/matrix'])).toThrow(
+      /^test\/provider\/.* and test\/matrix\/.* have the same name/,
+    );
+  });
+
   it('are all, or those asked for; an unknown name is refused with the names there are', () => {
     expect(choose(ALL, [])).toEqual(ALL);
     expect(choose(ALL, ['storage', 'quorum'])).toEqual(['quorum', 'storage']);
