@@ -1,10 +1,11 @@
 /** The oldest supported restic and a current one, alone and together on S3. Needs no machines of the lab. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import * as path from 'node:path';
 import { parseSnapshots, restorationsOf } from '../../operations/backup/snapshots';
 import { trySettings } from '../../provider/resources/backup/settings';
 import { BackupRoot, VOLUME } from '../support/backup-root';
 import { projectRoot } from '../support/plugin';
+import { providedBy } from '../support/tools';
 
 type Version = 'old' | 'new';
 
@@ -34,7 +35,7 @@ function withS3(script: string): string {
 }
 
 beforeAll(() => {
-  programs = execFileSync(path.join(projectRoot, 'tools/backup-programs'), { encoding: 'utf8', stdio: 'pipe' }).trim();
+  programs = providedBy('backup-programs');
 });
 beforeEach(() => {
   root = new BackupRoot();

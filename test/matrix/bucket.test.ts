@@ -2,7 +2,7 @@
  * `up` with its state on a real S3 server, after Pulumi was killed. Server and command run in a network namespace that has
  * only loopback. Each test continues where the one before has ended.
  */
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import {
   existsSync,
@@ -19,6 +19,7 @@ import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { projectRoot } from '../support/plugin';
 import { endPulumiOf } from '../support/processes';
+import { providedBy } from '../support/tools';
 
 /** One resource, whose first creation doesn't end. */
 const PROGRAM = `const { local } = require('@pulumi/command');
@@ -60,7 +61,7 @@ async function until(isMet: () => boolean): Promise<void> {
 }
 
 beforeAll(async () => {
-  const programs = execFileSync(path.join(projectRoot, 'tools/backup-programs'), { encoding: 'utf8', stdio: 'pipe' });
+  const programs = providedBy('backup-programs');
   mkdirSync(path.join(folder, 's3/states'), { recursive: true });
   symlinkSync(path.join(projectRoot, 'node_modules'), path.join(folder, 'node_modules'));
   const files = {
@@ -72,7 +73,7 @@ beforeAll(async () => {
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
   const serve = `ip link set lo up
     exec "$0" serve s3 --addr 127.0.0.1:9000 --auth-key dummy,dummy-secret s3 2>log`;
-  const rclone = path.join(programs.trim(), 'new/bin/rclone');
+  const rclone = path.join(programs, 'new/bin/rclone');
   server = spawn('unshare', ['--net', 'sh', '-ec', serve, rclone], { cwd: folder, stdio: 'ignore' });
   const log = path.join(folder, 'log');
   await until(() => existsSync(log) && readFileSync(log, 'utf8').includes('127.0.0.1:9000'));

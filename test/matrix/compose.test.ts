@@ -2,7 +2,6 @@
  * Docker Compose judges how `include`, `extends`, `profiles`, `!reset`, `!override` and `.env` files are read. It needs no
  * machine. `UPDATE_GOLDEN=1` records its answers, with which `make test` compares.
  */
-import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { mapValues } from '../../core/records';
 import { APPLICATIONS, showing } from '../support/compose/applications';
@@ -14,6 +13,7 @@ import {
   recordedVerdicts,
   recordVerdicts,
 } from '../support/compose/judge';
+import { providedBy } from '../support/tools';
 
 /** Values of the keys of a service, in YAML. Any two of a key can be merged to a service that swarm accepts. */
 const VALUES: Readonly<Record<string, readonly string[]>> = {
@@ -96,7 +96,7 @@ const dotenv = fc
 describe('what docker compose reads', () => {
   let program: string;
   beforeAll(() => {
-    program = execFileSync('tools/docker-compose', { encoding: 'utf8' }).trim();
+    program = providedBy('docker-compose');
   });
 
   const compare = (one: Application): void => {

@@ -6,8 +6,8 @@ import * as path from 'node:path';
 import { parseFacts } from '../../provider/resources/engine/facts';
 import factsScript from '../../provider/resources/engine/facts.sh';
 import { INSTALL_SCRIPTS } from '../../provider/resources/engine/install';
-import { projectRoot } from '../support/plugin';
 import { withVariables } from '../support/scripts';
+import { providedBy } from '../support/tools';
 
 const PACKAGES = 'docker-ce docker-ce-cli';
 
@@ -68,7 +68,7 @@ describe.each([
   };
 
   beforeAll(() => {
-    base = execFileSync(path.join(projectRoot, 'tools/dnf-root'), { encoding: 'utf8' }).trim();
+    base = providedBy('dnf-root');
     folder = fs.mkdtempSync(path.join(tmpdir(), 'dnf-'));
     for (const name of ['changes', 'work', 'root']) fs.mkdirSync(path.join(folder, name));
     execFileSync('sh', ['-c', REPOSITORY], { cwd: folder });

@@ -2,12 +2,10 @@
  * The programs of docs/library.md with the real Pulumi engine, on simulated machines: each finds them as the one before has
  * left them. The first run on a computer builds what runs such programs, which takes minutes.
  */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import * as path from 'node:path';
 import { Example } from '../support/example';
-import { projectRoot } from '../support/plugin';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
+import { providedBy } from '../support/tools';
 
 const PROGRAMS = { yaml: 'Pulumi.yaml', python: '__main__.py' };
 
@@ -16,10 +14,7 @@ let languages: string;
 let example: Example | undefined;
 
 beforeAll(async () => {
-  languages = execFileSync(path.join(projectRoot, 'tools/language-hosts'), {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'inherit'],
-  }).trim();
+  languages = providedBy('language-hosts');
   for (const machine of simulation.addMachines(2)) machine.hostname = machine.name;
   await lan.connect();
 });

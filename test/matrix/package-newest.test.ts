@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from '../support/plugin';
+import { providedBy } from '../support/tools';
 
 const run = promisify(execFile);
 
@@ -21,7 +22,7 @@ function asUser(...command: string[]): Promise<{ stdout: string; stderr: string 
 }
 
 beforeAll(async () => {
-  programs = (await run(path.join(projectRoot, 'tools/newest-versions'))).stdout.trim();
+  programs = providedBy('newest-versions');
 });
 afterAll(() => {
   rmSync(folder, { recursive: true });

@@ -2,7 +2,7 @@
  * The commands of docs/tutorial.md as they stand, with the packed package, by a user who isn't root, on empty machines with a
  * sudo login. The lab's registry stands in for Docker Hub, rclone for S3, and a bare repository for GitHub.
  */
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
@@ -10,9 +10,9 @@ import { packGo, provideBaseImages } from '../support/base-images';
 import { LabMachines } from '../support/existing';
 import { Installation } from '../support/installation';
 import { lab, labCache } from '../support/lab';
-import { projectRoot } from '../support/plugin';
 import { lasting } from '../support/reliability';
 import { exported, Reader, STEPS, type Block } from '../support/tutorial';
+import { providedBy } from '../support/tools';
 
 // The first run builds Pulumi.
 jest.setTimeout(60 * 60_000);
@@ -42,8 +42,6 @@ const machines = new LabMachines(LAB, SUBNET, '22', 1024);
 const installation = new Installation();
 /** In /tmp, as the user needs access; TMPDIR may be private. */
 const folder = mkdtempSync('/tmp/user-');
-const toolsOf = (script: string): string =>
-  execFileSync(path.join(projectRoot, 'tools', script), { encoding: 'utf8', stdio: 'pipe' }).trim();
 const step = (number: number): Block[] => STEPS[number] ?? [];
 let reader: Reader;
 let s3: ChildProcess;
@@ -58,13 +56,13 @@ function publishImages(): void {
 }
 
 beforeAll(async () => {
-  reader = new Reader(folder, toolsOf('newest-versions'), LAB);
+  reader = new Reader(folder, providedBy('newest-versions'), LAB);
   await lab(['prepare'], {});
   await machines.start();
   publishImages();
   for (const bucket of ['backups', 'state']) mkdirSync(path.join(folder, 's3', bucket), { recursive: true });
   const serve = ['serve', 's3', '--addr', S3, '--auth-key', 'dummy,dummy-secret', path.join(folder, 's3')];
-  const rclone = path.join(toolsOf('backup-programs'), 'new/bin/rclone');
+  const rclone = path.join(providedBy('backup-programs'), 'new/bin/rclone');
   s3 = spawn('nsenter', [`--net=/run/netns/lab-${LAB}`, rclone, ...serve], { stdio: 'ignore' });
   const [{ file }] = await Promise.all([installation.pack(), machines.boot(...NUMBERS)]);
   const known = NUMBERS.map((number) => `${machines.get(number).address} ${machines.get(number).hostKey}`);

@@ -1,12 +1,11 @@
 /** Creates package repositories like Docker's own: with the names of Docker's packages, and signed with a new key. */
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { promisify } from 'node:util';
 import { labCache } from './lab';
-import { projectRoot } from './plugin';
 import { RepositoryKey } from './signing';
+import { providedBy } from './tools';
 
 /**
  * The packages, the beginnings of the names of Debian's packages from which they are built, and their control fields.
@@ -44,9 +43,8 @@ export function makeDockerRepository(folder: string): RepositoryKey {
 
 /** Creates a repository with Docker 29 in a folder; the first call builds Docker. @returns the key that signed it */
 export async function makeDocker29Repository(folder: string): Promise<RepositoryKey> {
-  const { stdout } = await promisify(execFile)(path.join(projectRoot, 'tools/docker-29'), { maxBuffer: 2 ** 24 });
   const work = path.join(folder, 'work');
-  cpSync(stdout.trim(), work, { recursive: true });
+  cpSync(providedBy('docker-29'), work, { recursive: true });
   return publish(work, `5:${DOCKER_29}-1~debian.13~trixie`, folder);
 }
 

@@ -1,5 +1,5 @@
 /** An AWS account for tests: cloud.py in a network namespace of its own, which has no route out. */
-import { execFileSync, spawn, type ChildProcessByStdio } from 'node:child_process';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { createInterface } from 'node:readline';
 import { type Readable, type Writable } from 'node:stream';
-import { projectRoot } from '../plugin';
+import { providedBy } from '../tools';
 
 /** The address at which the security groups see this computer. No packet has it. */
 export const CALLER = '11.0.0.7';
@@ -70,7 +70,7 @@ export class Account {
 
   /** Builds the parts at first use, see tools/aws-rig. */
   constructor(private readonly hardware: Hardware) {
-    const rig = execFileSync(path.join(projectRoot, 'tools/aws-rig'), { encoding: 'utf8' }).trim();
+    const rig = providedBy('aws-rig');
     const harmless = Object.entries(process.env).filter(([name]) => !/^AWS_|_proxy$|^MAKE/i.test(name));
     this.variables = {
       ...Object.fromEntries(harmless),

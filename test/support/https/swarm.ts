@@ -1,5 +1,4 @@
 /** Three machines of the lab with a current Caddy, an ACME server whose DNS points at only one of them, and a browser. */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
@@ -7,11 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Environment, succeed } from '../environment';
 import { existingEnvironment, LabMachines } from '../existing';
 import type { Outcome } from '../outcome';
-import { projectRoot } from '../plugin';
 import { labImage } from '../stack-trial';
 import { type Answer, Browser, type Request } from './browser';
 import { selfSigned } from './certificates';
 import { type AcmeServer, Pebble } from './pebble';
+import { providedBy } from '../tools';
 
 const LAB = 'https';
 const SUBNET = '10.132.0';
@@ -135,7 +134,7 @@ export class HttpsSwarm {
 }
 
 function httpsPrograms(): string {
-  return execFileSync(path.join(projectRoot, 'tools/https-programs'), { encoding: 'utf8' }).trim();
+  return providedBy('https-programs');
 }
 
 /** Puts an image with a current Caddy into the lab's registry. @returns its name */

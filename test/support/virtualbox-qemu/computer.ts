@@ -1,11 +1,10 @@
 /** A computer on which VirtualBox machines boot, under QEMU; see the scripts beside this file. */
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { promisify } from 'node:util';
-import { projectRoot } from '../plugin';
+import { providedBy } from '../tools';
 
 /** An address that machines only reach through their NAT card (RFC 5737). */
 const OUTSIDE = '198.51.100.1';
@@ -20,8 +19,8 @@ export class BootingComputer {
 
   /** @param root the root file system with VBoxManage */
   async start(root: string): Promise<void> {
-    const { stdout } = await promisify(execFile)(path.join(projectRoot, 'tools/virtualbox-guest'));
-    this.variables = { PATH: `${__dirname}:${process.env.PATH ?? ''}`, VBOX_ROOT: root, VBOX_GUEST: stdout.trim() };
+    const guest = providedBy('virtualbox-guest');
+    this.variables = { PATH: `${__dirname}:${process.env.PATH ?? ''}`, VBOX_ROOT: root, VBOX_GUEST: guest };
     this.folder = mkdtempSync(path.join(tmpdir(), 'virtualbox-'));
     const namespaces = ['--net', '--mount', '--pid', '--fork', '--mount-proc'];
     const holder = spawn('unshare', [...namespaces, path.join(__dirname, 'first-process'), this.folder, OUTSIDE], {
