@@ -3,7 +3,7 @@
  * with its place, and what ran before goes on running. Each test goes on from where the one before has left the swarm.
  */
 import { type EngineEvent } from '@pulumi/pulumi/automation';
-import { Environment, messageIn, succeed } from '../support/environment';
+import { Environment, messageIn, succeed, type RunOptions } from '../support/environment';
 import { type Outcome } from '../support/outcome';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';
@@ -30,13 +30,8 @@ describe('stacks on a running swarm', () => {
     const nodes = [1, 2, 3].map((number) => machines.node(number, 'manager', labels(number)));
     return existingEnvironment(nodes, { stacks: declared });
   };
-  const up = (options: { replace?: string[] } = {}): Promise<Outcome> => {
-    const listen = (event: EngineEvent): boolean => {
-      said.push(`${event.diagnosticEvent?.urn?.split('::').pop() ?? ''}: ${messageIn(event)}`);
-      return false;
-    };
-    return environment.up({ ...options, interruptWhen: listen });
-  };
+  const up = (options: RunOptions = {}): Promise<Outcome> =>
+    environment.up({ ...options, onMessage: (message) => said.push(message) });
   const urls = (): string[] => [1, 2, 3].map((number) => `http://${machines.get(number).forward}:8080/`);
   const served = (file: string): Promise<string[]> => Promise.all(urls().map((url) => fetchText(`${url}${file}`)));
   const services = (from = 1): Promise<string[]> => machines.services(from);
@@ -71,7 +66,7 @@ describe('stacks on a running swarm', () => {
 
   it('report their progress by service and node', () => {
     expect(said).toContainEqual(
-      expect.stringMatching(/^\w+: waiting for its services: \w+_app [01]\/[12] running, \d \w+ on node\d/),
+      expect.stringMatching(/^waiting for its services: \w+_app [01]\/[12] running, \d \w+ on node\d/),
     );
   });
 
@@ -124,16 +119,17 @@ describe('stacks on a running swarm', () => {
       expect(specs.join('\n')).not.toMatch(/nothing:1|silent:1|nowhere|can not go on/);
     });
 
-    it('creates a stack again right after its removal, as its network is gone by then', () => {
+    // In the same pass, or in the next if a fault has ended that one during the removal.
+    it('creates a stack again that it has removed for a replacement', () => {
       const steps = outcome.done.filter((one) => one.endsWith('Stack again')).map((one) => one.split(' ')[0]);
-      expect(steps).toEqual(['delete-replaced', 'replace', 'create-replacement']);
+      expect([steps[0], steps.at(-1)]).toEqual(['delete-replaced', expect.stringMatching(/^create/)]);
     });
 
-    it('moves to new contents of a config and a secret, and keeps none of the old', async () => {
+    it('moves to new contents of a config and a secret, and keeps the old for a rollback', async () => {
       expect(await served('page.txt')).toEqual(['two', 'two', 'two']);
       expect(await served('word.txt')).toEqual(['two', 'two', 'two']);
       for (const kind of ['config', 'secret']) {
-        expect(await machines.run(1, `docker ${kind} ls --format '{{.Name}}'`)).toHaveLength(1);
+        expect(await machines.run(1, `docker ${kind} ls --filter name=web_ --quiet`)).toHaveLength(2);
       }
     });
   });
@@ -214,6 +210,7 @@ describe('stacks on a running swarm', () => {
     });
 
     it('end up as their files say', async () => {
+      delete process.env.SWARM_TAKE_FROM;
       expect(succeed(await environment.up()).operations).toEqual([]);
     });
   });
