@@ -108,7 +108,7 @@ describe('a service with build', () => {
     write('Dockerfile', DOCKERFILE);
     write('large', randomBytes(LARGE));
     write('page', 'one');
-    await makeDocker29Repository(path.join(folder, 'packages'));
+    makeDocker29Repository(path.join(folder, 'packages'));
     await machines.start();
     await machines.boot(...NODES);
     certificateAuthority = await services.servePrivateRegistry(path.join(folder, 'registry'), LOGIN);

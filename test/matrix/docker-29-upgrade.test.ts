@@ -38,7 +38,7 @@ describe('a swarm that is upgraded from Docker 26 to 29', () => {
   const versions = (): Promise<string[]> => onEach("docker version --format '{{.Server.Version}}' | cut -d+ -f1");
 
   beforeAll(async () => {
-    const key = await makeDocker29Repository(folder);
+    const key = makeDocker29Repository(folder);
     await machines.start();
     await machines.boot(...NODES);
     source = sourceOf(await services.serveFolder(folder), key);

@@ -48,7 +48,7 @@ describe('a new swarm with Docker 29', () => {
   };
 
   beforeAll(async () => {
-    const key = await makeDocker29Repository(path.join(folder, 'packages'));
+    const key = makeDocker29Repository(path.join(folder, 'packages'));
     await machines.start();
     await machines.boot(1, 2);
     certificateAuthority = await services.servePrivateRegistry(path.join(folder, 'registry'), LOGIN);

@@ -21,7 +21,7 @@ function asUser(...command: string[]): Promise<{ stdout: string; stderr: string 
   return run('unshare', ['--mount', script, folder, programs, ...command], { maxBuffer: 2 ** 26 });
 }
 
-beforeAll(async () => {
+beforeAll(() => {
   programs = providedBy('newest-versions');
 });
 afterAll(() => {

@@ -42,7 +42,7 @@ export function makeDockerRepository(folder: string): RepositoryKey {
 }
 
 /** Creates a repository with Docker 29 in a folder; the first call builds Docker. @returns the key that signed it */
-export async function makeDocker29Repository(folder: string): Promise<RepositoryKey> {
+export function makeDocker29Repository(folder: string): RepositoryKey {
   const work = path.join(folder, 'work');
   cpSync(providedBy('docker-29'), work, { recursive: true });
   return publish(work, `5:${DOCKER_29}-1~debian.13~trixie`, folder);
