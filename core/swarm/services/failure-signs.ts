@@ -42,6 +42,20 @@ export function crashLoops({ Spec }: ApiService, places: TasksBySlot): string[] 
 /** Failures that are further apart than this are no loop. */
 const LOOP_MS = 10 * 60_000;
 
+/** A node takes about this long to restart and report, so a task with a shorter life has ended by itself. */
+const RESTART_MS = 60_000;
+
+const changedAt = ({ Status }: ApiTask): number => Date.parse(Status.Timestamp);
+const lifeOf = (task: ApiTask): number => changedAt(task) - Date.parse(task.CreatedAt);
+
+/**
+ * After a power cut, Docker reports the status 255 for the containers that ran, or doesn't find them. Programs end with
+ * that status too, such as PHP after a fatal error.
+ */
+function endedWithItsNode(task: ApiTask): boolean {
+  return /non-zero exit \(255\)|No such container/.test(task.Status.Err ?? '') && lifeOf(task) >= RESTART_MS;
+}
+
 /**
  * Finds places whose task may run at this moment, but has just failed {@link CRASH_LOOP} times. A place has recovered
  * once its task has run twice as long as these three lived, by their median: one of them may have ended for another
@@ -50,16 +64,13 @@ const LOOP_MS = 10 * 60_000;
  * @param now milliseconds since 1970
  */
 export function recentCrashLoops(places: TasksBySlot, now: number): string[] {
-  const changedAt = ({ Status }: ApiTask): number => Date.parse(Status.Timestamp);
   return [...places].flatMap(([place, tasks]) => {
     const running = tasks.find((task) => isWanted(task) && task.Status.State === 'running');
     const ended = tasks.filter(isEnded).sort((one, other) => changedAt(other) - changedAt(one));
     const last = ended.slice(0, CRASH_LOOP);
-    if (!running || last.length < CRASH_LOOP || !last.every(isFailed)) return [];
+    if (!running || last.length < CRASH_LOOP || !last.every(isFailed) || last.some(endedWithItsNode)) return [];
     const ends = last.map(changedAt);
-    const [, life = 0] = last
-      .map((task) => changedAt(task) - Date.parse(task.CreatedAt))
-      .sort((one, other) => one - other);
+    const [, life = 0] = last.map(lifeOf).sort((one, other) => one - other);
     const isLoop = Math.max(...ends) - Math.min(...ends) < LOOP_MS && now - changedAt(running) < 2 * life;
     return isLoop ? [`${place} has just failed ${CRASH_LOOP} times`] : [];
   });

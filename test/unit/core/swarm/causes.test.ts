@@ -55,11 +55,12 @@ it('the task to look at is the one that has failed, not its successor that has n
 
 describe('a replica that runs at this moment', () => {
   const at = (seconds: number): string => new Date(seconds * 1000).toISOString();
-  function loopsOf(lives: number[], runsFor: number, state = 'failed'): string[] {
+  function loopsOf(lives: number[], runsFor: number, state = 'failed', error = 'task: non-zero exit (1)'): string[] {
     let now = 0;
     const tasks = lives.map((life): ApiTask => {
       const task = aTask(web, { state, wanted: 'shutdown', created: at(now) });
       task.Status.Timestamp = at((now += life));
+      task.Status.Err = error;
       return task;
     });
     return recentCrashLoops(
@@ -78,6 +79,17 @@ describe('a replica that runs at this moment', () => {
 
   it('has recovered if a task that worked after a loop was only ended by a reboot', () => {
     expect(loopsOf([5, 5, 420], 120)).toEqual([]);
+  });
+
+  it.each(['task: non-zero exit (255)', 'No such container: web.1'])(
+    'is in none after three power cuts: %s',
+    (error) => {
+      expect(loopsOf([80, 140, 200], 30, 'failed', error)).toEqual([]);
+    },
+  );
+
+  it('is in a loop if its program soon ends with the status of a power cut', () => {
+    expect(loopsOf([20, 20, 20], 1, 'failed', 'task: non-zero exit (255)')).toHaveLength(1);
   });
 
   it('is in none after two failures, after rare ones, or after restarts', () => {
