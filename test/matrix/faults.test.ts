@@ -134,7 +134,9 @@ describe('an environment of existing machines', () => {
     environment.configure(config([node(good, 'manager'), node(strange)]));
     const outcome = await environment.up();
     expect(outcome.succeeded).toBe(false);
-    expect(outcome.text).toContain(`node2: joining the swarm failed: it is a member of another swarm (${id})`);
+    expect(outcome.text).toContain(
+      `node2: joining the swarm failed: it is a member of another swarm (${id}, with managers at ${strange.address})`,
+    );
     expect(await shell.run(strange, "docker info --format '{{.Swarm.Cluster.ID}}'")).toContain(id);
   });
 

@@ -139,6 +139,7 @@ it('the first up after init is refused with all that it would do', async () => {
     'would stop its tasks of notes, which need node.hostname==gamma',
     'would remove the service web_front',
     'to keep: configs.site: { external: true, name: blog_site }',
+    'to keep: under allow: - { port: 8080 }',
   ]) {
     expect(text).toContain(line);
   }
@@ -147,7 +148,8 @@ it('the first up after init is refused with all that it would do', async () => {
 it('with the lines of the refusal and the config as it is, up takes the swarm over and keeps its settings', async () => {
   installation.write('site.conf', 'hello\n');
   const stacks = Object.fromEntries(Object.keys(COMPOSE).map((name) => [name, { compose: `${name}.yaml` }]));
-  set('production', { nodes: nodes(CAREFUL), stacks });
+  const firewall = { publishedPorts: 'closed', allow: [{ port: 8080 }] };
+  set('production', { nodes: nodes(CAREFUL), stacks, hosts: { firewall } });
   const before = await settings();
   expect(before.join()).toContain('Autolock Managers: true');
   const text = await succeeding('up', 'production', '--yes');

@@ -35,7 +35,9 @@ describe('the operating systems of a running swarm', () => {
     await machines.boot(...ALL);
     const nodes = ALL.map((number) => machines.node(number, number <= 3 ? 'manager' : 'worker'));
     const web = { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '2' } };
-    environment = await Environment.create('e2e-update', existingEnvironment(nodes, { stacks: { web } }));
+    // Settings for the daemon would restart the Docker of a swarm that is taken over.
+    const settings = existingEnvironment(nodes, { engine: {}, stacks: { web } });
+    environment = await Environment.create('e2e-update', settings);
     succeed(await environment.up());
     await offerUpdate(machines, 1, true);
     await offerUpdate(machines, 3, false);
