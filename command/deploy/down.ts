@@ -39,7 +39,8 @@ interface DownOptions {
 }
 
 export function addDown(program: Command): void {
-  const description = 'delete an environment with its state and all machines created for it';
+  const description =
+    'delete an environment with its state and all machines created for it; your own keep their volumes';
   withPulumiOptions(environmentCommand(program, 'down', description))
     .addOption(yesOption())
     .option('--leave', 'only forget the environment: its swarm and everything on its machines keep running')

@@ -22,7 +22,7 @@ interface EnvFileReference {
 }
 
 /** Lists the env files of a service. Later ones take precedence. */
-function envFileReferences(service: Cursor): EnvFileReference[] {
+export function envFileReferences(service: Cursor): EnvFileReference[] {
   const files = service.at('env_file');
   if (!files.present) return [];
   if (isRecord(files.value)) files.report('must be a path, or a list');

@@ -1,4 +1,4 @@
-/** Keeps the folder .state, which has the passphrase for the state's secrets, out of git. */
+/** Keeps secrets out of git, above all the folder .state, which has the passphrase for those of the state. */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
@@ -36,6 +36,12 @@ export function completeGitignore(folder: string): string[] {
   const lines = [...(text === '' || text.endsWith('\n') ? [] : ['']), ...missing];
   if (missing.length > 0) appendFileSync(file, lines.map((line) => line + end).join(''));
   return missing;
+}
+
+/** Returns false without git, outside of a repository, and for a file that git tracks. */
+export function isIgnored(file: string): boolean {
+  const options = { cwd: path.dirname(file), env: process.env, stdio: 'ignore' } as const;
+  return spawnSync('git', ['check-ignore', '--quiet', '--', `./${path.basename(file)}`], options).status === 0;
 }
 
 /** Warns if git tracks the passphrase. Says nothing without git, or outside of a repository. */

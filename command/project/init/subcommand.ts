@@ -133,7 +133,7 @@ async function draftFromAnswers(folder: ProjectFolder, environment: string, opti
     files: projectFiles(settings, folder),
     needed: kind === 'existing' ? [...managers, ...workers].filter((at) => !examples.includes(at)) : [kind],
     notice: portsNotice(kind),
-    next: nextSteps(environment, 'edit', kind),
+    next: nextSteps(environment, 'edit', settings),
   };
 }
 
@@ -157,7 +157,7 @@ async function draftFromSwarm(
     files: { ...projectFrame({ environment, backend }, settings, projectFolder), ...files },
     needed: [],
     notice: report,
-    next: nextSteps(environment, 'look through', 'existing'),
+    next: nextSteps(environment, 'look through', { kind: 'existing', sudo: false }),
   };
 }
 
@@ -296,10 +296,11 @@ function portsNotice(kind: ProjectSettings['kind']): string | undefined {
 }
 
 /** @param verb what to do with the environment file */
-function nextSteps(environment: string, verb: string, kind: ProjectSettings['kind']): string {
+function nextSteps(environment: string, verb: string, { kind, sudo }: Pick<ProjectSettings, 'kind' | 'sudo'>): string {
   const aws = kind === 'aws' ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
+  const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword   # if sudo asks for one\n` : '';
   return `
 Next: ${verb} Pulumi.${environment}.yaml, then
-${aws}  npx ${PACKAGE} preview ${environment}
+${aws}${password}  npx ${PACKAGE} preview ${environment}
   npx ${PACKAGE} up ${environment}`;
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import * as path from 'node:path';
 import { EXAMPLE } from '../../../command/project/init/project-files';
 import { canAsk, choose } from '../../../command/terminal/question';
@@ -57,6 +58,20 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
   const environment = readYaml(JSON.stringify(settings()).replaceAll('"shop/', '"HOME/shop/'), folder());
   expect([environment.warnings, environment.volumes]).toEqual([[], { 'shop_folder-uploads': 'pinned' }]);
   expect([await add(), read('Pulumi.home.yaml')]).toEqual([0, added]);
+});
+
+it('names the files that may have passwords, unless git ignores them', async () => {
+  execFileSync('git', ['init', '--quiet', folder()]);
+  write('.gitignore', 'ignored.env\n');
+  for (const file of ['.env', 'web.env', 'ignored.env', 'token', 'key']) write(`shop/${file}`, 'A=b\n');
+  web(
+    'env_file: [.env, web.env, ignored.env, { path: none.env, required: false }], secrets: [token], volumes: [./key:/key]',
+    'secrets: { token: { file: ./token } }',
+  );
+  expect(await add('--secret', './key')).toBe(0);
+  expect(said.join()).toMatch(
+    /\.gitignore .*\n {2}shop\/\.env\n {2}shop\/web\.env\n {2}shop\/key\n {2}shop\/token\n\n/,
+  );
 });
 
 describe('a folder that may be several things', () => {

@@ -7,6 +7,7 @@ import { CONFIG_KEY } from '../../../../config/file/environment-file';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { stackName } from '../../../../config/schema/stack';
 import { commandLine, page, subcommandLine } from '../../../../core/command-line';
+import { envFileReferences } from '../../../../core/compose/env-files';
 import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';
 import type { MountKind } from '../../../../core/compose/mounted';
 import { neededContents } from '../../../../core/compose/objects';
@@ -22,6 +23,7 @@ import type { NamedEnvironment } from '../../../target';
 import { canAsk, choose } from '../../../terminal/question';
 import { editFile } from '../../edit-file';
 import { environmentFile, mergedSettingsIn, readEnvironment } from '../../environment-file';
+import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
@@ -84,15 +86,15 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const mounts = kindsOf(decided);
   const parsed = requireValid(parse(files, { ...reading, stack, unknown, mounts }));
 
-  const hasEnvFiles = parsed.root
+  const envFiles = parsed.root
     .at('services')
     .records()
-    .some(([, service]) => service.at('env_file').present);
+    .flatMap(([, service]) => envFileReferences(service).map((one) => one.path));
   const entry = {
     compose,
     ...(hasVariables && { variablesFrom: inProject('.env') }),
     ...(Object.keys(variables).length > 0 && { variables }),
-    ...((hasEnvFiles || hasVariables) && { envFileFormat: 'compose' }),
+    ...((envFiles.length > 0 || hasVariables) && { envFileFormat: 'compose' }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
   // The key would also change what other stacks run. Then the preview warns of the services that aren't built.
@@ -108,9 +110,9 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
   });
 
-  const secrets = neededContents(parsed.model).filter(
-    ({ kind, file: from }) => kind === 'secret' && from === undefined,
-  );
+  const secrets = neededContents(parsed.model).filter(({ kind }) => kind === 'secret');
+  const secretMounts = decided.filter(({ kind }) => kind === 'secret').map((one) => one.path);
+  const confidential = ['.env', ...envFiles, ...secretMounts, ...secrets.flatMap((one) => one.file ?? [])];
   const lines = [
     `added stacks.${stack}${enablesBuilds ? ' and build' : ''} to ${path.basename(file)}`,
     ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
@@ -122,14 +124,27 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...section('Not deployed:', leftOut(files, parsed, stack)),
     ...portNotes(settings, stack, parsed.model),
     ...dataNotes(settings, stack, parsed.model),
+    ...section(
+      `Git doesn't ignore these files. Add those with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,
+      unignored(project.folder, folder, confidential),
+    ),
     ...section('Next:', [
       ...unknown.map((name) => secretSetLine(environment, ['stacks', stack, 'variables', name])),
-      ...secrets.map(({ key }) => secretSetLine(environment, ['stacks', stack, 'secrets', key])),
+      ...secrets
+        .filter((one) => one.file === undefined)
+        .map(({ key }) => secretSetLine(environment, ['stacks', stack, 'secrets', key])),
       subcommandLine('preview', environment),
       commandLine('up', environment),
     ]),
   ];
   console.log(lines.join('\n'));
+}
+
+/** Lists those of a stack's files that a commit of the project would include, by their path in the project. */
+function unignored(project: string, folder: string, names: readonly string[]): string[] {
+  return [...new Set(names.map((name) => path.resolve(folder, name)))]
+    .filter((file) => file.startsWith(path.join(project, path.sep)) && existsSync(file) && !isIgnored(file))
+    .map((file) => path.relative(project, file));
 }
 
 function parse(files: ComposeFiles, settings: Settings): ParsedCompose {
