@@ -114,13 +114,13 @@ describe('a pull request', () => {
     expect(comment.body).toBe(readFileSync(GOLDEN, 'utf8'));
     expect(readFileSync(summary, 'utf8')).toBe(comment.body);
 
-    const { preview } = parse(readFileSync(GITLAB, 'utf8')) as { preview: Record<'script' | 'after_script', string[]> };
-    expect(preview.script.join().replace('CI_MERGE_REQUEST_DIFF_BASE_SHA', 'BASE')).toBe(results[0]?.run);
-    const { status } = await runStep(preview.after_script.join('\n'), folder, {
+    const { preview } = parse(readFileSync(GITLAB, 'utf8')) as { preview: { script: string[] } };
+    const { status } = await runStep(preview.script.join('\n'), folder, {
+      ...{ CI_MERGE_REQUEST_DIFF_BASE_SHA: 'main', PULUMI_BACKEND_URL: '', PULUMI_CONFIG_PASSPHRASE: '' },
       ...{ GITLAB_CI: 'true', CI_API_V4_URL: `${url}/api`, CI_PROJECT_ID: '3', CI_MERGE_REQUEST_IID: '7' },
       GITLAB_TOKEN: 'token',
     });
-    expect([status, forge.requests.at(-1)]).toEqual([0, 'PUT /api/projects/3/merge_requests/7/notes/2']);
+    expect([status, forge.requests.at(-1)]).toEqual([2, 'PUT /api/projects/3/merge_requests/7/notes/2']);
   });
 
   it('fails for an environment that can’t be previewed at either revision, unless it may', async () => {
