@@ -207,6 +207,8 @@ export interface ApiNetwork {
   Options: Record<string, string> | null;
   EnableIPv6?: boolean;
   IPAM?: { Driver?: string; Config?: { Subnet?: string; IPRange?: string; Gateway?: string }[] | null };
+  /** The nodes in an overlay network, if the engine that was asked is one of them. Lists of networks leave it out. */
+  Peers?: { IP: string }[] | null;
 }
 
 /** A registry's information about an image. */

@@ -1,7 +1,8 @@
 /** With autolock, a restarted manager needs the unlock key before it takes part in the swarm again. */
 import { ApiError } from '../../core/docker/engine-api';
-import { messageOf, StepError } from '../../core/errors';
+import { messageOf, StepError, withFix } from '../../core/errors';
 import { type StepContext } from '../context';
+import { applyDaemonFile } from '../update/daemon';
 import { type Access, type LiveManager, type ConnectedMachine, type SwarmTarget } from './access';
 import { withDefaultLimits } from './limits';
 import { allUnlocked, lockedAmong, survey } from './survey';
@@ -15,6 +16,12 @@ type Context = Pick<StepContext, 'signal' | 'status'>;
  */
 const CALL_SECONDS = 20;
 
+/** An unlocked manager is in the ingress network within 5 s, measured on a busy lab. */
+const JOIN_MS = 20_000;
+
+/** On busy lab machines with one core, 8 of 37 unlocks left the manager without networks, once three in a row. */
+const MOST_RESTARTS = 5;
+
 /** Returns the key that unlocks managers (secret); undefined without autolock. */
 export async function readUnlockKey(
   { api, swarm }: Pick<LiveManager, 'api' | 'swarm'>,
@@ -25,29 +32,76 @@ export async function readUnlockKey(
 
 /**
  * Unlocks a manager if it is locked, and waits until it is in the swarm again. Does nothing for a machine outside of
- * any swarm.
+ * any swarm. Restarts Docker if the manager comes back without overlay networks.
  * @throws StepError if the key is wrong or after a timeout: the manager needs a majority of the managers to return
  */
 export async function unlockIfLocked(
   machine: ConnectedMachine,
   key: string,
   limitSeconds: number,
-  context: Context,
+  context: StepContext,
 ): Promise<void> {
+  for (let restarts = 0; ; restarts += 1) {
+    const wasLocked = await unlockAndWait(machine, key, limitSeconds, context);
+    if (!wasLocked || !(await lacksNetworks(machine, limitSeconds, context))) return;
+    const problem = `${machine.name}: unlocked, but without overlay networks`;
+    if (restarts === MOST_RESTARTS) {
+      context.warn(withFix(problem, 'see `journalctl -u docker` there; restart Docker, then run this again'));
+      return;
+    }
+    context.warn(`${problem}: restarting Docker`);
+    await applyDaemonFile(machine.ssh, 'restart', undefined, limitSeconds, context);
+  }
+}
+
+/** @returns false if the machine wasn't locked */
+async function unlockAndWait(
+  machine: ConnectedMachine,
+  key: string,
+  limitSeconds: number,
+  context: Context,
+): Promise<boolean> {
+  let wasLocked = false;
   const wait = {
     machine: machine.name,
     step: 'the unlocked manager to be in the swarm again',
     limitSeconds,
     fix: 'start the managers that are down: a majority of them is needed; see also `journalctl -u docker` on this one',
   };
-  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+  return waitUntil(wait, context, async (): Promise<Observation<boolean>> => {
     const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
     if (swarm.LocalNodeState === 'locked') {
+      wasLocked = true;
       await unlock(machine, key, context);
       return { pending: 'unlocked, not ready yet' };
     }
     if (swarm.LocalNodeState === 'pending') return { pending: 'connecting to the other managers' };
-    return { done: true };
+    return { done: wasLocked };
+  });
+}
+
+/**
+ * An unlock tells Docker's networking that the node leaves the swarm, and then that it joins. If the first is handled
+ * last, the node is Ready, but has no overlay network until Docker restarts (moby 26.1: `UnlockSwarm` in daemon/cluster,
+ * `agentClose` in libnetwork). The ingress network shows that, as every node takes part in it.
+ */
+function lacksNetworks({ name, api }: ConnectedMachine, limitSeconds: number, context: Context): Promise<boolean> {
+  const { signal } = context;
+  const fix = 'check its log on the machine: journalctl -u docker --no-pager -n 50';
+  const wait = { machine: name, step: 'the unlocked manager to join the overlay networks', limitSeconds, fix };
+  let lacksSince: number | undefined;
+  return waitUntil(wait, context, async (): Promise<Observation<boolean>> => {
+    try {
+      const listed = (await api.networks({}, { signal })).find(({ Ingress }) => Ingress);
+      if (!listed || (await api.network(listed.Id, { signal })).Peers?.length) return { done: false };
+    } catch (error) {
+      // Quorum is lost for a moment if another manager has to restart.
+      signal.throwIfAborted();
+      lacksSince = undefined;
+      return { pending: messageOf(error) };
+    }
+    lacksSince ??= Date.now();
+    return Date.now() - lacksSince < JOIN_MS ? { pending: 'not in the ingress network yet' } : { done: true };
   });
 }
 
@@ -90,7 +144,7 @@ async function unlockAll(
   { managers, limits }: SwarmTarget,
   locked: readonly string[],
   keys: string[],
-  context: Context,
+  context: StepContext,
 ): Promise<unknown[]> {
   const { readySeconds } = withDefaultLimits(limits);
   const endpoints = managers.filter(({ name }) => locked.includes(name));
@@ -106,7 +160,7 @@ async function unlockWithAny(
   machine: ConnectedMachine,
   keys: string[],
   limitSeconds: number,
-  context: Context,
+  context: StepContext,
 ): Promise<void> {
   const [key = '', ...others] = keys;
   try {

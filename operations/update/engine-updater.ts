@@ -6,7 +6,7 @@ import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/end
 import { hostnameOf, isManager, nameOf } from '../../core/swarm/membership/nodes';
 import { nodesToPromote } from '../../core/swarm/membership/plan';
 import { type UpdateRank } from '../../core/swarm/membership/rolling-update';
-import { type Access, type LiveManager, type RunOnManager, type ConnectedMachine } from '../access/access';
+import { type Access, type LiveManager, type RunOnManager } from '../access/access';
 import { type Limits } from '../access/limits';
 import { isServerError, NoManager } from '../access/no-manager';
 import { waitReady, changeManagersAlone, setRole } from '../access/nodes';
@@ -150,8 +150,7 @@ export class EngineUpdater {
     const node = await this.findNode(managers, context, (one) => hostnameOf(one) === machine.name);
     await change.change();
     if (!node) {
-      const isSettled = ({ Swarm: swarm }: ApiInfo): Promise<boolean> =>
-        Promise.resolve(swarm.LocalNodeState !== 'pending');
+      const isSettled = ({ Swarm: swarm }: ApiInfo): boolean => swarm.LocalNodeState !== 'pending';
       await waitForEngine(this.access, machine, limits.engineSeconds, context, isSettled);
       return;
     }
@@ -170,11 +169,15 @@ export class EngineUpdater {
     context: StepContext,
   ): Promise<boolean> {
     context.status('waiting for the engine to be in the swarm again');
-    const isSettled = async (info: ApiInfo, engine: ConnectedMachine): Promise<boolean> => {
-      if (key !== undefined) await unlockIfLocked(engine, key, limits.readySeconds, context);
-      return ['active', 'inactive'].includes(info.Swarm.LocalNodeState);
-    };
-    const { info } = await waitForEngine(this.access, machine, limits.engineSeconds, context, isSettled);
+    const waitFor = (...states: string[]): ReturnType<typeof waitForEngine> =>
+      waitForEngine(this.access, machine, limits.engineSeconds, context, ({ Swarm }) =>
+        states.includes(Swarm.LocalNodeState),
+      );
+    if (key !== undefined) {
+      const { engine } = await waitFor('active', 'inactive', 'locked', 'pending');
+      await unlockIfLocked(engine, key, limits.readySeconds, context);
+    }
+    const { info } = await waitFor('active', 'inactive');
     return info.Swarm.LocalNodeState === 'active' && info.Swarm.NodeID === nodeId;
   }
 

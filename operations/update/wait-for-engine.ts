@@ -15,7 +15,7 @@ export async function waitForEngine(
   machine: MachineEndpoint,
   limitSeconds: number,
   context: StepContext,
-  isAccepted: (info: ApiInfo, engine: ConnectedMachine) => Promise<boolean> = () => Promise.resolve(true),
+  isAccepted: (info: ApiInfo) => boolean = () => true,
 ): Promise<{ engine: ConnectedMachine; info: ApiInfo }> {
   const wait = {
     machine: machine.name,
@@ -27,7 +27,7 @@ export async function waitForEngine(
     try {
       const engine = await access.connect(machine, context);
       const info = await engine.api.info({ signal: context.signal });
-      if (await isAccepted(info, engine)) return { done: { engine, info } };
+      if (isAccepted(info)) return { done: { engine, info } };
       const { LocalNodeState: state, Error: error } = info.Swarm;
       return { pending: `its state in the swarm is ${state}${error ? `: ${error}` : ''}` };
     } catch (error) {

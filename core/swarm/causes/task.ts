@@ -5,6 +5,7 @@ const FIXES: readonly [RegExp, string][] = [
   [/insufficient resources/, 'lower deploy.resources.reservations, or add a node'],
   [/max replicas per node/, 'lower the replicas, raise max_replicas_per_node, or add a node'],
   [/host-mode port already in use/, 'run at most one task with this port on each node, and update it with stop-first'],
+  [/when swarm is not active/, 'restart Docker on that node, which has lost its overlay networks'],
   [/unsupported platform/, 'push the image for the platform of these nodes too'],
   [
     /no node of the swarm matches|scheduling constraints not satisfied/,

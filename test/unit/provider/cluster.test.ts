@@ -104,6 +104,38 @@ describe('a cluster', () => {
       await expect(wrong).rejects.not.toThrow(/SWMKEY/);
     });
 
+    describe('and whose Docker loses its overlay networks in an unlock', () => {
+      async function unlockWith(badUnlocks: number) {
+        begin({ node1: 'locked' });
+        const network = () =>
+          Promise.resolve({ Peers: swarm.unlocked.length > badUnlocks ? [{ IP: '10.0.0.1' }] : null });
+        const api = Object.assign(swarm.engine('node1'), {
+          networks: () => Promise.resolve([{ Id: 'i', Ingress: true }]),
+          network,
+        });
+        const exec = jest.fn(() => {
+          swarm.states.set('node1', 'locked');
+          return Promise.resolve({ code: 0 });
+        });
+        let now = 0;
+        const clock = jest.spyOn(Date, 'now').mockImplementation(() => (now += 10_000));
+        const own = contextOf('dev');
+        await unlockIfLocked({ name: 'node1', api, ssh: { exec } } as never, 'SWMKEY-1', 600, own).finally(() => {
+          clock.mockRestore();
+        });
+        return { restarts: exec.mock.calls.length, state: swarm.states.get('node1'), said: own.said.join('\n') };
+      }
+
+      it.each([0, 1, 2])('restarts it until it has them: %i times', async (times) => {
+        expect(await unlockWith(times)).toMatchObject({ restarts: times, state: 'active' });
+      });
+
+      it('gives up after five restarts, with the manager unlocked', async () => {
+        const said: unknown = expect.stringMatching(/node1: unlocked, but without overlay networks\n\s+fix: /);
+        expect(await unlockWith(Infinity)).toEqual({ restarts: 5, state: 'active', said });
+      });
+    });
+
     it('leaves machines alone that are not locked', async () => {
       const { access } = begin({ node1: 'active', node2: 'inactive' });
       for (const manager of swarm.managers)

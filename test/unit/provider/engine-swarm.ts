@@ -120,6 +120,7 @@ export class FakeSwarm {
           ? Promise.resolve([...this.nodes])
           : Promise.reject(new ApiError('manager', 'listing the nodes', 503, 'The swarm does not have a leader.')),
       node: (id) => Promise.resolve(this.find(id)),
+      networks: () => Promise.resolve([]),
       services: () => Promise.resolve([web]),
       tasks: () => Promise.resolve([...this.tasks]),
       nodeUpdate: (id, _version, spec) => {
