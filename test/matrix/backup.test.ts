@@ -9,8 +9,8 @@ import { lasting } from '../support/reliability';
 
 const LAB = { LAB: 'backup', LAB_SUBNET: '10.73.0' };
 const NAMES = ['node1', 'node2', 'node3', 'node4', 'node5'];
-/** Seconds from the command to the page with its data; the machines have booted before. */
-const LIMIT = 300;
+/** Seconds from the command to the page with its data, on booted machines: 196 alone, 323 beside another lab. */
+const LIMIT = 450;
 /** If this named pipe exists, the backup of a folder reads from it, and then hangs. */
 const HOLD = '/run/hold-backup';
 
@@ -85,7 +85,8 @@ describe('a swarm that is backed up and lost', () => {
     expect(text).toMatch(/^node5 +volume shop_data: saved in \d+ s \(\S+B, not in use\)$/m);
     expect(text).toMatch(/^node5 +folder \/srv\/photos: saved in \d+ s \(8B\)$/m);
     expect(text.match(/state of the swarm: saved/g)).toHaveLength(1);
-    expect(text).toMatch(/^project: \d+ MB saved, with the state and its passphrase/m);
+    // The key of a test environment is with a key service.
+    expect(text).toMatch(/^project: \d+ MB saved, with the state but not the key of its secrets/m);
     expect(text).toMatch(/^node4 +volume shop_data, on node5: \S+ restored and compared \(\S+Z\)$/m);
     await expect(environment.make('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
   });

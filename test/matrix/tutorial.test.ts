@@ -112,7 +112,7 @@ it('step 3 serves it by HTTPS, with a certificate that curl verifies', async () 
 
 it('step 4 makes a verified backup, and leaves no secret in the file', async () => {
   const printed = await reader.follow(step(4));
-  expect(printed).toMatch(/shop_data.*restored and compared[^]*\n[\da-f]{48}\n$/);
+  expect(printed).toMatch(/with the state and its passphrase[^]*shop_data.*restored and compared[^]*\n[\da-f]{48}\n$/);
   const file = readFileSync(path.join(reader.place, 'Pulumi.production.yaml'), 'utf8');
   for (const secret of [PASSWORD, 'dummy', printed.slice(-49, -1)]) expect(file).not.toContain(secret);
 });
