@@ -68,6 +68,11 @@ async function underLoad(...args: string[]): Promise<Result & { failed: { site: 
       `${name}: ${one.failures.length} of ${one.requests} failed${[...new Set(one.failures.map(({ why }) => ` (${why})`))].join('')}`,
   );
   process.stderr.write(`  ${expect.getState().currentTestName ?? ''}: ${counts.join('; ')}\n`);
+  // What happened can't be found out later, as the next test goes on.
+  if (result.status !== 0) {
+    const tasks = await machines.run(1, 'docker service ps --no-trunc shop_web');
+    process.stderr.write(`${result.text.slice(-3000)}\n${tasks.join('\n')}\n`);
+  }
   return { ...result, failed: { site: site.failures.length, port: port.failures.length } };
 }
 
