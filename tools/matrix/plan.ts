@@ -7,7 +7,7 @@ export type Durations = Readonly<Partial<Record<string, number>>>;
 const UNMEASURED = 120;
 
 /** Files whose client overloads their machines if another file shares two processors with them. Requests fail then. */
-const ALONE = ['https'];
+const ALONE = ['https', 'releases'];
 
 /**
  * Selects the requested test files, or all.

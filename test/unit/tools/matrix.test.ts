@@ -33,8 +33,8 @@ describe('the test files of make test-all', () => {
     expect(longestFirst(ALL, { dev: 30, storage: 600 })).toEqual(['storage', 'quorum', 'dev']);
   });
 
-  it('run at the same time, except https, which overloads its machines then', () => {
-    expect(divide(['https', ...ALL])).toEqual({ together: ALL, alone: ['https'] });
+  it('run at the same time, except those that overload their machines then', () => {
+    expect(divide(['https', 'releases', ...ALL])).toEqual({ together: ALL, alone: ['https', 'releases'] });
   });
 
   it('take at least their share of the time, and no longer than one after the other', () => {
