@@ -31,7 +31,7 @@ beforeAll(async () => {
 });
 afterAll(() => environment.close());
 
-it('a released state on AWS opens with nothing changed in the account, on the machines or in the swarm', async () => {
+it('a released state on AWS opens with nothing changed in the account or on the machines', async () => {
   const done = (): unknown =>
     structuredClone([simulation.record.steps, simulation.machines.map((one) => one.partsSetUp)]);
   const before = done();
@@ -39,8 +39,8 @@ it('a released state on AWS opens with nothing changed in the account, on the ma
   await environment.account.publishImage();
   const { calls, changes } = await environment.command('up');
   expect(calls).toEqual([]);
-  // The release used Pulumi's default provider.
-  expect(changes).toEqual(['created swarm swarm']);
+  // The release used Pulumi's default provider, and didn't mark the swarm as the environment's.
+  expect(changes).toEqual(['created swarm swarm', `updated Cluster ${environment.name}`]);
   expect(done()).toEqual(before);
 });
 
