@@ -1,5 +1,4 @@
 /** Finds out what the paths that a compose file mounts stand for. */
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { besideCompose } from '../../../../core/compose/files';
@@ -11,6 +10,7 @@ import { contextPaths } from '../../../../core/docker/build-context';
 import { copiesOf } from '../../../../core/docker/dockerfile';
 import { readSource } from '../../../../core/read-text';
 import { grouped } from '../../../../core/records';
+import { isIgnored } from '../../init/gitignore';
 
 /** A path that services mount. */
 export interface MountedPath {
@@ -61,7 +61,7 @@ function judge(file: string, root: Cursor, place: string, mounts: readonly PathM
   if (!statSync(onDisk).isDirectory()) return { ...judgeFile(onDisk, isWritable), isFile: true };
   if (isWritable && isEmpty(onDisk)) return { kind: 'data', reason: 'it is empty' };
   // First the signs of data: any other answer would lose what the service writes.
-  if (isWritable && isIgnoredByGit(onDisk)) return { kind: 'data', reason: 'git ignores it', isGuess: true };
+  if (isWritable && isIgnored(onDisk)) return { kind: 'data', reason: 'git ignores it', isGuess: true };
   if (isWritable && [place, ...mounts.map(({ mount }) => mount.target)].some((one) => FOR_DATA.test(one)))
     return { kind: 'data', reason: 'its name or place is one for data', isGuess: true };
   if (mounts.every(({ service, mount }) => isInImage(file, root.at('services').at(service), onDisk, mount.target)))
@@ -120,9 +120,4 @@ function isInImage(file: string, service: Cursor, folder: string, target: string
   return (
     isCopied && contextPaths(context, dockerfile).some((one) => inContext === '' || one.startsWith(`${inContext}/`))
   );
-}
-
-function isIgnoredByGit(place: string): boolean {
-  const options = { cwd: path.dirname(place), env: process.env, stdio: 'ignore' } as const;
-  return spawnSync('git', ['check-ignore', '--quiet', '--', `./${path.basename(place)}`], options).status === 0;
 }
