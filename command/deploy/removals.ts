@@ -41,7 +41,9 @@ export function removalsIn(steps: readonly PreviewStep[]): RemovalsByUrn {
     // Pulumi deletes the resource of a renamed node, but its machine stays in the swarm.
     const address = existingAddress(oldState);
     if (op === 'delete' && (address === undefined || !joining.has(address))) removals.set(urn, 'remove');
-    if (['replace', 'create-replacement', 'delete-replaced'].includes(op)) removals.set(urn, 'replace');
+    if (op === 'replace' || op === 'create-replacement') removals.set(urn, 'replace');
+    // A stack that only makes room for another one has no other step.
+    if (op === 'delete-replaced' && !removals.has(urn)) removals.set(urn, 'remove');
   }
   return removals;
 }

@@ -20,6 +20,14 @@ it.each([
   expect(removalsIn(steps).has('old')).toBe(isRemoved);
 });
 
+it.each([
+  [['delete-replaced'], 'remove'],
+  [['delete-replaced', 'replace', 'create-replacement'], 'replace'],
+  [['create-replacement', 'replace', 'delete-replaced'], 'replace'],
+])('the steps %j of a stack are called %s', (ops, action) => {
+  expect(removalsIn(ops.map((op) => ({ op, urn: 'web' }))).get('web')).toBe(action);
+});
+
 it('names each created machine of a released state once, and does not promise that volumes stay', () => {
   const state = readFileSync(path.join(__dirname, '../../released/fda450f/state.json'), 'utf8');
   const text = removingAll((JSON.parse(state) as { deployment: { resources: StoredResource[] } }).deployment.resources);
