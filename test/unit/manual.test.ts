@@ -68,15 +68,24 @@ describe('`make`, which only a clone has,', () => {
   });
 });
 
+const links = pages.flatMap((page) =>
+  [...read(page).matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].map(([, file, anchor]) => ({
+    page,
+    target: file ? path.join(path.dirname(page), file) : page,
+    anchor,
+  })),
+);
+
 it('every link between pages leads to a file, and to a heading that it has', () => {
-  const broken = pages.flatMap((page) =>
-    [...read(page).matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].flatMap(([link, file, anchor]) => {
-      const target = file ? path.join(path.dirname(page), file) : page;
-      const isThere = existsSync(path.join(root, target)) && (!anchor || anchorsOf(target).includes(anchor));
-      return isThere ? [] : [`${page}: ${link}`];
-    }),
+  const broken = links.filter(
+    ({ target, anchor }) => !existsSync(path.join(root, target)) || (anchor && !anchorsOf(target).includes(anchor)),
   );
   expect(broken).toEqual([]);
+});
+
+it('the pages in the package link only to files that it has', () => {
+  const packed = new Set(read('test/golden/package.txt').split('\n'));
+  expect(links.filter(({ page, target }) => packed.has(page) && !packed.has(target))).toEqual([]);
 });
 
 it('every page that a message names exists, with its heading', () => {
