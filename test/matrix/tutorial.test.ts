@@ -118,7 +118,8 @@ it('step 4 makes a verified backup, and leaves no secret in the file', async () 
 });
 
 it('step 5 releases a second version, and returns to the first', async () => {
-  expect(await reader.follow(step(5))).toMatch(/Version 2\n[^]*runs release \d[^]*Version 1\n/);
+  // Step 3 has made release 2, in which the service joins the network of the proxies.
+  expect(await reader.follow(step(5))).toMatch(/Version 2\n[^]*runs release 2, until[^]*Version 1\n/);
 });
 
 it('step 6 shows the visualizer through a tunnel, and at no node', async () => {

@@ -49,6 +49,14 @@ it('--key names the private key, from the home folder', async () => {
   );
 });
 
+it.each([
+  ['ada', true],
+  ['root', false],
+])('--user %s is told how to store the password for sudo: %s', async (user, isTold) => {
+  await run('init', 'home', '--managers', '192.0.2.1', '--user', user);
+  expect(said.join().includes('secret set home ssh.sudoPassword')).toBe(isTold);
+});
+
 it('--state in an existing project points to state move', async () => {
   await init();
   expect([await init('--state', 's3://states'), said.at(-1)]).toEqual([2, expect.stringContaining('state move <url>')]);

@@ -5,6 +5,7 @@ import { fullNetwork } from '../../../../core/swarm/causes/addresses';
 import { causeInContainer } from '../../../../core/swarm/causes/container';
 import { invalidCertificate } from '../../../../core/swarm/causes/node';
 import { brokenRoute } from '../../../../core/swarm/causes/route';
+import { fixForErrors } from '../../../../core/swarm/causes/task';
 import { judgeConvergence } from '../../../../core/swarm/services/convergence';
 import { recentCrashLoops } from '../../../../core/swarm/services/failure-signs';
 import { aNode, aService, aTask } from './builders';
@@ -153,4 +154,10 @@ describe('the error of an engine', () => {
   it('is left as it is otherwise', () => {
     expect(invalidCertificate('context deadline exceeded', 'worker')).toBeUndefined();
   });
+});
+
+it('a task that a node without overlay networks rejects asks for a restart of Docker', () => {
+  expect(fixForErrors(['cannot create a swarm scoped network when swarm is not active'])).toMatch(
+    /^restart Docker on that node/,
+  );
 });
