@@ -142,11 +142,12 @@ it('off and at once on keep the same instances, at other addresses', async () =>
   const joins = simulation.record.of('join');
   await environment.command('off');
   expect(simulation.machines.filter(({ power }) => power === 'on')).toEqual([]);
-  const { text } = await environment.command('on');
+  await environment.command('on');
   expectSwarmOf(NAMES);
   expect([ids(), simulation.record.of('join')]).toEqual([before.map(({ id }) => id), joins]);
   const addresses = environment.account.existing.map(({ publicAddress }) => publicAddress);
   expect(before.filter(({ publicAddress }) => addresses.includes(publicAddress))).toEqual([]);
+  const { text } = await environment.command('outputs');
   expect(text).toContain(`ssh://swarm@${environment.account.instance('manager1').publicAddress}`);
 });
 
