@@ -203,10 +203,10 @@ describe('a swarm of different systems', () => {
     expect(ALL.filter((_, index) => after[index] !== before[index])).toEqual([1, 2]);
     expect(await onEach("dpkg-query -W -f '${Version}' lab-notes")).toEqual(['2', '2', '2']);
     await expectRules([2, 3], [1, 3]);
+    await expectClosed();
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
     await expectAnswers();
     await expectHttps();
-    await expectClosed();
   });
 
   it('has started the job once for each minute, also for those of the update, unless a drain stopped it', async () => {
@@ -237,5 +237,12 @@ describe('a swarm of different systems', () => {
     expect(await machines.run(1, lingering)).toEqual(['3']);
     const endTheHour = "systemctl list-timers --no-legend 'run-*' | awk '{ print $NF }' | xargs systemctl start --wait";
     expect(await machines.run(1, `${endTheHour}; ${lingering}`)).toEqual(['0']);
+  });
+
+  it('lets firewalld restart, and has its own rules back afterwards', async () => {
+    await machines.run(2, 'systemctl restart firewalld');
+    await waitOn(2, '! systemctl list-jobs | grep -q pulumi-swarm');
+    const check = 'firewall-cmd --state && sh /etc/pulumi-swarm/ports/load --check && iptables -w -S INPUT';
+    expect(await machines.run(2, check)).toContain('-A INPUT -j PULUMI-SWARM');
   });
 });

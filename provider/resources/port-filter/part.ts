@@ -42,5 +42,5 @@ export function filterPart(settings: FilterSettings, members: readonly string[])
 /** Removes the filter with an id, or all others. */
 export function filterRemoval(which: 'own' | 'others', id: string): HostScript {
   const call = which === 'own' ? 'remove_own_filter' : 'remove_other_filters';
-  return { script: `begin 'remove rules for published ports'\n${paths}${remove}${call} ${id}\n` };
+  return { script: `begin 'remove rules for published ports'\n${firewallPaths}${paths}${remove}${call} ${id}\n` };
 }

@@ -51,5 +51,8 @@ fi
 if [ -n "$found" ]; then
   is_in_force || found+=', not in force'
   [ -e "/etc/systemd/system/$firewall_unit" ] || found+=' until the next boot'
+  # The unit of 0.1.0 keeps firewalld from restarting.
+  ! { command -v firewall-cmd >/dev/null && grep -qs '^PartOf=' "/etc/systemd/system/$firewall_unit"; } ||
+    found+=', with an outdated unit'
 fi
 [ -z "$found$wanted" ] || show_setting firewall "$found" "$(digest rules "$wanted")"

@@ -21,9 +21,8 @@ remove_iptables() {
 
 # The folder is removed last, so that an interrupted removal is repeated.
 if [ "$FIREWALL" = no ] && [ -d "$firewall_folder" ]; then
-  [ ! -e "/etc/systemd/system/$firewall_unit" ] || systemctl disable --quiet --now "$firewall_unit"
   systemctl stop pulumi-swarm-firewall-grace.timer 2>/dev/null || true
-  rm -f "/etc/systemd/system/$firewall_unit"
+  remove_units "$(restarter_of "$firewall_unit")" "$firewall_unit"
   systemctl daemon-reload
   remove_nftables
   remove_iptables

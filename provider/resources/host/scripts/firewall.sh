@@ -29,8 +29,6 @@ use_iptables() {
   done
 }
 
-firewall_unit_text() { rules_unit_text 'Swarm ports for members of the swarm only' "${load[@]}"; }
-
 # Keeps the ports open to former members for an hour: a removed node leaves the swarm at the end of the run, and needs
 # its managers for that.
 let_in_former_members() {
@@ -53,12 +51,8 @@ else
   use_iptables
 fi
 systemctl stop pulumi-swarm-firewall-grace.timer 2>/dev/null || true
-if ! cmp -s <(firewall_unit_text) "/etc/systemd/system/$firewall_unit" ||
-  ! systemctl --quiet is-enabled "$firewall_unit" 2>/dev/null; then
-  firewall_unit_text | install_file "/etc/systemd/system/$firewall_unit"
-  # This also makes systemd reload its units, which takes seconds on a slow machine.
-  systemctl enable --quiet "$firewall_unit"
-fi
+unit_text=$(rules_unit_text 'Swarm ports for members of the swarm only' "${load[@]}")
+has_rules_unit "$firewall_unit" "$unit_text" || install_rules_unit "$firewall_unit" "$unit_text"
 systemctl restart "$firewall_unit" || {
   stop "the rules can't be loaded: $(journalctl -b -u "$firewall_unit" -n 5 -o cat | paste -sd ' ')" \
     'find out which kernel module is missing, or remove hosts.firewall from the environment file'

@@ -27,12 +27,9 @@ fi
 mkdir -p "$ports_folder" "${docker_drop_in%/*}"
 install_file "$ports_folder/load" <<<"$LOADER"
 for tool in "${tools[@]}"; do rules_for "$tool" | install_file "$ports_folder/$FILTER_ID.$tool"; done
-if ! cmp -s <(ports_unit_text) "/etc/systemd/system/$ports_unit" || ! cmp -s <(docker_drop_in_text) "$docker_drop_in" ||
-  ! systemctl --quiet is-enabled "$ports_unit" 2>/dev/null; then
-  ports_unit_text | install_file "/etc/systemd/system/$ports_unit"
+if ! has_rules_unit "$ports_unit" "$(ports_unit_text)" || ! cmp -s <(docker_drop_in_text) "$docker_drop_in"; then
   docker_drop_in_text | install_file "$docker_drop_in"
-  # This also makes systemd reload its units.
-  systemctl enable --quiet "$ports_unit"
+  install_rules_unit "$ports_unit" "$(ports_unit_text)"
 fi
 systemctl restart "$ports_unit" || stop "they can't be loaded: $(journalctl -b -u "$ports_unit" -n 5 -o cat | paste -sd ' ')" \
   "correct or remove the file in $ports_folder that this names, then run it again"

@@ -26,14 +26,11 @@ remove_other_filters() {
 
 # remove_own_filter ID: with the last filter, also removes what loads it.
 remove_own_filter() {
-  local file unit
+  local file
   for file in "$ports_folder/$1".*; do remove_filter "$file"; done
   for file in "$ports_folder"/*.{nft,iptables,ip6tables}; do return 0; done
   [ -d "$ports_folder" ] || return 0
-  for unit in "$follower_unit" "$ports_unit"; do
-    [ ! -e "/etc/systemd/system/$unit" ] || systemctl disable --quiet --no-reload --now "$unit"
-    rm -f "/etc/systemd/system/$unit"
-  done
+  remove_units "$follower_unit" "$(restarter_of "$ports_unit")" "$ports_unit"
   rm -f "$docker_drop_in"
   systemctl daemon-reload
   rm -r "$ports_folder"

@@ -9,6 +9,7 @@ import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/ma
 /** Probes for ESP, in which encrypted overlay networks send their packets. */
 const ESP = ['member esp 50', 'stranger esp 50', 'member esp 50 v6', 'stranger esp 50 v6'];
 const UNIT = 'systemd/system/pulumi-swarm-firewall.service';
+const RESTARTER = 'pulumi-swarm-firewall-restart.service';
 
 const rules = (more: Partial<FirewallRules> = {}): FirewallRules => ({
   members: ['10.9.0.1', '10.9.0.2', 'fd09::2'],
@@ -28,7 +29,7 @@ beforeEach(() => {
     'systemctl',
     `echo "$*" >>$LOG/systemctl
      case "$*" in restart*) sed -n 's/^ExecStart=//p' /etc/${UNIT} | while read -r line; do eval "$line" || exit 1; done ;;
-       disable*) [ -e /etc/${UNIT} ] ;; esac`,
+       disable*) for unit; do :; done; [ -e "/etc/systemd/system/$unit" ] ;; esac`,
   );
   root.install('systemd-run', 'echo "$*" >>$LOG/timers');
 });
@@ -150,7 +151,7 @@ describe.each(['nftables', 'iptables'])('the firewall with %s', (backend) => {
     expect(run(firewall(rules())).status).toBe(0);
     expect(root.read(UNIT)).toMatch(/^Before=network-pre\.target docker\.service/m);
     expect(root.read(UNIT)).toMatch(/^After=.*nftables\.service/m);
-    expect(root.log('systemctl')).toContain('enable --quiet pulumi-swarm-firewall.service');
+    expect(root.log('systemctl')).toContain(`enable --quiet pulumi-swarm-firewall.service ${RESTARTER}`);
   });
 
   it('loads its rules again when a service that flushes rules is reloaded', () => {
@@ -158,6 +159,14 @@ describe.each(['nftables', 'iptables'])('the firewall with %s', (backend) => {
     const commands = (key: string): string[] | null => root.read(UNIT).match(new RegExp(`(?<=^${key}=).*`, 'gm'));
     expect(commands('ReloadPropagatedFrom')).toEqual([expect.stringContaining('nftables.service')]);
     expect(commands('ExecReload')).toEqual(commands('ExecStart'));
+  });
+
+  it('loads its rules again when such a service has started, and is part of none, as they stop each other', () => {
+    expect(run(firewall(rules())).status).toBe(0);
+    expect(root.read(`systemd/system/${RESTARTER}`)).toMatch(
+      /^ExecStart=.* restart pulumi-swarm-firewall\.service$[^]*^WantedBy=nftables\.service .*firewalld\.service$/m,
+    );
+    expect(root.read(UNIT)).not.toContain('PartOf=');
   });
 });
 

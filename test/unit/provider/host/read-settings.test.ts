@@ -143,6 +143,13 @@ it('firewall rules of iptables are detected in the same states', () => {
   expect(second?.found.firewall).toMatch(/, not in force$/);
 });
 
+it('the firewall’s unit of 0.1.0 is only outdated on a machine with firewalld', () => {
+  const wanted = partsFor({ firewall: rules });
+  const asReleased = `${setUp(wanted)}\necho PartOf=firewalld.service >>${UNIT}`;
+  const looks = looksAfter(wanted, asReleased, `ln -s /bin/true ${root.folder}/bin/firewall-cmd`, setUp(wanted));
+  expect(looks.map((look) => differingPaths(look.found, look.wanted))).toEqual([[], ['firewall'], []]);
+});
+
 it('settings that are to be removed from a host are detected, too', () => {
   const before = partsFor({
     kernelModules: ['nbd'],
