@@ -6,7 +6,6 @@ import { StepError } from '../../core/errors';
 import { type HostKey } from '../../core/ssh/host-key';
 import { ConnectionPool, type GetOptions } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
-import { needsSudo } from '../../core/ssh/shell';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
 import { type Owner } from '../../core/swarm/owner';
 import { within } from '../../core/time-limit';
@@ -45,16 +44,11 @@ const MANAGER_RETRY_MS = 500;
 /** Milliseconds for which the manager that answered last is used again unasked, as it would answer the same. */
 const REUSE_MS = 250;
 
-/** Timeout in seconds for a question that can do without an answer. */
-const PATIENCE_SECONDS = 10;
-
-/** With sudo, the engine is reached through a program, which starts beside those of all other reads of a refresh. */
-const SUDO_PATIENCE_SECONDS = 30;
-
-/** Returns how many seconds to wait for machines that may be down, if the work can go on without them. */
-export function patienceWith(machines: readonly MachineEndpoint[]): number {
-  return machines.some(({ connection }) => needsSudo(connection)) ? SUDO_PATIENCE_SECONDS : PATIENCE_SECONDS;
-}
+/**
+ * Seconds for the login to a machine that may be down. It doesn't limit what follows, or a busy machine would count as
+ * down: with a load of 24 on one processor, a login took 10 s, and `docker info` 12 s more.
+ */
+const LOGIN_SECONDS = 15;
 
 /** Runs repeatable work on any manager that works; see {@link Access.onManager}. */
 export type RunOnManager = <T>(work: (manager: ConnectedMachine) => Promise<T>) => Promise<T>;
@@ -67,7 +61,10 @@ export interface SwarmAccess {
   signal: AbortSignal;
 }
 
-export type AccessContext = Pick<StepContext, 'signal' | 'status' | 'waitsForElectionsOnly'>;
+export interface AccessContext extends Pick<StepContext, 'signal' | 'status' | 'waitsForElectionsOnly'> {
+  /** True if the work can go on without the machine: its login ends after {@link LOGIN_SECONDS}. Default: false. */
+  mayBeDown?: boolean;
+}
 
 /** The connections of one command, or of all resources of one provider process. */
 export class Access {
@@ -84,7 +81,10 @@ export class Access {
   constructor(public owner?: Owner) {}
 
   async ssh({ name, connection }: MachineEndpoint, context: AccessContext): Promise<SshConnection> {
-    return this.pool.get(name, connection, retryOptions(context));
+    const logIn = (signal: AbortSignal): Promise<SshConnection> =>
+      this.pool.get(name, connection, retryOptions({ ...context, signal }));
+    const { signal, mayBeDown } = context;
+    return mayBeDown ? within({ signal, seconds: LOGIN_SECONDS }, logIn) : logIn(signal);
   }
 
   /** Returns the host key that a machine presents, in wire format. @param known the key to ask for first */
@@ -175,13 +175,10 @@ export class Access {
    * @throws ForeignSwarm
    */
   async checkOwner(managers: readonly MachineEndpoint[], context: AccessContext): Promise<LiveManager | undefined> {
-    const limits = { signal: context.signal, seconds: patienceWith(managers) };
-    return within(limits, (signal) => this.askManagers(managers, undefined, { ...context, signal })).catch(
-      (error: unknown) => {
-        if (error instanceof ForeignSwarm || context.signal.aborted) throw error;
-        return undefined;
-      },
-    );
+    return this.askManagers(managers, undefined, { ...context, mayBeDown: true }).catch((error: unknown) => {
+      if (error instanceof ForeignSwarm || context.signal.aborted) throw error;
+      return undefined;
+    });
   }
 
   private async askManagers(

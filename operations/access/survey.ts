@@ -2,9 +2,8 @@
 import { messageOf } from '../../core/errors';
 import { type ManagerEndpoint } from '../../core/swarm/endpoints';
 import { type Candidate } from '../../core/swarm/membership/formation';
-import { within } from '../../core/time-limit';
 import { type StepContext } from '../context';
-import { type Access, patienceWith } from './access';
+import { type Access } from './access';
 
 /**
  * Asks all managers at the same time. One that does not answer in time has no `swarm` in the result and causes a
@@ -17,12 +16,9 @@ export async function survey(
 ): Promise<Candidate[]> {
   const answers = managers.map(async (manager): Promise<Candidate> => {
     const { name } = manager;
-    const seconds = patienceWith([manager]);
     try {
-      return await within({ signal: context.signal, seconds }, async (signal) => {
-        const { api } = await access.connect(manager, { ...context, signal });
-        return { name, swarm: (await api.info({ signal })).Swarm };
-      });
+      const { api } = await access.connect(manager, { ...context, mayBeDown: true });
+      return { name, swarm: (await api.info({ signal: context.signal })).Swarm };
     } catch (error) {
       context.signal.throwIfAborted();
       context.warn(`can’t read the swarm state of ${name}: ${messageOf(error)}`);

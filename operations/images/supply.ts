@@ -4,8 +4,7 @@ import { StepError } from '../../core/errors';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { within } from '../../core/time-limit';
-import { type Access, patienceWith } from '../access/access';
+import { type Access } from '../access/access';
 import { type StepContext } from '../context';
 import { type Build, buildImage, provideBuildKit } from './build';
 import { Original } from './copy';
@@ -89,9 +88,7 @@ export class ImageSupply {
     const waiting = [...this.machines.values()].filter(({ name }) => name !== asker.name);
     const found: Candidate[] = [];
     const ask = async (machine: Machine): Promise<Candidate[]> => {
-      const ssh = await within({ signal: context.signal, seconds: patienceWith([machine]) }, (signal) =>
-        this.access.ssh(machine, { signal, status: () => undefined }),
-      );
+      const ssh = await this.access.ssh(machine, { signal: context.signal, status: () => undefined, mayBeDown: true });
       const stock = await this.stock(ssh, image, context.signal);
       return stock.platform === asker.platform ? [this.candidate(machine.name, stock)] : [];
     };
