@@ -245,4 +245,11 @@ describe('a swarm of different systems', () => {
     const check = 'firewall-cmd --state && sh /etc/pulumi-swarm/ports/load --check && iptables -w -S INPUT';
     expect(await machines.run(2, check)).toContain('-A INPUT -j PULUMI-SWARM');
   });
+
+  it('has its own rules back after firewalld has reloaded', async () => {
+    await machines.run(2, 'firewall-cmd --reload');
+    const lost =
+      'sh /etc/pulumi-swarm/ports/load --check || echo ports; iptables -w -C INPUT -j PULUMI-SWARM || echo firewall';
+    expect(await lasting(() => machines.run(2, lost))).toEqual([]);
+  });
 });

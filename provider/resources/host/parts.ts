@@ -34,8 +34,11 @@ import listing from './scripts/open-ports-listing.sh';
 import openPortsScript from './scripts/open-ports.sh';
 import parameterFile from './scripts/parameter-file.sh';
 import certificatesScript from './scripts/registry-certificates.sh';
+import rulesUnits from './scripts/rules-units.sh';
 import sshPaths from './scripts/ssh-paths.sh';
 import { sshKeys } from './ssh-keys';
+
+const firewallFunctions = firewallPaths + rulesUnits;
 
 export interface Part {
   /** Begins the paths of its settings. */
@@ -74,11 +77,16 @@ export function partsOf(inputs: HostInputs, members: readonly MemberHost[]): Par
       entries(isWanted ? members.filter((member) => member.name !== name) : []),
     ]),
     ...part('sshKeys', inputs.sshKeys, sshPaths + inspectSshKeys, (users) => [sshKeys(users, members)]),
-    ...part('firewall', inputs.firewall, ownConnection + firewallPaths + inspectFirewall, ({ policy, ...rules }) => [
-      policy === 'none'
-        ? noFirewall
-        : firewall({ dataPathPort: DATA_PATH_PORT, allow: [], ...rules, policy, members: addresses }),
-    ]),
+    ...part(
+      'firewall',
+      inputs.firewall,
+      ownConnection + firewallFunctions + inspectFirewall,
+      ({ policy, ...rules }) => [
+        policy === 'none'
+          ? noFirewall
+          : firewall({ dataPathPort: DATA_PATH_PORT, allow: [], ...rules, policy, members: addresses }),
+      ],
+    ),
     ...part('openSwarmPorts', inputs.openSwarmPorts, activeFirewallsScript + listing + inspectOpenPorts, (ports) => [
       openPorts(ports, name, members),
     ]),
@@ -147,7 +155,7 @@ function openPorts(
 /** Opens the swarm's ports to its members only. */
 export function firewall(rules: FirewallRules): HostScript {
   return {
-    script: ownConnection + firewallPaths + removeFirewall + firewallScript,
+    script: ownConnection + firewallFunctions + removeFirewall + firewallScript,
     variables: {
       FIREWALL: 'yes',
       FIREWALL_MEMBERS: rules.members.join('\n'),
@@ -159,4 +167,4 @@ export function firewall(rules: FirewallRules): HostScript {
 }
 
 /** Removes the firewall rules. */
-export const noFirewall: HostScript = { script: firewallPaths + removeFirewall, variables: { FIREWALL: 'no' } };
+export const noFirewall: HostScript = { script: firewallFunctions + removeFirewall, variables: { FIREWALL: 'no' } };

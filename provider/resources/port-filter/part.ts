@@ -5,6 +5,7 @@ import ownConnection from '../../../core/ssh/own-connection.sh';
 import { digestOf } from '../host/member';
 import { type Part } from '../host/parts';
 import firewallPaths from '../host/scripts/firewall-paths.sh';
+import rulesUnits from '../host/scripts/rules-units.sh';
 import { iptablesFilter, listedClosures, nftablesFilter } from './rules';
 import inspect from './scripts/inspect.sh';
 import install from './scripts/install.sh';
@@ -14,7 +15,7 @@ import remove from './scripts/remove.sh';
 
 export type FilterSettings = Pick<PortFilterInputs, 'name' | 'rules' | 'ports'>;
 
-const functions = ownConnection + firewallPaths + paths;
+const functions = ownConnection + firewallPaths + rulesUnits + paths;
 
 /** Returns the id of a filter on its machine. A filter with another id is set up beside it. */
 export function filterId({ name, rules, ports }: FilterSettings): string {
@@ -42,5 +43,7 @@ export function filterPart(settings: FilterSettings, members: readonly string[])
 /** Removes the filter with an id, or all others. */
 export function filterRemoval(which: 'own' | 'others', id: string): HostScript {
   const call = which === 'own' ? 'remove_own_filter' : 'remove_other_filters';
-  return { script: `begin 'remove rules for published ports'\n${firewallPaths}${paths}${remove}${call} ${id}\n` };
+  return {
+    script: `begin 'remove rules for published ports'\n${firewallPaths}${rulesUnits}${paths}${remove}${call} ${id}\n`,
+  };
 }

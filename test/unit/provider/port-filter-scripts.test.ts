@@ -50,7 +50,10 @@ beforeEach(() => {
   root = new MachineRoot();
   root.environment.SSH_CONNECTION = '10.9.0.4 50000 10.9.0.1 2222';
   root.install('modprobe', 'exit 0');
-  root.install('systemctl', `case "$*" in restart*) eval "$(sed -n 's/^ExecStart=//p' /etc/${UNIT})" ;; esac`);
+  root.install(
+    'systemctl',
+    `case "$*" in restart* | reload-or-restart*) eval "$(sed -n 's/^ExecStart=//p' /etc/${UNIT})" ;; esac`,
+  );
 });
 afterEach(() => {
   root.remove();
@@ -177,7 +180,7 @@ it('with iptables, is loaded again whenever firewalld has reloaded', () => {
   root.install('nft', 'exit 1');
   root.install('firewall-cmd', 'exit 0');
   root.install('busctl', `iptables -t mangle -F; echo '{"member":"Reloaded"}'`);
-  const follow = `$(sed -n 's/^ExecStart=//p' /etc/${UNIT.replace('.', '-firewalld.')}) || true\n`;
+  const follow = `sed -n 's/^ExecStart=//p' /etc/${UNIT.replace('.', '-firewalld.')} | sh\n`;
   expectPorts([...setUp(filter({ policy: 'closed' })), { script: follow }], 'stranger tcp 8000 closed');
 });
 

@@ -54,5 +54,8 @@ if [ -n "$found" ]; then
   # The unit of 0.1.0 keeps firewalld from restarting.
   ! { command -v firewall-cmd >/dev/null && grep -qs '^PartOf=' "/etc/systemd/system/$firewall_unit"; } ||
     found+=', with an outdated unit'
+  if [ -e "$firewall_folder/rules.v4" ] && needs_follower iptables && ! has_follower "$firewall_unit"; then
+    found+=', lost when firewalld reloads'
+  fi
 fi
 [ -z "$found$wanted" ] || show_setting firewall "$found" "$(digest rules "$wanted")"

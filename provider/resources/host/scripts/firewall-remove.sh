@@ -22,7 +22,7 @@ remove_iptables() {
 # The folder is removed last, so that an interrupted removal is repeated.
 if [ "$FIREWALL" = no ] && [ -d "$firewall_folder" ]; then
   systemctl stop pulumi-swarm-firewall-grace.timer 2>/dev/null || true
-  remove_units "$(restarter_of "$firewall_unit")" "$firewall_unit"
+  remove_rules_unit "$firewall_unit"
   systemctl daemon-reload
   remove_nftables
   remove_iptables

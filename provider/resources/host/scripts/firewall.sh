@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Opens the swarm's ports to its members only, in a table or chains of our own; other rules are not changed. Runs after
-# own-connection.sh, firewall-paths.sh and firewall-remove.sh. NFTABLES_RULES, IPTABLES_RULES, IP6TABLES_RULES: the same
-# rules for each tool. FIREWALL_MEMBERS: lines of addresses of all members.
+# own-connection.sh, firewall-paths.sh, rules-units.sh and firewall-remove.sh. NFTABLES_RULES, IPTABLES_RULES,
+# IP6TABLES_RULES: the same rules for each tool. FIREWALL_MEMBERS: lines of addresses of all members.
 begin 'set up the firewall'
 
 # Sets `load` to the commands that load the rules, and `unused` to the other tool. iptables-restore also replaces them in
@@ -57,6 +57,7 @@ systemctl restart "$firewall_unit" || {
   stop "the rules can't be loaded: $(journalctl -b -u "$firewall_unit" -n 5 -o cat | paste -sd ' ')" \
     'find out which kernel module is missing, or remove hosts.firewall from the environment file'
 }
+if [ "$unused" = nftables ] && needs_follower iptables; then start_follower "$firewall_unit"; fi
 # Only now, so that the ports are never open in between.
 "remove_$unused"
 mapfile -t former < <(grep -vxFf <(printf '%s\n' "$FIREWALL_MEMBERS") "$firewall_folder/members" 2>/dev/null || true)

@@ -33,12 +33,6 @@ if ! has_rules_unit "$ports_unit" "$(ports_unit_text)" || ! cmp -s <(docker_drop
 fi
 systemctl restart "$ports_unit" || stop "they can't be loaded: $(journalctl -b -u "$ports_unit" -n 5 -o cat | paste -sd ' ')" \
   "correct or remove the file in $ports_folder that this names, then run it again"
-if needs_follower "${tools[0]}"; then
-  if ! cmp -s <(follower_unit_text) "/etc/systemd/system/$follower_unit"; then
-    follower_unit_text | install_file "/etc/systemd/system/$follower_unit"
-    systemctl enable --quiet "$follower_unit"
-  fi
-  ! systemctl --quiet is-active firewalld || systemctl restart "$follower_unit"
-fi
+! needs_follower "${tools[0]}" || start_follower "$ports_unit"
 # Only now, so that the ports are never open in between.
 for tool in "${unused[@]}"; do remove_filter "$ports_folder/$FILTER_ID.$tool"; done

@@ -3,15 +3,6 @@
 # --check: fails unless the kernel still has them as they were loaded.
 set -e
 PATH=$PATH:/usr/sbin:/sbin
-# firewalld deletes all rules of iptables when it reloads, which the first start of Docker makes it do.
-if [ "${1:-}" = --after-each-reload ]; then
-  busctl monitor --json=short --match "type=signal,interface=org.fedoraproject.FirewallD1,member=Reloaded" |
-    while read -r _; do
-      sh "$0"
-      systemctl try-reload-or-restart pulumi-swarm-firewall.service || true
-    done
-  exit 1
-fi
 loaded=/var/lib/pulumi-swarm/loaded-ports
 cd /etc/pulumi-swarm/ports
 # At a boot, two units run this.

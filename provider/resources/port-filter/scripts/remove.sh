@@ -30,7 +30,7 @@ remove_own_filter() {
   for file in "$ports_folder/$1".*; do remove_filter "$file"; done
   for file in "$ports_folder"/*.{nft,iptables,ip6tables}; do return 0; done
   [ -d "$ports_folder" ] || return 0
-  remove_units "$follower_unit" "$(restarter_of "$ports_unit")" "$ports_unit"
+  remove_rules_unit "$ports_unit"
   rm -f "$docker_drop_in"
   systemctl daemon-reload
   rm -r "$ports_folder"

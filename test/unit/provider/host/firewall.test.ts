@@ -28,7 +28,7 @@ beforeEach(() => {
   root.install(
     'systemctl',
     `echo "$*" >>$LOG/systemctl
-     case "$*" in restart*) sed -n 's/^ExecStart=//p' /etc/${UNIT} | while read -r line; do eval "$line" || exit 1; done ;;
+     case "$*" in restart* | reload-or-restart*) sed -n 's/^ExecStart=//p' /etc/${UNIT} | while read -r line; do eval "$line" || exit 1; done ;;
        disable*) for unit; do :; done; [ -e "/etc/systemd/system/$unit" ] ;; esac`,
   );
   root.install('systemd-run', 'echo "$*" >>$LOG/timers');
@@ -185,6 +185,25 @@ it('the rules of the former tool stay in force until those of the new one are lo
   const watch = { script: 'systemctl() { [ "$1" != restart ] || iptables -S INPUT; command systemctl "$@"; }\n' };
   const { stdout, status } = run(firewall(rules()), learn, watch, firewall(rules()));
   expect([status, stdout]).toEqual([0, expect.stringContaining('-A INPUT -j PULUMI-SWARM')]);
+});
+
+describe('with iptables and firewalld', () => {
+  beforeEach(() => {
+    root.install('nft', 'exit 1');
+    root.install('firewall-cmd', 'exit 0');
+  });
+
+  it('the rules are loaded again whenever firewalld has reloaded', () => {
+    root.install('busctl', `iptables -F; echo '{"member":"Reloaded"}' | tee $LOG/busctl`);
+    const follow = { script: `sed -n 's/^ExecStart=//p' /etc/${UNIT.replace('.', '-firewalld.')} | sh\n` };
+    expect(probe(['stranger tcp 2377'], firewall(rules()), follow)).toEqual(['stranger tcp 2377 closed']);
+    expect(root.log('busctl')).toHaveLength(1);
+  });
+
+  it('removing the firewall leaves no unit', () => {
+    expect(run(firewall(rules()), noFirewall)).toEqual(SILENT_SUCCESS);
+    expect(fs.readdirSync(root.etc('systemd/system'))).toEqual([]);
+  });
 });
 
 it('an interrupted removal of the firewall is completed', () => {

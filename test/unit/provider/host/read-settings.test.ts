@@ -150,6 +150,13 @@ it('the firewall’s unit of 0.1.0 is only outdated on a machine with firewalld'
   expect(looks.map((look) => differingPaths(look.found, look.wanted))).toEqual([[], ['firewall'], []]);
 });
 
+it('firewall rules of iptables need another unit once firewalld is installed', () => {
+  root.install('nft', 'exit 1');
+  const wanted = partsFor({ firewall: rules });
+  const looks = looksAfter(wanted, setUp(wanted), `ln -s /bin/true ${root.folder}/bin/firewall-cmd`, setUp(wanted));
+  expect(looks.map((look) => differingPaths(look.found, look.wanted))).toEqual([[], ['firewall'], []]);
+});
+
 it('settings that are to be removed from a host are detected, too', () => {
   const before = partsFor({
     kernelModules: ['nbd'],
