@@ -94,10 +94,10 @@ interface Service {
 }
 
 function listServices({ endpoints }: Outputs, outcomes: readonly ServiceOutcome[] = []): Service[] {
-  const tasks = new Map(outcomes.map((one) => [`${one.stack} ${one.service}`, one.tasks]));
+  const tasks = new Map(outcomes.map((one) => [`${one.stack}_${one.service}`, one.tasks]));
   const urls = new Map<string, string[]>(
     Object.entries(endpoints).flatMap(([stack, services]) =>
-      Object.entries(services).map(([name, own]) => [`${stack} ${name}`, own] as const),
+      Object.entries(services).map(([name, own]) => [`${stack}_${name}`, own] as const),
     ),
   );
   const names = new Set([...urls.keys(), ...tasks.keys()]);
@@ -113,7 +113,7 @@ function serviceRows(answers: Answers, ports: readonly PortStatus[]) {
   const publishing = new Set(ports.map(({ service }) => service));
   return ({ name, tasks, urls }: Service): string[][] =>
     urls.length === 0
-      ? [[name, tasks, publishing.has(name.replace(' ', '_')) ? 'see its ports below' : 'no published port', '']]
+      ? [[name, tasks, publishing.has(name) ? 'see its ports below' : 'no published port', '']]
       : urls.map((url, index) => [...(index === 0 ? [name, tasks] : ['', '']), url, answers.get(url) ?? '']);
 }
 

@@ -64,7 +64,7 @@ it.each(['outputs', 'preview'])('%s warns that the environment is off', async (t
 it('on asks before it removes a node, and brings the services back', async () => {
   shop.configure({ n1: { role: 'manager' }, n2: { role: 'worker' } });
   expect(await shop.failure('on')).toMatch(/remove +node n3[^]*add YES=1/);
-  expect(await shop.environment.make('on', 'YES=1')).toMatch(/^shop agent +2\/2 /m);
+  expect(await shop.environment.make('on', 'YES=1')).toMatch(/^shop_agent +2\/2 /m);
 });
 
 it('up asks nothing for a node that is added or renamed', async () => {

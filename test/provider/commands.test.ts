@@ -32,7 +32,7 @@ it('up without changes asks nothing, counts all services, and fails if one of th
   for (const { ID, Spec } of workload.services.values()) if (Spec.Name === 'shop_db') workload.remove(ID);
   const text = await shop.failure('up');
   expect(text).toContain('3 nodes, 2 services');
-  expect(text).toMatch(/^shop agent +3\/3 /m);
+  expect(text).toMatch(/^shop_agent +3\/3 /m);
   expect(text).toContain('shop_db: is not in the swarm');
 });
 

@@ -32,7 +32,7 @@ describe('the summary', () => {
 
   test('says how much there is, services without a published port included', () => {
     expect(lines[0]).toBe('Environment dev: 2 nodes, 3 services');
-    expect(lines).toContain('home idle        1/1      no published port');
+    expect(lines).toContain('home_idle        1/1      no published port');
   });
 
   test('lists nodes in aligned columns, with their labels', () => {
@@ -42,7 +42,7 @@ describe('the summary', () => {
   });
 
   test('marks each address with what it said, and names a service once', () => {
-    expect(lines).toContain('home httpd       2/2      http://127.77.0.11/');
+    expect(lines).toContain('home_httpd       2/2      http://127.77.0.11/');
     expect(text).toContain('Not all URLs were tested');
     expect(lines).toContain('                          http://127.77.0.14/       ok');
   });
@@ -50,7 +50,7 @@ describe('the summary', () => {
   test('ends with one address for each service, one that answers if there is any', () => {
     const end = text.slice(text.indexOf('Open in a browser'));
     expect(end).toBe(
-      'Open in a browser:\n  home httpd       http://127.77.0.14/\n  home visualizer  http://127.77.0.11:8080/\n',
+      'Open in a browser:\n  home_httpd       http://127.77.0.14/\n  home_visualizer  http://127.77.0.11:8080/\n',
     );
   });
 
@@ -66,7 +66,7 @@ describe('the summary', () => {
 
   test('offers no address of a service that answers nowhere', () => {
     const answers = new Map([['http://127.77.0.11:8080/', 'no answer: connect ECONNREFUSED']]);
-    expect(renderSummary('dev', outputs, answers)).toContain('No answer over HTTP from home visualizer\n');
+    expect(renderSummary('dev', outputs, answers)).toContain('No answer over HTTP from home_visualizer\n');
     expect(renderSummary('dev', outputs, answers).split('Open in a browser')[1]).not.toContain('visualizer');
   });
 
