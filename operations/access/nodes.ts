@@ -2,6 +2,7 @@
 import { isNotFound, type EngineApi } from '../../core/docker/engine-api';
 import { type ApiNode, type NodeSpec } from '../../core/docker/types';
 import { clusterSpecFromApi } from '../../core/swarm/cluster-settings';
+import { nameOf } from '../../core/swarm/membership/nodes';
 import { type StepContext } from '../context';
 import { type RunOnManager, type Access } from './access';
 import { withDefaultLimits, type Limits } from './limits';
@@ -168,5 +169,24 @@ export async function setRole(
     return node.Status.State === 'unknown'
       ? { pending: 'the node has not contacted the new leader yet' }
       : { done: true };
+  });
+}
+
+/** Waits until each node is Ready or Down. In a new swarm and after an election, nodes are Unknown for a while. */
+export async function waitForNodeStates(
+  onManager: RunOnManager,
+  swarm: { name: string; limits?: Partial<Limits> },
+  context: Context,
+): Promise<void> {
+  const wait = {
+    machine: swarm.name,
+    step: 'the nodes to contact the leader',
+    limitSeconds: withDefaultLimits(swarm.limits).readySeconds,
+    fix: 'check `docker node ls` on a manager',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const nodes = await onManager(({ api }) => api.nodes({}, { signal: context.signal }));
+    const unknown = nodes.filter(({ Status }) => Status.State === 'unknown').map(nameOf);
+    return unknown.length === 0 ? { done: true } : { pending: unknown.join(', ') };
   });
 }

@@ -16,6 +16,7 @@ import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { assertNoPause } from '../../../core/swarm/takeover/encryption';
 import { type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
+import { waitForNodeStates } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import {
   type Diff,
@@ -144,11 +145,10 @@ export class Encryption {
     context: OperationContext,
   ): Promise<{ networks: string[]; apply: () => Promise<void> }> {
     const { onManager, replacement } = this.workOn(swarm, context);
-    const [{ spec, networks }, look] = await Promise.all([
-      readNetworks(onManager, context),
-      readSwarm(onManager, context),
-    ]);
+    const { spec, networks } = await readNetworks(onManager, context);
     const old = networksToReplace(networks, isOn, stacks);
+    if (old.length > 0) await waitForNodeStates(onManager, swarm, context);
+    const look = await readSwarm(onManager, context);
     const withSetting = (current: SwarmSpec): SwarmSpec => withEncryptionSetting(current, isOn);
     if (old.length > 0) await assertReplaceable(swarm.name, old, { look, stacks }, onManager, context);
     const own = look.services.filter(({ Spec }) => isOfStacks(Spec, stacks));

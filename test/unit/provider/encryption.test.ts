@@ -116,6 +116,13 @@ describe('encryptNetworks', () => {
     expect(trial.scene.warnings).toEqual([]);
   });
 
+  it('waits until the first manager of a new swarm is Ready', async () => {
+    const trial = new Trial(new Scene());
+    for (const machine of trial.scene.simulation.addMachines(3)) machine.prepare();
+    await trial.up(ON);
+    expect(trial.encrypted).toEqual(['ingress']);
+  });
+
   it('changes nothing if it is false in a swarm that never had it', async () => {
     const trial = await Trial.running();
     expect([trial.preview(), trial.preview({ encryptNetworks: false })]).toEqual([UNCHANGED, UNCHANGED]);
