@@ -204,4 +204,5 @@ it.each([
   write('Pulumi.home.yaml', FILE + more);
   web('build: .');
   expect([await add(), (settings() as { build?: object }).build]).toEqual([0, build]);
+  expect(/Pulled, not built.*`build: {}`.*\n {2}shop_web\n/.test(said.join())).toBe(build === undefined);
 });

@@ -97,12 +97,11 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...((envFiles.length > 0 || hasVariables) && { envFileFormat: 'compose' }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
-  // The key would also change what other stacks run. Then the preview warns of the services that aren't built.
+  const needingBuildKey =
+    valueAt(settings, ['build']) === undefined ? buildsOf(parsed.root).filter(({ image }) => image !== '') : [];
+  // The key would also change what other stacks run.
   const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
-  const enablesBuilds =
-    others.length === 0 &&
-    valueAt(settings, ['build']) === undefined &&
-    buildsOf(parsed.root).some(({ image }) => image !== '');
+  const enablesBuilds = others.length === 0 && needingBuildKey.length > 0;
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
   editFile(file, (text) => {
     const withStack = withValue(text, keysOf(stack), entry);
@@ -122,6 +121,10 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ),
     ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
     ...section('Not deployed:', leftOut(files, parsed, stack)),
+    ...section(
+      `Pulled, not built, as they also name an image. \`build: {}\` in ${path.basename(file)} builds such services in all stacks:`,
+      enablesBuilds ? [] : needingBuildKey.map(({ service }) => `${stack}_${service}`),
+    ),
     ...portNotes(settings, stack, parsed.model),
     ...dataNotes(settings, stack, parsed.model),
     ...section(
