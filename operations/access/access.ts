@@ -240,12 +240,16 @@ export class Access {
       () => false,
     );
     if (isAlive) return false;
-    const states = this.allManagersOf(swarm).map(async (manager) => {
+    const confirmations = this.allManagersOf(swarm).map(async (manager) => {
       const { api } = await this.connect(manager, context);
-      return (await api.info({ signal: context.signal })).Swarm.LocalNodeState;
+      const { Swarm: local } = await api.info({ signal: context.signal });
+      if (local.LocalNodeState !== 'inactive') throw new Error('it is in a swarm');
     });
-    const answers = await Promise.allSettled(states);
-    return answers.every((answer) => answer.status === 'fulfilled' && answer.value === 'inactive');
+    // The first manager that doesn't confirm decides, so a dead one costs no time.
+    return Promise.all(confirmations).then(
+      () => true,
+      () => false,
+    );
   }
 
   async close(): Promise<void> {

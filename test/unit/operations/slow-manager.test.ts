@@ -1,6 +1,6 @@
 /** Questions that can do without an answer still wait for a manager that is only busy. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EngineApi } from '../../../core/docker/engine-api';
+import { ApiError, EngineApi } from '../../../core/docker/engine-api';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { withMark } from '../../../core/swarm/owner';
 import { Access } from '../../../operations/access/access';
@@ -44,4 +44,16 @@ it('a manager that is off delays the work by 15 s', async () => {
   expect(answers).toEqual([[{ name: 'node1' }], undefined]);
   expect(context.said).toEqual(['can’t read the swarm state of node1: not finished within 15 s']);
   expect(Date.now() - begin).toBe(15_000);
+});
+
+it('a manager that is off doesn’t delay the question whether a swarm in an election has ended', async () => {
+  const off = { name: 'node2', address: '10.0.0.2', connection: { host: 'node2' } };
+  jest
+    .spyOn(ConnectionPool.prototype, 'get')
+    .mockImplementation((machine) => after(machine === off.name ? 60 : 0, { machine })());
+  jest.spyOn(EngineApi.prototype, 'swarmInspect').mockRejectedValue(new ApiError('node1', 'reading', 503, 'no leader'));
+  jest.spyOn(EngineApi.prototype, 'info').mockImplementation(after(0, { Swarm: { LocalNodeState: 'active' } }));
+  const begin = Date.now();
+  expect(await access.hasEnded({ managers: [...managers, off] }, contextOf('staging'))).toBe(false);
+  expect(Date.now() - begin).toBeLessThan(2000);
 });
