@@ -145,33 +145,6 @@ export function changeManagersAlone<T>(
   return access.mutexes.get(`managers of ${clusterId}`).run(signal, work);
 }
 
-/** Promotes or demotes a node, and waits for the effect. */
-export async function setRole(
-  onManager: RunOnManager,
-  nodeId: string,
-  role: 'manager' | 'worker',
-  target: { name: string; limits?: Partial<Limits> },
-  context: StepContext,
-): Promise<void> {
-  await changeNode(onManager, nodeId, context, (spec) => ({ ...spec, Role: role }));
-  const wait = {
-    machine: target.name,
-    step: `the swarm to report it as ${role}`,
-    limitSeconds: withDefaultLimits(target.limits).readySeconds,
-    fix: 'check `docker node ls` on a manager',
-  };
-  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
-    const node = await onManager(({ api }) => api.node(nodeId, { signal: context.signal }));
-    const settled =
-      role === 'worker' ? node.ManagerStatus === undefined : node.ManagerStatus?.Reachability === 'reachable';
-    if (!settled) return { pending: 'the change has not taken effect yet' };
-    // A new leader reports a node as unknown until the node has contacted it.
-    return node.Status.State === 'unknown'
-      ? { pending: 'the node has not contacted the new leader yet' }
-      : { done: true };
-  });
-}
-
 /** Waits until each node is Ready or Down. In a new swarm and after an election, nodes are Unknown for a while. */
 export async function waitForNodeStates(
   onManager: RunOnManager,

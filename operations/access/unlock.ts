@@ -32,7 +32,7 @@ export async function readUnlockKey(
 
 /**
  * Unlocks a manager if it is locked, and waits until it is in the swarm again. Does nothing for a machine outside of
- * any swarm. Restarts Docker if the manager comes back without overlay networks.
+ * any swarm. Restarts Docker if the unlock leaves it in a state that it doesn't recover from.
  * @throws StepError if the key is wrong or after a timeout: the manager needs a majority of the managers to return
  */
 export async function unlockIfLocked(
@@ -43,8 +43,9 @@ export async function unlockIfLocked(
 ): Promise<void> {
   for (let restarts = 0; ; restarts += 1) {
     const wasLocked = await unlockAndWait(machine, key, limitSeconds, context);
-    if (!wasLocked || !(await lacksNetworks(machine, limitSeconds, context))) return;
-    const problem = `${machine.name}: unlocked, but without overlay networks`;
+    const fault = wasLocked ? await faultAfterUnlock(machine, limitSeconds, context) : undefined;
+    if (fault === undefined) return;
+    const problem = `${machine.name}: unlocked, but ${fault}`;
     if (restarts === MOST_RESTARTS) {
       context.warn(withFix(problem, 'see `journalctl -u docker` there; restart Docker, then run this again'));
       return;
@@ -78,6 +79,18 @@ async function unlockAndWait(
     if (swarm.LocalNodeState === 'pending') return { pending: 'connecting to the other managers' };
     return { done: wasLocked };
   });
+}
+
+/** Returns why an unlocked manager needs a restart of Docker, if it does. */
+async function faultAfterUnlock(
+  machine: ConnectedMachine,
+  limitSeconds: number,
+  context: Context,
+): Promise<string | undefined> {
+  const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
+  // A new manager asks one of the others to let it in, picked at random. After an unlock, Docker tries only once.
+  if (swarm.Error.includes("can't initialize raft node")) return 'it couldn’t join the other managers';
+  return (await lacksNetworks(machine, limitSeconds, context)) ? 'without overlay networks' : undefined;
 }
 
 /**

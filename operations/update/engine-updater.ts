@@ -9,7 +9,8 @@ import { type UpdateRank } from '../../core/swarm/membership/rolling-update';
 import { type Access, type LiveManager, type RunOnManager } from '../access/access';
 import { type Limits } from '../access/limits';
 import { isServerError, NoManager } from '../access/no-manager';
-import { waitReady, changeManagersAlone, setRole } from '../access/nodes';
+import { waitReady, changeManagersAlone } from '../access/nodes';
+import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import { type StepContext } from '../context';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
@@ -292,11 +293,17 @@ export async function restoreManagers(
     ({ api }) => api.nodes({}, { signal: context.signal }),
     machine.name,
   );
-  for (const node of nodesToPromote(observed, nodeId, managers)) {
+  for (const { node, declared } of nodesToPromote(observed, nodeId, managers)) {
     const name = nameOf(node);
     context.info(`promoting ${name} to manager again: without it, stopping ${machine.name} would lose quorum`);
     context.status('promoting to manager');
     const onOthers: RunOnManager = (work) => access.onManager({ managers, limits }, context, work, name);
-    await setRole(onOthers, node.ID, 'manager', { name, limits }, context);
+    await setRole(
+      onOthers,
+      node.ID,
+      'manager',
+      { name, limits, connect: () => access.connect(declared, context) },
+      context,
+    );
   }
 }

@@ -87,13 +87,15 @@ describe('a swarm with autolock is healthy again', () => {
   });
 
   it('after a dead manager', async () => {
-    await cutPower(1);
-    environment.configure(configuration([2, 3], machines.node(4, 'manager', MOVED)));
+    // The worst one to lose: at its promotion, node4 turns to the manager that it has joined through.
+    const [joined = ''] = await machines.run(4, 'cat /var/lib/docker/swarm/docker-state.json');
+    const dead = Number(/"RemoteAddr":"[\d.]+(\d):/.exec(joined)?.[1]);
+    const others = [1, 2, 3].filter((number) => number !== dead);
+    await cutPower(dead);
+    environment.configure(configuration(others, machines.node(4, 'manager', MOVED)));
     await expectHealthyAfter(() => environment.make('up'));
-    expect(await machines.run(2, "docker node ls -f role=manager --format '{{.Hostname}}'")).toEqual([
-      'node2',
-      'node3',
-      'node4',
-    ]);
+    expect(await machines.run(4, "docker node ls -f role=manager --format '{{.Hostname}}'")).toEqual(
+      [...others, 4].map((number) => `node${number}`),
+    );
   });
 });

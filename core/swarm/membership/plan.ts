@@ -84,20 +84,21 @@ export function missingManagers(
  * they are Ready. Empty if the other managers have quorum without this one.
  * @param wanted all managers of the environment
  */
-export function nodesToPromote(
+export function nodesToPromote<Declared extends Pick<WantedNode, 'name' | 'address'>>(
   observed: readonly ApiNode[],
   nodeId: string,
-  wanted: readonly Pick<WantedNode, 'name' | 'address'>[],
-): ApiNode[] {
+  wanted: readonly Declared[],
+): { node: ApiNode; declared: Declared }[] {
   const members = managersOf(observed);
   const isManager = members.some(({ id }) => id === nodeId);
   if (!isManager || afterStep(members, { kind: 'stop', id: nodeId }).allowed) return [];
   const missing = new Set(missingManagers(observed, wanted));
   return wanted
     .filter(({ name }) => missing.has(name))
-    .flatMap(
-      (declared) => observed.find((node) => isReady(node) && (isNamed(node, declared) || isAt(node, declared))) ?? [],
-    );
+    .flatMap((declared) => {
+      const found = observed.find((node) => isReady(node) && (isNamed(node, declared) || isAt(node, declared)));
+      return found ? [{ node: found, declared }] : [];
+    });
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Executes the steps of a membership plan (core/swarm/membership/plan.ts). */
 import { type ApiNode, type NodeSpec } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
+import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../../core/swarm/membership/labels';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
 import {
@@ -10,14 +11,14 @@ import {
   type SwarmTarget,
 } from '../../../operations/access/access';
 import { withDefaultLimits, type Limits } from '../../../operations/access/limits';
-import { changeNode, removeEntry, waitDown, waitEmpty, waitReady, setRole } from '../../../operations/access/nodes';
+import { changeNode, removeEntry, waitDown, waitEmpty, waitReady } from '../../../operations/access/nodes';
+import { setRole } from '../../../operations/access/roles';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type OperationContext } from '../../protocol/resource';
 import { readMtu } from '../cluster/mtu';
 import { fitGateway } from './gateway';
 
-export interface StepTarget extends SwarmTarget {
-  name: string;
+export interface StepTarget extends SwarmTarget, MachineEndpoint {
   /** Advertise address. */
   address: string;
   /** The machine itself; absent if it can't be reached. Then the plan has no step that needs it. */
@@ -94,7 +95,13 @@ async function executeByManager(
   const nodeId = ('nodeId' in step ? step.nodeId : undefined) ?? target.nodeId ?? '';
   switch (step.kind) {
     case 'setRole':
-      await setRole(onManager, nodeId, step.role, target, context);
+      await setRole(
+        onManager,
+        nodeId,
+        step.role,
+        { ...target, connect: () => access.connect(target, context) },
+        context,
+      );
       break;
     case 'setSpec':
       await changeNode(onManager, nodeId, context, (spec) => specAfter(spec, step), target.entry);

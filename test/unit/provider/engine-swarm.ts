@@ -114,7 +114,7 @@ export class FakeSwarm {
 
   private api(own: string): EngineApi {
     const api: Partial<EngineApi> = {
-      info: () => Promise.resolve({ Swarm: { NodeID: own, LocalNodeState: this.state } } as ApiInfo),
+      info: () => Promise.resolve({ Swarm: { NodeID: own, Error: '', LocalNodeState: this.state } } as ApiInfo),
       nodes: () =>
         this.hasLeader
           ? Promise.resolve([...this.nodes])
