@@ -24,6 +24,11 @@ describe('a swarm of five managers and six workers', () => {
     await work();
     return simulation.record.steps.slice(before);
   };
+  /** The simulated managers count missed heartbeats only from their next look at the nodes. */
+  const waitUntilDown = async (): Promise<void> => {
+    simulation.swarm.settle();
+    await sleep(2 * simulation.pace.down);
+  };
   const managers = (): string[] => simulation.swarm.managers.map(({ hostname }) => hostname).sort();
   const members = (): string[] => simulation.swarm.members.map(({ hostname }) => hostname);
 
@@ -116,7 +121,7 @@ describe('a swarm of five managers and six workers', () => {
       .flatMap((machine) => ['Host', 'Engine', 'Node'].map((type) => `update ${type} ${machine?.name}`))
       .sort();
     for (const machine of dead) machine?.setPower('off');
-    await sleep(2 * simulation.pace.down);
+    await waitUntilDown();
     nodes.set('n7', { role: 'worker', labels: { zone: 'c' } });
     environment.configure(simulatedEnvironment(lan.machines, key.path, nodes));
     const steps = await stepsOf(async () => {
@@ -138,7 +143,7 @@ describe('a swarm of five managers and six workers', () => {
   it('restarts an engine that answers while the managers see its node Down', async () => {
     const worker = simulation.machine('n8');
     worker.setEngine('deaf');
-    await sleep(2 * simulation.pace.down);
+    await waitUntilDown();
     environment.configure({
       ...simulatedEnvironment(lan.machines, key.path, nodes),
       limits: { readySeconds: 3 },
