@@ -8,6 +8,11 @@ export const STOPPED_DOCKER: Cause = {
   fix: 'run `systemctl start docker` there, or `up` with --refresh; if it stops again, `journalctl -u docker` says why',
 };
 
+export const LOCKED: Cause = {
+  cause: 'it is locked',
+  fix: '`up` with --refresh unlocks the managers of the environment',
+};
+
 export function fullDisk(node: string, disk: Disk): Cause {
   return {
     cause: `the disk of ${node} is nearly full: ${freeSpaceText(disk)}`,
