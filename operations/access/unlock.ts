@@ -60,7 +60,7 @@ async function unlockAndWait(
   machine: ConnectedMachine,
   key: string,
   limitSeconds: number,
-  context: Context,
+  context: StepContext,
 ): Promise<boolean> {
   let wasLocked = false;
   const wait = {
@@ -72,6 +72,7 @@ async function unlockAndWait(
   return waitUntil(wait, context, async (): Promise<Observation<boolean>> => {
     const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
     if (swarm.LocalNodeState === 'locked') {
+      if (!wasLocked) await restartIfSelfLocked(machine, limitSeconds, context);
       wasLocked = true;
       await unlock(machine, key, context);
       return { pending: 'unlocked, not ready yet' };
@@ -79,6 +80,21 @@ async function unlockAndWait(
     if (swarm.LocalNodeState === 'pending') return { pending: 'connecting to the other managers' };
     return { done: wasLocked };
   });
+}
+
+/**
+ * A node that has locked itself while Docker ran (see roles.ts) still has its overlay networks. After an unlock it would be
+ * Ready, but the other nodes would no longer reach its tasks (seen with Docker 26.1).
+ */
+async function restartIfSelfLocked(
+  { name, api, ssh }: ConnectedMachine,
+  limitSeconds: number,
+  context: StepContext,
+): Promise<void> {
+  const networks = await api.networks({}, { signal: context.signal });
+  if (!networks.some(({ Driver }) => Driver === 'overlay')) return;
+  context.warn(`${name} has locked itself: restarting Docker and its tasks before the unlock`);
+  await applyDaemonFile(ssh, 'restart', undefined, limitSeconds, context);
 }
 
 /** Returns why an unlocked manager needs a restart of Docker, if it does. */

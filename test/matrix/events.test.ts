@@ -14,7 +14,7 @@ describe('a swarm with autolock is healthy again', () => {
   const configuration = (managers: number[], fourth: object): object =>
     existingEnvironment([...managers.map((number) => machines.node(number, 'manager')), fourth], {
       cluster: { autolock: true },
-      stacks: { web: { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '2' } } },
+      stacks: { web: { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '4' } } },
     });
   const problems = (): Promise<string[]> =>
     environment.make('status').then(
@@ -54,12 +54,15 @@ describe('a swarm with autolock is healthy again', () => {
     await cutPower(1, 2);
     await expectHealthyAfter(async () => {
       await machines.boot(1, 2);
-      await environment.make('up', 'ARGS=--refresh');
+      expect(await environment.make('up', 'ARGS=--refresh')).not.toContain('has locked itself');
     });
   });
 
   it('after a lost unlock key', async () => {
     await machines.run(2, 'systemctl restart docker');
+    const isExplained = async () =>
+      (await problems()).some((text) => /node2: .*it is locked\n.*`up` with --refresh/.test(text));
+    expect(await lasting(async () => ((await isExplained()) ? [] : ['status doesn’t name the lock']))).toEqual([]);
     await expectHealthyAfter(async () => {
       const [key = ''] =
         /SWMKEY\S+/.exec(await environment.make('run', 'NODES=node1', 'CMD=docker swarm unlock-key')) ?? [];
@@ -97,5 +100,9 @@ describe('a swarm with autolock is healthy again', () => {
     expect(await machines.run(4, "docker node ls -f role=manager --format '{{.Hostname}}'")).toEqual(
       [...others, 4].map((number) => `node${number}`),
     );
+    // The routing mesh takes the four tasks in turn.
+    const ask = 'for i in $(seq 8); do curl -s -m 2 -o /dev/null -w "%{http_code}\\n" 127.0.0.1:8080; done; true';
+    const failed = async (number: number) => (await machines.run(number, ask)).filter((status) => status !== '200');
+    for (const number of [...others, 4]) expect(await lasting(() => failed(number), 30)).toEqual([]);
   });
 });

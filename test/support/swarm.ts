@@ -51,7 +51,7 @@ export class FakeSwarm {
       info: () => Promise.resolve({ Swarm: this.info(name) } as ApiInfo),
       swarmInspect: () => this.asManager(name, () => this.swarm),
       nodes: () => this.asManager(name, () => this.nodes),
-      networks: () => this.asManager(name, () => []),
+      networks: () => (this.states.get(name) === 'locked' ? Promise.resolve([]) : this.asManager(name, () => [])),
       swarmLeave: () =>
         this.asManager(name, () => {
           this.states.set(name, 'inactive');

@@ -22,7 +22,7 @@ function aWorker(deadPicks: number, autolock = true) {
   const api = {
     swarmInspect: () => Promise.resolve({ Spec: { EncryptionConfig: { AutoLockManagers: autolock } } }),
     swarmUnlockKey: () => Promise.resolve('SWMKEY-1'),
-    networks: () => Promise.resolve([]),
+    networks: () => Promise.resolve(steps.includes('restart') ? [] : [{ Driver: 'overlay' }]),
     info: () => Promise.resolve({ Swarm: { LocalNodeState: state, Error: state === 'error' ? NO_ROUTE : '' } }),
     node: () => Promise.resolve(aNode({ name: 'node4', role: picks > deadPicks ? 'manager' : 'worker' })),
     nodeUpdate: () => {
@@ -49,18 +49,18 @@ const unreachable = () => Promise.reject(new Error('no answer'));
 describe('a worker in a swarm with autolock', () => {
   it.each([
     [0, 'promote'],
-    [1, 'promote unlock'],
-    [3, 'promote unlock restart unlock restart unlock'],
+    [1, 'promote restart unlock'],
+    [3, 'promote restart unlock restart unlock restart unlock'],
   ])('becomes a manager after it has turned to a dead one %i times', async (deadPicks, expected) => {
     const { steps, promote } = aWorker(deadPicks);
     await promote();
     expect(steps.join(' ')).toBe(expected);
   });
 
-  it('fails its promotion after five restarts', async () => {
+  it('fails its promotion after six unlocks', async () => {
     const { steps, promote } = aWorker(Infinity);
     await expect(promote()).rejects.toThrow('node4: waiting for the swarm to report it as manager failed');
-    expect(steps.filter((step) => step === 'restart')).toHaveLength(5);
+    expect(steps.filter((step) => step === 'unlock')).toHaveLength(6);
   });
 
   it('stays a worker if it couldn’t be unlocked', async () => {
