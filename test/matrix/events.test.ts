@@ -81,6 +81,8 @@ describe('a swarm with autolock is healthy again', () => {
 
   it('after a moved address', async () => {
     await machines.run(4, `ip address add ${MOVED.address}/24 dev vec0`);
+    // The other nodes drop overlay traffic that doesn't come from the advertise address.
+    await machines.run(4, `ip route replace ${SUBNET}.0/24 dev vec0 src ${MOVED.address}`);
     environment.configure(configuration([1, 2, 3], machines.node(4, 'worker', MOVED)));
     await expectHealthyAfter(async () => {
       await machines.run(4, 'docker swarm leave');
