@@ -155,18 +155,20 @@ function httpServer(sites: readonly Site[], ordered: readonly string[]): object 
     sites.flatMap(({ names }) => names),
     '{http.request.host}',
   );
-  return {
-    listen: [`:${HTTP_PORT}`],
-    routes: [...(ordered.length > 0 ? [challengeRelay(ordered)] : []), toHttps, NOT_FOUND],
-  };
+  // Proxies are replaced one at a time, so the first orders a new name while the others don't know it yet. Challenges for
+  // sites with other issuers are redirected: their services may answer them.
+  const routes = ordered.length > 0 ? [challengeRelay(ordered), toHttps, challengeRelay()] : [toHttps];
+  return { listen: [`:${HTTP_PORT}`], routes: [...routes, NOT_FOUND] };
 }
 
 /**
  * Each proxy orders its own certificates, but the challenge may reach any of them. Caddy answers its own challenges
  * before any route, on every port. This route asks the other proxies, until one answers instead of hanging up: so a dead
  * proxy is passed over like one that doesn't know the token.
+ *
+ * @param host the names that it is for; by default, all
  */
-function challengeRelay(host: readonly string[]): object {
+function challengeRelay(host?: readonly string[]): object {
   const peers = `tasks.${HTTPS_STACK}_${PROXY_SERVICE}.${HTTPS_STACK}_default`;
   const handler = {
     handler: 'reverse_proxy',

@@ -47,6 +47,7 @@ describe('a site with certificates by ACME', () => {
   it('loses no request while the site of a new stack is added, which all proxies serve within 60 s', async () => {
     stacks.blog = stackOf('blog');
     https.sites['blog.test'] = 'blog_web:8080';
+    const ordersBefore = swarm.acme.ordered();
     await swarm.withoutFailures('site added', async () => {
       expect(
         changesOf(await swarm.up())
@@ -56,6 +57,7 @@ describe('a site with certificates by ACME', () => {
       await swarm.untilServed('https://blog.test/');
     });
     expect(swarm.acme.issued()).toBe(6);
+    expect(swarm.acme.ordered() - ordersBefore).toBe(3);
   });
 
   it('can’t be reached from another stack behind the proxies', async () => {

@@ -18,6 +18,8 @@ export interface AcmeServer {
   root: string;
   /** Returns how many certificates it has issued. */
   issued: () => number;
+  /** Returns how many orders it has taken, including those that failed. */
+  ordered: () => number;
 }
 
 export class Pebble {
@@ -64,6 +66,7 @@ export class Pebble {
       settings: { directory: `https://${pebble.listenAddress}/dir`, certificateAuthority: own.certificate },
       root: await this.curl('--cacert', own.certificateFile, `https://${management}/roots/0`),
       issued: () => log.split('Issued certificate serial').length - 1,
+      ordered: () => log.split('Added order').length - 1,
     };
   }
 
