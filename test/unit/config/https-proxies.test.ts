@@ -97,6 +97,19 @@ describe('the proxies', () => {
     expect(configuration).toMatch(/"ca":("[^"]+"),"test_ca":\1/);
   });
 
+  it('pass on challenges for names that they don’t know yet, but not for sites with another issuer', () => {
+    const sites = { ...SHOP, 'blog.lan': { service: 'blog_web:80', issuer: 'internal' } };
+    const configuration: unknown = JSON.parse(modelOf(read({ sites })).configs['caddy.json']?.content ?? '');
+    const challenge = { method: ['GET'], path_regexp: { pattern: '^/\\.well-known/acme-challenge/[\\w-]{22,}$' } };
+    const relay = [expect.objectContaining({ handler: 'reverse_proxy' })];
+    expect(configuration).toHaveProperty('apps.http.servers.http.routes', [
+      { match: [{ host: ['shop.example.org'], ...challenge }], handle: relay },
+      { match: [{ host: ['blog.lan', 'shop.example.org'] }], handle: [expect.objectContaining({ status_code: 308 })] },
+      { match: [challenge], handle: relay },
+      { handle: [{ handler: 'static_response', status_code: 404 }] },
+    ]);
+  });
+
   it('leave port 80 to a stack with http: false', () => {
     const { services } = modelOf(read({ http: false, issuer: 'internal' }, { stacks: stacksOf('shop', 'old') }));
     expect(services['tls-proxy']?.ports).toEqual([{ target: 443, published: 443, protocol: 'tcp', mode: 'host' }]);
