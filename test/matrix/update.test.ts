@@ -1,4 +1,5 @@
 /** `make update` on five real machines, while a client asks a service with two replicas. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { Load, type LoadCount } from '../support/load';
@@ -15,8 +16,13 @@ describe('the operating systems of a running swarm', () => {
 
   const onEach = async (command: string, numbers = ALL): Promise<string[]> =>
     (await Promise.all(numbers.map((number) => machines.run(number, command)))).map((lines) => lines.join(' '));
-  const availabilities = async (): Promise<string[]> =>
-    (await machines.run(2, "docker node ls --format '{{.Hostname}} {{.Status}} {{.Availability}}'")).sort();
+  // Swarm sometimes lists a manager under another node's host name for a while (moby/moby#46462). It must not last.
+  const availabilities = async (retries = 20): Promise<string[]> => {
+    const lines = await machines.run(2, "docker node ls --format '{{.Hostname}} {{.Status}} {{.Availability}}'");
+    if (retries === 0 || new Set(lines.map((line) => line.split(' ')[0])).size === lines.length) return lines.sort();
+    await sleep(1000);
+    return availabilities(retries - 1);
+  };
   const whileAsked = async (work: () => Promise<void>): Promise<LoadCount> => {
     const load = new Load(
       ALL.map((number) => `http://${machines.get(number).forward}:8080/`),
