@@ -1,8 +1,9 @@
 /** Leaves no job of a failed deployment behind unnoticed. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { subcommandLine } from '../../core/command-line';
 import { messageOf } from '../../core/errors';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
-import { isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
+import { hasFailedTask, isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
 import { isJob } from '../../core/swarm/services/mode';
 import { type RunOnManager } from '../access/access';
 import { changeService, viewStack } from '../access/services';
@@ -11,6 +12,12 @@ import { nameInStack } from './view';
 import { type Wave } from './services';
 
 type Jobs = Pick<Wave, 'environment' | 'stack' | 'specs' | 'waiting'>;
+
+/**
+ * Seconds that the other tasks of a failed job get to end their first attempt, so that the job can be stopped: two
+ * failing tasks make swarm repeat each other for ever. The stack's rollback waits meanwhile.
+ */
+const OTHER_TASKS_SECONDS = 30;
 
 /** Runs the deployment of one wave. If it fails, stops the wave's unfinished jobs, or warns of those that go on. */
 export async function watchingJobs(
@@ -50,16 +57,32 @@ async function stopUnfinished(
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<void> {
-  const { services, tasks, nodes } = await onManager(({ api }) => viewStack(api, wave.stack, context.signal));
+  const { services, tasks, nodes } = await awaitOtherTasks(wave, names, onManager, context);
   for (const job of services.filter(({ Spec }) => names.includes(Spec.Name) && !isStoppedJob(Spec))) {
     if (judgeConvergence([job], tasks, nodes).converged) continue;
     if (isInFirstAttempt(job, tasks)) {
       const retried = isRetried(job.Spec) ? ', and its restart policy repeats it if it fails' : '';
-      context.warn(`the job ${job.Spec.Name} is still running${retried}; ${followUp(wave)}`);
+      const failed = hasFailedTask(job, tasks) ? ', and swarm repeats its failed tasks whenever another one ends' : '';
+      context.warn(`the job ${job.Spec.Name} is still running${retried}${failed}; ${followUp(wave)}`);
     } else {
       await changeService(onManager, job.ID, context, stoppedJob);
       context.info(`the job ${job.Spec.Name} is stopped; the next deployment runs it again`);
     }
+  }
+}
+
+/** Returns the stack once no failed job has a task in its first attempt, or after {@link OTHER_TASKS_SECONDS}. */
+async function awaitOtherTasks(
+  { stack }: Jobs,
+  names: readonly string[],
+  onManager: RunOnManager,
+  { signal }: StepContext,
+): ReturnType<typeof viewStack> {
+  for (let second = 0; ; second++) {
+    const view = await onManager(({ api }) => viewStack(api, stack, signal));
+    const failed = view.services.filter((job) => names.includes(job.Spec.Name) && hasFailedTask(job, view.tasks));
+    if (second === OTHER_TASKS_SECONDS || !failed.some((job) => isInFirstAttempt(job, view.tasks))) return view;
+    await sleep(1000, undefined, { signal });
   }
 }
 

@@ -119,6 +119,12 @@ describe('stacks on a running swarm', () => {
       expect(specs.join('\n')).not.toMatch(/nothing:1|silent:1|nowhere|can not go on/);
     });
 
+    it('stops a job whose failing tasks would make swarm repeat each other', async () => {
+      expect(outcome.text).toContain('the job loopjob_app is stopped');
+      const containers = [1, 2, 3].map((node) => lasting(() => machines.run(node, 'docker ps -q -f name=loopjob')));
+      expect(await Promise.all(containers)).toEqual([[], [], []]);
+    });
+
     // In the same pass, or in the next if a fault has ended that one during the removal.
     it('creates a stack again that it has removed for a replacement', () => {
       const steps = outcome.done.filter((one) => one.endsWith('Stack again')).map((one) => one.split(' ')[0]);

@@ -33,6 +33,15 @@ const files: Record<string, { good?: string[]; bad: string[] }> = {
     bad: [...plain, CRASH, '    deploy: {replicas: 2, update_config: {failure_action: rollback}}'],
   },
   loop: { bad: [...plain, CRASH, `    deploy: {${NO_DELAY}}`] },
+  // Its tasks fail at different times, after 11, 21 and 31 s, so one of them is always at work.
+  loopjob: {
+    bad: [
+      ...plain,
+      `    command: [sh, -c, 'sleep $\${NODE#node}1; exit 3']`,
+      "    environment: {NODE: '{{.Node.Hostname}}'}",
+      '    deploy: {mode: global-job}',
+    ],
+  },
   image: { good: [...plain, `    deploy: {${NO_DELAY}}`], bad: ['services:', ...APP('swarm/nothing:1')] },
   silent: {
     good: [...plain, `    deploy: {${NO_DELAY}}`],

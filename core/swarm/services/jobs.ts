@@ -1,11 +1,11 @@
 /** How often the jobs of a deployment run, and what becomes of them if it fails. */
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
-import { isJob } from './mode';
+import { isGlobal, isJob } from './mode';
 import { isCurrent, isFailed, isWanted } from './tasks';
 
 /**
- * No node meets it. A restart policy alone doesn't end a failed job: swarm runs it again when the leader changes
- * (swarmkit, jobs/replicated/reconciler.go). Unlike a removal, this keeps the logs.
+ * No node meets it. A restart policy alone doesn't end a failed job: swarm runs it again when the leader changes, and
+ * whenever another of its tasks ends (swarmkit, jobs/orchestrator.go). Unlike a removal, this keeps the logs.
  */
 export const STOPPED_JOB = 'node.id==stopped-after-failure';
 
@@ -37,11 +37,15 @@ export function hasFailedTask(job: ApiService, tasks: readonly ApiTask[]): boole
   return tasksOfRun(job, tasks).some(isFailed);
 }
 
-/** True if a job is in its first attempt. Stopping it could leave a migration half done. */
+/** True if a task of a job is in its first attempt. Stopping it could leave a migration half done. */
 export function isInFirstAttempt(job: ApiService, tasks: readonly ApiTask[]): boolean {
   // A task with a healthcheck is `starting` until that passes.
   const isAtWork = (task: ApiTask): boolean => isWanted(task) && ['starting', 'running'].includes(task.Status.State);
-  return tasksOfRun(job, tasks).some(isAtWork) && !(isRetried(job.Spec) && hasFailedTask(job, tasks));
+  const placeOf = ({ NodeID, Slot = 0 }: ApiTask): unknown => (isGlobal(job.Spec.Mode) ? NodeID : Slot);
+  const own = tasksOfRun(job, tasks);
+  const failed = new Set(own.filter(isFailed).map(placeOf));
+  if (isRetried(job.Spec) && failed.size > 0) return false;
+  return own.some((task) => isAtWork(task) && !failed.has(placeOf(task)));
 }
 
 function tasksOfRun(job: ApiService, tasks: readonly ApiTask[]): ApiTask[] {

@@ -18,7 +18,7 @@ export class Workload {
   readonly missingImages = new Set<string>();
   /** Number of tasks of an image that will start on a node before their network is ready there. */
   readonly earlyTasks = new Map<string, number>();
-  /** Milliseconds after which the process of an image fails. */
+  /** Milliseconds after which the process of an image fails. A key such as `web:1 2` means one slot. */
   readonly crashes = new Map<string, number>();
   /** Milliseconds that the job of an image takes. Default: as the pace says. */
   readonly jobTimes = new Map<string, number>();
@@ -85,7 +85,8 @@ export class Workload {
   settle(members: readonly Member[]): void {
     for (const task of this.tasks) {
       this.follow(task, members);
-      task.settle({ job: this.jobTimes.get(task.image) ?? this.pace.job }, this.crashes.get(task.image));
+      const crash = this.crashes.get(`${task.image} ${task.place}`) ?? this.crashes.get(task.image);
+      task.settle({ job: this.jobTimes.get(task.image) ?? this.pace.job }, crash);
     }
     // Swarm deletes the tasks of a removed service when they have ended.
     const isKept = ({ service, isScaledAway }: Task): boolean => this.services.has(service.ID) && !isScaledAway;

@@ -133,6 +133,26 @@ describe('jobs', () => {
       expect(await runs()).toBe(1);
     });
 
+    describe('while another of their tasks is at work', () => {
+      const failOneOfTwo = async (otherMs: number): Promise<void> => {
+        const { crashes, jobTimes } = scene.simulation.swarm.workload;
+        crashes.set('migrate:1 0', 0);
+        jobTimes.set('migrate:1', otherMs);
+        expect(await refusalOf(scene.deploy(job('replicated-job, replicas: 2')))).toContain('non-zero exit');
+      };
+
+      it('are stopped once that has ended', async () => {
+        await failOneOfTwo(20_000);
+        expect([completed(), scene.warnings]).toEqual([{ 'migrate:1': 1 }, []]);
+        expect(await problems()).toContainEqual(expect.stringContaining('stopped after'));
+      });
+
+      it('go on with a warning if that takes long', async () => {
+        await failOneOfTwo(300_000);
+        expect(scene.warnings).toEqual([expect.stringContaining('still running, and swarm repeats its failed tasks')]);
+      });
+    });
+
     it('are named if the run is cancelled', async () => {
       scene.simulation.swarm.workload.jobTimes.set('migrate:1', 60_000);
       const cancellation = new AbortController();
