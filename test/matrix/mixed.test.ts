@@ -246,8 +246,8 @@ describe('a swarm of different systems', () => {
     expect(await machines.run(2, check)).toContain('-A INPUT -j PULUMI-SWARM');
   });
 
-  it('has its own rules back after firewalld has reloaded', async () => {
-    await machines.run(2, 'firewall-cmd --reload');
+  it.each(['firewall-cmd --reload', 'systemctl stop firewalld'])('has its own rules back after %s', async (command) => {
+    await machines.run(2, command);
     const lost =
       'sh /etc/pulumi-swarm/ports/load --check || echo ports; iptables -w -C INPUT -j PULUMI-SWARM || echo firewall';
     expect(await lasting(() => machines.run(2, lost))).toEqual([]);

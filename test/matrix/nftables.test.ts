@@ -110,7 +110,7 @@ describe('the firewall on a kernel with nf_tables', () => {
     expect(changesOf(succeed(await environment.preview({ refresh: true })))).toEqual([]);
   });
 
-  it.each(['reload', 'restart'])(
+  it.each(['reload', 'restart', 'stop'])(
     'is back after a %s of the service nftables, which deletes all rules',
     async (verb) => {
       await onBoard(`systemctl ${verb} nftables && while systemctl list-jobs | grep -q pulumi-swarm; do sleep 1; done`);

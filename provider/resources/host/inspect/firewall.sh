@@ -57,5 +57,9 @@ if [ -n "$found" ]; then
   if [ -e "$firewall_folder/rules.v4" ] && needs_follower iptables && ! has_follower "$firewall_unit"; then
     found+=', lost when firewalld reloads'
   fi
+  # shellcheck disable=SC2086 # a list of units
+  if ! has_stop_hooks "$firewall_unit" && grep -qx active < <(systemctl is-active $other_firewalls || true); then
+    found+=', lost when another firewall stops'
+  fi
 fi
 [ -z "$found$wanted" ] || show_setting firewall "$found" "$(digest rules "$wanted")"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The systemd units that keep rules in force, for the firewall and for port filters.
 
-# Services that delete all rules when they start or reload.
+# Services that delete all rules when they start, reload or stop.
 other_firewalls='nftables.service iptables.service ip6tables.service netfilter-persistent.service firewalld.service'
 
 # rules_unit_text DESCRIPTION COMMAND...: prints a unit that loads rules before the network is up, and again when
@@ -29,15 +29,36 @@ restarter_text() {
     '' '[Install]' "WantedBy=$other_firewalls"
 }
 
+# stop_hooks_of UNIT: prints the paths of the drop-ins that reload it whenever another firewall has stopped.
+stop_hooks_of() {
+  local other
+  for other in $other_firewalls; do printf '%s\n' "/etc/systemd/system/$other.d/${1%.service}.conf"; done
+}
+
+# stop_hook_text UNIT. `-`: it must not fail the other service, as at a shutdown. `+`: it runs outside of that one's sandbox.
+stop_hook_text() { printf '%s\n' '[Service]' "ExecStopPost=-+/bin/systemctl --no-block try-reload-or-restart $1"; }
+
+# has_stop_hooks UNIT
+has_stop_hooks() {
+  local hook text
+  text=$(stop_hook_text "$1")
+  for hook in $(stop_hooks_of "$1"); do [[ -e $hook && $(<"$hook") == "$text" ]] || return 1; done
+}
+
 # has_rules_unit UNIT TEXT
 has_rules_unit() {
   cmp -s - "/etc/systemd/system/$1" <<<"$2" && systemctl --quiet is-enabled "$1" 2>/dev/null &&
     cmp -s <(restarter_text "$1") "/etc/systemd/system/$(restarter_of "$1")" &&
-    systemctl --quiet is-enabled "$(restarter_of "$1")" 2>/dev/null
+    systemctl --quiet is-enabled "$(restarter_of "$1")" 2>/dev/null && has_stop_hooks "$1"
 }
 
 # install_rules_unit UNIT TEXT: also makes systemd reload its units, which takes seconds on a slow machine.
 install_rules_unit() {
+  local hook
+  for hook in $(stop_hooks_of "$1"); do
+    mkdir -p "${hook%/*}"
+    stop_hook_text "$1" | install_file "$hook"
+  done
   install_file "/etc/systemd/system/$1" <<<"$2"
   restarter_text "$1" | install_file "/etc/systemd/system/$(restarter_of "$1")"
   systemctl enable --quiet "$1" "$(restarter_of "$1")"
@@ -73,7 +94,11 @@ start_follower() {
 
 # remove_rules_unit UNIT: systemd has to reload its units afterwards.
 remove_rules_unit() {
-  local unit
+  local hook unit
+  for hook in $(stop_hooks_of "$1"); do
+    rm -f "$hook"
+    rmdir "${hook%/*}" 2>/dev/null || true
+  done
   for unit in "$(follower_of "$1")" "$(restarter_of "$1")" "$1"; do
     [ ! -e "/etc/systemd/system/$unit" ] || systemctl disable --quiet --no-reload --now "$unit"
     rm -f "/etc/systemd/system/$unit"

@@ -15,4 +15,5 @@ wanted=$(digest rules "$(
   ! needs_follower "${tools[0]}" || follower_text "$ports_unit"
 )")
 [ -z "$found" ] || sh "$ports_folder/load" --check 2>/dev/null || found+=', not in force'
+[ -z "$found" ] || has_stop_hooks "$ports_unit" || found+=', lost when another firewall stops'
 show_setting publishedPorts "$found" "$wanted"

@@ -161,6 +161,17 @@ describe.each(['nftables', 'iptables'])('the firewall with %s', (backend) => {
     expect(commands('ExecReload')).toEqual(commands('ExecStart'));
   });
 
+  it('loads its rules again when such a service has stopped, and leaves the other drop-ins of that alone', () => {
+    const folder = 'systemd/system/nftables.service.d';
+    expect(run(firewall(rules())).status).toBe(0);
+    expect(root.read(`${folder}/pulumi-swarm-firewall.conf`)).toMatch(
+      /^ExecStopPost=-.* pulumi-swarm-firewall\.service$/m,
+    );
+    fs.writeFileSync(root.etc(`${folder}/override.conf`), '');
+    expect(run(noFirewall).status).toBe(0);
+    expect(fs.readdirSync(root.etc(folder))).toEqual(['override.conf']);
+  });
+
   it('loads its rules again when such a service has started, and is part of none, as they stop each other', () => {
     expect(run(firewall(rules())).status).toBe(0);
     expect(root.read(`systemd/system/${RESTARTER}`)).toMatch(

@@ -143,6 +143,14 @@ it('firewall rules of iptables are detected in the same states', () => {
   expect(second?.found.firewall).toMatch(/, not in force$/);
 });
 
+it('the firewall of 0.1.0 only misses its drop-ins while another firewall is active', () => {
+  const wanted = partsFor({ firewall: rules });
+  const asReleased = `${setUp(wanted)}\nrm /etc/systemd/system/*.d/pulumi-swarm-firewall.conf`;
+  const start = `sed -i '1a [ "$1 $2" != "is-active nftables.service" ] || echo active' ${root.folder}/bin/systemctl`;
+  const looks = looksAfter(wanted, asReleased, start, setUp(wanted));
+  expect(looks.map((look) => differingPaths(look.found, look.wanted))).toEqual([[], ['firewall'], []]);
+});
+
 it('the firewall’s unit of 0.1.0 is only outdated on a machine with firewalld', () => {
   const wanted = partsFor({ firewall: rules });
   const asReleased = `${setUp(wanted)}\necho PartOf=firewalld.service >>${UNIT}`;
