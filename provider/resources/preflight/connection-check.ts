@@ -1,4 +1,4 @@
-/** Lets the machines check whether the ports of the swarm are open between them, and the MTU. */
+/** Lets the machines check whether the ports of the swarm are open between them, their source addresses, and the MTU. */
 import { randomBytes } from 'node:crypto';
 import { messageOf } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
@@ -15,6 +15,7 @@ import {
   type ReachabilitySettings,
   type FailedProbe,
 } from '../../../core/swarm/preflight/reachability';
+import { destinationsOf, sourceFindings } from '../../../core/swarm/preflight/source-address';
 import { type OperationContext } from '../../protocol/resource';
 import { measureMtus, type PathEnd } from './path-mtu';
 import { type PreflightMachine } from './properties';
@@ -43,7 +44,8 @@ export interface Connections {
 }
 
 /**
- * Checks the ports of the new machines, and the MTU between all machines. A machine that can't take part causes a note.
+ * Checks the ports of the new machines, and the source addresses and the MTU of all. A machine that can't take part
+ * causes a note.
  */
 export async function checkConnections(
   candidates: readonly Candidate[],
@@ -75,6 +77,8 @@ class ConnectionCheck {
   private readonly processes = new Map<string, ReachProcess>();
   private readonly members: Member[] = [];
   private readonly ends: PathEnd[] = [];
+  /** Machines that have their advertise address now. Behind NAT, the router sets the source address. */
+  private readonly senders = new Map<string, string>();
   private readonly notes: Finding[] = [];
 
   constructor(
@@ -101,6 +105,7 @@ class ConnectionCheck {
           const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);
           const device = interfaceWith(state, address);
           this.members.push({ name, address, role, isNew, taken, firewalls: state.firewalls, device });
+          if (device !== undefined && address === choice.address) this.senders.set(name, address);
           const answersAt = taken.has(dataPath) ? dataPath : 'icmp/0';
           this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });
         }),
@@ -114,16 +119,23 @@ class ConnectionCheck {
     for (const probe of probes) byMember.get(probe.from)?.push(probe);
     const addresses = new Map(this.members.map(({ name, address }) => [name, address]));
     const failures: FailedProbe[] = [];
+    const ofSources: Finding[] = [];
+    const all = [...addresses.values()].sort();
     await Promise.all(
       [...byMember].map(([name, asked]) =>
         this.noteFailure(name, async () => {
-          failures.push(...((await this.processes.get(name)?.ask(asked, addresses)) ?? []));
+          const [process, address] = [this.processes.get(name), this.senders.get(name)];
+          if (!process) return;
+          failures.push(...(await process.ask(asked, addresses)));
+          if (address === undefined) return;
+          ofSources.push(...sourceFindings(name, address, await process.sources(destinationsOf(address, all))));
         }),
       ),
     );
     return [
       ...reachabilityFindings(probes, failures, this.settings),
       ...firewallFindings(this.members, failures, this.settings),
+      ...ofSources,
       ...this.notes,
     ];
   }

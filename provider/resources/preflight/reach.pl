@@ -5,7 +5,7 @@ use warnings;
 use Errno qw(EADDRINUSE EINPROGRESS);
 use Fcntl;
 use POSIX ();
-use Socket qw(:DEFAULT inet_pton pack_sockaddr_in6 IPPROTO_TCP);
+use Socket qw(:DEFAULT inet_ntop inet_pton pack_sockaddr_in6 unpack_sockaddr_in6 IPPROTO_TCP);
 
 use constant { RESEND_SECONDS => 0.5, AT_ONCE => 200, ESP => 50, SPI => 0x73770000 };
 # Numbers of Linux that Socket lacks in older versions, by address family: ip(7), ipv6(7), RFC 792 and RFC 4443.
@@ -144,12 +144,24 @@ sub finish {
   $deadline = undef;
 }
 
+# Connecting a UDP socket only looks up the route, so any port will do.
+sub source_for {
+  my ($address) = @_;
+  my $family = $address =~ /:/ ? AF_INET6 : AF_INET;
+  my $packed = inet_pton($family, $address);
+  socket(my $socket, $family, SOCK_DGRAM, 0) or return '-';
+  connect($socket, $family == AF_INET6 ? pack_sockaddr_in6(9, $packed) : pack_sockaddr_in(9, $packed)) or return '-';
+  my $own = getsockname $socket;
+  return inet_ntop($family, ($family == AF_INET6 ? unpack_sockaddr_in6($own) : unpack_sockaddr_in($own))[1]);
+}
+
 my $input = '';
 sub obey {
   return 0 if !sysread(STDIN, $input, 65536, length $input);
   while ($input =~ s/^([^\n]*)\n//) {
     my ($verb, @arguments) = split ' ', $1 or next;
     if ($verb eq 'ask') { ask(@arguments) }
+    elsif ($verb eq 'route') { print join(' ', 'from', map { source_for($_) } @arguments), "\n" }
     elsif ($verb eq 'go') {
       @waiting = grep { $_->{protocol} eq 'tcp' } @asked;
       ($deadline, $resend) = (now() + $arguments[0], now());

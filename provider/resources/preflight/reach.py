@@ -180,6 +180,16 @@ def finish():
     deadline = None
 
 
+def source_for(address):
+    # Connecting a UDP socket only looks up the route, so any port will do.
+    try:
+        with socket.socket(family_of(address), socket.SOCK_DGRAM) as probe:
+            probe.connect((address, 9))
+            return probe.getsockname()[0]
+    except OSError:
+        return '-'
+
+
 buffered = b''
 
 
@@ -193,6 +203,8 @@ def obey():
         verb, *arguments = line.decode().split() or ['']
         if verb == 'ask':
             asked.extend(Ask(arguments[0], name) for name in arguments[1:])
+        elif verb == 'route':
+            say('from', *map(source_for, arguments))
         elif verb == 'go':
             waiting.extend(ask for ask in asked if ask.protocol == 'tcp')
             resend = time.monotonic()

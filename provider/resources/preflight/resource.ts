@@ -126,7 +126,9 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       }
     });
     const looks = await Promise.all(checks);
-    const { mtus } = await checkConnections(answering, { ...settings, setupOpensPorts: false }, context);
+    const { findings, mtus } = await checkConnections(answering, { ...settings, setupOpensPorts: false }, context);
+    const warnings = findings.filter(({ severity }) => severity === 'warning');
+    this.judge(inputs.machines, warnings, context);
     const measured = looks.map(([name, look]): [string, LookedAt] => [name, withMeasuredMtu(look, mtus.get(name))]);
     return { ...old, outputs: { found: Object.fromEntries(measured), settings } };
   }

@@ -51,6 +51,8 @@ export class SimulatedMachine {
   clockAheadSeconds = 0;
   /** Addresses and ports that a firewall blocks, such as `10.64.1.2 udp/4789`. */
   readonly reachesNot = new Set<string>();
+  /** The source address of its routes. Default: it reports none. */
+  sendsFrom?: string;
   /** Largest packet that it gets through to other machines, in bytes. */
   pathMtu = 1500;
   /** Networks of its engine alone, by id. */

@@ -205,9 +205,14 @@ export function isReach(command: string): boolean {
 }
 
 /** Returns the output of reach.pl for a line on its standard input; see provider/resources/preflight/reach.ts. */
-export function reachAnswer({ reachesNot, pathMtu }: SimulatedMachine, asked: string[], line: string): string {
+export function reachAnswer(
+  { reachesNot, pathMtu, sendsFrom }: SimulatedMachine,
+  asked: string[],
+  line: string,
+): string {
   const [word, address = '', ...ports] = line.split(' ');
   if (word === 'listen') return `bound ${ports.slice(1).join(' ')}\n`;
+  if (word === 'route') return `from ${[address, ...ports].map(() => sendsFrom ?? '-').join(' ')}\n`;
   if (word === 'ask') asked.push(...ports.map((port) => `${address} ${port}`));
   if (word !== 'go') return '';
   const silent = asked

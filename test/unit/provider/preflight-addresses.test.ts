@@ -110,7 +110,7 @@ describe('the advertise address of a machine that is given none', () => {
   });
   beforeEach(() => {
     context = operation(preflight.token, 'test');
-    for (const machine of simulation.machines) machine.addresses = [machine.address];
+    for (const machine of simulation.machines) [machine.addresses, machine.sendsFrom] = [[machine.address], undefined];
   });
   afterAll(async () => {
     await access.close();
@@ -130,6 +130,26 @@ describe('the advertise address of a machine that is given none', () => {
     for (const name of ['n1', 'n2']) simulation.machine(name).addresses = ['10.0.2.15'];
     const text = await squeezed(found('n1', 'n2', 'n3'));
     expect(text).toMatch(/found 2 errors; .* n1 error: it has the same advertise .* 10\.0\.2\.15 .* n2 error: /);
+  });
+
+  it('gets a warning if the machine sends from another one, and with each refresh until that is corrected', async () => {
+    const warnings = (): string[] => context.lines.splice(0).map((line) => line.replaceAll(/\s+/g, ' '));
+    const expected = [expect.stringMatching(/^warn: .* n2 warning: it sends from 10\.99\.0\.2 .*`src 10\.64\.1\.2`/)];
+    simulation.machine('n2').sendsFrom = '10.99.0.2';
+    const old = await found('n1', 'n2');
+    expect(warnings()).toEqual(expected);
+    expect(await preflight.read(old, context)).toEqual(old);
+    expect(warnings()).toEqual(expected);
+    simulation.machine('n2').sendsFrom = '10.64.1.2';
+    await preflight.read(old, context);
+    expect(warnings()).toEqual([]);
+  });
+
+  it('need not be the source address behind NAT, where it is declared', async () => {
+    simulation.machine('n2').sendsFrom = '10.64.1.2';
+    const behindNat = machines('n2').map((machine) => ({ ...machine, address: '203.0.113.2' }));
+    await preflight.create({ machines: [...machines('n1'), ...behindNat] }, context);
+    expect(context.lines).toEqual([]);
   });
 
   it('is previewed as unchanged, while a new machine’s is unknown until it is checked', async () => {

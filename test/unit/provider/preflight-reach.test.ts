@@ -127,6 +127,19 @@ describe('the reachability probes between members', () => {
     await Promise.all([findBlocked('perl', cable), ...others.map((other) => findBlocked('python3', other))]);
   });
 
+  it.each(['perl', 'python3'] as const)('tell the source address of each route, %s', async (program) => {
+    cable.run('a', 'ip address add 10.0.0.9/24 dev eth0 && ip route add 10.0.0.3 dev eth0 src 10.0.0.9');
+    cable.run('a', 'ip address add fd00::1/64 dev eth0 nodad');
+    const [a] = await startBoth(program, program);
+    await a.listen('token', 20, []);
+    expect(await a.sources([])).toEqual(new Map());
+    expect(Object.fromEntries(await a.sources(['10.0.0.2', '10.5.0.1', '10.0.0.3', 'fd00::2']))).toEqual({
+      '10.0.0.2': '10.0.0.1',
+      '10.0.0.3': '10.0.0.9',
+      'fd00::2': 'fd00::1',
+    });
+  });
+
   it('measure the MTU of a path that silently drops larger packets, by UDP and by ICMP', async () => {
     const measure = async (program: 'perl' | 'python3', answersAt: string): Promise<object> => {
       const between = await Cable.lay();
