@@ -40,6 +40,8 @@ export function lastOrderError(log: string, name: string): string | undefined {
   const entries = log.split('\n').filter((line) => line.includes(name));
   const error = entries
     .map(parseEntry)
+    // Such an entry is about a request, as for the challenge of another proxy's order.
+    .filter((entry) => entry.remote_addr === undefined)
     .findLast((entry) => entry.identifier === name && typeof entry.error === 'string')?.error;
   // The text comes from another computer, and goes to a terminal.
   return typeof error === 'string' ? error.replace(/[\p{Cc}\s]+/gu, ' ').slice(0, LONGEST_REASON) : undefined;

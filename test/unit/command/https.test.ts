@@ -66,6 +66,12 @@ describe('a certificate', () => {
     expect(judgeCertificate({ begin: 0, end: lifetime * DAY }, (lifetime - left) * DAY).state).toBe(state);
   });
 
+  it('is not missing because its proxy has passed on the challenge of another', () => {
+    const error = 'no information found to solve challenge for identifier: a.org';
+    const entry = { level: 'warn', identifier: 'a.org', remote_addr: '10.0.0.1:48462', error };
+    expect(lastOrderError(JSON.stringify(entry), 'a.org')).toBeUndefined();
+  });
+
   it('is missing for the reason of its own last order, whatever else is in the log', () => {
     const entry = (identifier: string, error: string): string => JSON.stringify({ level: 'error', identifier, error });
     const orders = [entry('a.org', 'first'), entry('a.org', 'no\n\u001b[2J record'), entry('www.a.org', 'other')];
