@@ -102,6 +102,8 @@ export function endedForGood({ Spec }: ApiService, places: TasksBySlot, missing:
     if (!last) return [];
     const ended = isFailed(last) || (last.Status.State === 'complete' && !isJob(Spec.Mode));
     if (!ended || last.DesiredState !== 'shutdown' || tasks.some(isWanted)) return [];
+    // Swarm repeats it when another task of the job ends, whatever the policy.
+    if (isJob(Spec.Mode) && places.size > 1) return [`${place} has failed`];
     return [`${place} has ended${isFailed(last) ? '' : ' with status 0'}, and its restart policy does not restart it`];
   });
 }

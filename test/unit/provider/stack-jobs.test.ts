@@ -138,7 +138,7 @@ describe('jobs', () => {
         const { crashes, jobTimes } = scene.simulation.swarm.workload;
         crashes.set('migrate:1 0', 0);
         jobTimes.set('migrate:1', otherMs);
-        expect(await refusalOf(scene.deploy(job('replicated-job, replicas: 2')))).toContain('non-zero exit');
+        expect(await refusalOf(scene.deploy(job('replicated-job, replicas: 2')))).toContain('replica 0 has failed');
       };
 
       it('are stopped once that has ended', async () => {
