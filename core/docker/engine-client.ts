@@ -68,6 +68,9 @@ export class ApiError extends StepError {
 function fixFor(message: string): string | undefined {
   if (message.includes('does not have a leader')) return 'start enough managers for a majority';
   if (message.includes(LOCKED)) return 'run `docker swarm unlock` on that machine with the unlock key';
+  if (message.includes('before node joined')) {
+    return 'check that it reaches 2377/tcp of the managers, and sends from its advertise address; then run it again';
+  }
   return undefined;
 }
 

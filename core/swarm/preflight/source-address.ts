@@ -27,7 +27,7 @@ export function sourceFindings(machine: string, address: string, sources: Readon
       machine,
       severity: 'warning',
       what: `it sends from ${source} to ${destination}, but advertises ${address}`,
-      why: 'other nodes drop its overlay traffic, so requests to services get no answer',
+      why: 'other nodes drop its overlay traffic, and their firewalls may not let it join',
       fix: `set \`src ${address}\` in its route to the other nodes, or advertise ${source}`,
     },
   ];

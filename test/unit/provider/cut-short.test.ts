@@ -65,6 +65,14 @@ it('a slow join doesn’t remove the entry of a failed join that may still compl
   expect(simulation.swarm.members.map(({ hostname }) => hostname)).toEqual(['n1', '', 'n3']);
 });
 
+it('a join that runs out of time says what to check', async () => {
+  const { simulation, deployment } = machines(3);
+  const refusal = new Refusal(503, 'Timeout was reached before node joined.');
+  simulation.faults.add({ machine: 'n2', request: 'POST /swarm/join', refusal });
+  const [failure] = await deployment.up(wanted({ n1: manager, n2: worker }));
+  expect(String(failure)).toMatch(/fix: .*2377\/tcp .*sends from its advertise address/);
+});
+
 it('the next join removes the stale entry of a failed one', async () => {
   const { simulation, deployment } = machines(3);
   expect(await deployment.up(wanted({ n1: manager }))).toEqual([]);
