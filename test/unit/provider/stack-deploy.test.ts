@@ -118,17 +118,18 @@ describe('a stack', () => {
     expect(scene.simulation.swarm.workload.list().map(({ ID }) => ID)).toEqual([task?.ID]);
   });
 
-  it.each(['replicated', 'replicated-job', 'global-job'])(
-    'starts tasks again that had ended for good, though nothing has changed: %s',
-    async (mode) => {
-      const text = `services: {web: {image: "web:1", deploy: {mode: ${mode}, restart_policy: {condition: none}}}}`;
-      const { brokenImages } = scene.simulation.swarm.workload;
-      brokenImages.add('web:1');
-      await expect(scene.deploy(text)).rejects.toThrow('its restart policy does not restart it');
-      brokenImages.clear();
-      await scene.deploy(text, { limitSeconds: 10 });
-    },
-  );
+  it.each([
+    ['replicated', 'its restart policy does not restart it'],
+    ['replicated-job', 'its restart policy does not restart it'],
+    ['global-job', 'the task on n1 has failed'],
+  ])('starts tasks again that had ended for good, though nothing has changed: %s', async (mode, reason) => {
+    const text = `services: {web: {image: "web:1", deploy: {mode: ${mode}, restart_policy: {condition: none}}}}`;
+    const { brokenImages } = scene.simulation.swarm.workload;
+    brokenImages.add('web:1');
+    await expect(scene.deploy(text)).rejects.toThrow(reason);
+    brokenImages.clear();
+    await scene.deploy(text, { limitSeconds: 10 });
+  });
 
   it('is removed except for a network that others use, which is reported', async () => {
     await scene.deploy('services: {web: {image: web, networks: [front]}}\nnetworks: {front: {name: front}}');
