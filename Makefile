@@ -9,7 +9,7 @@ YES =
 YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
 # LEAVE=1 makes down forget the environment, and leave everything running.
 LEAVE =
-# Parts of the tests. Default: all of lint unit provider visualizer browser e2e. Also parts of the benchmark.
+# Parts of the tests. Default: lint unit visualizer guarantees swarm. Others: system provider browser e2e. Also parts of the benchmark.
 PARTS =
 # Stacks for up and preview, such as: ONLY='shop blog'. Test files for test-all, such as: ONLY='quorum storage'
 ONLY =
@@ -55,7 +55,7 @@ unexport SWARM_PROJECT
 # The revision that `make review` compares with.
 BASE = origin/main
 
-.PHONY: help up preview rollback review drift down status logs tasks job update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-all lint bench reliability reference clean clean-cache
+.PHONY: help up preview rollback review drift down status logs tasks job update off on volumes backup restore outputs run exec tunnel restart ssh docker env setup test test-rest test-all lint bench reliability reference clean clean-cache
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -140,8 +140,11 @@ env: ## print shell settings for running pulumi directly: eval "$(make env)"
 setup: ## only install what the environment needs on this computer: npm packages, Pulumi, the lab's machine image
 	@exec setup/command setup '$(ENV)'
 
-test: ## run all tests, or some: PARTS='lint unit provider visualizer browser e2e'
+test: ## run the linters, the unit tests, a test of each guarantee and one swarm on the lab; or other parts: PARTS='unit provider'
 	@exec tools/test $(PARTS)
+
+test-rest: ## run the other tests that CI runs for each change
+	@exec tools/test rest
 
 test-all: ## run all end-to-end test files, as before a release, or some: ONLY='quorum storage'; continues an interrupted run
 	@exec tools/test-all $(ONLY)

@@ -1,19 +1,23 @@
 'use strict';
-const { names } = require('./test/support/packages/names');
+const { GLOBALS, names } = require('./test/support/packages/names');
+
+const support = (file) => `<rootDir>/test/support/jest/${file}`;
 
 /** What all projects share: TypeScript by swc (types are checked by tsc), no mocks left over between tests. */
 const base = {
-  testEnvironment: 'node',
+  testEnvironment: support('steps.js'),
+  testRunner: support('runner.js'),
   transform: {
     '\\.ts$': ['@swc/jest', { jsc: { target: 'es2022', parser: { syntax: 'typescript' } } }],
-    '\\.(sh|pl|py)$': '<rootDir>/test/support/text-transform.js',
+    '\\.(sh|pl|py)$': support('text-transform.js'),
   },
   restoreMocks: true,
 };
 
-const project = (displayName, folder, more = {}) => ({
+/** A project for each folder in test/. */
+const project = (folder, more = {}) => ({
   ...base,
-  displayName,
+  displayName: folder,
   testMatch: [`<rootDir>/test/${folder}/**/*.test.ts`],
   ...more,
 });
@@ -22,21 +26,22 @@ const project = (displayName, folder, more = {}) => ({
 const BUNDLED = {
   globalSetup: '<rootDir>/test/support/packages/bundle.js',
   testEnvironment: '<rootDir>/test/support/packages/environment.js',
+  sandboxInjectedGlobals: GLOBALS,
   moduleNameMapper: { [`^(${names.join('|')})$`]: '<rootDir>/dist/packages/$1.js' },
 };
 
-/** For tests with a real Pulumi engine. */
-const PULUMI = { setupFilesAfterEnv: ['<rootDir>/test/support/long-timeout.ts'] };
+const first = (...files) => ({ setupFilesAfterEnv: files.map(support) });
 
 module.exports = {
   // Ends tests that hang. Others have time enough, on a busy computer as well.
   testTimeout: 120_000,
-  testSequencer: '<rootDir>/test/support/longest-first.js',
+  testSequencer: support('longest-first.js'),
   projects: [
-    project('unit', 'unit', BUNDLED),
-    project('provider', 'provider', PULUMI),
-    project('browser', 'browser'),
-    project('e2e', 'e2e', PULUMI),
-    project('matrix', 'matrix', PULUMI),
+    project('unit', { ...BUNDLED, ...first('without-git.ts'), testEnvironment: support('node-only.js') }),
+    project('system', { ...BUNDLED, ...first('with-linux.ts') }),
+    project('provider', first('with-pulumi.ts')),
+    project('browser'),
+    project('e2e', first('with-lab.ts', 'with-pulumi.ts')),
+    project('matrix', first('with-pulumi.ts')),
   ],
 };

@@ -1,12 +1,13 @@
 /**
- * Prints the result of a test run from the files that tools/test writes: one line for each part, the names of failed
- * tests, and as the last line `N passed, N failed`. The exit status is 1 if anything failed.
+ * Prints the result of a test run from the files that tools/test writes: one line for each part, what was skipped, the
+ * names of failed tests, and as the last line `N passed, N failed, N skipped`. The exit status is 1 if anything failed.
+ * In CI, which sets the variable CI, a skip is a failure.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-/** The format of a part's results: a single verdict, Jest, `go test -json`, or nothing if the part can't run here. */
+/** The format of a part's results: a single verdict, Jest, `go test -json`, or why the part can't run here. */
 type Kind = 'check' | 'jest' | 'go' | 'skipped';
 
 /** One part of a test run. */
@@ -16,15 +17,21 @@ export interface Part {
   /** Exit status of the part's command. */
   status: number;
   seconds: number;
-  /** Output of Jest or Go; undefined if the test runner crashed before writing it. */
+  /** Output of Jest or Go, or the reason of a skip; undefined if the test runner crashed before writing it. */
   results?: string;
+}
+
+/** A test, test file or linter that didn't run. */
+interface Skip {
+  name: string;
+  reason: string;
 }
 
 /** Number of tests, of one part or in total. */
 export interface Count {
   passed: number;
   failed: number;
-  skipped: number;
+  skips: Skip[];
   /** Names of the failed tests, with the first lines of the error if there is one. */
   failures: string[];
 }
@@ -48,7 +55,9 @@ interface GoEvent {
   Output?: string;
 }
 
-const NONE: Count = { passed: 0, failed: 0, skipped: 0, failures: [] };
+const NONE: Count = { passed: 0, failed: 0, skips: [], failures: [] };
+
+const UNEXPLAINED = 'skipped in its source';
 
 /** Counts a part's tests. If it failed without any failed test, that counts as one failure. */
 export function countPart(part: Part): Count {
@@ -57,12 +66,12 @@ export function countPart(part: Part): Count {
   return unexplained ? { ...count, failed: 1, failures: [`ended with status ${part.status}`] } : count;
 }
 
-function countTests({ kind, status, results }: Part): Count {
-  if (kind === 'skipped') return { ...NONE, skipped: 1 };
+function countTests({ name, kind, status, results }: Part): Count {
+  if (kind === 'skipped') return { ...NONE, skips: [{ name, reason: results ?? UNEXPLAINED }] };
   if (kind === 'check') return status === 0 ? { ...NONE, passed: 1 } : { ...NONE, failed: 1, failures: ['see above'] };
   try {
     const count = kind === 'jest' ? countJest(results ?? '') : countGo(results ?? '');
-    if (count.passed + count.failed + count.skipped > 0) return count;
+    if (count.passed + count.failed + count.skips.length > 0) return count;
     return { ...NONE, failed: 1, failures: ['ran no test'] };
   } catch {
     return { ...NONE, failed: 1, failures: ['left no readable results'] };
@@ -81,8 +90,18 @@ function countJest(results: string): Count {
     }
   }
   const passed = tests.filter(({ status }) => status === 'passed').length;
-  const skipped = tests.filter(({ status }) => !['passed', 'failed'].includes(status)).length;
-  return { passed, failed: failures.length, skipped, failures };
+  return { passed, failed: failures.length, skips: suites.flatMap(skipsIn), failures };
+}
+
+/** A file that this computer can't run has one test, whose name is the reason (test/support/jest/runner.js). */
+function skipsIn({ name, assertionResults }: JestFile): Skip[] {
+  return assertionResults
+    .filter(({ status }) => !['passed', 'failed'].includes(status))
+    .map(({ fullName }) =>
+      fullName.startsWith('needs ')
+        ? { name: name.replace(/^.*\/test\/|\.test\.ts$/g, ''), reason: fullName }
+        : { name: fullName, reason: UNEXPLAINED },
+    );
 }
 
 /**
@@ -113,7 +132,8 @@ function countGo(results: string): Count {
     const named = events.some((event) => event.Action === 'fail' && event.Package === Package && event.Test);
     if (Action === 'fail' && Test === undefined && !named) failures.push(`${Package ?? 'package'} could not run`);
   }
-  return { passed: ended('pass').length, failed: failures.length, skipped: ended('skip').length, failures };
+  const skips = ended('skip').map(({ Test }) => ({ name: Test ?? '', reason: UNEXPLAINED }));
+  return { passed: ended('pass').length, failed: failures.length, skips, failures };
 }
 
 function goEvents(results: string): GoEvent[] {
@@ -135,21 +155,33 @@ export function goOutput({ kind, status, results }: Part): string {
     .join('');
 }
 
-/** Returns the report: one line for each part, the failed tests, and the total. */
-export function renderReport(parts: Part[]): { text: string; failed: number } {
-  const counts = parts.map((part) => ({ part, count: countPart(part) }));
+/** Returns the report: one line for each part, the skips by their reason, the failed tests, and the total. */
+export function renderReport(parts: Part[], { maySkip = true } = {}): { text: string; failed: number } {
+  const counts = parts.map((part) => ({ part, count: maySkip ? countPart(part) : skipsAsFailures(countPart(part)) }));
   const width = Math.max(...parts.map(({ name }) => name.length), 0);
   const lines = counts.map(({ part, count }) => `${part.name.padEnd(width)}  ${sum(count)}  (${part.seconds} s)`);
   const failures = counts.flatMap(({ part, count }) => count.failures.map((name) => `FAILED ${part.name}: ${name}`));
   const total = counts.map(({ count }) => count).reduce(add, NONE);
-  return { text: [...lines, ...failures, sum(total)].join('\n'), failed: total.failed };
+  return { text: [...lines, ...skipLines(total.skips), ...failures, sum(total)].join('\n'), failed: total.failed };
+}
+
+function skipsAsFailures({ passed, failed, skips, failures }: Count): Count {
+  const skipped = skips.map(({ name, reason }) => `${name} may not be skipped in CI: ${reason}`);
+  return { passed, failed: failed + skips.length, skips: [], failures: [...failures, ...skipped] };
+}
+
+function skipLines(skips: readonly Skip[]): string[] {
+  return [...new Set(skips.map(({ reason }) => reason))].map((reason) => {
+    const names = skips.filter((skip) => skip.reason === reason).map(({ name }) => name);
+    return `SKIPPED (${reason}): ${names.sort().join(', ')}`;
+  });
 }
 
 function add(a: Count, b: Count): Count {
   return {
     passed: a.passed + b.passed,
     failed: a.failed + b.failed,
-    skipped: a.skipped + b.skipped,
+    skips: [...a.skips, ...b.skips],
     failures: [...a.failures, ...b.failures],
   };
 }
@@ -159,8 +191,8 @@ export function sumOf(counts: readonly Count[]): string {
   return sum(counts.reduce(add, NONE));
 }
 
-function sum({ passed, failed, skipped }: Count): string {
-  return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
+function sum({ passed, failed, skips }: Count): string {
+  return `${passed} passed, ${failed} failed${skips.length > 0 ? `, ${skips.length} skipped` : ''}`;
 }
 
 /**
@@ -191,7 +223,7 @@ export function readResults(file: string): string | undefined {
 
 function main(folder = '.'): void {
   const parts = readParts(folder);
-  const { text, failed } = renderReport(parts);
+  const { text, failed } = renderReport(parts, { maySkip: !process.env.CI });
   console.log(`${parts.map(goOutput).join('')}\n${text}`);
   process.exitCode = failed > 0 ? 1 : 0;
 }

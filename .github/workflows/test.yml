@@ -1,4 +1,4 @@
-# Style, types, and the tests that need no machines. The others need the lab: `make test`.
+# All tests but those of test-all.yml. GitHub sets the variable CI, which makes a skipped test a failure.
 name: test
 on:
   push:
@@ -15,8 +15,8 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
-    # The tests install Debian's packages, and run the scripts for machines as root in namespaces of their own.
+    timeout-minutes: 90
+    # The tests install Debian's packages, and run the lab and the scripts for machines as root in namespaces.
     container:
       image: golang:1.26-bookworm
       options: --privileged --init
@@ -31,5 +31,8 @@ jobs:
           cache: npm
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Lint, unit and provider tests
-        run: make test PARTS='lint unit provider'
+      - name: Lint, unit tests, guarantees and one swarm
+        run: make test
+      - name: The other tests
+        if: ${{ !cancelled() }}
+        run: make test-rest

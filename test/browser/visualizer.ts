@@ -1,6 +1,9 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { needs } from '../support/needs';
+
+needs('go');
 
 /** Builds the visualizer with the settings of its image, and returns the path of the program. */
 export function buildVisualizer(folder: string): string {

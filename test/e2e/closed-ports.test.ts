@@ -1,4 +1,7 @@
-/** What a stranger reaches and reads of two machines with the settings of `init`. The long form: matrix/ports. */
+/**
+ * What a stranger reaches and reads of two machines with the settings of `init`. The long form: matrix/ports.
+ * @steps
+ */
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { isMarkerSeen } from '../support/marker';

@@ -1,4 +1,7 @@
-/** A database without a constraint keeps its rows, on two machines with a sudo login. The long form: matrix/volumes. */
+/**
+ * A database without a constraint keeps its rows, on two machines with a sudo login. The long form: matrix/volumes.
+ * @steps
+ */
 import { Database, DATABASE_NODE, DATABASE_STACKS, DATABASE_TASK, databaseBackup } from '../support/database';
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';

@@ -1,16 +1,14 @@
 /**
  * The environment `dev` from `make up` to `make down`, on five real machines, through what happens to a swarm in its life.
- * Each test goes on from where the one before has left it.
+ * Each test goes on from where the one before has left it. swarm.test.ts has the releases.
+ * @steps
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { DevSwarm } from '../support/dev-swarm';
 import { succeed } from '../support/environment';
 import { type Outcome } from '../support/outcome';
-import { fetchText, lab, labKeyFile } from '../support/lab';
-import { pushImage } from '../support/lab-stacks';
-import { Load } from '../support/load';
-import { labImage } from '../support/stack-trial';
+import { fetchText, lab } from '../support/lab';
 
 interface Outputs {
   nodes: { name: string; role: string; address: string; nodeId: string; labels: Record<string, string> }[];
@@ -83,24 +81,9 @@ describe('make up', () => {
       expect(await fetchText(`${url}alarms`)).toBe('ok\n');
     }
   });
-
-  it('keeps secrets out of the state', async () => {
-    const key = /\n([^\n]+)\n/.exec(readFileSync(labKeyFile, 'utf8'))?.[1] ?? 'no key';
-    const tokens = await swarm.docker('swarm join-token -q manager');
-    const state = swarm.environment.stateFiles();
-    expect(state).toContain('node5');
-    const leaked = [key, tokens[0] ?? 'no token', 'SWMTKN'].filter((secret) => state.includes(secret));
-    expect(leaked).toEqual([]);
-  });
 });
 
 describe('the running swarm', () => {
-  it('stays as it is when nothing has changed', async () => {
-    const outcome = await swarm.up();
-    expect(outcome.operations).toEqual([]);
-    expect(Object.keys(outcome.changes)).toEqual(['same']);
-  });
-
   it('has a command run on chosen nodes by `make run`', async () => {
     const command = "CMD=docker info --format '{{.Name}} {{.Swarm.ControlAvailable}}'";
     const lines = (await swarm.environment.make('run', command, 'NODES=node1 worker')).trim().split('\n');
@@ -186,63 +169,6 @@ describe('the running swarm', () => {
     swarm.removeNode('node5');
     expect(nodesIn(await swarm.answering(() => swarm.up()))).toEqual(['delete Node node5']);
     expect(await swarm.members()).toEqual(swarm.wanted);
-  });
-});
-
-describe('an application under load (the long form: matrix/releases)', () => {
-  const release = (variables: Record<string, string>): Promise<Outcome> => {
-    config.stacks.shop = {
-      compose: 'test/e2e/release.compose.yaml',
-      variables: { IMAGE: labImage('httpd:1'), ...variables },
-    };
-    return swarm.tryUp();
-  };
-  // There is one replica, and its machine has one processor: on a busy computer, it stalls for seconds while it starts
-  // other tasks. A task that is gone still fails a request, as its connection is refused or has no route.
-  const underLoad = <T>(work: () => Promise<T>): Promise<T> =>
-    swarm.answering(work, new Load(swarm.urls(':8081'), 250, { timeout: 60_000 }));
-  /** What the web service answers, and the version of the worker. */
-  const versions = async (): Promise<string[]> => [
-    (await fetchText(swarm.urls(':8081')[0] ?? '')).trim(),
-    ...(await swarm.docker("service inspect shop_worker --format '{{index .Spec.TaskTemplate.ContainerSpec.Env 0}}'")),
-  ];
-
-  beforeAll(async () => {
-    config.startFirst = true;
-    await swarm.on(swarm.manager, pushImage('httpd:2', 'httpd:1', 'LABEL version=2'));
-    succeed(await release({ VERSION: 'v1' }));
-  });
-
-  it('gets another image without a failed request', async () => {
-    succeed(await underLoad(() => release({ VERSION: 'v2', IMAGE: labImage('httpd:2') })));
-    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
-    const tasks = await swarm.docker("service ps shop_web -f desired-state=running --format '{{.Image}}'");
-    expect(tasks).toEqual([labImage('httpd:2')]);
-  });
-
-  it('is left with one version by a release whose image isn’t there; another stack is not touched', async () => {
-    const version = "service inspect home_visualizer --format '{{.Version.Index}}'";
-    const before = await swarm.docker(version);
-    const { succeeded, text } = await underLoad(() => release({ VERSION: 'v3', WEB_IMAGE: labImage('nothing:1') }));
-    expect(succeeded).toBe(false);
-    expect(text).toMatch(
-      /stack shop: waiting for its services failed: test\/e2e\/release.compose.yaml:\d+: services.web: shop_web .*nothing:1.*; rolled back to the previous version: shop_web, shop_worker/,
-    );
-    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
-    expect(await swarm.docker(version)).toEqual(before);
-  });
-
-  it('keeps its version if the migration fails', async () => {
-    const { text } = await underLoad(() => release({ VERSION: 'v4', MIGRATION: 'echo no such table; exit 1' }));
-    expect(text).toMatch(/shop_migrate .*no such table/);
-    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
-  });
-
-  it('returns to its first release with its config, and runs no migration for it', async () => {
-    const migrations = await swarm.docker('service ps --quiet shop_migrate');
-    await underLoad(() => swarm.environment.make('rollback', 'STACK=shop', 'TO=1'));
-    expect(await versions()).toEqual(['v1', 'VERSION=v1']);
-    expect(await swarm.docker('service ps --quiet shop_migrate')).toEqual(migrations);
   });
 });
 

@@ -1,6 +1,7 @@
 /**
  * The life of Pulumi.aws.yaml: the real `@pulumi/aws` and Terraform's AWS provider against moto, with a simulated machine
  * behind each instance. Each test continues where the one before has ended.
+ * @steps
  */
 import { AwsEnvironment, shippedSettings, type Result } from '../support/aws/environment';
 import { SimulatedInstances } from '../support/aws/simulated-instances';

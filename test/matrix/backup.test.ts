@@ -9,8 +9,8 @@ import { lasting } from '../support/reliability';
 
 const LAB = { LAB: 'backup', LAB_SUBNET: '10.73.0' };
 const NAMES = ['node1', 'node2', 'node3', 'node4', 'node5'];
-/** Seconds from the command to the page with its data, on booted machines: 196 alone, 323 beside another lab. */
-const LIMIT = 450;
+/** Seconds from the command to the page with its data, on booted machines. `make test-all` runs this file alone. */
+const LIMIT = 300;
 /** If this named pipe exists, the backup of a folder reads from it, and then hangs. */
 const HOLD = '/run/hold-backup';
 

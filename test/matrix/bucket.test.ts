@@ -1,6 +1,7 @@
 /**
  * `up` with its state on a real S3 server, after Pulumi was killed. Server and command run in a network namespace that has
  * only loopback. Each test continues where the one before has ended.
+ * @steps
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -2,6 +2,7 @@
  * A compose file with `build: .` and no settings for it, with a sudo login. node1 has Debian's Docker with the older image
  * store; node2 and node3 have Docker 29, which keeps images in containerd. Each test goes on from where the one before has
  * left the swarm.
+ * @steps
  */
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';

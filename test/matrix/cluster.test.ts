@@ -1,6 +1,7 @@
 /**
  * The swarm as a whole on three lab machines: its settings, its secrets, its locks, and what would end it. Each test goes
  * on from where the one before has left the swarm.
+ * @steps
  */
 import { execFile } from 'node:child_process';
 import { changesOf, Environment, succeed } from '../support/environment';

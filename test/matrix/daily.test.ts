@@ -1,6 +1,7 @@
 /**
  * exec, tunnel, restart, ssh, docker and run, with both SSH clients. The login needs sudo and its password; the worker is
  * behind the manager as its jump host, and its sshd forwards nothing.
+ * @steps
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
  * Three managers go from Debian's Docker 26 to Docker 29 from a repository like Docker's own, one at a time, while a
  * client asks a service with three replicas. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

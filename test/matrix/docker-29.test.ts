@@ -1,6 +1,7 @@
 /**
  * A new swarm with Docker 29, which keeps images in containerd and has a newer API, on two lab machines. Each test goes
  * on from where the one before has left the swarm.
+ * @steps
  */
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
  * Where Docker comes from and what it trusts, on a lab machine: a private registry with a login and a certificate, and
  * a move from the distribution's Docker to a repository like Docker's own. Each test goes on from the one before.
+ * @steps
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
  * Docker's version and daemon.json of a running swarm are changed, one node at a time, on five lab machines, while a
  * client asks a service with three replicas. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { AVAILABILITY_LABEL } from '../../core/swarm/membership/labels';
 import { devInLab } from '../support/e2e-config';

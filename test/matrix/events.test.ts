@@ -1,4 +1,7 @@
-/** The events of docs/recovery.md, each handled as it says, and timed for docs/measurements.md. Each test goes on from the one before. */
+/**
+ * The events of docs/recovery.md, each handled as it says, and timed for docs/measurements.md. Each test goes on from the one before.
+ * @steps
+ */
 import { Environment } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { lasting } from '../support/reliability';

@@ -1,6 +1,7 @@
 /**
  * Three proxies with a current Caddy, and Pebble as the ACME server, whose DNS points at only one of them. Each test goes
  * on from where the one before has left it.
+ * @steps
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { changesOf } from '../support/environment';

@@ -1,6 +1,7 @@
 /**
  * `init --from` on a swarm that was made by hand, from the installed package and with a sudo login. This computer
  * reaches no node at its advertise address. Each test continues where the one before has ended.
+ * @steps
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
  * Runs whose provider is killed, each time at another moment, with the real Pulumi engine on simulated machines, which judge
  * every step as it is asked for. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { type Environment, succeed } from '../support/environment';
 import { endProviderOf } from '../support/processes';

@@ -1,4 +1,7 @@
-/** The lab on its own: one machine, from nothing to nothing. */
+/**
+ * The lab on its own: one machine, from nothing to nothing.
+ * @steps
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';

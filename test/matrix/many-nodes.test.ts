@@ -1,6 +1,7 @@
 /**
  * A swarm of eleven nodes through its life, with the real Pulumi engine on simulated machines, which judge every step
  * as it is asked for. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { changesOf, type Environment, succeed } from '../support/environment';

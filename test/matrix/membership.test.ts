@@ -1,6 +1,7 @@
 /**
  * The whole life of a swarm's nodes on lab machines, each change made the way a person makes it: the environment file is
  * changed, `pulumi up` does the rest. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { changesOf, succeed } from '../support/environment';
 import { LabMachines } from '../support/existing';

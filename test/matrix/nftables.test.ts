@@ -1,6 +1,7 @@
 /**
  * The firewall on a kernel with nf_tables, which in the lab only the board has, beside Docker's rules and Debian's service
  * nftables. A lab machine is the board's worker. Each test goes on from where the one before has left the board.
+ * @steps
  */
 import { execFile } from 'node:child_process';
 import { changesOf, Environment, succeed } from '../support/environment';

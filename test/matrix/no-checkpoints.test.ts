@@ -1,6 +1,7 @@
 /**
  * `make up` with `checkpoints: false`, killed before it has written the state, on simulated machines. Each test goes on from
  * where the one before has left the swarm.
+ * @steps
  */
 import { type Environment } from '../support/environment';
 import { endPulumiOf } from '../support/processes';

@@ -1,6 +1,7 @@
 /**
  * The stack home as Pulumi.odroid.yaml and Pulumi.aws.yaml ship it, with images that need no registry, and a
  * login that may use Docker only through sudo. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import * as fs from 'node:fs';
 import * as os from 'node:os';

@@ -1,6 +1,7 @@
 /**
  * The environment `odroid` as it ships, on an emulated arm64 board, and a swarm of both architectures that comes of it.
  * Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { packGo, provideBaseImages } from '../support/base-images';

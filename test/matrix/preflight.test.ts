@@ -1,6 +1,7 @@
 /**
  * Preflight of all machines together, with the real Pulumi engine on simulated machines. Each test goes on from where
  * the one before has left them.
+ * @steps
  */
 import { type Environment, succeed } from '../support/environment';
 import { type Outcome } from '../support/outcome';

@@ -1,4 +1,7 @@
-/** Two of three managers are lost for good: the swarm is brought back from the third, with all that ran on it. */
+/**
+ * Two of three managers are lost for good: the swarm is brought back from the third, with all that ran on it.
+ * @steps
+ */
 import { changesOf, Environment, succeed } from '../support/environment';
 import { type Outcome } from '../support/outcome';
 import { existingEnvironment, LabMachines } from '../support/existing';

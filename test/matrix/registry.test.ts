@@ -2,6 +2,7 @@
  * From two bare machines to a registry that runs on the swarm, images that are built there and pushed to it, and stacks
  * that run them, in one `pulumi up`: a small one, and WordPress with its database. Each test goes on from where the one
  * before has left the swarm.
+ * @steps
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';

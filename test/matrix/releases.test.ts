@@ -1,6 +1,7 @@
 /**
  * A week of releases of the shop in support/application, from the package with a sudo login, on three machines. Its compose
  * file is the one of a laptop, and has no health check for the web service. Each test goes on from the one before.
+ * @steps
  */
 import { cpSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
@@ -17,6 +18,11 @@ const FILE = 'Pulumi.production.yaml';
 const NODES = [1, 2, 3];
 /** Not the manager, which builds. */
 const PROXY = 2;
+/**
+ * A longer wait is a pause. PHP under this load keeps a lab machine's one processor busy, and requests wait up to 4.4 s
+ * while a task starts there. With no task to answer, they wait 18 s.
+ */
+const PAUSE_MS = 8000;
 
 const ADD_USER = `apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
 useradd --create-home --shell /bin/bash --password '*' deploy
@@ -51,21 +57,23 @@ async function commit(version: string, files: Record<string, string> = {}): Prom
   await git('commit', '--no-gpg-sign', '--message', `Release ${version}`);
 }
 
-/** Runs the command while clients ask the site and the published port, once a second each. More would saturate a lab machine. */
-async function underLoad(...args: string[]): Promise<Result & { failed: { site: number; port: number } }> {
+/** Runs the command while clients ask the site and the published port, four times a second each. */
+async function underLoad(
+  ...args: string[]
+): Promise<Result & { failed: { site: number; port: number }; longestWait: number }> {
   const { forward } = machines.get(PROXY);
   const ca = installation.read('.state/https/production.crt');
   const loads = [
-    new Load([`https://${forward}/`], 1000, { ca, timeout: 30_000 }),
-    new Load([`http://${forward}:8000/`], 1000, { timeout: 30_000 }),
+    new Load([`https://${forward}/`], 250, { ca, timeout: 30_000 }),
+    new Load([`http://${forward}:8000/`], 250, { timeout: 30_000 }),
   ];
   const result = await installation.command(args);
   const [site, port] = await Promise.all(loads.map((load) => load.stop()));
   if (!site || !port) throw new Error('no load');
-  expect(site.requests).toBeGreaterThan(5);
+  expect(site.requests).toBeGreaterThan(20);
   const counts = Object.entries({ site, port }).map(
     ([name, one]) =>
-      `${name}: ${one.failures.length} of ${one.requests} failed${[...new Set(one.failures.map(({ why }) => ` (${why})`))].join('')}`,
+      `${name}: ${one.failures.length} of ${one.requests} failed, longest wait ${one.longestWait} ms${[...new Set(one.failures.map(({ why }) => ` (${why})`))].join('')}`,
   );
   process.stderr.write(`  ${expect.getState().currentTestName ?? ''}: ${counts.join('; ')}\n`);
   // What happened can't be found out later, as the next test goes on.
@@ -73,7 +81,8 @@ async function underLoad(...args: string[]): Promise<Result & { failed: { site: 
     const tasks = await machines.run(1, 'docker service ps --no-trunc shop_web');
     process.stderr.write(`${result.text.slice(-3000)}\n${tasks.join('\n')}\n`);
   }
-  return { ...result, failed: { site: site.failures.length, port: port.failures.length } };
+  const failed = { site: site.failures.length, port: port.failures.length };
+  return { ...result, failed, longestWait: Math.max(site.longestWait, port.longestWait) };
 }
 
 const page = (): Promise<string> => fetchText(`http://${machines.get(1).forward}:8000/`);
@@ -126,14 +135,16 @@ afterAll(async () => {
 it('a good release', async () => {
   await commit('v2', { 'config/app.ini': 'title = Store\n' });
   expect(await command('preview')).not.toMatch(/pause/);
-  const { status, failed } = await underLoad('up');
+  const { status, failed, longestWait } = await underLoad('up');
+  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status, failed.site]).toEqual([0, 0]);
   expect(await versions()).toEqual(['v2', 'v2']);
 }, 900_000);
 
 it('a failing migration', async () => {
   await commit('v3', { 'migrations/002.sql': 'alter table nothing add note text;\n' });
-  const { status, text, failed } = await underLoad('up');
+  const { status, text, failed, longestWait } = await underLoad('up');
+  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(text).toMatch(/nothing' doesn't exist/);
   expect(await versions()).toEqual(['v2', 'v2']);
@@ -157,7 +168,8 @@ it('a broken page, with a health check', async () => {
   const good = installation.read('public/index.php');
   const compose = installation.read('compose.yaml').replace(/^ {2}web:\n/m, `$&${HEALTHCHECK}`);
   await commit('v5', { 'public/index.php': '<?php broken(', 'compose.yaml': compose });
-  const { status, failed } = await underLoad('up');
+  const { status, failed, longestWait } = await underLoad('up');
+  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(await versions()).toEqual(['v2', 'v2']);
   expect(await command('status')).toMatch(
@@ -168,7 +180,8 @@ it('a broken page, with a health check', async () => {
 
 it('a good release, with a health check', async () => {
   await commit('v6', { 'config/app.ini': 'title = Market\n' });
-  const { status, failed } = await underLoad('up');
+  const { status, failed, longestWait } = await underLoad('up');
+  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status, failed]).toEqual([0, { site: 0, port: 0 }]);
   expect(await page()).toMatch(/^v6 .* title=Market /);
 }, 900_000);
@@ -176,7 +189,8 @@ it('a good release, with a health check', async () => {
 it('a rollback, from an older checkout', async () => {
   const before = await migrations();
   await git('checkout', 'HEAD~5');
-  const { status, text, failed } = await underLoad('rollback', 'production', 'shop');
+  const { status, text, failed, longestWait } = await underLoad('rollback', 'production', 'shop');
+  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([await git('status', '--porcelain'), text.includes('warning')]).toEqual(['', false]);
   await git('checkout', '-');
   expect([status, failed.site]).toEqual([0, 0]);

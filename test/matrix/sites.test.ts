@@ -1,4 +1,7 @@
-/** One proxy with a current Caddy, and its services on another node: whether it reaches them, and the options of a site. */
+/**
+ * One proxy with a current Caddy, and its services on another node: whether it reaches them, and the options of a site.
+ * @steps
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Environment } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';

@@ -1,6 +1,7 @@
 /**
  * What goes wrong when stacks are deployed, on three lab machines that all are managers: each fault is told in one line
  * with its place, and what ran before goes on running. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { type EngineEvent } from '@pulumi/pulumi/automation';
 import { Environment, messageIn, succeed, type RunOptions } from '../support/environment';

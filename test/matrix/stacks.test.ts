@@ -1,6 +1,7 @@
 /**
  * Stacks that ship, tried as people try them: by changes of the environment file. A manager and a worker to begin with;
  * the worker goes, and comes back with another. Each test goes on from where the one before has left the swarm.
+ * @steps
  */
 import { LabMachines } from '../support/existing';
 import { fetchText } from '../support/lab';

@@ -1,6 +1,7 @@
 /**
  * Shared folders, the firewall and a disk for Docker, on a swarm of two lab machines. Each test goes on from where the one
  * before has left them.
+ * @steps
  */
 import { spawnSync } from 'node:child_process';
 import { changesOf, Environment, succeed } from '../support/environment';

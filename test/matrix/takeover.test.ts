@@ -1,6 +1,7 @@
 /**
  * A swarm that was made by hand on three lab machines, met by the installed package. Each test continues where the one
  * before has ended, and all of them leave every task running.
+ * @steps
  */
 import { rmSync } from 'node:fs';
 import * as path from 'node:path';

@@ -1,5 +1,7 @@
-/** `make update` on five real machines, while a client asks a service with two replicas. */
-import { setTimeout as sleep } from 'node:timers/promises';
+/**
+ * `make update` on five real machines, while a client asks a service with two replicas.
+ * @steps
+ */
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { Load, type LoadCount } from '../support/load';
@@ -13,15 +15,17 @@ const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
 describe('the operating systems of a running swarm', () => {
   const machines = LabMachines.formed('update', '127.73.0');
   let environment: Environment;
+  let nodeIds: string[];
 
   const onEach = async (command: string, numbers = ALL): Promise<string[]> =>
     (await Promise.all(numbers.map((number) => machines.run(number, command)))).map((lines) => lines.join(' '));
-  // Swarm sometimes lists a manager under another node's host name for a while (moby/moby#46462). It must not last.
-  const availabilities = async (retries = 20): Promise<string[]> => {
-    const lines = await machines.run(2, "docker node ls --format '{{.Hostname}} {{.Status}} {{.Availability}}'");
-    if (retries === 0 || new Set(lines.map((line) => line.split(' ')[0])).size === lines.length) return lines.sort();
-    await sleep(1000);
-    return availabilities(retries - 1);
+  // By id: swarm can list a manager under another node's host name (moby/moby#46462).
+  const availabilities = (): Promise<string[]> =>
+    machines.run(2, `docker node inspect --format '{{.Status.State}} {{.Spec.Availability}}' ${nodeIds.join(' ')}`);
+  const expectAllInService = async (): Promise<void> => {
+    expect(await availabilities()).toEqual(ALL.map(() => 'ready active'));
+    expect(await machines.run(2, 'docker node ls --quiet')).toHaveLength(ALL.length);
+    expect(await onEach("docker info --format '{{.Name}}'")).toEqual(ALL.map((number) => `node${number}`));
   };
   const whileAsked = async (work: () => Promise<void>): Promise<LoadCount> => {
     const load = new Load(
@@ -45,6 +49,7 @@ describe('the operating systems of a running swarm', () => {
     const settings = existingEnvironment(nodes, { engine: {}, stacks: { web } });
     environment = await Environment.create('e2e-update', settings);
     succeed(await environment.up());
+    nodeIds = await onEach("docker info --format '{{.Swarm.NodeID}}'");
     await offerUpdate(machines, 1, true);
     await offerUpdate(machines, 3, false);
     await offerUpdate(machines, 4, true);
@@ -67,7 +72,7 @@ describe('the operating systems of a running swarm', () => {
     const { requests, failures } = await whileAsked(async () => {
       // As if this computer lost power in the middle, and then by Ctrl-C.
       await environment.cutOff('update', /^node\d +updating its packages$/m, 'SIGKILL');
-      expect(await availabilities()).toContainEqual(expect.stringMatching(/Drain$/));
+      expect(await availabilities()).toContainEqual(expect.stringMatching(/drain$/));
       const again = await environment.cutOff('update', /^node\d +updating its packages$/m, 'SIGINT');
       expect(again).toMatch(/^node\d +was left drained by an interrupted update: goes first$/m);
       expect(again).toContain('interrupted\n  fix: to continue, run: make update ENV=e2e-update');
@@ -78,7 +83,7 @@ describe('the operating systems of a running swarm', () => {
     expect(await onEach(VERSION, [1, 3, 4])).toEqual(['2', '2', '2']);
     const after = await onEach(BOOT_ID);
     expect(ALL.filter((_, index) => after[index] !== before[index])).toEqual([1, 4]);
-    expect(await availabilities()).toEqual(ALL.map((number) => `node${number} Ready Active`));
+    await expectAllInService();
     expect(await machines.services(2)).toEqual(['web_web 2/2']);
   });
 
@@ -96,7 +101,7 @@ describe('the operating systems of a running swarm', () => {
     });
     expect(failures).toEqual([]);
     expect(await onEach(`dpkg --audit; ${VERSION}`, [5])).toEqual(['2']);
-    expect(await availabilities()).toEqual(ALL.map((number) => `node${number} Ready Active`));
+    await expectAllInService();
   });
 
   it('have no updates left after that', async () => {

@@ -1,6 +1,7 @@
 /**
  * The packed package with a VirtualBox machine that really boots: the real VBoxManage defines it, and QEMU runs it. Each test
  * goes on from the one before.
+ * @steps
  */
 import { parse, stringify } from 'yaml';
 import { Installation, type Result } from '../support/installation';

@@ -1,6 +1,7 @@
 /**
  * The jobs that `init --ci` writes, run as they stand in new checkouts of a user's repository, on simulated machines. Each
  * test goes on from where the one before has ended.
+ * @steps
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

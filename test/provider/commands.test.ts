@@ -1,6 +1,7 @@
 /**
  * What commands ask and report, with the real Pulumi engine on simulated machines. Each test continues where the one before
  * has ended. test/matrix/commands.test.ts has the rarer cases.
+ * @steps
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QUICK } from '../support/simulation/pace';

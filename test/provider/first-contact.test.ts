@@ -1,6 +1,7 @@
 /**
  * Machines of which nobody knows more than where SSH answers, met for the first time and again, with the real Pulumi
  * engine on simulated machines. Each test goes on from where the one before has left the environment.
+ * @steps
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

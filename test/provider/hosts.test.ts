@@ -1,4 +1,7 @@
-/** What hosts are made ready with, by the real Pulumi engine on simulated machines. Each test goes on from the one before. */
+/**
+ * What hosts are made ready with, by the real Pulumi engine on simulated machines. Each test goes on from the one before.
+ * @steps
+ */
 import { changesOf, type Environment, succeed } from '../support/environment';
 import { type Outcome } from '../support/outcome';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';

@@ -1,6 +1,7 @@
 /**
  * The npm package from an empty folder to a running swarm, on simulated machines. Each test goes on from where the one before
  * has left the folder.
+ * @steps
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';

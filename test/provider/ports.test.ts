@@ -1,4 +1,7 @@
-/** The order in which rules and stacks change, with the real Pulumi engine on simulated machines. */
+/**
+ * The order in which rules and stacks change, with the real Pulumi engine on simulated machines.
+ * @steps
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';

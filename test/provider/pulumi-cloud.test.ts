@@ -5,8 +5,11 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { createInterface } from 'node:readline';
+import { needs } from '../support/needs';
 import { projectRoot } from '../support/plugin';
 import { SECRETS_PROVIDER } from '../support/secrets-keeper';
+
+needs('namespaces', 'ip');
 
 const FILE = 'Pulumi.home.yaml';
 const SETTINGS = 'config:\n  swarm:environment:\n    machines: { kind: existing }\n';

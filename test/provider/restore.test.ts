@@ -1,6 +1,7 @@
 /**
  * The restore of a whole environment, with the real Pulumi engine on simulated machines. Each test continues where the one
  * before has ended. test/matrix/backup.test.ts has real machines and data.
+ * @steps
  */
 import { rmSync } from 'node:fs';
 import * as path from 'node:path';

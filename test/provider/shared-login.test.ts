@@ -1,4 +1,7 @@
-/** The login that machines share stands in the configuration of the provider, with the real Pulumi engine. */
+/**
+ * The login that machines share stands in the configuration of the provider, with the real Pulumi engine.
+ * @steps
+ */
 import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { withoutConnectionLines } from '../../core/state/connection-encoding';

@@ -1,6 +1,7 @@
 /**
  * A swarm that was made by hand, with the real Pulumi engine on simulated machines. Each test continues where the one
  * before has ended. test/matrix/takeover.test.ts does the same on the lab.
+ * @steps
  */
 import { serviceSpecs } from '../../core/compose/swarm-spec';
 import { mapValues } from '../../core/records';

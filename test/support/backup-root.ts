@@ -9,6 +9,9 @@ import { parseSnapshots, type Restoration, restorationsOf, type Snapshot } from 
 import { backupPart } from '../../provider/resources/backup/settings';
 import docker from './backup-docker.sh';
 import { MachineRoot, type RunResult } from './machine-root';
+import { needs } from './needs';
+
+needs('restic');
 
 /** The volume shop_database, as the machine sees it. */
 export const VOLUME = '/var/lib/docker/volumes/shop_database';

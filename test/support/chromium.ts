@@ -1,16 +1,11 @@
-import { existsSync } from 'node:fs';
 import { chromium, type Browser } from 'playwright-core';
+import { needs } from './needs';
 
 const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium';
+needs(CHROMIUM);
 
 /** Starts Chromium with options that let it run as root and prevent background traffic. */
 export async function startChromium(): Promise<Browser> {
-  if (!existsSync(CHROMIUM)) {
-    throw new Error(
-      `There is no Chromium at ${CHROMIUM}. Install Debian's package chromium (apt-get install chromium), ` +
-        'or set the environment variable CHROMIUM to the path of another one.',
-    );
-  }
   return chromium.launch({
     executablePath: CHROMIUM,
     args: [

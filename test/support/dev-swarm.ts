@@ -143,20 +143,25 @@ export class DevSwarm {
   }
 
   /**
-   * Runs `work` while a client sends requests to all nodes. Fails if any request fails.
-   * @param load default: ten requests a second to httpd
+   * Runs `work` while a client sends ten requests a second to all nodes. Fails if any request fails.
+   * @param path as for {@link urls}
+   * @param waitBelow milliseconds that no request may reach. Default: each node gets 2 s, and then the next is asked
    */
-  async answering<T>(work: () => Promise<T>, load = new Load(this.urls(), 100)): Promise<T> {
+  async answering<T>(work: () => Promise<T>, { path = '', waitBelow = Infinity } = {}): Promise<T> {
+    const load = new Load(this.urls(path), 100);
     const [result] = await Promise.allSettled([work()]);
-    const { requests, failures } = await load.stop();
+    const { requests, failures, detours, longestWait } = await load.stop();
     if (result.status === 'rejected') throw result.reason;
+    process.stderr.write(
+      `  ${this.name}: ${requests} requests, ${failures.length} failed, ${detours} detours, longest wait ${longestWait} ms\n`,
+    );
     expect(failures).toEqual([]);
     expect(requests).toBeGreaterThan(20);
+    expect(longestWait).toBeLessThan(waitBelow);
     return result.value;
   }
 
   private async machine(name: string): Promise<LabMachine> {
-    const ports = { MACHINE_PORTS: '22 80 8080' };
-    return machineUp({ ...this.lab, ...machineSettings(name, this.node(name).address), ...ports });
+    return machineUp({ ...this.lab, ...machineSettings(name, this.node(name).address) });
   }
 }

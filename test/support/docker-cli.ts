@@ -4,16 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { parse } from 'yaml';
+import { skipFor } from './needs';
 
 const { status, stdout } = spawnSync(path.join(__dirname, '../../tools/docker-cli'), ['path'], { encoding: 'utf8' });
-/** Path of the docker command; undefined if it isn't available. */
-export const program = status === 0 ? stdout.trim() : undefined;
-
-/** Groups tests that need the docker command. Without it, they are skipped, and the title says what is missing. */
-export function describeDocker(name: string, tests: () => void): void {
-  if (program !== undefined) describe(name, tests);
-  else describe.skip(`${name} (no docker 23 or later here: setup/install tools/docker-cli)`, tests);
-}
+/** Path of the docker command. */
+export const program = status === 0 ? stdout.trim() : skipFor('docker 23 or later');
 
 /** Returns the output of `docker stack config` for a compose file. @throws Error with docker's error message */
 export function dockerReads(
@@ -47,7 +42,7 @@ interface Given {
 function stackConfig(files: readonly string[], { variables = {}, ...options }: Given = {}): string {
   const args = ['stack', 'config', ...files.flatMap((file) => ['--compose-file', file])];
   const env = { ...variables, PATH: process.env.PATH, HOME: '/nonexistent' };
-  const result = spawnSync(program ?? 'docker', args, { ...options, encoding: 'utf8', env });
+  const result = spawnSync(program, args, { ...options, encoding: 'utf8', env });
   if (result.status !== 0) throw new Error(result.stderr);
   return result.stdout;
 }

@@ -41,7 +41,7 @@ export class FakeSwarmEngine {
   /** Runs the docker command with this engine. @throws Error with its output */
   async docker(args: string[], stdin: string): Promise<void> {
     await new Promise<void>((resolve) => this.server.listen(join(this.folder, 'socket'), resolve));
-    const child = spawn(program ?? 'docker', ['--host', `unix://${this.folder}/socket`, ...args], {
+    const child = spawn(program, ['--host', `unix://${this.folder}/socket`, ...args], {
       env: { PATH: process.env.PATH, HOME: this.folder },
     });
     const printed: Buffer[] = [];

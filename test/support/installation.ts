@@ -4,8 +4,11 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
+import { needs } from './needs';
 import { projectRoot } from './plugin';
 import { answering, Running } from './terminal';
+
+needs('flock');
 
 const run = promisify(execFile);
 

@@ -7,6 +7,8 @@ export interface LoadCount {
   requests: number;
   /** Attempts without an answer, after which another node was tried. */
   detours: number;
+  /** Most milliseconds from the start of a request to its answer or failure, including its detours. */
+  longestWait: number;
   /**
    * Requests without an answer from any node, or with an incomplete one: their start (Unix time in ms) and the reason.
    */
@@ -25,7 +27,7 @@ class UnreachableError extends Error {}
 
 /** Sends requests to the URLs of a service, beginning with a different one each time. */
 export class Load {
-  private readonly count: LoadCount = { requests: 0, detours: 0, failures: [] };
+  private readonly count: LoadCount = { requests: 0, detours: 0, longestWait: 0, failures: [] };
   private readonly running = new Set<Promise<void>>();
   private stopped = false;
   private readonly loop: Promise<void>;
@@ -49,15 +51,18 @@ export class Load {
 
   private async askUntilStopped(intervalMs: number): Promise<void> {
     for (let first = 0; !this.stopped; first++) {
-      const request = this.ask(first).finally(() => this.running.delete(request));
+      const begun = Date.now();
+      const request = this.ask(first, begun).finally(() => {
+        this.count.longestWait = Math.max(this.count.longestWait, Date.now() - begun);
+        this.running.delete(request);
+      });
       this.running.add(request);
       await sleep(intervalMs);
     }
   }
 
-  private async ask(first: number): Promise<void> {
+  private async ask(first: number, begun: number): Promise<void> {
     this.count.requests++;
-    const begun = Date.now();
     const inTurn = this.urls.map((_url, index) => this.urls[(first + index) % this.urls.length] ?? '');
     let last = '';
     for (const url of inTurn) {

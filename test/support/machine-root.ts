@@ -3,6 +3,9 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { joinScripts, type HostScript } from '../../core/hosts/script';
+import { needs } from './needs';
+
+needs('namespaces');
 
 export interface RunResult {
   status: number | null;

@@ -1,6 +1,9 @@
 /** Finds processes that a test has started indirectly. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { needs } from './needs';
+
+needs('linux');
 
 /**
  * Kills the provider `swarm` of a Pulumi run.

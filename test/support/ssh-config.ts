@@ -3,6 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { needs } from './needs';
+
+needs('ssh');
 
 export class SshConfig {
   private readonly folder = mkdtempSync(path.join(tmpdir(), 'ssh-config-'));

@@ -8,6 +8,9 @@ import {
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { quote } from '../../core/ssh/shell';
+import { needs } from './needs';
+
+needs('linux', 'script');
 
 const QUESTION = /type the name of the environment \(.*\): $/;
 

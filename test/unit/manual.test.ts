@@ -1,19 +1,16 @@
 /** The manual and the messages are for users of the npm package, who have no Makefile. */
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { filesIn } from '../support/project-files';
 
 const root = path.join(__dirname, '../..');
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
-const tracked = (...patterns: string[]): string[] =>
-  execFileSync('git', ['ls-files', ...patterns], { cwd: root, encoding: 'utf8' })
-    .trimEnd()
-    .split('\n');
 
 /** Pages for those who have a clone. */
 const FOR_CLONES = /^((lab|setup|stacks|tools|test\/released)\/)?README\.md$|^CONTRIBUTING\.md$/;
 const PRODUCT = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
-const pages = tracked('*.md', ':!test/golden');
+const pages = filesIn('.').filter((file) => file.endsWith('.md') && !file.startsWith('test/golden/'));
+const sources = filesIn(...PRODUCT).filter((file) => file.endsWith('.ts'));
 
 /** Matches a target of the Makefile, or one of its variables as it is given to `make`. */
 function makePattern(): RegExp {
@@ -58,7 +55,7 @@ describe('`make`, which only a clone has,', () => {
   });
 
   it('is named in no message, except where isPackaged() chooses another text for the package', () => {
-    const statements = tracked(...PRODUCT.map((folder) => `${folder}/*.ts`)).flatMap((file) =>
+    const statements = sources.flatMap((file) =>
       read(file)
         .replaceAll(/^\s*(\/\*\*[^]*?\*\/|\/\/.*)/gm, '')
         .split(';\n')
@@ -89,7 +86,6 @@ it('the pages in the package link only to files that it has', () => {
 });
 
 it('every page that a message names exists, with its heading', () => {
-  const sources = tracked(...PRODUCT.map((folder) => `${folder}/*.ts`));
   const named = sources.flatMap((file) => [...read(file).matchAll(/\bpage\('([\w-]+\.md)(?:#([\w-]+))?'\)/g)]);
   expect(named.length).toBeGreaterThan(20);
   const broken = named.filter(

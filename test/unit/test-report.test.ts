@@ -29,7 +29,7 @@ describe('Jest', () => {
     expect(countPart(part({ status: 1, results }))).toMatchObject({
       passed: 1,
       failed: 1,
-      skipped: 2,
+      skips: [{ name: 'c' }, { name: 'd' }],
       failures: ['b'],
     });
   });
@@ -89,7 +89,11 @@ describe('Go', () => {
       { Action: 'pass', Package: 'p', Test: 'TestPages' },
       { Action: 'pass', Package: 'p' },
     );
-    expect(countPart(part({ kind: 'go', results }))).toMatchObject({ passed: 2, failed: 0, skipped: 1 });
+    expect(countPart(part({ kind: 'go', results }))).toMatchObject({
+      passed: 2,
+      failed: 0,
+      skips: [{ name: 'TestPage/desk' }],
+    });
   });
 
   test('a failed test is counted once, and what it printed is shown', () => {
@@ -124,6 +128,32 @@ describe('the report', () => {
   test('adds skipped tests only when there are some', () => {
     const { text } = renderReport([passing, part({ name: 'e2e', kind: 'skipped' })]);
     expect(text.split('\n').at(-1)).toBe('2 passed, 0 failed, 1 skipped');
+  });
+
+  const skipping = [
+    part({ name: 'shellcheck', kind: 'skipped', results: 'needs the program shellcheck' }),
+    part({
+      results: jestReport(
+        { status: 'skipped', tests: { 'needs root': 'pending' } },
+        { status: 'skipped', tests: { 'needs root': 'pending' } },
+      ),
+    }),
+  ];
+
+  test('names what was skipped, by its reason', () => {
+    const { text, failed } = renderReport(skipping);
+    expect(text.split('\n').slice(-3)).toEqual([
+      'SKIPPED (needs the program shellcheck): shellcheck',
+      'SKIPPED (needs root): unit/0, unit/1',
+      '0 passed, 0 failed, 3 skipped',
+    ]);
+    expect(failed).toBe(0);
+  });
+
+  test('counts each skip as a failure where none is allowed', () => {
+    const { text, failed } = renderReport(skipping, { maySkip: false });
+    expect(text).toContain('FAILED unit: unit/1 may not be skipped in CI: needs root');
+    expect([text.split('\n').at(-1), failed]).toEqual(['0 passed, 3 failed', 3]);
   });
 
   test('names each failed test with its part', () => {

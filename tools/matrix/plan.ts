@@ -6,8 +6,8 @@ export type Durations = Readonly<Partial<Record<string, number>>>;
 /** Estimated seconds for a file without a measurement. */
 const UNMEASURED = 120;
 
-/** Files whose client overloads their machines if another file shares two processors with them. Requests fail then. */
-const ALONE = ['https', 'releases'];
+/** Files that assert how long something takes, or whose client overloads machines that share their processors. */
+const ALONE = ['backup', 'https', 'releases', 'swarm'];
 
 /**
  * Selects the requested test files, or all.

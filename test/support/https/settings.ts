@@ -7,7 +7,7 @@ import type { StackModel } from '../../../core/compose/model';
 import { parseCompose } from '../../../core/compose/parse';
 import { mapValues } from '../../../core/records';
 import { makeHome, removeHome } from '../environment-file';
-import { selfSigned } from './certificates';
+import { certificateFiles } from './recorded-certificates';
 
 const image = 'shop:1';
 const COMPOSE = {
@@ -27,8 +27,8 @@ const COMPOSE = {
 };
 
 export const home = makeHome(mapValues(COMPOSE, (content) => stringify(content)));
-export const own = selfSigned(home, 'own', 'DNS:shop.example.org,DNS:*.shop.example.org');
-export const other = selfSigned(home, 'other', 'DNS:other.example.org');
+export const own = certificateFiles(home, 'own');
+export const other = certificateFiles(home, 'other');
 afterAll(() => {
   removeHome(home);
 });

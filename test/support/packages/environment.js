@@ -9,7 +9,7 @@ const path = require('node:path');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const leftOut = require('./left-out');
-const { BUNDLE } = require('./names');
+const { BUNDLE, GLOBALS } = require('./names');
 
 const requireOutside = createRequire(BUNDLE);
 const requireFromBundle = (id) => leftOut[id.replace(/^.*\/node_modules\//, '')] ?? requireOutside(id);
@@ -19,7 +19,7 @@ let script;
 
 function load(context) {
   script ??= new vm.Script(
-    `(function (exports, require, __filename, __dirname) {${fs.readFileSync(BUNDLE, 'utf8')}\n})`,
+    `((${GLOBALS.join()}) => function (exports, require, __filename, __dirname) {${fs.readFileSync(BUNDLE, 'utf8')}\n})(${GLOBALS.join()})`,
     {
       filename: BUNDLE,
     },

@@ -33,4 +33,24 @@ const names = [
   'zod',
 ];
 
-module.exports = { BUNDLE, names };
+/**
+ * Globals that modules get as parameters. In Jest's sandbox, each look-up of a global calls into Node.js, which is slow.
+ * Globals that tests replace, such as `Date`, can't be among them.
+ */
+const GLOBALS = [
+  'Array',
+  'Boolean',
+  'Error',
+  'JSON',
+  'Map',
+  'Math',
+  'Number',
+  'Object',
+  'Promise',
+  'Set',
+  'String',
+  'Symbol',
+  'Uint8Array',
+];
+
+module.exports = { BUNDLE, GLOBALS, names };

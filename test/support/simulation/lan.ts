@@ -5,6 +5,10 @@ import { type Connection } from '../../../core/ssh/connection';
 import { type SimulatedMachine } from './machine';
 import { type Simulation } from './simulation';
 import { MachineSshServer } from './ssh-server';
+import { needs } from '../needs';
+
+// macOS has no loopback address but 127.0.0.1.
+needs('linux');
 
 /** A machine, with the keys of a node in an environment file, but without its role. */
 export interface ReachableMachine {

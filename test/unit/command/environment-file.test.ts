@@ -49,7 +49,9 @@ test.each([
   expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual({ ...settings, confirm: false });
 });
 
-test('an environment that is too large for Pulumi to start the program is told so, with what to leave out', () => {
+test('an environment that is too large for Pulumi to start the program on Linux is told so, with what to leave out', () => {
+  // Each test file has its own copy of `process`.
+  Object.defineProperty(process, 'platform', { value: 'linux' });
   const nodes = (count: number, more: object): string => {
     const all = Array.from({ length: count }, (_, index) => ({ name: `n${index}`, host: `10.0.0.${index}`, ...more }));
     return JSON.stringify({ config: { 'swarm:environment': { nodes: all } } });

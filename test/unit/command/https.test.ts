@@ -1,9 +1,6 @@
 /** What `up` and `status` say of HTTPS. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
-import * as path from 'node:path';
 import { createServer } from 'node:tls';
 import * as fc from 'fast-check';
 import { checkDns } from '../../../command/deploy/dns';
@@ -16,7 +13,7 @@ import {
   type Served,
 } from '../../../operations/health/certificates';
 import { servedOn } from '../../../operations/health/read-certificates';
-import { selfSigned } from '../../support/https/certificates';
+import { recordedCertificate } from '../../support/https/recorded-certificates';
 
 const DAY = 24 * 3600 * 1000;
 
@@ -31,11 +28,9 @@ describe('a handshake', () => {
   }
 
   it('reads the times of a certificate that this computer doesn’t trust', async () => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'https-'));
-    const { certificate: cert, privateKey: key } = selfSigned(folder, 'shop', 'DNS:shop.test');
-    rmSync(folder, { recursive: true });
+    const { certificate: cert, privateKey: key } = recordedCertificate('own');
     const { begin, end } = (await askServer(createServer({ cert, key }))) as { begin: number; end: number };
-    expect((end - begin) / DAY).toBe(90);
+    expect([begin, end]).toEqual([Date.UTC(2026, 0), Date.UTC(2126, 0)]);
   });
 
   it('takes the alert "internal error" for a missing certificate', async () => {

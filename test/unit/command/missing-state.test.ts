@@ -5,6 +5,11 @@ import { Project } from '../../../command/project/project';
 import { requireState } from '../../../command/project/state/presence';
 import { commandInFolder } from '../../support/command';
 
+// `up` and `preview` would install Pulumi.
+jest.mock('../../../command/project/toolchain', () => ({
+  locateToolchain: () => ({ searchPath: '/bin', ownPlugin: '', isComplete: true }),
+}));
+
 const { run, write, read, said, folder } = commandInFolder();
 
 const FILE = 'config:\n  swarm:environment:\n    machines: { kind: existing }\nencryptionsalt: v1:theirs\n';

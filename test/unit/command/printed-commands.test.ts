@@ -1,5 +1,4 @@
 /** Every command line that a message or a page of the manual shows is accepted by the command's parser. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Command } from 'commander';
@@ -7,14 +6,13 @@ import { createProgram } from '../../../command/main';
 import { separateRemoteCommand } from '../../../command/terminal/remote-command';
 import { projectRoot } from '../../support/plugin';
 import { commandLinesIn, textsIn } from '../../support/printed-commands';
+import { filesIn } from '../../support/project-files';
 
 const SOURCES = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
 
-function filesOf(...patterns: string[]): [string, string][] {
-  const listed = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...patterns], {
-    cwd: projectRoot,
-  });
-  const files = listed.toString().trim().split('\n');
+/** Returns the paths and texts of the files with this ending. */
+function filesOf(ending: string, ...folders: string[]): [string, string][] {
+  const files = filesIn(...folders).filter((file) => file.endsWith(ending));
   return files.map((file) => [file, readFileSync(path.join(projectRoot, file), 'utf8')]);
 }
 
@@ -46,7 +44,7 @@ function refused(file: string, text: string): string[] {
 
 it('the parser accepts the command lines in all messages', () => {
   // Workflows are scripts, which test/matrix/workflows.test.ts runs.
-  const sources = filesOf(...SOURCES.map((folder) => `${folder}/*.ts`), ':!command/project/init/workflows.ts');
+  const sources = filesOf('.ts', ...SOURCES).filter(([file]) => file !== 'command/project/init/workflows.ts');
   // That file builds the lines of all subcommands from its parameters; its callers count.
   const texts = textsIn(sources).filter(({ file }) => file !== 'core/command-line.ts');
   const lines = texts.flatMap(({ text }) => commandLinesIn(text).map(({ words }) => words.join(' ')));
@@ -57,7 +55,7 @@ it('the parser accepts the command lines in all messages', () => {
 });
 
 it('the parser accepts the command lines in the manual', () => {
-  expect(filesOf('*.md').flatMap(([file, text]) => refused(file, text))).toEqual([]);
+  expect(filesOf('.md', '.').flatMap(([file, text]) => refused(file, text))).toEqual([]);
 });
 
 it.each(['up home --force', 'secret set home', 'volume move home data'])('the check refuses %s', (line) => {

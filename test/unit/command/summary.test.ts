@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createConnectionServer } from 'node:net';
 import { type NetworkInterfaceInfo } from 'node:os';
@@ -84,6 +85,15 @@ describe('the summary', () => {
 const QUICK = { answer: 1000, connect: 0 };
 const portOf = (server: Pick<Server, 'address'>): number => (server.address() as AddressInfo).port;
 
+/** Returns a port on which nothing listens. */
+async function closedPort(): Promise<number> {
+  const server = createConnectionServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const port = portOf(server);
+  await once(server.close(), 'close');
+  return port;
+}
+
 describe('asking endpoints', () => {
   let server: Server;
   let origin: string;
@@ -105,7 +115,7 @@ describe('asking endpoints', () => {
 
   test('tells an answer from an error, from silence and from a closed port', async () => {
     const urls = ['/', '/broken', '/slow'].map((path) => origin + path);
-    const answers = await askEndpoints(endpoints(...urls, `http://127.0.0.2:${portOf(server)}/`), QUICK);
+    const answers = await askEndpoints(endpoints(...urls, `http://127.0.0.1:${await closedPort()}/`), QUICK);
     expect([...answers.values()]).toEqual([
       'ok',
       'answers with HTTP 503',
@@ -116,8 +126,9 @@ describe('asking endpoints', () => {
 
   test('waits for one that takes no connection yet', async () => {
     const late = createServer((_, response) => response.end());
-    const opened = sleep(300).then(() => late.listen(portOf(server), '127.0.0.3'));
-    const answers = await askEndpoints(endpoints(`http://127.0.0.3:${portOf(server)}/`), { ...QUICK, connect: 5000 });
+    const port = await closedPort();
+    const opened = sleep(300).then(() => late.listen(port, '127.0.0.1'));
+    const answers = await askEndpoints(endpoints(`http://127.0.0.1:${port}/`), { ...QUICK, connect: 5000 });
     expect([...answers.values()]).toEqual(['ok']);
     (await opened).close();
   });
@@ -140,8 +151,7 @@ describe('asking endpoints', () => {
   });
 
   test('finds a manager that takes connections', async () => {
-    const [dead, alive] = ['ssh://root@127.0.0.2', 'ssh://root@127.0.0.1'].map((host) => `${host}:${portOf(server)}`);
-    const both = [dead ?? '', alive ?? ''];
+    const both = [await closedPort(), portOf(server)].map((port) => `ssh://root@127.0.0.1:${port}`);
     const managers = await askManagers(both);
     expect(managers).toEqual([false, true]);
   });

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { Host, type HostArgs } from '../../../components/hosts';
 import type { Machine } from '../../../components/machines';
 import { joinScripts, type HostScript } from '../../../core/hosts/script';
@@ -91,17 +90,6 @@ describe('a host', () => {
     expect(beside?.inputs.stdin).toBe(joinScripts('node2', own.memberConcerns));
     expect([before?.dependsOn, beside?.dependsOn]).toEqual([['Host node2'], ['remote:Command node2']]);
     expect(recording.get('Engine node2').dependsOn).toEqual(['remote:Command node2']);
-  });
-
-  it('ends a script at its time limit, and names the step that it was at', async () => {
-    const memberConcerns = [{ script: 'begin "wait for a lock"\necho waiting\nsleep 60\n' }];
-    const hasty = () => hostOf(existingMachine('node2', '10.0.0.2'), { memberConcerns, limits: { installSeconds: 1 } });
-    const { create, stdin } = (await record(hasty)).get('remote:Command node2-members').inputs;
-    const { status, stdout, stderr } = spawnSync('sh', ['-c', create as string], { input: stdin as string });
-    expect([status, stdout.toString()]).toEqual([124, 'waiting\n']);
-    expect(stderr.toString()).toMatch(
-      /^node2: wait for a lock failed: it reached its time limit\n {2}fix: .* limits\.installSeconds$/m,
-    );
   });
 
   describe('whose user is not root', () => {

@@ -1,15 +1,15 @@
 /** The stack of proxies that the key `https` makes. */
-import { appendFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import type { Environment } from '../../../config';
 import { routesIn, servedNames } from '../../../core/https/route-labels';
-import { selfSigned } from '../../support/https/certificates';
 import {
   home,
   modelOf,
   nodesOf,
   other,
   problemsOf,
+  own,
   read,
   SHOP,
   shopWith,
@@ -116,12 +116,10 @@ describe('the proxies', () => {
   });
 
   it('get only the certificates of a file that has the key too', () => {
-    const both = selfSigned(home, 'both', 'DNS:shop.example.org');
-    appendFileSync(both.certificateFile, both.privateKey);
-    const { configs } = modelOf(
-      read(shopWith({ certificateFile: both.certificateFile, privateKeyFile: both.certificateFile })),
-    );
-    expect(configs['site-shop.example.org.crt']?.content).toBe(both.certificate);
+    const both = `${home}/both.pem`;
+    writeFileSync(both, own.certificate + own.privateKey);
+    const { configs } = modelOf(read(shopWith({ certificateFile: both, privateKeyFile: both })));
+    expect(configs['site-shop.example.org.crt']?.content).toBe(own.certificate);
   });
 
   it('get any text of a user as it is, or it is refused: it never becomes a placeholder or a variable', () => {

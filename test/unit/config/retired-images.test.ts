@@ -1,9 +1,9 @@
 /** Public images that the project names, and the tags that earlier versions named. */
-import { execFileSync } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
 import { projectRoot } from '../../support/plugin';
+import { filesIn } from '../../support/project-files';
 
 /** Before adding one, look it up in library/ of docker-library/official-images. Prefer a tag without a version. */
 const MAINTAINED = [
@@ -22,19 +22,17 @@ const MAINTAINED = [
 ];
 
 it('stacks, examples, the manual and init name official images by maintained tags only', () => {
-  const places = ['README.md', 'Pulumi.*', 'command', 'config/schema', 'docs', 'examples', 'stacks', ':!*_test.go'];
-  const files = execFileSync('git', ['ls-files', '-z', ...places], { cwd: projectRoot, encoding: 'utf8' }).split('\0');
+  const places = /^(README\.md$|Pulumi\.|(command|config\/schema|docs|examples|stacks)\/)/;
+  const files = filesIn('.').filter((file) => places.test(file) && !file.endsWith('_test.go'));
   const names = MAINTAINED.map((image) => image.replace(/:.*/, '')).join('|');
   const pattern = new RegExp(
     `(?:library/|image: '?|"image": "|FROM (?:--\\S+ )?|default\\(')((?:${names}):[\\w.-]+)`,
     'g',
   );
-  const named = files
-    .filter((file) => statSync(path.join(projectRoot, file)).isFile())
-    .flatMap((file) => {
-      const text = readFileSync(path.join(projectRoot, file), 'utf8');
-      return [...text.matchAll(pattern)].map(([, image]) => image);
-    });
+  const named = files.flatMap((file) => {
+    const text = readFileSync(path.join(projectRoot, file), 'utf8');
+    return [...text.matchAll(pattern)].map(([, image]) => image);
+  });
   expect([...new Set(named)].sort()).toEqual(MAINTAINED);
 });
 

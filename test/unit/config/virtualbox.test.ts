@@ -1,15 +1,15 @@
 /** Machines on VirtualBox, as an environment file describes them. Nothing here looks for VirtualBox, nor for the image. */
-import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { complaints, nodes, virtualBox, type Keys } from '../../support/complaints';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
 import { record, secret, valueOf } from '../../support/record';
+import { generateKey } from '../ssh/server';
 
 let home: string;
 beforeAll(async () => {
-  home = makeHome({ strange: `${PRIVATE_KEY}in another format` });
-  execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', path.join(home, 'key')]);
+  const key = generateKey();
+  home = makeHome({ strange: `${PRIVATE_KEY}in another format`, key: key.private, 'key.pub': key.public });
   await record(() => undefined);
 });
 afterAll(() => {

@@ -1,5 +1,5 @@
 /** Registries of images: their names, logins, certificates, and what they have against a pull. */
-import { execFileSync } from 'node:child_process';
+import { createRoot } from '../../../core/https/root-certificate';
 import {
   authenticationHeader,
   checkRegistries,
@@ -9,15 +9,11 @@ import {
   registryOf,
   type DeclaredRegistry,
 } from '../../../core/registries';
+import { recordedCertificate } from '../../support/https/recorded-certificates';
 
 const login = { username: 'puller', password: 'a:word' };
 
-/** Made for the test, as it has to be valid for now. */
-function certificate(authority: boolean): string {
-  const what = ['-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=test'];
-  const more = ['-addext', `basicConstraints=critical,CA:${authority ? 'TRUE' : 'FALSE'}`, '-keyout', '/dev/null'];
-  return execFileSync('openssl', ['req', ...what, ...more], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
-}
+const authority = createRoot('test').certificate;
 
 describe('the registry of an image', () => {
   it.each([
@@ -76,7 +72,7 @@ describe('the registries of an environment', () => {
     checkRegistries({ [host]: registry }, insecure, 'registries').map(({ path, message }) => `${path}: ${message}`);
 
   it('have no problems if they are valid', () => {
-    expect(problems('registry.lan:5000', { ...login, certificateAuthority: certificate(true) })).toEqual([]);
+    expect(problems('registry.lan:5000', { ...login, certificateAuthority: authority })).toEqual([]);
     expect(problems('docker.io', login)).toEqual([]);
     expect(problems('localhost:5000', login)).toEqual([]);
   });
@@ -91,7 +87,7 @@ describe('the registries of an environment', () => {
     ['registry.lan', { certificateAuthority: 'ca.crt' }, /certificateAuthority: is not a PEM certificate/],
     [
       'registry.lan',
-      { certificateAuthority: certificate(false) },
+      { certificateAuthority: recordedCertificate('own').certificate },
       /certificateAuthority: .*not the certificate of an authority/,
     ],
   ])('are refused with %s', (host, registry, message) => {
@@ -99,7 +95,7 @@ describe('the registries of an environment', () => {
   });
 
   it('are either trusted by certificate or insecure', () => {
-    const registry = { certificateAuthority: certificate(true) };
+    const registry = { certificateAuthority: authority };
     expect(problems('registry.lan', registry, ['registry.lan'])).toEqual([
       expect.stringMatching(/insecure-registries/),
     ]);

@@ -1,19 +1,10 @@
 import * as fc from 'fast-check';
-import { execFileSync } from 'node:child_process';
 import { isNearlyFull, parseUsage, usageCells } from '../../../core/hosts/usage';
-import usageScript from '../../../operations/health/usage.sh';
 
 const ASKED = { begin: 1_000_000, end: 1_002_500 };
 const GB = 1e9;
 
 describe('the usage of a machine', () => {
-  it('is read from this computer', () => {
-    const begin = Date.now();
-    const usage = parseUsage(execFileSync('sh', { input: usageScript, encoding: 'utf8' }), { begin, end: Date.now() });
-    expect(usageCells(usage).join(' | ')).toMatch(/^\d+% of [\d.]+ .B \| \d+% of [\d.]+ .B \| \d+\.\d\d\/\d+$/);
-    expect(usage.clockAheadSeconds).toBe(0);
-  });
-
   it('has the disk that is nearly full, although a large one has a greater share in use', () => {
     const text = 'disk=990000000 10000000 1% /\ndisk= 9200000 800000 - /mnt/docker data\n';
     expect(parseUsage(text, ASKED).disk?.path).toBe('/mnt/docker data');

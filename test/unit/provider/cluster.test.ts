@@ -9,6 +9,11 @@ import { Importer } from '../../../provider/run/importer';
 import { Run } from '../../../provider/run/run';
 import { contextOf, FakeSwarm } from '../../support/swarm';
 import { aNode } from '../core/swarm/builders';
+import type * as simulatedTime from '../../support/simulated-time';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),
+);
 
 const AUTOLOCK = { autolock: true };
 const spec = {

@@ -2,13 +2,14 @@
 import { AVAILABILITY_LABEL } from '../../../core/swarm/membership/labels';
 import { type NodeTraits } from '../core/swarm/builders';
 import { FakeSwarm, pass } from './engine-swarm';
+import type * as simulatedTime from '../../support/simulated-time';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),
+);
 
 const manager = (name: string, more: Partial<NodeTraits> = {}): NodeTraits => ({ name, role: 'manager', ...more });
 const worker = (name: string, more: Partial<NodeTraits> = {}): NodeTraits => ({ name, ...more });
-
-afterEach(() => {
-  jest.useRealTimers();
-});
 
 describe('a change of an engine', () => {
   it('is prepared, then made on a drained node, which gets its availability back', async () => {

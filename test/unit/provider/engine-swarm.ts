@@ -51,9 +51,7 @@ export class FakeSwarm {
 
   /** Changes the engine of a machine; the steps say when. */
   async change(name: string, more: Partial<EngineChange> = {}, limits: Partial<Limits> = {}): Promise<void> {
-    // The settling time before the first turn passes at once; the waits, whose limits are short here, take real time.
-    jest.useFakeTimers();
-    const done = this.roll.change(
+    await this.roll.change(
       {
         machine: { name, connection: { host: name } },
         managers: [{ name, address: '10.0.0.1', connection: { host: name } }],
@@ -65,11 +63,6 @@ export class FakeSwarm {
       },
       this.context,
     );
-    const outcome = Promise.allSettled([done]);
-    await jest.advanceTimersByTimeAsync(5000);
-    jest.useRealTimers();
-    const [settled] = await outcome;
-    if (settled.status === 'rejected') throw settled.reason;
   }
 
   setState(name: string, state: ApiNode['Status']['State']): void {

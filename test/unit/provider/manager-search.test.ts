@@ -2,6 +2,11 @@ import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiSwarm } from '../../../core/docker/types';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { Access, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
+import type * as simulatedTime from '../../support/simulated-time';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),
+);
 
 const context = { signal: new AbortController().signal, status: () => undefined };
 const swarm = {

@@ -1,8 +1,8 @@
 /** docs/troubleshooting.md lists messages by their most distinctive words: each has to stand in the program as it is. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { projectRoot } from '../../support/plugin';
+import { filesIn } from '../../support/project-files';
 
 const SOURCES = [
   'command',
@@ -22,8 +22,7 @@ const NOT_OURS = '## Pulumi\n';
 const plain = (text: string): string => text.replaceAll("\\'", "'").replaceAll('’', "'").replaceAll(/\s+/g, ' ');
 
 function sourceText(): string {
-  const files = execFileSync('git', ['ls-files', '-z', ...SOURCES], { cwd: projectRoot, encoding: 'utf8' }).split('\0');
-  const code = files.filter((file) => file !== '' && !/\.(md|json|mod|sum)$/.test(file));
+  const code = filesIn(...SOURCES).filter((file) => !/\.(md|json|mod|sum)$/.test(file));
   const texts = code.map((file) => readFileSync(path.join(projectRoot, file), 'utf8'));
   // A long message is written as the sum of two texts.
   return plain(texts.join('\n').replaceAll(/['`"] \+\s*['`"]/g, ''));

@@ -81,14 +81,21 @@ function filesFor({ path, example }: Key): [string, string] {
   return [before, fileOf(settings)];
 }
 
-const settingsIn = (text: string): object => settingsOf('test', () => ({ text }));
+const parsed = new Map<string, object>();
+
+function settingsIn(text: string): object {
+  const settings = parsed.get(text) ?? settingsOf('test', () => ({ text }));
+  parsed.set(text, settings);
+  return settings;
+}
 
 const declarations = new Map<string, Resources | string>();
 
 /** Returns the resources of a file, or why it is refused. */
 async function declare(file: string): Promise<Resources | string> {
-  const settings = environmentIn(parseEnvironmentFile(withoutEncryption(file)));
-  const declared = declarations.get(file) ?? (await declaredBy(settings).catch(messageOf));
+  const declared =
+    declarations.get(file) ??
+    (await declaredBy(environmentIn(parseEnvironmentFile(withoutEncryption(file)))).catch(messageOf));
   declarations.set(file, declared);
   return declared;
 }

@@ -28,12 +28,13 @@ describe.each([
     'secret',
   ],
 ])('on %s', (_name, variables, request, login) => {
-  const server = new FakeForge();
+  let server: FakeForge;
   let given: Variables;
-  beforeAll(async () => {
+  beforeEach(async () => {
+    server = new FakeForge();
     given = variables(await server.start());
   });
-  afterAll(() => {
+  afterEach(() => {
     server.stop();
   });
 

@@ -1,9 +1,10 @@
-import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import * as fs from 'node:fs';
+import { createServer } from 'node:net';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import * as fc from 'fast-check';
-import { contentTag, readContext, type ImageContent } from '../../../../core/docker/build-context';
+import { contentTag, readContext, type ContextFile, type ImageContent } from '../../../../core/docker/build-context';
 
 let folder: string;
 beforeEach(() => {
@@ -54,13 +55,15 @@ describe('the build context that is sent to an engine', () => {
     expect(sent()).toEqual(['.dockerignore', 'www/cgi-bin/lbtest', 'www/index.html']);
   });
 
-  it('has links as links, and no pipes', () => {
-    execFileSync('mkfifo', [path.join(folder, 'www/pipe')]);
+  it('has links as links, and no special files', async () => {
+    const socket = createServer().listen(path.join(folder, 'www/socket'));
+    await once(socket, 'listening');
     fs.symlinkSync('/etc/passwd', path.join(folder, 'www/link'));
     fs.symlinkSync('nowhere', path.join(folder, 'www/dangling'));
     const { files } = readContext(folder, 'Dockerfile');
+    socket.close();
     expect(files.filter(({ kind }) => kind === 'link').map((file) => file.path)).toEqual(['www/dangling', 'www/link']);
-    expect(files.map((file) => file.path)).not.toContain('www/pipe');
+    expect(files.map((file) => file.path)).not.toContain('www/socket');
   });
 });
 
@@ -151,17 +154,29 @@ describe('the tag of an image', () => {
     );
   });
 
-  it('differs for different contents', () => {
-    const sorted = ({ files, args, platforms, dockerfile }: ImageContent): unknown => [
-      [...files].sort((one, other) => (one.path < other.path ? -1 : 1)),
-      Object.entries(args).sort(),
-      [...platforms].sort(),
-      dockerfile,
-    ];
+  const withFirstFile = (one: ImageContent, change: Partial<ContextFile>): ImageContent => ({
+    ...one,
+    files: one.files.map((old, index) => (index === 0 ? { ...old, ...change } : old)),
+  });
+
+  // No generated name has more than three characters.
+  it.each<[string, (one: ImageContent) => ImageContent]>([
+    ['the path of a file', (one) => withFirstFile(one, { path: 'other' })],
+    ['the kind of a file', (one) => withFirstFile(one, { kind: one.files[0]?.kind === 'file' ? 'link' : 'file' })],
+    ['the mode of a file', (one) => withFirstFile(one, { mode: 0o600 })],
+    ['the digest of a file', (one) => withFirstFile(one, { digest: 'other' })],
+    ['the number of files', (one) => ({ ...one, files: one.files.slice(1) })],
+    ['the Dockerfile', (one) => ({ ...one, dockerfile: 'other' })],
+    ['the value of an argument', (one) => ({ ...one, args: { ...one.args, FIXED: 'other' } })],
+    ['the number of arguments', (one) => ({ ...one, args: { ...one.args, other: '' } })],
+    ['the platforms', (one) => ({ ...one, platforms: [...one.platforms, 'other'] })],
+    ['a setting', (one) => ({ ...one, settings: { target: 'other' } })],
+  ])('differs if only %s differs', (_, change) => {
     fc.assert(
-      fc.property(content, content, (one, other) => {
-        const isSame = JSON.stringify(sorted(one)) === JSON.stringify(sorted(other));
-        expect(contentTag(one) === contentTag(other)).toBe(isSame);
+      fc.property(content, (any) => {
+        fc.pre(any.files.length > 0);
+        const one = { ...any, args: { ...any.args, FIXED: '' } };
+        expect(contentTag(change(one))).not.toBe(contentTag(one));
       }),
     );
   });

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
@@ -226,21 +225,5 @@ describe('a builder', () => {
     ]);
     const asRoot = await record(() => builder('node1', '10.0.0.1'));
     expect(asRoot.ids.filter((id) => id.endsWith('-login'))).toEqual([]);
-  });
-
-  it.each([
-    [1, "permission denied while trying to connect to Docker's socket", 'usermod --append --groups docker root'],
-    [0, '', ''],
-  ])('decides whether the login may use Docker when docker exits with status %i', (status, said, fix) => {
-    fs.writeFileSync(path.join(folder, 'docker'), `#!/bin/sh\necho "${said}"\nexit ${status}\n`, { mode: 0o755 });
-    const script = joinScripts('node1', [{ script: mayUseDocker }]);
-    const run = spawnSync('bash', ['-s'], {
-      input: script,
-      encoding: 'utf8',
-      env: { PATH: `${folder}:/usr/bin:/bin` },
-    });
-    expect(run.status).toBe(status);
-    expect(run.stderr).toContain(said && `node1: build images failed: root may not use Docker without sudo: ${said}`);
-    expect(run.stderr).toContain(fix);
   });
 });

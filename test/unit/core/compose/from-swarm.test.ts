@@ -1,58 +1,20 @@
 /** The way back from the specs of services to a compose file. */
 import fc from 'fast-check';
-import { composeFromSwarm, type WrittenStack } from '../../../../core/compose/from-swarm';
+import type { WrittenStack } from '../../../../core/compose/from-swarm';
 import type { StackModel } from '../../../../core/compose/model';
 import { contentText } from '../../../../core/compose/objects/content';
 import { asRead } from '../../../../core/compose/parse';
 import { networksOf, serviceSpecs } from '../../../../core/compose/swarm-spec';
-import type { ApiNetwork, ApiService, ApiSwarmFile, ServiceSpec } from '../../../../core/docker/types';
+import type { ServiceSpec } from '../../../../core/docker/types';
 import { mapValues } from '../../../../core/records';
-import { changeOf } from '../../../../core/swarm/services/change';
 import { fingerprintService } from '../../../../core/swarm/services/fingerprint';
 import { findStacks } from '../../../../core/swarm/takeover/found-stacks';
 import type { RunningSwarm } from '../../../../core/swarm/takeover/stacks';
 import { withPin } from '../../../../core/swarm/volumes/marks';
-import { describeDocker, dockerReads } from '../../../support/docker-cli';
 import { anyStack } from '../../../support/compose/any-stack';
-import { aNode, aTask } from '../swarm/builders';
-import { shown } from '../swarm/shown';
-import { EVERYTHING } from './everything';
+import { aTask } from '../swarm/builders';
 import { modelOf } from './read';
-
-/** Returns the names that `docker stack deploy` gives to configs and secrets. */
-function namesOf(model: StackModel): Parameters<typeof serviceSpecs>[2] {
-  const named = (objects: StackModel['configs']) =>
-    mapValues(objects, ({ name, external }, key) => ({ id: 'id', name: name ?? (external ? key : `home_${key}`) }));
-  return { configs: named(model.configs), secrets: named(model.secrets) };
-}
-
-/** Returns a swarm on which the stack `home` was deployed by hand. Each config contains its own name. */
-function swarmWith(model: StackModel): RunningSwarm {
-  const ids = namesOf(model);
-  const { own, external } = networksOf(model, 'home');
-  const requests = [...own, ...external.map((Name) => ({ Name, Driver: 'overlay', Labels: {}, Options: {} }))];
-  const networks = requests.map(
-    (request) => ({ Scope: 'swarm', Id: `id of ${request.Name}`, ...request }) as ApiNetwork,
-  );
-  const services = Object.values(serviceSpecs(model, 'home', ids)).map((spec): ApiService => {
-    const service = shown(spec, { ID: spec.Name });
-    const Networks = spec.TaskTemplate.Networks?.map((one) => ({ ...one, Target: `id of ${one.Target}` }));
-    return { ...service, Spec: { ...service.Spec, TaskTemplate: { ...service.Spec.TaskTemplate, Networks } } };
-  });
-  const files = (named: typeof ids.configs): ApiSwarmFile[] =>
-    Object.values(named).map(({ name }) => {
-      return { ID: name, Version: { Index: 1 }, CreatedAt: '', Spec: { Name: name, Data: btoa(`\xff${name}`) } };
-    });
-  const nodes = [aNode({ name: 'n1' })];
-  return { nodes, services, networks, tasks: [], configs: files(ids.configs), secrets: files(ids.secrets) };
-}
-
-const swarmOf = (text: string): RunningSwarm => swarmWith(modelOf(text));
-
-function written(swarm: RunningSwarm): WrittenStack {
-  const specs = swarm.services.map(({ Spec }) => Spec);
-  return composeFromSwarm('home', specs, { ...swarm, isAssigned: () => false });
-}
+import { asText, namesOf, swarmOf, swarmWith, WITH_EVERYTHING, written } from './running';
 
 function readBack({ compose, variables = '' }: WrittenStack): StackModel {
   return modelOf(compose, {}, { variablesFrom: ['.env'], envFiles: asRead({ '.env': variables }) });
@@ -69,17 +31,6 @@ function bothWays(swarm: RunningSwarm): [unknown, unknown] {
     printsOf(swarm.services.map(({ Spec }) => Spec)),
   ];
 }
-
-const asText = (file: object): string =>
-  JSON.stringify(file, (_, value: unknown) => (typeof value === 'string' ? value.replaceAll('$', '$$$$') : value));
-
-const WITH_EVERYTHING = asText({
-  services: { web: EVERYTHING },
-  networks: { front: { attachable: true, ipam: { config: [{ subnet: '10.9.0.0/28' }] } }, back: { external: true } },
-  volumes: { data: { driver: 'local', driver_opts: { type: 'nfs' } } },
-  configs: { site: { file: 'site' } },
-  secrets: { key: { file: 'key' } },
-});
 
 describe('the compose file of a running stack', () => {
   it('results in the same services, networks and configs, whatever they are', () => {
@@ -166,19 +117,6 @@ configs:
   it('keeps an empty value empty, although a variable could have its name', () => {
     const swarm = swarmOf("services: { db: { image: db, environment: { USER: ada, DB_USER: '' } } }");
     expect(readBack(written(swarm)).services.db?.environment).toEqual({ USER: 'ada', DB_USER: '' });
-  });
-});
-
-describeDocker('the docker command', () => {
-  it('reads the written file as it reads the original', () => {
-    const { compose } = written(swarmOf(WITH_EVERYTHING));
-    const variables = { WEB_A: '1', WEB_B: 'x $y' };
-    const serviceIn = (text: string): ServiceSpec | undefined => {
-      const model = modelOf(JSON.stringify(dockerReads(text, { variables })).replaceAll('$y', '$$$$y'));
-      return serviceSpecs(model, 'home', { configs: {}, secrets: {} }).web;
-    };
-    const [original, again] = [serviceIn(WITH_EVERYTHING), serviceIn(compose.replaceAll('home_key', 'key'))];
-    expect(original && again && changeOf(shown(original), again, { 'id-of-front': 'home_front' })).toBe('keep');
   });
 });
 

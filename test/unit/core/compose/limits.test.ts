@@ -9,8 +9,7 @@ it.each(Object.entries(BEYOND))(
     const application = make();
     const { result, milliseconds } = timed(() => problemsIn(application));
     expect(result).toEqual([expect.stringMatching(message)]);
-    // The first run also pays for compiling the code, and for collecting the garbage of other tests.
-    expect(milliseconds < 2000 ? milliseconds : timed(() => problemsIn(application)).milliseconds).toBeLessThan(2000);
+    expect(milliseconds).toBeLessThan(2000);
   },
 );
 

@@ -1,0 +1,107 @@
+/**
+ * One swarm from new machines to releases under load: three nodes of the environment `dev`, and an application. This file
+ * runs alone, as other work on the computer makes the requests wait.
+ * @steps
+ */
+import { readFileSync } from 'node:fs';
+import { DevSwarm } from '../support/dev-swarm';
+import { succeed } from '../support/environment';
+import { fetchText, labKeyFile } from '../support/lab';
+import { pushImage } from '../support/lab-stacks';
+import { type Outcome } from '../support/outcome';
+import { labImage } from '../support/stack-trial';
+
+/** A longer wait is a pause. It allows for one lost SYN, which TCP sends again after a second (RFC 6298). */
+const PAUSE_MS = 2000;
+
+const swarm = new DevSwarm('e2eswarm', '10.233.0');
+const { config } = swarm;
+
+const shop = (variables: Record<string, string>): (typeof config.stacks)[string] => ({
+  compose: 'test/e2e/release.compose.yaml',
+  variables: { IMAGE: labImage('httpd:1'), ...variables },
+});
+
+beforeAll(async () => {
+  swarm.removeNode('node2');
+  swarm.removeNode('node3');
+  config.startFirst = true;
+  config.stacks.shop = shop({ VERSION: 'v1' });
+  await swarm.begin();
+});
+afterAll(() => swarm.end());
+
+describe('make up', () => {
+  it('makes the machines and the swarm, and every node answers for each service', async () => {
+    expect(await swarm.environment.make('up')).toContain('Environment e2eswarm: 3 nodes');
+    expect(await swarm.members()).toEqual(swarm.wanted);
+    for (const url of swarm.urls()) expect((await swarm.containers(url, 3)).size).toBe(3);
+    for (const url of swarm.urls(':8081')) expect((await fetchText(url)).trim()).toBe('v1');
+    expect(await swarm.environment.make('status')).toContain('e2eswarm: healthy;');
+  });
+
+  it('keeps secrets out of the state', async () => {
+    const key = /\n([^\n]+)\n/.exec(readFileSync(labKeyFile, 'utf8'))?.[1] ?? 'no key';
+    const tokens = await swarm.docker('swarm join-token -q manager');
+    const state = swarm.environment.stateFiles();
+    expect(state).toContain('node5');
+    const leaked = [key, tokens[0] ?? 'no token', 'SWMTKN'].filter((secret) => state.includes(secret));
+    expect(leaked).toEqual([]);
+  });
+
+  it('changes nothing the second time', async () => {
+    const outcome = await swarm.up();
+    expect(outcome.operations).toEqual([]);
+    expect(Object.keys(outcome.changes)).toEqual(['same']);
+  });
+});
+
+describe('an application under load (the long form: matrix/releases)', () => {
+  const release = (variables: Record<string, string>): Promise<Outcome> => {
+    config.stacks.shop = shop(variables);
+    return swarm.tryUp();
+  };
+  const underLoad = <T>(work: () => Promise<T>): Promise<T> =>
+    swarm.answering(work, { path: ':8081', waitBelow: PAUSE_MS });
+  /** What the web service answers, and the version of the worker. */
+  const versions = async (): Promise<string[]> => [
+    (await fetchText(swarm.urls(':8081')[0] ?? '')).trim(),
+    ...(await swarm.docker("service inspect shop_worker --format '{{index .Spec.TaskTemplate.ContainerSpec.Env 0}}'")),
+  ];
+
+  beforeAll(async () => {
+    await swarm.on(swarm.manager, pushImage('httpd:2', 'httpd:1', 'LABEL version=2'));
+  });
+
+  it('gets another image without a failed request or a pause', async () => {
+    succeed(await underLoad(() => release({ VERSION: 'v2', IMAGE: labImage('httpd:2') })));
+    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
+    const tasks = await swarm.docker("service ps shop_web -f desired-state=running --format '{{.Image}}'");
+    expect(tasks).toEqual([labImage('httpd:2')]);
+  });
+
+  it('is left with one version by a release whose image isn’t there; another stack is not touched', async () => {
+    const version = "service inspect home_visualizer --format '{{.Version.Index}}'";
+    const before = await swarm.docker(version);
+    const { succeeded, text } = await underLoad(() => release({ VERSION: 'v3', WEB_IMAGE: labImage('nothing:1') }));
+    expect(succeeded).toBe(false);
+    expect(text).toMatch(
+      /stack shop: waiting for its services failed: test\/e2e\/release.compose.yaml:\d+: services.web: shop_web .*nothing:1.*; rolled back to the previous version: shop_web, shop_worker/,
+    );
+    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
+    expect(await swarm.docker(version)).toEqual(before);
+  });
+
+  it('keeps its version if the migration fails', async () => {
+    const { text } = await underLoad(() => release({ VERSION: 'v4', MIGRATION: 'echo no such table; exit 1' }));
+    expect(text).toMatch(/shop_migrate .*no such table/);
+    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
+  });
+
+  it('returns to its first release with its config, and runs no migration for it', async () => {
+    const migrations = await swarm.docker('service ps --quiet shop_migrate');
+    await underLoad(() => swarm.environment.make('rollback', 'STACK=shop', 'TO=1'));
+    expect(await versions()).toEqual(['v1', 'VERSION=v1']);
+    expect(await swarm.docker('service ps --quiet shop_migrate')).toEqual(migrations);
+  });
+});

@@ -1,0 +1,34 @@
+/**
+ * Starts the longest tests first, even if there are no measurements from earlier runs, so that no processor is idle at the
+ * end.
+ */
+'use strict';
+const { default: Sequencer } = require('@jest/test-sequencer');
+
+/** Ends of their paths. The second test on lab machines comes late, so that it doesn't slow down the first. */
+const FIRST = [
+  'e2e/dev',
+  'provider/package',
+  'provider/released',
+  'provider/released-aliases',
+  'provider/successors',
+  'provider/library',
+  'e2e/database',
+  'provider/takeover',
+  'provider/released-programs',
+  'provider/pulumi-cloud',
+  'provider/hosts',
+  'unit/plan',
+  'unit/command/review/every-key',
+].map((name) => `${name}.test.ts`);
+
+function rank({ path }) {
+  const index = FIRST.findIndex((end) => path.endsWith(end));
+  return index < 0 ? FIRST.length : index;
+}
+
+module.exports = class LongestFirst extends Sequencer {
+  sort(tests) {
+    return super.sort(tests).toSorted((one, other) => rank(one) - rank(other));
+  }
+};

@@ -1,0 +1,4 @@
+/** Runs before each test file that needs the lab. */
+import { needs } from '../needs';
+
+needs('lab');

@@ -1,0 +1,211 @@
+import { execFileSync } from 'node:child_process';
+import * as path from 'node:path';
+import { EXAMPLE } from '../../../command/project/init/project-files';
+import { canAsk, choose } from '../../../command/terminal/question';
+import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { commandInFolder } from '../../support/command';
+import { readYaml } from '../../support/environment-file';
+import { needs } from '../../support/needs';
+
+needs('git');
+
+jest.mock('../../../command/terminal/question', () => ({
+  ...jest.requireActual<object>('../../../command/terminal/question'),
+  canAsk: jest.fn(),
+  choose: jest.fn(),
+}));
+
+const { run, write, read, said, folder } = commandInFolder();
+
+const FILE = `# mine
+config:
+  swarm:environment:
+    machines: { kind: existing }
+    ssh: { password: x }
+    nodes:
+      - { name: worker, role: worker, address: 192.0.2.2 }
+      - { name: alpha, role: manager, address: 192.0.2.1 }
+`;
+
+const settings = () =>
+  environmentIn(parseEnvironmentFile(read('Pulumi.home.yaml'))) as { stacks: Record<string, object> };
+const add = (...flags: string[]) => run('add', path.join(folder(), 'shop/compose.yaml'), ...flags);
+const web = (keys: string, more = ''): void => {
+  write('shop/compose.yaml', `services:\n  web: { image: web, ${keys} }\n${more}`);
+};
+
+beforeEach(() => {
+  write('Pulumi.yaml', 'name: test\n');
+  write('Pulumi.home.yaml', FILE);
+  jest.mocked(canAsk).mockReturnValue(false);
+});
+
+it('writes the lines of a stack that a preview accepts without a warning, and changes nothing the second time', async () => {
+  write('shop/.env', 'PORT=8000\nGREETING="Hello there"\n');
+  write('shop/app.ini', 'a');
+  write('shop/site/index.html', 'a');
+  web('env_file: .env, ports: ["${PORT}:80"], volumes: [./app.ini:/a, ./site:/s:ro, ./uploads:/u, /srv/x:/x]');
+  expect(await add()).toBe(0);
+  const added = read('Pulumi.home.yaml');
+  expect(added.startsWith(FILE)).toBe(true);
+  expect(settings().stacks.shop).toEqual({
+    compose: 'shop/compose.yaml',
+    variablesFrom: 'shop/.env',
+    envFileFormat: 'compose',
+    mounts: { './app.ini': 'content', './site': 'content', './uploads': 'data' },
+  });
+  expect(said.join()).toContain('port 8000/tcp of shop_web: open to anybody');
+  expect(said.join()).toMatch(
+    /without a backup.*\n {2}shop_folder-uploads\n\nPaths that must exist.*\n.*\n {2}\/srv\/x\n/,
+  );
+  const environment = readYaml(JSON.stringify(settings()).replaceAll('"shop/', '"HOME/shop/'), folder());
+  expect([environment.warnings, environment.volumes]).toEqual([[], { 'shop_folder-uploads': 'pinned' }]);
+  expect([await add(), read('Pulumi.home.yaml')]).toEqual([0, added]);
+});
+
+it('names the files that may have passwords, unless git ignores them', async () => {
+  execFileSync('git', ['init', '--quiet', folder()]);
+  write('.gitignore', 'ignored.env\n');
+  for (const file of ['.env', 'web.env', 'ignored.env', 'token', 'key']) write(`shop/${file}`, 'A=b\n');
+  web(
+    'env_file: [.env, web.env, ignored.env, { path: none.env, required: false }], secrets: [token], volumes: [./key:/key]',
+    'secrets: { token: { file: ./token } }',
+  );
+  expect(await add('--secret', './key')).toBe(0);
+  expect(said.join()).toMatch(
+    /\.gitignore .*\n {2}shop\/\.env\n {2}shop\/web\.env\n {2}shop\/key\n {2}shop\/token\n\n/,
+  );
+});
+
+describe('a folder that may be several things', () => {
+  beforeEach(() => {
+    write('shop/Dockerfile', 'FROM a\nCOPY --chown=a ["src", "/src"]\n');
+    write('shop/src/main.js', 'a');
+    write('shop/my conf/a.conf', 'a');
+    web('build: ., volumes: [./src:/src, "./my conf:/conf"]');
+  });
+
+  it('is not guessed without a terminal, but answered by flags', async () => {
+    expect([await add(), read('Pulumi.home.yaml')]).toEqual([1, FILE]);
+    expect(said[0]).toContain("run this again with: --source './src' --content './my conf'");
+    expect(await add('--source', 'src/', '--data', './my conf')).toBe(0);
+    expect(settings().stacks.shop).toMatchObject({ mounts: { './src': 'source', './my conf': 'data' } });
+  });
+
+  it('is asked for on a terminal', async () => {
+    jest.mocked(canAsk).mockReturnValue(true);
+    jest.mocked(choose).mockResolvedValue('data');
+    expect(await add('--source', 'src')).toBe(0);
+    expect(jest.mocked(choose).mock.calls).toEqual([
+      [expect.stringContaining('./my conf (at web:/conf)'), expect.anything(), 'content'],
+    ]);
+    expect(settings().stacks.shop).toMatchObject({ mounts: { './my conf': 'data' } });
+  });
+
+  it('must be mounted to be named in a flag', async () => {
+    expect([await add('--source', './scr'), said[0]]).toEqual([2, expect.stringContaining('did you mean "./src"?')]);
+  });
+});
+
+it('prints the commands for variables and secrets that have no value', async () => {
+  web('environment: ["A=${A}", B, "C=${C:?}", "D=${D:-d}"], secrets: [key]', 'secrets: { key: {} }');
+  expect(await add()).toBe(0);
+  expect(said.join().match(/(?<=secret set home ).*/g)).toEqual([
+    'stacks.shop.variables.A',
+    'stacks.shop.variables.C',
+    'stacks.shop.variables.B',
+    'shop/key',
+  ]);
+});
+
+it('says who reaches each port under the environment’s rules', async () => {
+  const firewall = '{ publishedPorts: closed, allow: [{ port: 81, from: [192.0.2.0/24] }] }';
+  write('Pulumi.home.yaml', `${FILE}    hosts: { firewall: ${firewall} }\n`);
+  web(
+    'ports: ["81:80", "5000-5001:5000-5001/udp", "127.0.0.1:3306:3306"]',
+    '  agent: { image: a, network_mode: host }',
+  );
+  await add();
+  expect(said.join().match(/(?<=\n {2}).*open to.*/g)).toEqual([
+    'port 81/tcp of shop_web: open to 192.0.2.0/24',
+    'port 3306/tcp of shop_web: open to no other machine (127.0.0.1 only)',
+    'ports 5000-5001/udp of shop_web: open to no other machine; to open it, add { port: 5000-5001, protocol: udp } to hosts.firewall.allow',
+    "every port of shop_agent, which is on its node's network: open to anybody",
+  ]);
+});
+
+it('adds nothing of a file that swarm cannot run, and names each cause once', async () => {
+  web('privileged: true', '  db: { image: db, privileged: true }');
+  expect([await add(), read('Pulumi.home.yaml')]).toEqual([1, FILE]);
+  expect(said[0]?.match(/privileged containers.*/g)).toEqual([expect.stringContaining('(also line 3)')]);
+});
+
+it('names the stack as docker compose does, and refuses a name that is taken', async () => {
+  write('Pulumi.home.yaml', `${FILE}    stacks: { myshop: { compose: other.yaml } }\n`);
+  web('', 'name: My Shop');
+  expect([await add(), said[0]]).toEqual([1, expect.stringContaining('another stacks.myshop')]);
+  expect([await add('--name', 'store'), Object.keys(settings().stacks)]).toEqual([0, ['myshop', 'store']]);
+});
+
+it.each([
+  ['unchanged', EXAMPLE.text, '', ['shop']],
+  ['changed', `${EXAMPLE.text}    init: true\n`, '', ['web', 'shop']],
+  ['behind a site', EXAMPLE.text, '    https: { sites: { a.example.org: "web_web:80" } }\n', ['web', 'shop']],
+])('replaces the example of init only while nobody uses it: %s', async (_, text, more, stacks) => {
+  write(EXAMPLE.file, text);
+  write('Pulumi.home.yaml', `${FILE}    stacks:\n      web:\n        compose: ${EXAMPLE.file}\n${more}`);
+  web('');
+  expect([await add(), Object.keys(settings().stacks)]).toEqual([0, stacks]);
+});
+
+it.each([
+  ['./src:/app/src', '--source'],
+  ['.:/app', '--source'],
+  ['./uploads:/app/uploads', '--data'],
+  ['./pg:/var/lib/postgresql/16', '--data'],
+  ['./src:/elsewhere', '--content'],
+  ['./ignored:/app/ignored', '--content'],
+])('with all of the context in the image, suggests for %s: %s', async (mount, flag) => {
+  write('shop/Dockerfile', 'FROM a\nWORKDIR /app\nCOPY package.json ./\nCOPY . \\\n .\n');
+  write('shop/.dockerignore', 'ignored\n');
+  for (const name of ['src', 'uploads', 'pg', 'ignored']) write(`shop/${name}/a`, 'a');
+  web(`build: ., volumes: ["${mount}"]`);
+  expect([await add(), said[0]]).toEqual([1, expect.stringContaining(`again with: ${flag} '${mount.split(':')[0]}'`)]);
+});
+
+it('keeps the data of a volume without a name, unless that only hides a folder of the image from a mount', async () => {
+  web('user: "1000", volumes: [/var/lib/mysql, /app/node_modules]');
+  expect([await add(), settings().stacks.shop]).toMatchObject([0, { mounts: { 'web:/var/lib/mysql': 'data' } }]);
+  expect(said.join()).toMatch(
+    /belong to root.*\n {2}shop_web:\/var\/lib\/mysql\n\nVolumes.*\n {2}shop_folder-web-var-lib-mysql\n\n/,
+  );
+});
+
+it('refuses a file that a service seems to write to, until it is called content', async () => {
+  write('shop/db.sqlite3', 'SQLite format 3\0');
+  web('volumes: [./db.sqlite3:/app/db]');
+  expect([await add(), await add('--data', 'db.sqlite3'), await add('--content', 'db.sqlite3')]).toEqual([1, 1, 0]);
+  expect(said.slice(0, 2)).toEqual([
+    expect.stringContaining('can only keep folders'),
+    expect.stringContaining('it is a file'),
+  ]);
+  expect(await add('--source', 'db.sqlite3')).toBe(1);
+});
+
+it('gives the variables that docker compose has by itself, and those that a build needs', async () => {
+  write('shop/.env', 'COMPOSE_PROJECT_NAME=store\nNODE=22\nNPM_TOKEN=x\n');
+  web('volumes: ["${PWD}/state:/s"], build: { args: [NODE, "TOKEN=${NPM_TOKEN}"] }');
+  expect(await add()).toBe(0);
+  expect(settings().stacks.store).toMatchObject({ mounts: { './state': 'data' } });
+  expect(settings().stacks.store).toHaveProperty('variables', { PWD: '.', NODE: '22' });
+});
+
+it.each([
+  ['', {}],
+  ['    stacks: { other: { compose: other.yaml } }\n', undefined],
+])('has a service with both build and image built, unless that could change other stacks', async (more, build) => {
+  write('Pulumi.home.yaml', FILE + more);
+  web('build: .');
+  expect([await add(), (settings() as { build?: object }).build]).toEqual([0, build]);
+  expect(/Pulled, not built.*`build: {}`.*\n {2}shop_web\n/.test(said.join())).toBe(build === undefined);
+});

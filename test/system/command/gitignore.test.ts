@@ -1,0 +1,85 @@
+/** The passphrase of the state stays out of git. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { warnOfTrackedPassphrase } from '../../../command/project/init/gitignore';
+import { Project } from '../../../command/project/project';
+import { commandInFolder } from '../../support/command';
+import { needs } from '../../support/needs';
+
+needs('git');
+
+const { run, write, said, folder } = commandInFolder();
+const git = (...args: string[]): string => execFileSync('git', args, { cwd: folder(), encoding: 'utf8' });
+const at = (file: string): string => path.join(folder(), file);
+
+beforeEach(() => {
+  write('node_modules/pulumi-swarm/package.json', '{}');
+  write('.state/passphrase', 'open sesame');
+  const others = Object.entries(process.env).filter(([name]) => !/^(PULUMI|GIT)_/.test(name));
+  jest.replaceProperty(process, 'env', Object.fromEntries(others));
+});
+
+describe('init', () => {
+  const BOTH = '/node_modules/\n/.state/\n';
+
+  it.each([
+    ['nothing in it', '', BOTH],
+    ['no final line end', 'dist', `\n${BOTH}`],
+    ['the line ends of Windows', 'dist\r\n*.log', '\r\n/node_modules/\r\n/.state/\r\n'],
+    ['a comment in Latin-1', '# gel\xf6scht\n', BOTH],
+    ['a byte order mark, and one of the lines', '\xef\xbb\xbfnode_modules\r\n', '/.state/\r\n'],
+    ['both lines in other spellings', '**/node_modules/ \n.state', ''],
+    ['lines that only look alike', '# .state\n .state\n.state/logs\nweb/node_modules\n', BOTH],
+    ['a line that is taken back', `${BOTH}!.state\n`, '/.state/\n'],
+  ])('completes a .gitignore with %s, once', async (_, text, added) => {
+    writeFileSync(at('.gitignore'), text, 'latin1');
+    expect([await run('init', 'home'), await run('init', 'other')]).toEqual([0, 0]);
+    expect(readFileSync(at('.gitignore'), 'latin1')).toBe(text + added);
+    git('init', '--quiet');
+    expect(git('status', '--porcelain')).not.toMatch(/\.state|node_modules/);
+  });
+
+  it('refuses a .gitignore in UTF-16, as PowerShell writes it', async () => {
+    writeFileSync(at('.gitignore'), '\ufeff.state\r\n', 'utf16le');
+    expect([await run('init', 'home'), said.at(-1)]).toEqual([1, expect.stringContaining('save it as UTF-8')]);
+  });
+});
+
+describe('the warning of a tracked passphrase', () => {
+  const warnings = (): string[] => {
+    warnOfTrackedPassphrase(new Project(folder()));
+    return said.splice(0);
+  };
+  const track = (): void => {
+    git('init', '--quiet', '..');
+    git('add', '--all');
+  };
+
+  it('has a command that ends it', () => {
+    track();
+    const [warning = ''] = warnings();
+    expect(warning).toMatch(/^warning: git tracks \.state\/passphrase/);
+    execFileSync('sh', ['-c', /git rm.*/.exec(warning)?.[0] ?? ''], { cwd: folder(), stdio: 'pipe' });
+    expect(warnings()).toEqual([]);
+  });
+
+  it('names a file behind a link, and one that a variable names', () => {
+    renameSync(at('.state'), at('kept'));
+    symlinkSync('kept', at('.state'));
+    write('../pass phrase', 'open sesame');
+    process.env.PULUMI_CONFIG_PASSPHRASE_FILE = '../pass phrase';
+    track();
+    expect(warnings()).toEqual([
+      expect.stringContaining('kept/passphrase'),
+      expect.stringContaining("'../pass phrase'"),
+    ]);
+  });
+
+  it('is not given outside of a repository, or without git', () => {
+    expect(warnings()).toEqual([]);
+    track();
+    process.env.PATH = folder();
+    expect(warnings()).toEqual([]);
+  });
+});

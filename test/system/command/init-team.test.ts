@@ -1,0 +1,126 @@
+/** What `init` writes for a team; test/matrix/tutorial.test.ts and workflows.test.ts run it. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { parse } from 'yaml';
+import { CI_SYSTEMS, workflowFiles } from '../../../command/project/init/workflows';
+import { homeFolder } from '../../../core/home-folder';
+import { commandInFolder } from '../../support/command';
+import { needs } from '../../support/needs';
+import { projectRoot } from '../../support/plugin';
+
+needs('git');
+
+const { run, write, read, said, folder } = commandInFolder();
+const init = (...options: string[]): Promise<unknown> =>
+  run('init', 'home', '--managers', '192.0.2.1', '--user', 'ada', ...options);
+const has = (file: string): boolean => existsSync(path.join(folder(), file));
+
+beforeEach(() => {
+  write('node_modules/pulumi-swarm/package.json', '{}');
+  const others = Object.entries(process.env).filter(([name]) => !name.startsWith('PULUMI_'));
+  jest.replaceProperty(process, 'env', Object.fromEntries(others));
+});
+
+it('--state with a bucket names it in Pulumi.yaml, and makes a private passphrase', async () => {
+  expect(await init('--state', 's3://states?region=eu-central-1')).toBe(0);
+  expect(parse(read('Pulumi.yaml'))).toHaveProperty('backend.url', 's3://states?region=eu-central-1');
+  expect(statSync(path.join(folder(), '.state/passphrase')).mode & 0o077).toBe(0);
+});
+
+it('--state cloud names Pulumi Cloud, and makes a passphrase, as the service’s own key is in no backup', async () => {
+  await init('--state', 'cloud');
+  expect([parse(read('Pulumi.yaml')), has('.state/passphrase')]).toMatchObject([
+    { backend: { url: 'https://api.pulumi.com' } },
+    true,
+  ]);
+});
+
+it.each(['my-bucket', 'postgres://ada:hunter2@db/states'])(
+  '--state %s is refused without being quoted',
+  async (url) => {
+    expect([await init('--state', url), has('Pulumi.yaml')]).toEqual([2, false]);
+    expect(said.join()).not.toContain(url);
+  },
+);
+
+it('--key names the private key, from the home folder', async () => {
+  await init('--key', path.join(homeFolder(), '.ssh/my key'));
+  expect(parse(read('Pulumi.home.yaml'))).toHaveProperty(
+    'config.swarm:environment.ssh.privateKeyFile',
+    '~/.ssh/my key',
+  );
+});
+
+it.each([
+  ['ada', true],
+  ['root', false],
+])('--user %s is told how to store the password for sudo: %s', async (user, isTold) => {
+  await run('init', 'home', '--managers', '192.0.2.1', '--user', user);
+  expect(said.join().includes('secret set home ssh.sudoPassword')).toBe(isTold);
+});
+
+it('--state in an existing project points to state move', async () => {
+  await init();
+  expect([await init('--state', 's3://states'), said.at(-1)]).toEqual([2, expect.stringContaining('state move <url>')]);
+});
+
+it('--ci in an existing project writes only the workflows, at the top of its repository', async () => {
+  await init();
+  execFileSync('git', ['init', '--quiet', '..'], { cwd: folder() });
+  expect(await run('init', '--ci', 'github')).toBe(0);
+  expect(read('../.github/workflows/swarm-review.yml')).toContain('working-directory: "project"');
+  expect([has('../.github/workflows/swarm-deploy.yml'), has('Pulumi.production.yaml')]).toEqual([false, false]);
+  expect(said.at(-1)).toContain('need a shared state');
+});
+
+it('--ci fails if a file with other jobs is in the way, and keeps it', async () => {
+  write('.gitlab-ci.yml', 'mine');
+  expect([await init('--ci', 'gitlab'), read('.gitlab-ci.yml')]).toEqual([1, 'mine']);
+});
+
+it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the linter checks', (system) => {
+  const settings = { folder: 'my cluster', backend: 's3://states', environments: ['production'], usesAws: false };
+  for (const [file, text] of Object.entries(workflowFiles(system, settings))) {
+    const golden = path.join(projectRoot, 'test/golden/ci', path.basename(file));
+    if (process.env.UPDATE_GOLDEN) {
+      mkdirSync(path.dirname(golden), { recursive: true });
+      writeFileSync(golden, text);
+    }
+    expect(text).toBe(readFileSync(golden, 'utf8'));
+  }
+});
+
+it.each([
+  ['writes its comment', { GITLAB_TOKEN: 't' }, 0, 'ran comment'],
+  ['warns without a token, as with a protected variable', {}, 78, 'without "Protect variable"'],
+  ['warns if the comment fails', { GITLAB_TOKEN: 't', FAILING: 'comment' }, 78, 'ran comment'],
+  ['comments on a failed review, and fails', { GITLAB_TOKEN: 't', FAILING: 'review' }, 1, 'ran comment'],
+  ['fails with a failed review and no token', { FAILING: 'review' }, 1, 'No comment'],
+  ['needs no token for a fork', { CI_MERGE_REQUEST_SOURCE_PROJECT_ID: '2' }, 0, 'ran review'],
+])('the review on GitLab %s', (_, variables, status, printed) => {
+  const files = workflowFiles('gitlab', { folder: '.', environments: [], usesAws: false });
+  const jobs = parse(files['.gitlab-ci.yml'] ?? '') as Record<string, { script: string[] }>;
+  expect(jobs['swarm review']).toHaveProperty('allow_failure.exit_codes', 78);
+  write('review.md', '');
+  const script = ['npx() { echo "ran $2"; [ "$2" != "$FAILING" ]; }', ...(jobs['swarm review']?.script ?? [])].join(
+    '\n',
+  );
+  const env = {
+    PATH: '/usr/bin:/bin',
+    CI_MERGE_REQUEST_PROJECT_ID: '1',
+    CI_MERGE_REQUEST_SOURCE_PROJECT_ID: '1',
+    ...variables,
+  };
+  const ended = spawnSync('bash', ['-ec', script], { cwd: folder(), env, encoding: 'utf8' });
+  expect([ended.status, ended.stdout]).toEqual([status, expect.stringContaining(printed)]);
+});
+
+it('copies a tarball from outside into the project, and makes npm use the copy', async () => {
+  const uses = (tarball: string): string => JSON.stringify({ dependencies: { 'pulumi-swarm': `file:${tarball}` } });
+  write('../swarm.tgz', 'packed');
+  for (const file of ['package.json', 'package-lock.json']) write(file, uses('../swarm.tgz'));
+  await init();
+  const inside = uses('vendor/swarm.tgz');
+  expect(['vendor/swarm.tgz', 'package.json', 'package-lock.json'].map(read)).toEqual(['packed', inside, inside]);
+});

@@ -1,0 +1,80 @@
+/** The parts of two compose files that overlap in every key. */
+
+/** Everything that a service can say, in one form and in another. */
+export const ONE = {
+  image: 'a:1',
+  command: ['a', 'b'],
+  entrypoint: ['x'],
+  environment: { A: '1', B: '2' },
+  labels: ['x=1', 'y=2'],
+  ports: ['8080:80', '90', '7000-7002:70-72', '9000-9002:90', { target: 5, mode: 'host', published: 50 }],
+  volumes: ['data:/data', '/a:/b:ro'],
+  configs: ['c1', { source: 'c2', target: '/x' }],
+  secrets: ['s1'],
+  dns: '1.1.1.1',
+  dns_search: ['a.b'],
+  extra_hosts: ['h:1.1.1.1'],
+  cap_add: ['A'],
+  cap_drop: ['B'],
+  sysctls: { 'a.b': '1' },
+  ulimits: { nofile: { soft: 1, hard: 2 }, nproc: 5 },
+  tty: true,
+  user: 'me',
+  healthcheck: { test: ['CMD', 'a'], interval: '10s' },
+  logging: { driver: 'json-file', options: { a: '1' } },
+  networks: { front: { aliases: ['a', 'b'] }, back: null },
+  stop_grace_period: '10s',
+  deploy: {
+    replicas: 2,
+    labels: { l: '1' },
+    placement: { constraints: ['node.role == manager'], preferences: [{ spread: 'node.labels.a' }] },
+    resources: {
+      limits: { cpus: '0.5', memory: '50m' },
+      reservations: { generic_resources: [{ discrete_resource_spec: { kind: 'gpu', value: 2 } }] },
+    },
+    update_config: { parallelism: 1, delay: '10s' },
+    restart_policy: { condition: 'any', delay: '5s' },
+  },
+};
+export const OTHER = {
+  command: 'c d',
+  environment: ['B=3', 'C=4=5'],
+  labels: { y: '3' },
+  ports: ['8080:81', '7001:99', '9001:91', { target: 6, mode: 'host', published: 51 }],
+  volumes: [{ type: 'bind', source: '/q', target: '/data' }, '/z:/zz'],
+  configs: [{ source: 'c1', target: '/new', mode: 0o400 }],
+  secrets: [{ source: 's1', target: 'other' }],
+  dns: ['2.2.2.2'],
+  dns_search: 'c.d',
+  extra_hosts: { h: '2.2.2.2' },
+  cap_add: ['A', 'C'],
+  cap_drop: ['D'],
+  sysctls: ['c.d=2'],
+  ulimits: { nofile: 7, nproc: { soft: 1, hard: 1 } },
+  init: true,
+  healthcheck: { interval: '20s', retries: 3 },
+  logging: { options: { b: '1' } },
+  networks: ['front', 'third'],
+  deploy: {
+    replicas: 0,
+    labels: ['m=1'],
+    placement: { constraints: ['node.labels.a == b'], preferences: [{ spread: 'node.labels.b' }] },
+    resources: {
+      limits: { memory: '60m' },
+      reservations: { generic_resources: [{ discrete_resource_spec: { kind: 'ssd', value: 3 } }] },
+    },
+    update_config: { order: 'start-first' },
+    restart_policy: { condition: 'none' },
+  },
+};
+export const REST = {
+  networks: { front: { driver_opts: { a: '1' }, labels: { x: '1' } }, back: {}, third: {} },
+  volumes: { data: { driver: 'local', driver_opts: { type: 'nfs' } } },
+  configs: { c1: { external: true, name: 'c1' }, c2: { external: true, name: 'c2' } },
+  secrets: { s1: { external: true, name: 's1' } },
+};
+export const OTHER_REST = {
+  networks: { front: { driver_opts: { b: '1' } } },
+  volumes: { data: { labels: { a: 'b' } } },
+  configs: { c1: { external: true, name: 'another' } },
+};

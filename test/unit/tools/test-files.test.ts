@@ -1,0 +1,32 @@
+/** Which command runs which test file. */
+import { readFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { filesOf, testsOfGuarantees } from '../../../tools/test-files';
+import { projectRoot } from '../../support/plugin';
+import { filesIn } from '../../support/project-files';
+
+const all = filesIn('test').filter((file) => file.endsWith('.test.ts'));
+const ofMakeTest = ['unit', 'guarantees', 'swarm'].flatMap(filesOf);
+
+it('every test that the guarantees name exists', () => {
+  expect(all).toEqual(expect.arrayContaining(testsOfGuarantees().flat()));
+});
+
+it('`make test` runs the first test of every guarantee', () => {
+  expect(testsOfGuarantees().length).toBeGreaterThan(40);
+  expect(testsOfGuarantees().filter(([first = '']) => !ofMakeTest.includes(first))).toEqual([]);
+});
+
+it('each test file outside test/matrix runs once, in `make test` or in `make test-rest`', () => {
+  expect([...ofMakeTest, ...filesOf('rest')].sort()).toEqual(
+    all.filter((file) => !file.startsWith('test/matrix/')).sort(),
+  );
+});
+
+it.each(['.ci/run', '.github/workflows/test.yml'])('%s runs both targets, with all their parts', (file) => {
+  const text = readFileSync(path.join(projectRoot, file), 'utf8');
+  expect(text.match(/(?<=^| )make test[^|\n`]*/gm)?.map((line) => line.trim())).toEqual([
+    'make test',
+    'make test-rest',
+  ]);
+});
