@@ -33,13 +33,14 @@ describe('a preview', () => {
     ['1764206', 'index.ts', []],
     ['1764206', 'stacks.ts', HELLO],
     ['2900862', 'index.ts', []],
+    ['a5065711', 'index.ts', []],
   ])('keeps every resource of the lab that %s created, with %s', async (release, program, added) => {
     const { config, state } = readDev(release);
     project = createProject('dev', program.endsWith('.ts') ? programOf(release, program) : undefined);
     await project.open(state);
     await project.configure(config);
     const result = await project.run('preview');
-    expect(realChanges(result)).toEqual([...upgradeChanges(state), ...added].sort());
+    expect(realChanges(result)).toEqual([...upgradeChanges(release, state), ...added].sort());
     expect(result.unchanged).toBeGreaterThan(35);
   });
 

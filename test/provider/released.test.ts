@@ -1,6 +1,7 @@
 /** Swarms of simulated machines that released versions set up (test/released): this version takes them over. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  BEFORE_0_2,
   hostConversion,
   readReleased,
   releasedEnvironments,
@@ -21,9 +22,10 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   const filtered = ['host-settings', 'combined'].includes(name) ? nodes.map((node) => node.name) : [];
   const filters = filtered.map((node) => `create swarm:index:PortFilter ${node}`);
   // The only restarts that the changelog names.
-  const proxy = 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
+  const isOld = BEFORE_0_2.includes(release);
+  const proxy = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
   const firstChanges = [
-    ...upgradeChanges(released.state),
+    ...upgradeChanges(release, released.state),
     ...filters,
     ...pinned.map(() => 'update swarm:index:Stack data'),
   ].sort();
@@ -41,8 +43,9 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     // A pin takes labels of the node and a constraint of the service.
     expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
     // The mark is the only change, but for the two scripts that set up a port filter.
-    if (updated.length === 0) expect(changed).toHaveLength(1 + 2 * filtered.length);
-    const Labels = { 'pulumi-swarm.owner': expect.stringMatching(`/e2e-${name}$`) as string };
+    if (updated.length === 0) expect(changed).toHaveLength((isOld ? 1 : 0) + 2 * filtered.length);
+    const owner = expect.stringMatching(`/e2e-${name}$`) as string;
+    const Labels = { ...released.swarm.swarm.Spec.Labels, 'pulumi-swarm.owner': owner };
     expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
     const tasks = simulation.swarm.workload
       .list()
@@ -137,8 +140,46 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     );
     expect(others).toEqual([]);
     // The preflight, and the hosts that list the members, are updated.
-    const concerned = new RegExp(`^update |[ -](${worker}|${renamed}|renamed)(-members)?$`);
+    const concerned = new RegExp(`^update |[ -](${worker}|${renamed}|renamed)(-members|/store\\.web)?$`);
     expect(changes.filter((change) => !concerned.test(change))).toEqual([]);
+  });
+});
+
+describe('the stack that a5065711 has built and released three times behind closed ports', () => {
+  const released = readReleased('a5065711', 'store');
+  let machines: ReleasedMachines;
+
+  const command = async (...words: string[]): Promise<string> => machines.project.command(...words);
+  const image = (): string | undefined =>
+    [...machines.simulation.swarm.workload.services.values()].find(({ Spec }) => Spec.Name === 'store_web')?.Spec
+      .TaskTemplate.ContainerSpec?.Image;
+  const onMachines = (): object[] =>
+    machines.simulation.machines.map(({ settings, images }) => ({ settings, images: [...images] }));
+  const recorded = released.swarm.machines.map(({ settings, images }) => ({ settings, images }));
+  const built = recorded[0]?.images ?? [];
+
+  beforeEach(async () => {
+    machines = new ReleasedMachines('e2e-store', released);
+    await machines.open();
+  });
+  afterEach(() => machines.close());
+
+  it('returns to its first release, with the image and the rules that the machines have', async () => {
+    expect([built.length, image()]).toEqual([3, built[2]]);
+    expect(recorded[0]?.settings).toHaveProperty('publishedPorts');
+    expect(await command('rollback', 'e2e-store', 'store', '--to', '1')).toMatch(/^3 \(current\) .*\n2 .*\n1 /m);
+    expect([image(), onMachines()]).toEqual([built[0], recorded]);
+  });
+
+  it('gets a fourth release, which adds to the list', async () => {
+    const { config, project, simulation } = machines;
+    const { store } = config.stacks as { store: object };
+    await machines.configure({ ...config, stacks: { store: { ...store, variables: { VERSION: '4' } } } });
+    await project.run('up');
+    expect(built).not.toContain(image());
+    expect(onMachines()).toEqual(recorded.map(({ settings }) => ({ settings, images: [...built, image()] })));
+    expect(simulation.record.violations).toEqual([]);
+    expect(await command('rollback', 'e2e-store', 'store', '--list')).toMatch(/^4 \(current\) .*\n3 .*\n2 .*\n1 /m);
   });
 });
 

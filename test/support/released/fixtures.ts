@@ -13,7 +13,10 @@ import { type StoredSwarm } from '../simulation/restore';
 export const RELEASED = path.join(projectRoot, 'test/released');
 
 /** Commits of the released versions. */
-export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7}$/.test(name));
+export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7,8}$/.test(name));
+
+/** The releases before version 0.2.0. */
+export const BEFORE_0_2 = ['fda450f', '1764206', '2900862'];
 
 /** The parts of `swarm:environment` that tests change. */
 export interface EnvironmentConfig {
@@ -112,10 +115,11 @@ export function hostConversion({ deployment }: ExportedState): string[] {
 }
 
 /**
- * Returns all changes of the first run on a released state: its hosts are converted, its swarm gets the owner's mark,
- * and its proxy gets today's configuration.
+ * Returns all changes of the first run on a released state. Before 0.2.0, its hosts are converted, its swarm gets the
+ * owner's mark, and its proxy gets today's configuration.
  */
-export function upgradeChanges(state: ExportedState): string[] {
+export function upgradeChanges(release: string, state: ExportedState): string[] {
+  if (!BEFORE_0_2.includes(release)) return [];
   const proxies = state.deployment.resources.filter(({ urn }) => urn.endsWith('swarm:index:Stack::https'));
   const swarms = state.deployment.resources.filter(({ type }) => type === 'swarm:index:Cluster');
   return [

@@ -1,7 +1,9 @@
 /** A temporary Pulumi project that runs the sources of a clone on a given state, with plain `pulumi`. */
+import { execFile } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { promisify } from 'node:util';
 import { type EngineEvent } from '@pulumi/pulumi/automation';
 import { buildSync } from 'esbuild';
 import { parse, stringify } from 'yaml';
@@ -111,6 +113,12 @@ export class Project {
   /** Runs a command for the Pulumi stack. @returns its standard output */
   async pulumi(...args: string[]): Promise<string> {
     return pulumi([...args, ...this.place], { environment: await this.variables() });
+  }
+
+  /** Runs a subcommand of this clone in the project. @returns its standard output @throws Error if it fails */
+  async command(...args: string[]): Promise<string> {
+    const env = { ...process.env, ...(await this.variables()), SWARM_PROJECT: this.folder };
+    return (await promisify(execFile)(path.join(projectRoot, 'setup/command'), args, { env })).stdout;
   }
 
   file(name: string): string {

@@ -7,6 +7,9 @@ import { PRIVATE_KEY } from '../environment-file';
 import { RELEASED } from './fixtures';
 import { Project, type ProjectOptions } from './project';
 import { idOf, outputsOf, type Properties, typeOf } from './stand-in';
+import { needs } from '../needs';
+
+needs('namespaces', 'ip');
 
 /** Names of the files in test/released/environments that describe an environment. */
 export const KINDS = ['aws', 'boards', 'lab', 'virtualbox'];

@@ -1,4 +1,4 @@
-/** Restores simulated machines from the stored state of another simulation. */
+/** Stores the state of simulated machines, and restores it in another simulation. */
 import {
   type ApiNetwork,
   type ApiNode,
@@ -13,16 +13,35 @@ import { SimulatedSwarm } from './swarm';
 
 /** State of the machines and their swarm, mostly in the format of the Engine API. */
 export interface StoredSwarm {
-  /** Without `settings` if scripts have set them up. */
+  /** Without `settings` if scripts have set them up, and without `images` if none was built. */
   machines: (Pick<SimulatedMachine, 'name' | 'installed' | 'isHeld' | 'daemonFile'> &
-    Partial<Pick<SimulatedMachine, 'settings'>>)[];
+    Partial<Pick<SimulatedMachine, 'settings'>> & { images?: string[] })[];
   swarm: ApiSwarm;
   unlockKey: string;
   nodes: ApiNode[];
   networks: ApiNetwork[];
+  /** Default: that of a new swarm. */
+  ingress?: ApiNetwork;
   configs: ApiSwarmFile[];
   secrets: ApiSwarmFile[];
   services: ApiService[];
+}
+
+export function stored({ machines, swarm }: Simulation): StoredSwarm {
+  const { networks, configs, secrets } = swarm.objects;
+  return {
+    machines: machines.map(({ name, installed, isHeld, daemonFile, settings, images }) => {
+      return { name, installed, isHeld, daemonFile, settings, images: [...images] };
+    }),
+    swarm: swarm.inspect(),
+    unlockKey: swarm.unlockKey,
+    nodes: swarm.members.map((member) => member.entry(member === swarm.leader)),
+    networks: [...networks.values()],
+    ingress: swarm.objects.ingress,
+    configs: [...configs.values()],
+    secrets: [...secrets.values()],
+    services: [...swarm.workload.services.values()],
+  };
 }
 
 /**
@@ -37,11 +56,11 @@ export function restore(
   const { ID, Spec, JoinTokens: tokens, DefaultAddrPool, SubnetSize, DataPathPort } = stored;
   const swarm = new SimulatedSwarm(simulation.pace, { DefaultAddrPool, SubnetSize, DataPathPort }, Spec, ID);
   Object.assign(swarm, { unlockKey, tokens });
-  for (const { name, ...known } of machines) {
+  for (const { name, images, ...known } of machines) {
     const machine = simulation.machine(name);
     const node = nodes.find(({ Description }) => Description.Hostname === name);
     if (!node) throw new RangeError(`no node has the host name ${name}`);
-    Object.assign(machine, { ...known, hostname: name });
+    Object.assign(machine, { ...known, hostname: name, images: new Set(images) });
     for (const script of scriptsOf(name)) setUpHost(machine, script);
     machine.partsSetUp.length = 0;
     const member = swarm.add(machine, node.Spec, node.ID);
@@ -50,6 +69,7 @@ export function restore(
     machine.membership = { swarm, member };
   }
   for (const network of objects.networks) swarm.objects.networks.set(network.Id, network);
+  if (objects.ingress) swarm.objects.ingress = objects.ingress;
   for (const config of objects.configs) swarm.objects.configs.set(config.ID, config);
   for (const secret of objects.secrets) swarm.objects.secrets.set(secret.ID, secret);
   for (const service of objects.services) swarm.workload.services.set(service.ID, service);
