@@ -1,4 +1,4 @@
-/** Simulates what a restore asks of a machine. test/unit/provider/backup runs the real backup program. */
+/** Simulates what a restore asks of a machine. test/system/provider/backup runs the real backup program. */
 import { type SimulatedMachine } from './machine';
 
 /** Returns a command of the backup program, which gets its name as the first parameter. */
