@@ -37,7 +37,7 @@ module.exports = {
   testTimeout: 120_000,
   testSequencer: support('longest-first.js'),
   projects: [
-    project('unit', { ...BUNDLED, ...first('without-git.ts'), testEnvironment: support('node-only.js') }),
+    project('unit', { ...BUNDLED, ...first('without-computer.ts'), testEnvironment: support('node-only.js') }),
     project('system', { ...BUNDLED, ...first('with-linux.ts') }),
     project('provider', first('with-pulumi.ts')),
     project('browser'),

@@ -5,7 +5,11 @@ import { parse } from 'yaml';
 import { changedAt } from '../../../config/file/edit';
 import { readEnvironment } from '../../../config/read';
 import type { Environment } from '../../../config';
+import { liveInHome } from '../../support/environment-file';
 import { record } from '../../support/record';
+
+// For the lab's key.
+liveInHome({});
 
 /** The first example below a heading. */
 const exampleOf = (heading: string, file = 'stacks.md'): object => {
