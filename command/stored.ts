@@ -17,6 +17,7 @@ import { SIGNATURE_KEY, type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/membership/nodes';
 import type { Limits } from '../operations/access/limits';
 import type { Logins } from '../operations/access/registry-logins';
+import { describeImage, type PendingChange } from '../operations/health/pending';
 import { type DeployedHttps } from '../operations/health/read-certificates';
 import type { StackOrder } from '../operations/power/stop-order';
 import { readEnvironment } from './project/environment-file';
@@ -218,4 +219,20 @@ export function filteringNodesAmong(resources: readonly StoredResource[]): Store
     resources.filter(({ type }) => type === 'swarm:index:PortFilter').map(({ inputs }) => nameIn(inputs)),
   );
   return nodesAmong(resources).filter(({ name }) => names.has(name));
+}
+
+/** Lists the changes that a run has left for nodes that were down. */
+export function pendingAmong(resources: readonly StoredResource[]): PendingChange[] {
+  return resources.flatMap(({ type, inputs, outputs }) => {
+    if (!(outputs as { isPending?: boolean } | undefined)?.isPending) return [];
+    const { image = '', stack = '' } = inputs as { image?: string; stack?: string };
+    const lacks = {
+      'swarm:index:NodeImage': describeImage(image),
+      'swarm:index:PortFilter': 'the current rules for published ports',
+      'swarm:index:Host': 'the current rules of its firewall',
+      'swarm:index:Scheduler': `the timer for the schedules of ${stack}`,
+      'swarm:index:Backup': 'the current settings of its backups',
+    }[type];
+    return lacks === undefined ? [] : [{ node: nameIn(inputs), lacks }];
+  });
 }

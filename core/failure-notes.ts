@@ -13,9 +13,12 @@ export const MEMBERS_SUFFIX = '-members';
 export interface FailureNote {
   /** Name of the provider resource; environments of a program may have machines of the same name. */
   provider: string;
-  /** `wait`: the resource only stopped waiting for another one, so the next pass can try it again. */
-  kind: 'machine' | 'stack' | 'rolling update' | 'wait';
-  /** Of the machine or the stack; for a wait, the URN of the resource. */
+  /**
+   * `wait`: the resource only stopped waiting for another one, so the next pass can try it again.
+   * `contained`: the state is still true after the resource's failure, so the next run needs no refresh.
+   */
+  kind: 'machine' | 'stack' | 'rolling update' | 'wait' | 'contained';
+  /** Of the machine or the stack; for the last two kinds, the URN of the resource. */
   name: string;
 }
 

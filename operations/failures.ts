@@ -1,6 +1,7 @@
 /** What has failed in a run, so that other resources don't wait for what can no longer happen. */
 import { StepError } from '../core/errors';
 import { appendNote, readNotes, type FailureNote } from '../core/failure-notes';
+import { NoManager } from './access/no-manager';
 
 type Kind = FailureNote['kind'];
 
@@ -24,6 +25,15 @@ export class Failures {
     const messages = this.known.get(kind) ?? new Map<string, string>();
     this.known.set(kind, messages.set(name, message));
     if (this.notes) appendNote(this.notes.file, { provider: this.notes.provider, kind, name });
+  }
+
+  /**
+   * Records that a release has failed or was refused for a cause of its own, such as a build or a task. After any other
+   * error, such as a lost connection, only a refresh shows what has to be repaired.
+   */
+  recordContained(urn: string, error: unknown): void {
+    if (error instanceof StepError && error.kind === 'failed' && !(error instanceof NoManager))
+      this.record('contained', urn);
   }
 
   /** Lists what has failed, the earliest first. */

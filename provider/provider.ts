@@ -125,6 +125,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
     update: (old, inputs, context) => note(inputs, resource.update(old, inputs, context)),
     read: async (old, context) => {
       const managers = managersOf(old);
+      if (run.downNodes.managers.length === 0) run.downNodes.managers = managers;
       const isGivenUp = areMachinesDeleted(context.urn) || allowsLostManagers(context.urn);
       const isKnown = managers.length > 0 && Object.keys(old.outputs).length > 0 && !isGivenUp;
       // After a run that refused to change the managers, an engine's inputs name only the new ones, which may all be off.

@@ -1,4 +1,5 @@
 /** Compares what runs in the swarm with the state: an `up` without changes has asked no machine. */
+import { needsDownNode } from '../../core/swarm/outage';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
 import { matchesConstraints } from '../../core/swarm/services/constraints';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -19,6 +20,8 @@ export interface ServiceOutcome {
   warning?: string;
   /** True if the swarm may solve the problem by itself. */
   mayRecover?: boolean;
+  /** True if that takes the return of a node that is down. */
+  waitsForNode?: true;
 }
 
 /** Returns the outcome for each service of the stacks. @param view undefined if no manager answers */
@@ -48,7 +51,7 @@ export function serviceOutcomes(
         const text = `${name}: ${problems.join('; ')}`;
         return isInMaintenance(name, view)
           ? { ...outcome, warning: text }
-          : { ...outcome, problem: text, mayRecover: true };
+          : { ...outcome, problem: text, mayRecover: true, ...(waitsForNode(name, view) && { waitsForNode: true }) };
       }
       if (found.failedTask !== undefined)
         return { ...outcome, problem: `${name}: ${problems.join('; ')}`, mayRecover: true };
@@ -65,6 +68,12 @@ function isInMaintenance(name: string, { services, nodes }: SwarmSnapshot): bool
   return (
     fitting.length > 0 && fitting.every((node) => node.Spec.Availability !== 'active' && !isDrainedByProvider(node))
   );
+}
+
+/** True if the nodes that are Ready can't run all replicas of a service, and one that is Down could help. */
+function waitsForNode(name: string, { services, nodes }: SwarmSnapshot): boolean {
+  const spec = services.find(({ Spec }) => Spec.Name === name)?.Spec;
+  return spec !== undefined && needsDownNode(spec, nodes);
 }
 
 /** Counts the replicas whose last task has ended successfully, as those of a migration do. */

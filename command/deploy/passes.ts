@@ -9,12 +9,19 @@ import * as path from 'node:path';
 import { MEMBERS_SUFFIX, NOTES_VARIABLE, readNotes } from '../../core/failure-notes';
 import { nameOf, typeOf } from '../../core/state/urn';
 import { wasKilled, type Exit } from '../terminal/process';
+import { exclusionsForSites, isProxiesStep, isStack } from './sites-after-failure';
 import type { PreviewStep } from './removals';
 
 /** The end of one `pulumi up`. */
 export interface Pass extends Exit {
   /** URNs of the resources whose creation, update or deletion has failed. */
   failed: readonly string[];
+}
+
+/** The end of all passes. */
+export interface Outcome extends Exit {
+  /** True if the run has failed, but only in releases that have left a true state: the next run needs no refresh. */
+  isContained: boolean;
 }
 
 /** Runs Pulumi on one environment. */
@@ -34,13 +41,13 @@ const ONE_PASS_ONLY = /^(-t|--(target|target-replace|plan|continue-on-error)(=|$
  * Runs `pulumi up` until all is done that doesn't depend on a failure.
  * @returns the status of the last pass that has failed, if any
  */
-export async function upInPasses(runner: PassRunner, options: readonly string[]): Promise<Exit> {
+export async function upInPasses(runner: PassRunner, options: readonly string[]): Promise<Outcome> {
   const folder = mkdtempSync(path.join(tmpdir(), 'swarm-passes-'));
   const passes = new Passes(runner, path.join(folder, 'failures'));
   try {
     const hasFailed = await passes.up(options);
     if (hasFailed && !options.some((option) => ONE_PASS_ONLY.test(option))) await passes.goOn(forLaterPasses(options));
-    return passes.exit;
+    return { ...passes.exit, isContained: passes.isContained };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -57,6 +64,12 @@ class Passes {
     private readonly runner: PassRunner,
     private readonly notes: string,
   ) {}
+
+  get isContained(): boolean {
+    const contained = readNotes(this.notes).filter(({ kind }) => kind === 'contained');
+    const isContained = (urn: string): boolean => contained.some(({ name }) => name === urn);
+    return !this.isStopped && this.failed.size > 0 && [...this.failed].every(isContained);
+  }
 
   /** Runs one pass. @returns true if further resources have failed, and the next pass can do without them */
   async up(options: readonly string[]): Promise<boolean> {
@@ -89,9 +102,23 @@ class Passes {
     if (this.isStopped) return;
     // With --exclude-dependents, Pulumi keeps all that is connected to a failed resource, so deletions need another pass.
     const rest = (await this.runner.preview(excluding())) ?? [];
+    const areSitesLeft = rest.some((step) => isChange(step) && isProxiesStep(step));
+    if (areSitesLeft && [...this.failed].every(isStack)) await this.updateSites(options);
     if (!rest.some(isDeletion)) return;
     if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isChange)) await this.up(excluding());
     else this.runner.say('some resources failed, so what has left the environment is not deleted yet');
+  }
+
+  /** The proxies depend on all stacks with sites, but the sites of a released stack can't wait for a failed one. */
+  private async updateSites(options: readonly string[]): Promise<void> {
+    const steps = await this.runner.preview([...options, '--show-sames']);
+    const excluded = steps && exclusionsForSites(steps);
+    if (!excluded) {
+      this.runner.say('the sites stay as they were, until the failed stacks are released');
+      return;
+    }
+    this.runner.say('updating the sites of the stacks that were released');
+    await this.up([...options, ...excluded.flatMap((urn) => ['--exclude', urn])]);
   }
 }
 

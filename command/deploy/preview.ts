@@ -16,7 +16,7 @@ export function addPreview(program: Command): void {
       const { project, environment } = target;
       const settings = readEnvironment(project, environment, settingsIn);
       await project.setUp();
-      if (project.isUnfinished(environment)) {
+      if (project.needsRefresh(environment)) {
         console.error(
           `warning: ${environment} is off or its last run is unfinished, so up may change more than the state shows`,
         );

@@ -6,9 +6,8 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { align } from '../../core/columns';
 import { commandLine, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { canonicalAddress } from '../../core/ip-addresses';
 import { readText } from '../../core/read-text';
-import { addressOf, isReady } from '../../core/swarm/membership/nodes';
+import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
 import { DEFAULT_CONVERGE_SECONDS, withDefaultLimits } from '../../operations/access/limits';
@@ -91,9 +90,10 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
   const context = loggingContext(stack, signal, (_, message) => {
     console.log(`${stack}  ${message}`);
   });
-  const ready = nodes.filter(isReady).map(addressOf);
-  const reachable = running.nodes.filter(({ address }) => ready.includes(canonicalAddress(address)));
-  await provideBuiltImages(plan, reachable, running, withDefaultLimits(reachable[0]?.limits).installSeconds, context);
+  const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
+  if (down.length > 0) console.error(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
+  const { installSeconds } = withDefaultLimits(running.nodes[0]?.limits);
+  await provideBuiltImages({ ...plan, time: to.time }, running.nodes, running, installSeconds, context);
   await refreshingAfter(running, stored, async () => {
     await rollBackStack({ environment, stack, history, to, registries, limitSeconds, machineOf }, onManager, context);
     console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
@@ -144,12 +144,15 @@ async function refreshingAfter(
   work: () => Promise<void>,
 ): Promise<void> {
   const { project, environment, signal } = running;
-  const wasUnfinished = project.isUnfinished(environment);
+  const [wasUnfinished, neededRefresh] = [project.isUnfinished(environment), project.needsRefresh(environment)];
   project.noteUnfinished(environment);
   try {
     await work();
   } finally {
-    if (!signal.aborted && refresh(running, urn) && !wasUnfinished) project.noteFinished(environment);
+    if (!signal.aborted && refresh(running, urn) && !neededRefresh) {
+      if (wasUnfinished) project.noteFailedRelease(environment);
+      else project.noteFinished(environment);
+    }
   }
 }
 

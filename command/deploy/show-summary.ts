@@ -7,13 +7,14 @@ import { withDefaultLimits } from '../../operations/access/limits';
 import { ForeignSwarm } from '../../operations/access/ownership';
 import { readSwarm } from '../../operations/access/services';
 import { pollUntilDone } from '../../operations/access/wait';
+import { pendingText } from '../../operations/health/pending';
 import { type PortStatus, portStatuses } from '../../operations/health/ports';
 import { withDiagnoses } from '../../operations/health/read';
 import { readRoutes, type RouteHealth, routeProblems } from '../../operations/health/routes';
 import { healthOf } from '../../operations/health/swarm';
 import { diagnosisLines } from '../../operations/services/diagnose';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, resourcesIn, type StoredNode } from '../stored';
+import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, pendingAmong, resourcesIn, type StoredNode } from '../stored';
 import type { Target } from '../target';
 import { summarizeHttps } from './https-summary';
 import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
@@ -73,6 +74,8 @@ async function summarize(running: RunningEnvironment, all: Outputs, options: Sum
   console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
   if (https) console.log(https.text);
   for (const line of https?.warnings ?? []) console.error(`warning: ${line}`);
+  const pending = pendingAmong(running.resources);
+  if (pending.length > 0) console.error(`warning: ${pendingText(environment, pending)}`);
   assertRunning(environment, findings, allNodes);
 }
 
@@ -129,7 +132,10 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
         routes: [],
         ports: portStatuses(view, exposuresOf(deployed)),
       };
-      const service = found.services.find(({ stack, mayRecover }) => mayRecover && isWithin(limits.get(stack)));
+      const service = found.services.find(
+        ({ stack, mayRecover, waitsForNode }) =>
+          mayRecover && (allNodes === true || !waitsForNode) && isWithin(limits.get(stack)),
+      );
       const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);
       const pending = service?.problem ?? (waitsForNodes ? found.nodes[0] : undefined);
       if (pending !== undefined) return { pending };

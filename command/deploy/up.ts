@@ -11,11 +11,10 @@ import { hasJournal, upWithJournal } from '../project/state/journal';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
-import type { Exit } from '../terminal/process';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAsk } from './confirm-removals';
 import { checkOptions, limitTo, onlyOption } from './only';
-import { upInPasses, type Pass } from './passes';
+import { upInPasses, type Outcome, type Pass } from './passes';
 import { previewSteps } from './preview-steps';
 import { showSummary } from './show-summary';
 
@@ -61,7 +60,8 @@ export async function up(target: Target, only?: readonly string[]): Promise<numb
   const isContinued = hasJournal(target);
   // A refresh finds what Pulumi's state doesn't show: locked managers, nodes that are still down, or the rest of an
   // interrupted run.
-  const mustRefresh = hasBooted || settings.autolock || project.isUnfinished(environment) || isContinued;
+  const wasInterrupted = project.needsRefresh(environment) || isContinued;
+  const mustRefresh = hasBooted || settings.autolock || wasInterrupted;
   const given = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
   const { isNew } = await prepareState(target, settings);
   const limit = only && limitTo(only, { ...target, options: given }, { isNew });
@@ -71,8 +71,8 @@ export async function up(target: Target, only?: readonly string[]): Promise<numb
     await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options }, limit?.steps);
   }
   project.noteUnfinished(environment);
-  const run = (chosen: readonly string[]): Promise<Exit> =>
-    upInPasses(
+  const run = async (chosen: readonly string[]): Promise<Outcome> => {
+    const outcome = await upInPasses(
       {
         up: (all, variables) => pulumiUp(target, all, variables),
         preview: (all) => previewSteps({ ...target, options: [...all] }, ['preview']),
@@ -82,6 +82,9 @@ export async function up(target: Target, only?: readonly string[]): Promise<numb
       },
       chosen,
     );
+    if (outcome.isContained && !wasInterrupted) project.noteFailedRelease(environment);
+    return outcome;
+  };
   if (settings.checkpoints && !isContinued) return (await run(options)).status;
   return upWithJournal({ ...target, options }, settings, run);
 }
@@ -110,6 +113,6 @@ export async function prepareState(target: Target, { kind, lab }: CommandSetting
   }
   recover(target);
   // Tells the provider that differences come from an interrupted run, not from manual changes.
-  if (project.isUnfinished(environment)) process.env.SWARM_UNFINISHED = '1';
+  if (project.needsRefresh(environment)) process.env.SWARM_UNFINISHED = '1';
   return createStack(target);
 }

@@ -1,6 +1,15 @@
 /** The project folder of a command: its environments, its records in `.state`, and Pulumi with its settings. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, realpathSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import * as path from 'node:path';
 import { environmentsAmong } from '../../config/file/environment-file';
 import { PACKAGE } from '../../core/command-line';
@@ -12,6 +21,9 @@ import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } fro
 
 const WRONG_PASSPHRASE =
   'use that of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
+
+/** Content of the record of an unfinished run that needs no refresh. */
+const FAILED_RELEASE = 'failed release\n';
 
 /** A mistake on the command line: printed without a stack trace, with exit status 2. */
 export class UsageError extends Error {}
@@ -98,6 +110,17 @@ export class Project {
   noteUnfinished(environment: string): void {
     mkdirSync(this.statePath('unfinished'), { recursive: true });
     writeFileSync(this.statePath('unfinished', environment), '');
+  }
+
+  /** Records that `up` has only failed in a release, which leaves a true state. Follows {@link noteUnfinished}. */
+  noteFailedRelease(environment: string): void {
+    writeFileSync(this.statePath('unfinished', environment), FAILED_RELEASE);
+  }
+
+  /** Returns true if the state may lack what an unfinished run has done. */
+  needsRefresh(environment: string): boolean {
+    const record = this.statePath('unfinished', environment);
+    return existsSync(record) && readFileSync(record, 'utf8') !== FAILED_RELEASE;
   }
 
   /** Records that `up` has succeeded, or the environment is gone. An interrupted restore is over as well. */

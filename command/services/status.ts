@@ -5,7 +5,7 @@ import { messageOf } from '../../core/errors';
 import { readHealth, describeHealth } from '../../operations/health';
 import { backupNodesAmong } from '../data/backup-nodes';
 import { withEnvironment } from '../open';
-import { httpsAmong, exposuresOf, stacksAmong, filteringNodesAmong } from '../stored';
+import { httpsAmong, exposuresOf, stacksAmong, filteringNodesAmong, pendingAmong } from '../stored';
 import { environmentCommand, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 
@@ -28,6 +28,7 @@ export function addStatus(program: Command): void {
           nodes,
           exposures: exposuresOf(stacks),
           failedStacks: stacks.filter(({ hasFailed }) => hasFailed).map((stack) => stack.name),
+          pending: pendingAmong(resources),
           backupNodes: backupNodesAmong(resources),
           filteringNodes: filteringNodesAmong(resources),
           https: httpsAmong(resources),

@@ -24,6 +24,11 @@ export interface SwarmTarget {
   limits?: Partial<Limits>;
 }
 
+/** A swarm as far as connecting to it goes, which needs no advertise addresses. */
+interface ReachableSwarm extends Omit<SwarmTarget, 'managers'> {
+  managers: readonly MachineEndpoint[];
+}
+
 /** A connected machine and the API of its engine. */
 export interface ConnectedMachine {
   name: string;
@@ -104,7 +109,7 @@ export class Access {
    * @param avoid name of a manager to ask last, because it is about to leave
    */
   async onManager<T>(
-    swarm: SwarmTarget,
+    swarm: ReachableSwarm,
     context: AccessContext,
     work: (manager: ConnectedMachine) => Promise<T>,
     avoid?: string,
@@ -135,14 +140,14 @@ export class Access {
   }
 
   /** Returns the manager that has just answered, if it belongs to this swarm. */
-  private cachedManager({ managers, clusterId }: SwarmTarget, avoid?: string): LiveManager | undefined {
+  private cachedManager({ managers, clusterId }: ReachableSwarm, avoid?: string): LiveManager | undefined {
     if (!this.last || Date.now() - this.last.at > REUSE_MS) return undefined;
     const { name, swarm } = this.last.manager;
     const isAmong = name !== avoid && swarm.ID === clusterId && managers.some((manager) => manager.name === name);
     return isAmong ? this.last.manager : undefined;
   }
 
-  private async findManager(swarm: SwarmTarget, context: AccessContext, avoid?: string): Promise<LiveManager> {
+  private async findManager(swarm: ReachableSwarm, context: AccessContext, avoid?: string): Promise<LiveManager> {
     const managers = this.allManagersOf(swarm);
     const others = managers.filter(({ name }) => name !== avoid);
     if (others.length === 0 || others.length === managers.length) return this.liveManager(swarm, context);
@@ -153,7 +158,7 @@ export class Access {
    * Returns the given managers and all others seen in this run. A resource that is being deleted knows only the old
    * managers, a new one only the new managers.
    */
-  private allManagersOf({ managers, clusterId }: SwarmTarget): ManagerEndpoint[] {
+  private allManagersOf({ managers, clusterId }: ReachableSwarm): MachineEndpoint[] {
     const byName = new Map(this.knownManagers.all(clusterId).map((manager) => [manager.name, manager]));
     for (const { name } of managers) byName.delete(name);
     return [...managers, ...byName.values()];
@@ -164,7 +169,7 @@ export class Access {
    * {@link HEAD_START_MS}, also all others, so that an unreachable manager costs no more time than this.
    * @throws NoManager with the cause for each manager
    */
-  async liveManager(swarm: SwarmTarget, context: AccessContext): Promise<LiveManager> {
+  async liveManager(swarm: ReachableSwarm, context: AccessContext): Promise<LiveManager> {
     return this.askManagers(this.allManagersOf(swarm), swarm.clusterId, context);
   }
 
@@ -234,7 +239,7 @@ export class Access {
   /**
    * Returns true if the swarm no longer exists. Every manager has to confirm it: an unreachable one may still be in it.
    */
-  async hasEnded(swarm: SwarmTarget, context: AccessContext): Promise<boolean> {
+  async hasEnded(swarm: ReachableSwarm, context: AccessContext): Promise<boolean> {
     const isAlive = await this.liveManager(swarm, context).then(
       () => true,
       () => false,

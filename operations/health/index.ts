@@ -10,6 +10,7 @@ import { type BackupHealth, backupHealthText } from './backups';
 import { type CertificateHealth, certificatesText } from './certificates';
 import { type JobHealth, jobHealthText } from './jobs';
 import { withMachines } from './machines';
+import { type PendingChange, pendingChanges, pendingText } from './pending';
 import { type PortStatus, portStatuses, portsText, type FilterProblem, filterProblemsText } from './ports';
 import { readJobHealth, readBackupHealth, jobLogs, readFilterProblems, withDiagnoses } from './read';
 import { type DeployedHttps, readCertificates } from './read-certificates';
@@ -28,11 +29,14 @@ export interface DeclaredParts {
   https?: DeployedHttps;
   /** Names of the stacks whose last deployment has failed. Default: none. */
   failedStacks?: readonly string[];
+  /** The changes that wait for nodes. Default: none. */
+  pending?: readonly PendingChange[];
 }
 
 /** As `status --json` prints it. Parts that an environment doesn't have are left out. */
 export interface Health extends SwarmHealth {
   releases?: ReleaseNotice[];
+  pending?: PendingChange[];
   ports?: PortStatus[];
   filterProblems?: FilterProblem[];
   jobs?: JobHealth[];
@@ -54,6 +58,7 @@ export async function readHealth(declared: DeclaredParts, access: SwarmAccess & 
   ]);
   const releases = releaseNotices(configs, declared.failedStacks ?? []);
   const ports = portStatuses(await reading, declared.exposures);
+  const pending = pendingChanges(await reading, declared.nodes, declared.pending ?? []);
   // A node that is down is reported as that, and a login there would only wait for its timeout.
   const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
   const asked = declared.filteringNodes.filter(({ name }) => !isDown(name));
@@ -62,11 +67,13 @@ export async function readHealth(declared: DeclaredParts, access: SwarmAccess & 
     ...swarm,
     isHealthy:
       swarm.isHealthy &&
+      pending.length === 0 &&
       filterProblems.length === 0 &&
       [...jobs, ...backups].every(({ problems }) => problems.length === 0) &&
       routes.every(({ state }) => state !== 'broken') &&
       certificates.every(({ state }) => state === 'valid'),
     ...(releases.length > 0 && { releases }),
+    ...(pending.length > 0 && { pending }),
     ...(ports.length > 0 && { ports }),
     ...(filterProblems.length > 0 && { filterProblems }),
     ...(jobs.length > 0 && { jobs }),
@@ -91,10 +98,11 @@ async function readSwarmHealth(
 
 /** Returns the tables of `status`, with the problems. */
 export async function describeHealth(environment: string, health: Health, access: SwarmAccess): Promise<string> {
-  const { releases, ports, filterProblems, jobs, backups, certificates, routes = [] } = health;
+  const { releases, pending, ports, filterProblems, jobs, backups, certificates, routes = [] } = health;
   const sections = [
     healthText(environment, health),
     releases && releaseNoticesText(environment, releases),
+    pending && pendingText(environment, pending),
     ports && portsText(ports),
     filterProblems && filterProblemsText(environment, filterProblems),
     jobs && jobHealthText(environment, jobs, await jobLogs(jobs, access)),

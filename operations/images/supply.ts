@@ -1,10 +1,11 @@
 /** Brings images to machines: each is built once for a platform, and only if no machine has it. */
 import { isSamePlatform } from '../../core/docker/platform';
-import { StepError } from '../../core/errors';
+import { isConnectionFailure, StepError } from '../../core/errors';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access } from '../access/access';
+import { type DownNodes } from '../access/down-nodes';
 import { type StepContext } from '../context';
 import { type Build, buildImage, provideBuildKit } from './build';
 import { Original } from './copy';
@@ -36,7 +37,10 @@ export class ImageSupply {
   private readonly stocks = new Map<string, Promise<Stock>>();
   private readonly buildKits = new Map<string, Promise<string | undefined>>();
 
-  constructor(private readonly access: Access) {}
+  constructor(
+    private readonly access: Access,
+    private readonly downNodes: DownNodes,
+  ) {}
 
   /** Adds machines that may build images, or have them. */
   declare(machines: readonly Machine[]): void {
@@ -49,7 +53,7 @@ export class ImageSupply {
     this.declare([{ name, connection }]);
     // Another machine may have asked before this one's engine was set up.
     this.stocks.delete(`${name} ${wanted.image}`);
-    const stock = await this.stock(await this.access.ssh(machine, context), wanted.image, context.signal);
+    const stock = await this.stock(await this.downNodes.logIn(machine, context), wanted.image, context.signal);
     if (!lacks(stock, wanted)) return;
     const { image, context: folder, dockerfile, args, target } = wanted;
     const key = JSON.stringify([stock.platform, image, folder, dockerfile, args, target]);
@@ -72,8 +76,9 @@ export class ImageSupply {
     const holder = others.find(({ versions }) => versions.includes(image));
     if (holder) return new Original(await this.logIn(holder.name, context), image, seconds);
     const chosen = Object.entries(builders).find(([platform]) => isSamePlatform(platform, asker.platform))?.[1];
-    const ssh = await this.logIn(chosen ?? defaultBuilder(asker, others).name, context);
-    if (chosen !== undefined) assertBuildsFor(chosen, await this.stock(ssh, image, context.signal), asker.platform);
+    const own = chosen === undefined ? undefined : await this.logInToBuilder(chosen, context);
+    if (own) assertBuildsFor(own.machine, await this.stock(own, image, context.signal), asker.platform);
+    const ssh = own ?? (await this.logIn(defaultBuilder(asker, others).name, context));
     // Builds at the same time could exhaust a small machine, and each would prune the cache of the others.
     await this.access.mutexes.get(`builds on ${ssh.machine}`).run(context.signal, async () => {
       const buildKit = this.buildKits.get(ssh.machine) ?? provideBuildKit(ssh, seconds, context);
@@ -83,11 +88,24 @@ export class ImageSupply {
     return new Original(ssh, image, seconds);
   }
 
+  /** Logs in to the builder that the user has chosen. @returns undefined, after a warning, if its node is Down */
+  private async logInToBuilder(name: string, context: StepContext): Promise<SshConnection | undefined> {
+    const isDown = (): Promise<boolean> => this.downNodes.isDown(name, context);
+    try {
+      if (!(await isDown())) return await this.logIn(name, context);
+    } catch (error) {
+      if (!isConnectionFailure(error) || !(await isDown())) throw error;
+    }
+    context.warn(`the builder ${name} is Down, so another node builds`);
+    return undefined;
+  }
+
   /** Lists the other machines with the asker's platform that answer, until one of them has the image. */
   private async survey(asker: Candidate, image: string, context: StepContext): Promise<Candidate[]> {
     const waiting = [...this.machines.values()].filter(({ name }) => name !== asker.name);
     const found: Candidate[] = [];
     const ask = async (machine: Machine): Promise<Candidate[]> => {
+      if (await this.downNodes.isDown(machine.name, context)) return [];
       const ssh = await this.access.ssh(machine, { signal: context.signal, status: () => undefined, mayBeDown: true });
       const stock = await this.stock(ssh, image, context.signal);
       return stock.platform === asker.platform ? [this.candidate(machine.name, stock)] : [];
@@ -118,7 +136,7 @@ export class ImageSupply {
 
   private async logIn(name: string, context: StepContext): Promise<SshConnection> {
     const machine = this.machines.get(name);
-    if (machine) return this.access.ssh(machine, context);
+    if (machine) return this.downNodes.logIn(machine, context);
     const fix = 'add it to the machines of Preflight, and run it again without --target';
     throw new StepError({ machine: name, step: 'building', cause: 'the machine is not part of this run', fix });
   }

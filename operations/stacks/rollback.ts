@@ -1,7 +1,10 @@
 /** Returns a stack to one of its releases. */
+import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isBuiltOnNodes } from '../../core/registries';
-import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { type NodeEndpoint } from '../../core/swarm/endpoints';
+import { isAt, isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { lacksImageOf, shortImage, withoutMissingImageConstraint } from '../../core/swarm/missing-images';
 import { type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, type RollbackPlan, type RunningStack } from '../../core/swarm/releases/rollback';
 import { imageOf } from '../../core/swarm/releases/undo';
@@ -11,10 +14,12 @@ import { type Logins, loginsFor } from '../access/registry-logins';
 import { readSwarm, viewStack } from '../access/services';
 import { type StepContext } from '../context';
 import { Original } from '../images/copy';
+import { markImageMissing, markImagePresent } from '../images/labels';
 import { stockOf } from '../images/stock';
 import { type Investigation } from '../services/diagnose';
 import { hold, release, servicesToHold } from '../volumes/holds';
 import { markRolledBack } from './history';
+import { placeDuringOutage } from './outage';
 import { pruneServices } from './services';
 import { nameInStack, viewServices } from './view';
 import { deployWaves } from './waves';
@@ -29,7 +34,9 @@ export async function readRunningStack(
     api.configs({}, { signal }),
     api.secrets({}, { signal }),
   ]);
-  return { ...view, configs, secrets };
+  // That constraint is no difference between releases.
+  const services = view.services.map((service) => ({ ...service, Spec: withoutMissingImageConstraint(service.Spec) }));
+  return { ...view, services, configs, secrets };
 }
 
 export interface Rollback extends Pick<Investigation, 'machineOf'> {
@@ -68,7 +75,9 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
     waiting.add(nameInStack(stack, Spec));
   }
   // The holds are part of the specs.
-  const { specs, removed } = await plan();
+  const { specs: held, removed } = await plan();
+  const toPlace = { environment, stack, specs: held, nodes: look.nodes };
+  const { specs } = await placeDuringOutage(toPlace, onManager, context);
   const waves = to.waves.filter((wave) => specs.some(({ Name }) => wave.includes(Name)));
   const isUnwanted = ({ Spec }: { Spec: { Name: string } }): boolean => removed.includes(Spec.Name);
   const found = await onManager(({ api }) => viewStack(api, stack, signal));
@@ -90,27 +99,31 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
 }
 
 /**
- * Copies the built images of these services to the nodes that lack them, such as nodes that have joined since.
+ * Copies the built images of these services to the nodes that lack them, such as nodes that have joined since. A node that
+ * doesn't answer gets a label instead, which keeps the services off it.
  * @param seconds time limit of each transfer
  * @throws StepError if no node has an image
  */
 export async function provideBuiltImages(
-  { specs }: Pick<RollbackPlan, 'specs'>,
-  nodes: readonly MachineEndpoint[],
-  { logIn }: SwarmAccess,
+  { specs, time }: Pick<RollbackPlan, 'specs'> & Pick<Release, 'time'>,
+  machines: readonly NodeEndpoint[],
+  { logIn, onManager }: SwarmAccess,
   seconds: number,
   context: StepContext,
 ): Promise<void> {
-  for (const image of new Set(specs.map(imageOf).filter(isBuiltOnNodes))) {
-    const answers = await Promise.allSettled(
-      nodes.map(async (node) => {
-        const ssh = await logIn(node);
-        const { platform, versions } = await stockOf(ssh, image, context.signal);
-        return { ssh, platform, hasImage: versions.includes(image) };
-      }),
-    );
-    context.signal.throwIfAborted();
-    const stocks = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+  const { signal } = context;
+  const built = new Map(specs.filter((spec) => isBuiltOnNodes(imageOf(spec))).map((spec) => [imageOf(spec), spec]));
+  const nodes = built.size === 0 ? [] : await onManager(({ api }) => api.nodes({}, { signal }));
+  for (const [image, spec] of built) {
+    const ask = async (node: ApiNode) => {
+      const machine = machines.find((one) => isAt(node, one));
+      if (!machine || !isReady(node)) return [];
+      const ssh = await logIn(machine);
+      const { platform, versions } = await stockOf(ssh, image, signal);
+      return [{ node, ssh, platform, hasImage: versions.includes(image) }];
+    };
+    const stocks = (await Promise.all(nodes.map((node) => ask(node).catch(() => [])))).flat();
+    signal.throwIfAborted();
     const holders = new Map(stocks.filter(({ hasImage }) => hasImage).map(({ platform, ssh }) => [platform, ssh]));
     if (holders.size === 0) {
       throw new StepError({
@@ -122,8 +135,18 @@ export async function provideBuiltImages(
     }
     for (const [platform, holder] of holders) {
       const original = new Original(holder, image, seconds);
-      const lacking = stocks.filter((stock) => stock.platform === platform && !stock.hasImage);
+      const alike = stocks.filter((stock) => stock.platform === platform);
+      const lacking = alike.filter(({ hasImage }) => !hasImage);
       await Promise.all(lacking.map(({ ssh }) => original.copyTo(ssh, context))).finally(() => original.close());
+      for (const { node } of alike) await markImagePresent(onManager, node, image, context);
+    }
+    for (const node of nodes.filter((one) => !stocks.some((stock) => stock.node === one))) {
+      // A node that was a member at the time of the release has got either the image or the label then.
+      if (!lacksImageOf(node, spec) && Date.parse(node.CreatedAt) <= Date.parse(time)) continue;
+      await markImageMissing(onManager, node, image, context);
+      context.warn(
+        `${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its services run on the other nodes`,
+      );
     }
   }
 }

@@ -60,9 +60,9 @@ export async function deployWaves(
 class EarlyTasksError extends StepError {}
 
 /** Services haven't converged. */
-class ServicesFailed extends StepError {
+export class ServicesFailed extends StepError {
   constructor(
-    { parts }: StepError,
+    { parts }: Pick<StepError, 'parts'>,
     readonly services: Convergence['services'],
   ) {
     super(parts);
@@ -86,6 +86,7 @@ async function deployOrUndo(
     const outcome = await undoDeployment(all, found, new Set(failed.map(({ id }) => id)), onManager, context);
     const parts = { ...error.parts, cause: [error.parts.cause, ...outcome].join('; ') };
     if (failed.length > 0 && failed.every(({ early }) => early)) throw new EarlyTasksError(parts);
+    if (failed.length > 0) throw new ServicesFailed({ parts }, failed);
     throw outcome.length > 0 ? new StepError(parts) : error;
   }
   await onManager((manager) => assertUnchanged(manager, all, context));

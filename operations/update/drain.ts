@@ -1,7 +1,7 @@
 /** Drains a node before a change and restores its availability afterwards. */
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../core/swarm/membership/labels';
+import { AVAILABILITY_LABEL, userLabels, contentLabels } from '../../core/swarm/membership/labels';
 import { managersOf } from '../../core/swarm/membership/plan';
 import { afterStep } from '../../core/swarm/membership/quorum';
 import {
@@ -88,7 +88,7 @@ export async function restoreAvailability(
   if (isDrainedByProvider(node)) {
     await changeNode(onManager, nodeId, context, (spec) => ({
       ...spec,
-      Labels: { ...userLabels(spec.Labels), ...volumeLabels(spec.Labels) },
+      Labels: { ...userLabels(spec.Labels), ...contentLabels(spec.Labels) },
       Availability: previousAvailability(spec),
     }));
   }

@@ -7,17 +7,19 @@ import { allowsKeepalive } from '../../core/swarm/services/keepalive';
 import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
 import { Access } from '../../operations/access/access';
+import { DownNodes } from '../../operations/access/down-nodes';
 import { Failures, WaitAbandoned } from '../../operations/failures';
 import { ImageSupply } from '../../operations/images/supply';
 import { type MemberHost } from '../resources/host/member';
 import { FirstContact } from './first-contact';
 
-/** The settings of a machine's port filter; `unreachable` if it could not be set up. */
-export type FilterState = Pick<PortFilterInputs, 'rules' | 'ports'> | 'unreachable';
+/** The settings of a machine's port filter. */
+export type FilterState = Pick<PortFilterInputs, 'rules' | 'ports'>;
 
 export class Run {
   readonly firstContact = new FirstContact();
   readonly failures = new Failures();
+  readonly downNodes: DownNodes;
   readonly images: ImageSupply;
   /** The images that machines get without a registry, as far as they were checked. Their stacks may be still to come. */
   readonly declaredImages = new Set<string>();
@@ -35,6 +37,8 @@ export class Run {
   readonly busyMachines = new Set<string>();
   /** The machines of the environment, as listed on each host; undefined until Preflight has been checked. */
   members: MemberHost[] | Unknown | undefined;
+  /** How to reach the machines of the environment; none until Preflight has been checked. */
+  endpoints: readonly MachineEndpoint[] = [];
   /** The port filters that were checked so far, by machine name. */
   readonly portFilters = new Map<string, FilterState>();
   /** Number of machines that the environment declares; 1 until it is known. */
@@ -75,7 +79,8 @@ export class Run {
 
   /** @param access the connections to the machines */
   constructor(readonly access = new Access()) {
-    this.images = new ImageSupply(access);
+    this.downNodes = new DownNodes(access, (address) => this.machineAt(address));
+    this.images = new ImageSupply(access, this.downNodes);
   }
 
   /** Records which resource manages a node, stack or swarm. */

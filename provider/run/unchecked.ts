@@ -5,21 +5,23 @@
 import { isConnectionFailure } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { type Access } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type Diff, type OperationContext } from '../protocol/resource';
 import { valueDiff } from './inputs';
+import { type Run } from './run';
 
 export interface Checked {
   /** True if the last attempt to check the resource has not reached its machine, or for a stack, a manager. */
   isUnchecked?: true;
+  /** True if a change of the resource waits for its machine, which was down. `status` names such resources. */
+  isPending?: true;
 }
 
-/** Path of the change for a resource that is unchecked. */
+/** Path of the change for a resource that is unchecked or pending. */
 export const UNCHECKED = 'isUnchecked';
 
-export function uncheckedDiff({ isUnchecked }: Checked): Diff['changes'] {
-  return valueDiff(UNCHECKED, isUnchecked, undefined, { input: false });
+export function uncheckedDiff({ isUnchecked, isPending }: Checked): Diff['changes'] {
+  return valueDiff(UNCHECKED, isUnchecked ?? isPending, undefined, { input: false });
 }
 
 /** Returns true if a resource has no other change than being unchecked, so that it can wait for its machine. */
@@ -32,12 +34,12 @@ export function isOnlyUnchecked({ changes }: Diff): boolean {
  * may even have given its last address to somebody else.
  */
 export async function connectForRefresh(
-  access: Access,
+  { downNodes }: Run,
   { name, connection }: MachineEndpoint,
   context: OperationContext,
 ): Promise<SshConnection | undefined> {
   try {
-    return await access.ssh({ name, connection: { ...connection, ...SHORT_TIMEOUTS } }, context);
+    return await downNodes.logIn({ name, connection: { ...connection, ...SHORT_TIMEOUTS } }, context);
   } catch (error) {
     if (context.signal.aborted || !isConnectionFailure(error)) throw error;
     return undefined;

@@ -2,7 +2,6 @@
 import { StepError, type FailureKind } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { type Access } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type OperationContext } from '../protocol/resource';
 import { type Run } from './run';
@@ -20,11 +19,53 @@ export async function isUnreachable(
   consequence: string,
   context: OperationContext,
 ): Promise<boolean> {
-  const failure = run.failures.ofMachine(machine.name) ?? (await connectionFailure(run.access, machine, context));
+  const failure = run.failures.ofMachine(machine.name) ?? (await connectionFailure(run, machine, context));
   if (failure === undefined) return false;
-  run.failures.record('machine', machine.name, failure);
-  context.warn(run.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
+  warnOfUnreachable(run, machine.name, failure, consequence, context);
   return true;
+}
+
+/** Warns that a machine is skipped, with its failure the first time. Later resources don't try the machine again. */
+export function warnOfUnreachable(
+  run: Run,
+  machine: string,
+  failure: string,
+  consequence: string,
+  context: OperationContext,
+): void {
+  run.failures.record('machine', machine, failure);
+  context.warn(run.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
+}
+
+/** True for the failure of a machine that doesn't answer. */
+function isUnreachableError(error: unknown): error is StepError {
+  return error instanceof StepError && UNREACHABLE_KINDS.includes(error.kind);
+}
+
+/**
+ * Logs in to a machine for a change that can't wait for it.
+ * @param step the change, such as `changing its engine`
+ * @throws StepError with the ways out if the machine's node is Down
+ */
+export async function requireMachine(
+  run: Run,
+  machine: MachineEndpoint,
+  step: string,
+  context: OperationContext,
+): Promise<SshConnection> {
+  try {
+    return await run.downNodes.logIn(machine, context);
+  } catch (error) {
+    const { name } = machine;
+    if (!isUnreachableError(error) || !(await run.downNodes.isDown(name, context))) throw error;
+    throw new StepError({
+      machine: name,
+      step,
+      kind: error.kind,
+      cause: `the node is Down, and this change can’t wait for it (${error.parts.cause}); nothing was released`,
+      fix: `bring ${name} back, or take it out of the environment file; to release a stack meanwhile, use --only`,
+    });
+  }
 }
 
 /** Connects to a machine that may be gone; logs a warning and returns undefined if it can't be reached. */
@@ -38,16 +79,17 @@ export async function connectIfReachable(
   return (await isUnreachable(run, machine, consequence, context)) ? undefined : run.access.ssh(machine, context);
 }
 
-async function connectionFailure(
-  access: Access,
+/** Returns why a machine can't be reached; undefined if it can. */
+export async function connectionFailure(
+  run: Run,
   machine: MachineEndpoint,
   context: OperationContext,
 ): Promise<string | undefined> {
   try {
-    await access.ssh(machine, context);
+    await run.downNodes.logIn(machine, context);
     return undefined;
   } catch (error) {
-    if (context.signal.aborted || !(error instanceof StepError) || !UNREACHABLE_KINDS.includes(error.kind)) throw error;
+    if (context.signal.aborted || !isUnreachableError(error)) throw error;
     return error.message;
   }
 }

@@ -39,20 +39,27 @@ describe('a port on loopback', () => {
 
   it('is not published while a node can’t get its rule', async () => {
     publish('127.0.0.1:3307:3306');
+    const rules = simulation.machine('n1').portFilter;
     simulation.machine('n2').setPower('off');
+    simulation.swarm.settle();
     const { succeeded, text } = await environment.up();
     simulation.machine('n2').setPower('on');
     expect([succeeded, text]).toEqual([
       false,
-      expect.stringMatching(/port 3307\/tcp of shop_db .* n2 would not close it/),
+      expect.stringMatching(/n2: .* its old rules would leave 3307\/tcp open; nothing was released/),
     ]);
-    expect(published()).toEqual([3306]);
+    expect([published(), simulation.machine('n1').portFilter]).toEqual([[3306], rules]);
   });
 
   it('gets its rules before its service has it, and the old port keeps them until then', async () => {
     const { done } = succeed(await environment.up());
     const steps = done.filter((step) => /PortFilter n2|Stack/.test(step));
-    expect(steps).toEqual(['update PortFilter n2', 'update Stack shop', 'delete-replaced PortFilter n2']);
+    expect(steps).toEqual([
+      'create-replacement PortFilter n2',
+      'replace PortFilter n2',
+      'update Stack shop',
+      'delete-replaced PortFilter n2',
+    ]);
     expect(published()).toEqual([3307]);
   });
 

@@ -1,4 +1,5 @@
 import type { Problem } from '../../problem';
+import { isMissingImageLabel } from '../missing-images';
 import { isVolumeLabel } from '../volumes/marks';
 
 /**
@@ -16,13 +17,17 @@ export const AVAILABILITY_LABEL = 'pulumi-swarm.availability-before-change';
 /** Returns a node's labels without those that the provider manages. */
 export function userLabels(labels: Record<string, string> | null | undefined): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(labels ?? {}).filter(([key]) => key !== AVAILABILITY_LABEL && !isVolumeLabel(key)),
+    Object.entries(labels ?? {}).filter(([key]) => key !== AVAILABILITY_LABEL && !isContentLabel(key)),
   );
 }
 
-/** Returns the labels that say which volumes a node has. Every change of a node keeps them. */
-export function volumeLabels(labels: Record<string, string> | null | undefined): Record<string, string> {
-  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => isVolumeLabel(key)));
+/** Returns the labels that say which volumes a node has, and which images it lacks. Every change of a node keeps them. */
+export function contentLabels(labels: Record<string, string> | null | undefined): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => isContentLabel(key)));
+}
+
+function isContentLabel(key: string): boolean {
+  return isVolumeLabel(key) || isMissingImageLabel(key);
 }
 
 /** What to do with labels that were set outside the environment. */

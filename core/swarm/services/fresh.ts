@@ -10,6 +10,7 @@ import { compareNames, nameOf, takesTasks } from '../membership/nodes';
 import { hasPlatform } from '../volumes/choose-nodes';
 import { localNames, volumeMounts, volumesText } from '../volumes/local';
 import { liveNodes, nodesText, nodesWithDataOf, reasonToWait } from '../volumes/location';
+import { lacksImageOf } from '../missing-images';
 import { disposableOf, ownConstraints, pinOf } from '../volumes/marks';
 import { matchesConstraints } from './constraints';
 import { isAnyJob } from './mode';
@@ -138,7 +139,10 @@ export function freshPlaces(service: ApiService, look: SwarmSnapshot, named?: Ap
   }
   const allowed = named && (isUnlocated || homes.length > 0) ? [named] : homes;
   const fits = (node: ApiNode): boolean =>
-    takesTasks(node) && matchesConstraints(node, ownConstraints(Spec)) && hasPlatform(node, Spec);
+    takesTasks(node) &&
+    matchesConstraints(node, ownConstraints(Spec)) &&
+    hasPlatform(node, Spec) &&
+    !lacksImageOf(node, Spec);
   if (!allowed.some(fits)) {
     const waiting = reasonToWait(Spec, { volumes, nodes: [...homes] });
     const unfit = `it needs an active node that meets its constraints, and ${nodesText(allowed)} won't do`;

@@ -1,6 +1,6 @@
 /** Compares machines that are in use already with their entries in the environment file. */
 import type { ApiNode, NodeSpec } from '../../docker/types';
-import { targetLabels, userLabels, volumeLabels, type OtherLabels } from '../membership/labels';
+import { targetLabels, userLabels, contentLabels, type OtherLabels } from '../membership/labels';
 import { addressOf, hostnameOf, nameOf } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
 import type { SwarmSnapshot } from '../services/replicas';
@@ -82,7 +82,7 @@ function afterRun(node: ApiNode, declared: DeclaredNode, engineLabels?: Record<s
     Spec: {
       Role: role,
       Availability: availability ?? node.Spec.Availability,
-      Labels: { ...own, ...volumeLabels(node.Spec.Labels) },
+      Labels: { ...own, ...contentLabels(node.Spec.Labels) },
     },
   };
 }

@@ -2,6 +2,7 @@
 import type { ApiNode, ApiService } from '../../docker/types';
 import { StepError } from '../../errors';
 import { isNamed, nameOf, takesTasks } from '../membership/nodes';
+import { lacksImageOf } from '../missing-images';
 import { matchesConstraints } from '../services/constraints';
 import { isGlobal, isJob } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';
@@ -88,6 +89,13 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
       volume,
       cause,
       `choose another node; or replace the constraint by ${policyLine(volume, 'pinned')}, and run up`,
+    );
+  }
+  if (lacksImageOf(target, Spec)) {
+    throw refusal(
+      volume,
+      `${nameOf(target)} has missed the image of ${Spec.Name}`,
+      'run up first, which copies it there',
     );
   }
   if (!hasPlatform(target, Spec)) {

@@ -5,6 +5,7 @@
  * (swarmkit orchestrator.IsTaskDirty).
  */
 import type { ServiceSpec } from '../../docker/types';
+import { isMissingImageConstraint, withoutMissingImageConstraint } from '../missing-images';
 import { isRunConstraint } from '../schedules/marks';
 import { STOPPED_JOB } from '../services/jobs';
 
@@ -73,7 +74,9 @@ export function pinConstraints({ TaskTemplate }: ServiceSpec): string[] {
 
 /** Returns the constraints that the user has declared. */
 export function ownConstraints(spec: ServiceSpec): string[] {
-  return otherConstraints(spec).filter((constraint) => !isRunConstraint(constraint) && constraint !== STOPPED_JOB);
+  return otherConstraints(spec).filter(
+    (constraint) => !isRunConstraint(constraint) && !isMissingImageConstraint(constraint) && constraint !== STOPPED_JOB,
+  );
 }
 
 function otherConstraints({ TaskTemplate }: ServiceSpec): string[] {
@@ -122,7 +125,8 @@ export function withReplicasBeforeStop(spec: ServiceSpec, replicas: number | und
 
 /** Returns the service as the compose file declares it. */
 export function withoutMarks(spec: ServiceSpec): ServiceSpec {
-  return withReplicasBeforeStop(withDisposable(withoutReplicaLimit(withoutPin(spec)), []), undefined);
+  const unplaced = withoutReplicaLimit(withoutPin(withoutMissingImageConstraint(spec)));
+  return withReplicasBeforeStop(withDisposable(unplaced, []), undefined);
 }
 
 /** Returns a spec that keeps the service where it runs now: with the marks and constraints of `running`. */

@@ -31,7 +31,7 @@ import {
 } from '../../run/inputs';
 import { type Run } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { connectIfReachable } from '../../run/unreachable';
+import { connectIfReachable, isUnreachable } from '../../run/unreachable';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { restoreMachine } from './restore';
@@ -135,7 +135,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     assertNotImported(this.token, old.inputs);
     const inputs = old.inputs as BackupInputs;
     const { name } = inputs;
-    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    const ssh = await connectForRefresh(this.run, inputs, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as BackupOutputs), isUnchecked: true } };
     const { found, wanted } = await readSettings(ssh, [backupPart(inputs)], context.signal);
     const { restored } = old.outputs;
@@ -177,6 +177,11 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   /** @param restored the last restore of the machine */
   private async converge(inputs: BackupInputs, context: OperationContext, restored?: string): Promise<BackupOutputs> {
     const { name, limits } = inputs;
+    const request = restoreRequest(environmentOf(context.urn));
+    const consequence = `the settings of its backups wait for ${name}: run \`up\` when it is back`;
+    // Services must not start before a restore has brought their data.
+    if (!request && (await isUnreachable(this.run, inputs, consequence, context)))
+      return { name, isPending: true, ...(restored !== undefined && { restored }) };
     const ssh = await this.run.access.ssh(inputs, context);
     const { installSeconds } = withDefaultLimits(limits);
     await runScripts(ssh, [backupPackages(inputs)], installSeconds, context);
@@ -184,7 +189,6 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     // First, so that a wrong password or key doesn't replace one that works.
     await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));
     await setUp(ssh, [backupPart(inputs)], installSeconds, context);
-    const request = restoreRequest(environmentOf(context.urn));
     if (request && request.id !== restored) {
       const { members } = this.run;
       const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;

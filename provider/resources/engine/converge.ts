@@ -9,6 +9,7 @@ import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless } from '../../run/override';
 import { type Run } from '../../run/run';
+import { requireMachine } from '../../run/unreachable';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type MachineFacts } from './facts';
 import { carryImages, mayChangeStore } from './image-store';
@@ -48,7 +49,7 @@ export async function convergeEngine(
 ): Promise<EngineOutputs> {
   const { name, connection, packages = [], managers = [] } = inputs;
   const limits = withDefaultLimits(inputs.limits);
-  const ssh = await run.access.ssh(inputs, context);
+  const ssh = await requireMachine(run, inputs, 'changing its engine', context);
   context.status('checking its engine');
   const formerlyPinned = before?.version === undefined ? [] : before.packages;
   const facts = await collectFacts(ssh, [...packages, ...formerlyPinned], context.signal);

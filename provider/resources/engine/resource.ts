@@ -155,7 +155,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     const known = { ...inputs, connection: { ...inputs.connection, ...SHORT_TIMEOUTS } } as EngineInputs;
     const before = outputs as EngineOutputs;
     try {
-      const ssh = await this.run.access.ssh(known, context);
+      const ssh = await this.run.downNodes.logIn(known, context);
       const facts = await collectFacts(ssh, known.packages ?? [], context.signal);
       if (!facts.hasDocker) return undefined;
       // A request to a stopped engine could start it through its systemd socket.

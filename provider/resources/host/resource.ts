@@ -1,6 +1,5 @@
 /** `swarm:index:Host`: prepares the operating system of a machine for the swarm, part by part. */
 import { StepError } from '../../../core/errors';
-import { type SshConnection } from '../../../core/ssh/session';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../../../core/state/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import {
@@ -16,10 +15,11 @@ import {
 import { assertNotImported, getResolved } from '../../run/inputs';
 import { type Run } from '../../run/run';
 import { connectForRefresh, UNCHECKED } from '../../run/unchecked';
-import { isUnreachable } from '../../run/unreachable';
+import { isUnreachable, requireMachine } from '../../run/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
 import { hostChanges, OTHER_HOSTS } from './diff';
+import { canFirewallWait, isRuleChange } from './firewall-outage';
 import { MTU_PROBING } from './kernel';
 import { otherHostsDigest } from './member';
 import { partsOf, type Part } from './parts';
@@ -84,7 +84,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
 
   /**
    * Succeeds for an unreachable machine if only its data about other hosts is outdated, so that hosts can be added and
-   * removed.
+   * removed; or its rules for the ports of services, so that these can be released.
    */
   async update(
     old: Existing<HostInputs, HostOutputs>,
@@ -92,9 +92,15 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     context: OperationContext,
   ): Promise<HostOutputs> {
     const changes = Object.keys(this.diff(old, inputs).changes);
-    const canWait = changes.every((path) => path === OTHER_HOSTS || path === UNCHECKED);
+    const mayWait = (path: string): boolean => path === OTHER_HOSTS || path === UNCHECKED;
+    const canWait = changes.every(mayWait);
     const consequence = changes.includes(UNCHECKED) ? HOST_NOT_CHECKED : HOSTS_NOT_UPDATED;
     if (canWait && (await isUnreachable(this.run, inputs, consequence, context))) return old.outputs;
+    const changesRules = !canWait && changes.every((path) => mayWait(path) || isRuleChange(path));
+    if (changesRules && (await canFirewallWait(this.run, old.inputs, inputs, context))) {
+      const waits = `the rules of its firewall wait for ${inputs.name}: run \`up\` when it is back`;
+      if (await isUnreachable(this.run, inputs, waits, context)) return { ...old.outputs, isPending: true };
+    }
     return this.converge(inputs, context);
   }
 
@@ -108,7 +114,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     // There is nothing to compare with before the first check.
     if (outputs.isUnchecked && Object.keys(outputs.found).length === 0) return { ...old, outputs };
     const unchecked = { ...old, outputs: { ...outputs, isUnchecked: true as const } };
-    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    const ssh = await connectForRefresh(this.run, inputs, context);
     if (!ssh) return unchecked;
     try {
       // The other hosts are not known during a refresh, so this only detects changes since the setup.
@@ -149,7 +155,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   private async converge(inputs: HostInputs, context: OperationContext): Promise<HostOutputs> {
     const { name, limits } = inputs;
     const parts = this.partsOf(inputs);
-    const ssh: SshConnection = await this.run.access.ssh(inputs, context);
+    const ssh = await requireMachine(this.run, inputs, 'setting up the host', context);
     const found = await setUp(ssh, parts, withDefaultLimits(limits).installSeconds, context);
     const membersDigest = this.digestOfOthers(inputs);
     return { name, found, ...(typeof membersDigest === 'string' && { told: membersDigest }) };

@@ -5,7 +5,10 @@ import { messageOf, StepError } from '../../../core/errors';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { nodeImage } from '../../../core/settings/node-image';
 import { type NodeImageInputs } from '../../../core/settings/values';
+import { shortImage } from '../../../core/swarm/missing-images';
+import { type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
+import { markImageMissing, markImagePresent } from '../../../operations/images/labels';
 import { removeOldVersions, stockOf } from '../../../operations/images/stock';
 import { lacks } from '../../../operations/images/supply';
 import {
@@ -28,7 +31,7 @@ import {
 } from '../../run/inputs';
 import { type Run } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { isUnreachable } from '../../run/unreachable';
+import { connectionFailure, isUnreachable, UNREACHABLE_KINDS, warnOfUnreachable } from '../../run/unreachable';
 
 export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'>, Checked {
   /** True if a refresh hasn't found the image on the machine. */
@@ -69,6 +72,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   describe(_news: PreviewInputs<NodeImageInputs>, old: Built | undefined): string[] {
+    if (old?.outputs.isPending) return [`the machine was down, and has missed ${old.outputs.image}`];
     return old?.outputs.isMissing ? [`${old.outputs.image} was not found on the machine`] : [];
   }
 
@@ -81,11 +85,11 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   async update(old: Built, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
-    const canWait = isOnlyUnchecked(this.diff(old, inputs));
+    const canWait = isOnlyUnchecked(this.diff(old, inputs)) && !old.outputs.isPending;
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
     const outputs = await this.provide(inputs, context);
     // Stacks remove old versions of the environment's own images, as only they know what a rollback needs.
-    if (!isBuiltOnNodes(inputs.image))
+    if (!isBuiltOnNodes(inputs.image) && !outputs.isPending)
       await removeOldVersions(
         await this.run.access.ssh(inputs, context),
         inputs.image,
@@ -101,7 +105,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   ): Promise<Found<NodeImageInputs, NodeImageOutputs>> {
     assertNotImported(this.token, old.inputs);
     const { name, image, connection } = old.inputs;
-    const ssh = await connectForRefresh(this.run.access, { name, connection }, context);
+    const ssh = await connectForRefresh(this.run, { name, connection }, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as NodeImageOutputs), isUnchecked: true } };
     // The refresh has to succeed while Docker is stopped: the update that follows starts it, and then looks again.
     const stock = await stockOf(ssh, image, context.signal).catch((error: unknown) => {
@@ -110,7 +114,9 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       return undefined;
     });
     const isMissing = !stock || lacks(stock, old.inputs);
-    return { ...old, outputs: { name, image, ...(isMissing && { isMissing }) } };
+    // The node may have the image, and still the label which says that it lacks it.
+    const { isPending } = old.outputs;
+    return { ...old, outputs: { name, image, ...(isMissing && { isMissing }), ...(isPending && { isPending }) } };
   }
 
   /** The image stays: after a node was renamed, another resource stands for it. */
@@ -118,14 +124,53 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     return Promise.resolve();
   }
 
+  /** Succeeds for a node that can't be reached, as the stacks then keep the image's tasks off that node. */
   private async provide(inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
     const { name, connection, limits, cacheGigabytes = nodeImage.inputs.cacheGigabytes.default, ...build } = inputs;
+    const { image } = build;
     const wanted = { ...build, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
-    await this.run.images.provide({ name, connection }, wanted, context).catch((error: unknown) => {
+    try {
+      await this.run.images.provide({ name, connection }, wanted, context);
+    } catch (error) {
+      if (await this.postpone(inputs, error, context)) return { name, image, isPending: true };
+      this.run.failures.recordContained(context.urn, error);
       // All machines of a platform wait for the same build.
       if (!(error instanceof StepError) || this.run.isFirstTime(error.message)) throw error;
       throw new StepError({ ...error.parts, cause: 'see the error of another node’s image', fix: undefined });
-    });
-    return { name, image: build.image };
+    }
+    const node = await this.run.downNodes.nodeOf(name, context);
+    if (node) await this.label(inputs, context, (onManager) => markImagePresent(onManager, node, image, context));
+    return { name, image };
+  }
+
+  /** Labels the node as lacking the image. @returns false if the failure isn't that of an unreachable node */
+  private async postpone(inputs: NodeImageInputs, error: unknown, context: OperationContext): Promise<boolean> {
+    const { name, image } = inputs;
+    const mayBeOff = error instanceof StepError && [...UNREACHABLE_KINDS, 'failed'].includes(error.kind);
+    if (!mayBeOff || error.parts.machine !== name) return false;
+    // The machine may also have died in the middle of a copy.
+    const failure = error.kind === 'unreachable' ? error.message : await connectionFailure(this.run, inputs, context);
+    if (failure === undefined) return false;
+    const node = await this.run.downNodes.nodeOf(name, context);
+    if (!node) return false;
+    await this.label(inputs, context, (onManager) => markImageMissing(onManager, node, image, context));
+    const consequence =
+      `the image ${shortImage(image)} waits for ${name}: its services run on the other nodes, ` +
+      `until you run \`up\` with ${name} back`;
+    warnOfUnreachable(this.run, name, failure, consequence, context);
+    return true;
+  }
+
+  /** Changes the labels of a node for one image at a time, as swarm refuses concurrent changes. */
+  private label(
+    { name, limits }: NodeImageInputs,
+    context: OperationContext,
+    change: (onManager: RunOnManager) => Promise<void>,
+  ): Promise<void> {
+    const { access, downNodes } = this.run;
+    const swarm = { managers: downNodes.managers, limits };
+    return access.mutexes
+      .get(`image labels of ${name}`)
+      .run(context.signal, () => change((work) => access.onManager(swarm, context, work)));
   }
 }

@@ -2,7 +2,7 @@
 import { type ApiNode, type NodeSpec } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
-import { AVAILABILITY_LABEL, userLabels, volumeLabels } from '../../../core/swarm/membership/labels';
+import { AVAILABILITY_LABEL, userLabels, contentLabels } from '../../../core/swarm/membership/labels';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
 import {
   type Access,
@@ -123,7 +123,7 @@ async function executeByManager(
 
 /** Returns the spec after a step. The label of a rolling update is kept until the step that sets the availability. */
 function specAfter(spec: NodeSpec, { labels, availability }: Extract<MembershipStep, { kind: 'setSpec' }>): NodeSpec {
-  const own = { ...(labels ?? userLabels(spec.Labels)), ...volumeLabels(spec.Labels) };
+  const own = { ...(labels ?? userLabels(spec.Labels)), ...contentLabels(spec.Labels) };
   if (availability !== undefined) return { ...spec, Labels: own, Availability: availability };
   const mark = spec.Labels?.[AVAILABILITY_LABEL];
   return { ...spec, Labels: mark === undefined ? own : { ...own, [AVAILABILITY_LABEL]: mark } };

@@ -6,7 +6,7 @@ import { digestOf } from '../host/member';
 import { type Part } from '../host/parts';
 import firewallPaths from '../host/scripts/firewall-paths.sh';
 import rulesUnits from '../host/scripts/rules-units.sh';
-import { iptablesFilter, listedClosures, nftablesFilter } from './rules';
+import { type Filter, iptablesFilter, listedClosures, nftablesFilter } from './rules';
 import inspect from './scripts/inspect.sh';
 import install from './scripts/install.sh';
 import loader from './scripts/load.sh';
@@ -22,9 +22,13 @@ export function filterId({ name, rules, ports }: FilterSettings): string {
   return digestOf([name, listedClosures({ rules, ports })]).slice(0, 8);
 }
 
-/** @param members addresses of all nodes */
-export function filterPart(settings: FilterSettings, members: readonly string[]): Part {
-  const filter = { id: filterId(settings), rules: settings.rules, ports: settings.ports, members };
+/** @param members addresses of all nodes @param earlier settings that stay in force, the newest first */
+export function filterPart(
+  settings: FilterSettings,
+  members: readonly string[],
+  earlier: Filter['earlier'] = [],
+): Part {
+  const filter = { id: filterId(settings), rules: settings.rules, ports: settings.ports, members, earlier };
   const variables = {
     FILTER_ID: filter.id,
     LOADER: loader,

@@ -1,5 +1,7 @@
 /** `swarm:index:PortFilter`: the firewall rules on one machine for ports that services publish. */
+import { isDeepStrictEqual } from 'node:util';
 import { StepError } from '../../../core/errors';
+import { NO_RULES } from '../../../core/hosts/published-ports';
 import { portOrRange } from '../../../core/hosts/rules';
 import { type HostScript } from '../../../core/hosts/script';
 import { type PortFilterInputs } from '../../../core/settings/values';
@@ -25,39 +27,46 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
-import { connectForRefresh, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { isUnreachable } from '../../run/unreachable';
+import { type FilterState, type Run } from '../../run/run';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
+import { connectionFailure, isUnreachable, warnOfUnreachable } from '../../run/unreachable';
 import { allowedTrafficFailures } from '../host/check';
 import { formatTraffic } from '../host/describe';
 import { digestOf } from '../host/member';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
+import { readEarlier, writeEarlier } from './earlier';
+import { assertCanWait, assertOthersCanWait } from './outage';
 import { filterId, filterPart, filterRemoval, type FilterSettings } from './part';
 
 export interface PortFilterOutputs extends Checked {
   name: string;
   /** Hash of the rules. Absent if a refresh has found them changed, or they could not be set up. */
   installed?: string;
-  /** State of the rules on the machine after they were set up. */
+  /** State of the rules on the machine after they were set up, once no earlier settings are in force. */
   found?: string;
+  /** The settings that the machine still has, while the filter is pending. Default: those of the inputs. */
+  applied?: FilterState;
 }
 
 type ExistingFilter = Existing<PortFilterInputs, PortFilterOutputs>;
 
-const NOT_UPDATED = 'its rules for published ports may be outdated: run `up` again as soon as the machine is back';
+const NO_FILTER = { rules: NO_RULES, ports: [] } as unknown as FilterState;
 
 /**
  * A port filter. Pulumi creates and updates it before the stacks, and deletes it after them. So a change that would
- * open a port which a service may still publish is a replacement: the old rules stay until the stacks are done.
+ * open or cut off a port which a service may still publish is a replacement: the new filter includes the old settings, and
+ * the deletion of the old resource ends them. After a failed release there is no deletion, so the old ports keep their rules.
  */
 export class PortFilterResource implements Resource<PortFilterInputs, PortFilterOutputs> {
   readonly token = 'swarm:index:PortFilter';
 
-  /** Ids of the filters in this run's program, by machine; none in a destroy. */
-  private readonly declared = new Map<string, string>();
-  /** Machines whose filter this run replaces. */
-  private readonly replaced = new Set<string>();
+  /** The filters in this run's program, by machine; none in a destroy. */
+  private readonly declared = new Map<string, PreviewInputs<PortFilterInputs>>();
+  /** The settings that this run replaces, by machine. */
+  private readonly replaced = new Map<string, FilterState>();
+  /** Machines whose filter this run has left pending. */
+  private readonly pending = new Set<string>();
 
   constructor(private readonly run: Run) {}
 
@@ -66,7 +75,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const failures = [...connectionFailures(inputs.connection, 'connection'), ...limitFailures(inputs.limits)];
     if (!settings) return { failures };
     const { name, rules, ports } = settings;
-    this.declared.set(name, filterId(settings));
+    this.declared.set(name, inputs);
     this.run.portFilters.set(name, { rules, ports });
     if (!['open', 'closed'].includes(rules.policy))
       failures.push({ property: 'rules.policy', reason: 'must be open or closed' });
@@ -77,10 +86,11 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     return { failures: [...failures, ...allowedTrafficFailures('rules.allow', rules.allow)] };
   }
 
-  diff({ inputs, outputs }: ExistingFilter, news: PreviewInputs<PortFilterInputs>): Diff {
+  diff(old: ExistingFilter, news: PreviewInputs<PortFilterInputs>): Diff {
+    const { inputs, outputs } = old;
     const settings = settingsOf(news);
-    const replace = settings === undefined || filterId(settings) !== filterId(inputs);
-    if (replace) this.replaced.add(inputs.name);
+    const replace = settings === undefined || outputs.isPending === true || needsTransition(inputs, settings);
+    if (replace) this.replaced.set(inputs.name, appliedOf(old));
     const installed = this.hashOf(news);
     const changes = {
       ...valueDiff('name', inputs.name, news.name, { replace }),
@@ -90,19 +100,20 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
       // The members may have changed, and a new release may have other rules.
       ...(installed !== undefined && valueDiff('installed', outputs.installed, installed, { input: false })),
       ...uncheckedDiff(outputs),
+      ...valueDiff('isPending', outputs.isPending, undefined, { input: false, replace }),
     };
     return { changes };
   }
 
   describe(news: PreviewInputs<PortFilterInputs>, old?: ExistingFilter): string[] {
     const rules = getResolved(news.rules);
-    if (!old && this.replaced.has(String(getResolved(news.name))))
-      return ['the old rules for published ports stay beside the new ones until the stacks have changed'];
-    if (!old || !rules) return [];
-    const [before, after] = [old.inputs.rules, rules].map(({ allow }) => formatTraffic(allow) || 'none');
-    const isDrift = old.outputs.found !== undefined && old.outputs.installed === undefined;
+    const former = old?.inputs ?? this.replaced.get(String(getResolved(news.name)));
+    if (!former) return [];
+    const [before, after] = [former.rules, rules ?? former.rules].map(({ allow }) => formatTraffic(allow) || 'none');
+    const isDrift = old?.outputs.found !== undefined && old.outputs.installed === undefined;
     return [
       ...(before === after ? [] : [`rules for published ports: ${before} => ${after}`]),
+      ...(old ? [] : ['the old rules for published ports stay beside the new ones until the stacks have changed']),
       ...(isDrift ? [`rules for published ports: were changed ${changedBy()}`] : []),
     ];
   }
@@ -115,14 +126,32 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     inputs: PortFilterInputs,
     context: OperationContext,
   ): Promise<{ id: string; outputs: PortFilterOutputs }> {
-    // Without a predecessor, other filters on the machine are left from a state that no longer exists.
-    const outputs = await this.converge(inputs, !this.replaced.has(inputs.name), context);
-    return { id: `${inputs.name}/${filterId(inputs)}`, outputs };
+    const { name } = inputs;
+    const id = `${name}/${filterId(inputs)}`;
+    const predecessor = this.replaced.get(name);
+    const pending = await this.postpone(inputs, predecessor ?? NO_FILTER, context);
+    if (pending) return { id, outputs: pending };
+    const ssh = await this.run.access.ssh(inputs, context);
+    if (!predecessor) return { id, outputs: await this.installAlone(ssh, inputs, context) };
+    const all = [predecessor, ...(await readEarlier(ssh, context.signal))];
+    const earlier = all.filter((one, index) => all.findIndex((other) => isDeepStrictEqual(one, other)) === index);
+    const outputs = await this.install(ssh, inputs, earlier, context);
+    await writeEarlier(ssh, earlier, context.signal);
+    const formerId = filterId({ name, ...predecessor });
+    if (formerId !== filterId(inputs)) await run(ssh, inputs, filterRemoval('own', formerId), context);
+    return { id, outputs };
   }
 
   async update(old: ExistingFilter, inputs: PortFilterInputs, context: OperationContext): Promise<PortFilterOutputs> {
-    // If the machine was off when this filter was created, it still has the one before.
-    return this.converge(inputs, old.outputs.found === undefined, context, old.outputs.found);
+    const consequence = 'its rules for published ports were not checked';
+    if (isOnlyUnchecked(this.diff(old, inputs)) && (await isUnreachable(this.run, inputs, consequence, context)))
+      return old.outputs;
+    const pending = await this.postpone(inputs, appliedOf(old), context);
+    if (pending) return pending;
+    const ssh = await this.run.access.ssh(inputs, context);
+    // Version 0.2.0 stored this for a filter whose machine was off, and so still has the filter before it.
+    if (old.outputs.found === undefined) return this.installAlone(ssh, inputs, context);
+    return this.install(ssh, inputs, await readEarlier(ssh, context.signal), context);
   }
 
   async read(
@@ -132,24 +161,38 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     assertNotImported(this.token, old.inputs);
     const inputs = old.inputs as PortFilterInputs;
     const { isUnchecked: _, ...outputs } = old.outputs as PortFilterOutputs;
-    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    const ssh = await connectForRefresh(this.run, inputs, context);
     if (!ssh) return { ...old, outputs: { ...outputs, isUnchecked: true } };
     // The members are not known during a refresh, so this only detects changes since the setup.
     const { found } = await readSettings(ssh, [filterPart(inputs, [])], context.signal);
-    return { ...old, outputs: found.publishedPorts === outputs.found ? outputs : { ...outputs, installed: undefined } };
+    if (found.publishedPorts === outputs.found) return { ...old, outputs };
+    // Only a replacement ends earlier settings, and the last one may have missed this machine.
+    const hasEarlier = (await readEarlier(ssh, context.signal)).length > 0;
+    return { ...old, outputs: hasEarlier ? { ...outputs, isPending: true } : { ...outputs, installed: undefined } };
   }
 
-  async delete({ inputs }: ExistingFilter, context: OperationContext): Promise<void> {
-    const [id, successor] = [filterId(inputs), this.declared.get(inputs.name)];
-    if (id === successor) return;
-    const isInUse = getResolved(this.run.members)?.some(({ name }) => name === inputs.name) ?? false;
+  async delete(old: ExistingFilter, context: OperationContext): Promise<void> {
+    const { inputs } = old;
+    const { name } = inputs;
+    if (this.pending.has(name)) return;
+    const successor = getResolved(this.declared.get(name)) as PortFilterInputs | undefined;
+    const isInUse = getResolved(this.run.members)?.some((member) => member.name === name) ?? false;
     // Nothing would ever remove the rules from a machine that stays in use, so there this has to succeed.
     const ssh =
-      isInUse && successor === undefined
+      isInUse && !successor
         ? await this.run.access.ssh(inputs, context)
-        : await connectForRefresh(this.run.access, inputs, context);
-    if (!ssh) context.warn('the machine can’t be reached, and keeps its rules for published ports');
-    else await run(ssh, inputs, successor ? filterRemoval('others', successor) : filterRemoval('own', id), context);
+        : await connectForRefresh(this.run, successor ?? inputs, context);
+    if (!ssh) {
+      const next = successor ? ' of earlier releases: run `up --refresh` when it is back' : '';
+      context.warn(`the machine can’t be reached, and keeps its rules for published ports${next}`);
+    } else if (successor) {
+      // Each failed release has left a resource to delete.
+      const mutex = this.run.access.mutexes.get(`port filter of ${name}`);
+      await mutex.run(context.signal, () => this.installAlone(ssh, successor, context));
+    } else {
+      const ids = new Set([inputs, { name, ...appliedOf(old) }].map(filterId));
+      for (const id of ids) await run(ssh, inputs, filterRemoval('own', id), context);
+    }
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {
@@ -157,8 +200,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   }
 
   /** Returns the addresses of the nodes, if the rules need them; undefined if this run doesn't know them. */
-  private membersFor({ rules }: FilterSettings, given: PreviewInputs<PortFilterInputs>['members']) {
-    if (!rules.allow.some(({ from }) => from?.includes('members'))) return [];
+  private membersFor(all: readonly FilterState[], given: PreviewInputs<PortFilterInputs>['members']) {
+    if (!all.some(({ rules }) => rules.allow.some(({ from }) => from?.includes('members')))) return [];
     const members = given ?? this.run.members;
     return members && (getResolved(members)?.map(({ address }) => address) ?? UNKNOWN);
   }
@@ -166,25 +209,59 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   private hashOf(inputs: PreviewInputs<PortFilterInputs>): string | Unknown | undefined {
     const settings = settingsOf(inputs);
     if (!settings) return UNKNOWN;
-    const members = this.membersFor(settings, inputs.members);
+    const members = this.membersFor([settings], inputs.members);
     if (members === undefined || members === UNKNOWN) return members;
     // The rules are hashed without the members, as they would take time in the square of their number.
     return digestOf([filterPart(settings, []).setupScripts.map(({ variables }) => variables), members]);
   }
 
-  /** Succeeds for an unreachable machine, so that others can change; no stack publishes a port on loopback meanwhile. */
-  private async converge(
-    inputs: PortFilterInputs,
-    removesOthers: boolean,
+  /**
+   * Lets a change wait for an unreachable machine, so that the stacks can be released.
+   * @param applied the settings that the machine has
+   * @returns undefined if the machine can be reached
+   * @throws StepError if a port that is to be closed would answer on a node when that is back
+   */
+  private async postpone(
+    { name, connection, rules, ports }: PortFilterInputs,
+    applied: FilterState,
     context: OperationContext,
-    foundBefore?: string,
+  ): Promise<PortFilterOutputs | undefined> {
+    const filters = { applied, wanted: { rules, ports } };
+    const consequence = `the rules for published ports wait for ${name}: run \`up\` when it is back`;
+    const failure =
+      this.run.failures.ofMachine(name) ?? (await connectionFailure(this.run, { name, connection }, context));
+    if (failure === undefined) {
+      // A new machine has no rules yet, which says nothing about those of the others.
+      if (!this.run.firstContact.newMachines.has(name)) await assertOthersCanWait(this.run, name, filters, context);
+      return undefined;
+    }
+    await assertCanWait(this.run, name, filters, context);
+    warnOfUnreachable(this.run, name, failure, consequence, context);
+    this.pending.add(name);
+    return { name, applied, isPending: true };
+  }
+
+  /** Sets up a filter, and removes all other filters and earlier settings from the machine. */
+  private async installAlone(
+    ssh: SshConnection,
+    inputs: PortFilterInputs,
+    context: OperationContext,
+  ): Promise<PortFilterOutputs> {
+    const outputs = await this.install(ssh, inputs, [], context);
+    await run(ssh, inputs, filterRemoval('others', filterId(inputs)), context);
+    await writeEarlier(ssh, [], context.signal);
+    return outputs;
+  }
+
+  /** @param earlier settings that stay in force, the newest first */
+  private async install(
+    ssh: SshConnection,
+    inputs: PortFilterInputs,
+    earlier: readonly FilterState[],
+    context: OperationContext,
   ): Promise<PortFilterOutputs> {
     const { name, limits } = inputs;
-    if (await isUnreachable(this.run, inputs, NOT_UPDATED, context)) {
-      this.run.portFilters.set(name, 'unreachable');
-      return { name, found: foundBefore, isUnchecked: true };
-    }
-    const members = this.membersFor(inputs, inputs.members);
+    const members = this.membersFor([inputs, ...earlier], inputs.members);
     if (members === undefined || members === UNKNOWN) {
       throw new StepError({
         machine: name,
@@ -193,11 +270,22 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
         fix: 'run it without --target, or set `members` of the resource',
       });
     }
-    const ssh = await this.run.access.ssh(inputs, context);
-    const found = await setUp(ssh, [filterPart(inputs, members)], withDefaultLimits(limits).installSeconds, context);
-    if (removesOthers) await run(ssh, inputs, filterRemoval('others', filterId(inputs)), context);
-    return { name, installed: getResolved(this.hashOf(inputs)), found: found.publishedPorts };
+    const { installSeconds } = withDefaultLimits(limits);
+    const now = await setUp(ssh, [filterPart(inputs, members, earlier)], installSeconds, context);
+    const final =
+      earlier.length === 0 ? now : (await readSettings(ssh, [filterPart(inputs, members)], context.signal)).wanted;
+    return { name, installed: getResolved(this.hashOf(inputs)), found: final.publishedPorts };
   }
+}
+
+/** True if the old settings have to stay in force for services that still publish their old ports. */
+function needsTransition(old: FilterSettings, wanted: FilterSettings): boolean {
+  const isRemoved = (rule: unknown): boolean => !wanted.rules.allow.some((one) => isDeepStrictEqual(one, rule));
+  return filterId(wanted) !== filterId(old) || old.rules.allow.some(isRemoved);
+}
+
+function appliedOf({ inputs: { rules, ports }, outputs }: ExistingFilter): FilterState {
+  return outputs.applied ?? { rules, ports };
 }
 
 function settingsOf({ name, rules, ports }: PreviewInputs<PortFilterInputs>): FilterSettings | undefined {

@@ -11,13 +11,20 @@ import { type FilteredPort } from '../../../core/settings/values';
 import { type Family, ofFamily, SSH_PORT } from '../host/firewall-rules';
 
 export interface Filter {
-  /** Ends the names of its table and chains, so that a filter and its successor can both be in force. */
+  /** Ends the names of its table and chains, so that a successor can be loaded before this filter is removed. */
   id: string;
   rules: PortRules;
   ports: readonly FilteredPort[];
   /** Addresses of all nodes. */
   members: readonly string[];
+  /**
+   * Settings from before, the newest first, for services that haven't been updated yet. They decide on the ports that no
+   * newer settings name, and keep their ports on loopback closed. Default: none.
+   */
+  earlier?: readonly Settings[];
 }
+
+type Settings = Pick<Filter, 'rules' | 'ports'>;
 
 const GATEWAY = 'docker_gwbridge';
 /** Containers behind these bridges count as the node itself. */
@@ -45,16 +52,9 @@ const CONNECTIONS = {
   untranslated: { nftables: 'ct status & dnat == 0', iptables: '! --ctstate DNAT' },
 };
 
-function rulesOf({ rules: { policy, allow }, ports, members }: Filter): Rule[] {
-  const matches = (some: readonly FilteredPort[]): Pick<Rule, 'protocol' | 'port'>[] =>
-    inRanges(some).map(({ first, numbers }) => ({ protocol: first.protocol, port: numbers }));
-  const permits = allow.flatMap((traffic) => {
-    const sources = traffic.from?.flatMap((source) => (source === 'members' ? members : source)) ?? [undefined];
-    return sources.map((source) => ({ ...matchOf(traffic), source }));
-  });
-  const denied = policy === 'closed' ? [{}] : allow.filter(isRestriction).map(matchOf);
-  const each = (chain: Rule['chain'], verdict: Rule['verdict'], conditions: readonly Partial<Rule>[]): Rule[] =>
-    conditions.map((condition) => ({ ...condition, chain, verdict }));
+function rulesOf({ members, earlier = [], ...own }: Filter): Rule[] {
+  const all = [own, ...earlier];
+  const ports = all.flatMap((settings) => settings.ports);
   return [
     ...each('input', 'return', [{ inInterface: 'lo' }, { protocol: 'tcp', port: SSH_PORT }]),
     ...each('input', 'check', matches(ports)),
@@ -73,9 +73,32 @@ function rulesOf({ rules: { policy, allow }, ports, members }: Filter): Rule[] {
     ),
     // Before Docker 28, a neighbour can route packets straight to the address of a container (moby issue 45610).
     ...each('check', 'drop', [{ outInterface: GATEWAY, connection: 'untranslated' }]),
-    ...each('check', 'return', permits),
-    ...each('check', 'drop', denied),
+    ...all.flatMap((settings, index) => verdictsOf(settings, members, index === earlier.length)),
   ];
+}
+
+/** @param isLast true to decide on all ports, and not only on those that the settings name */
+function verdictsOf(
+  { rules: { policy, allow }, ports }: Settings,
+  members: readonly string[],
+  isLast: boolean,
+): Rule[] {
+  const permits = allow.flatMap((traffic) => {
+    const sources = traffic.from?.flatMap((source) => (source === 'members' ? members : source)) ?? [undefined];
+    return sources.map((source) => ({ ...matchOf(traffic), source }));
+  });
+  const restricted = allow.filter(isRestriction).map(matchOf);
+  const byPolicy = policy === 'closed' ? [{}] : restricted;
+  const denied = isLast ? byPolicy : [...matches(ports), ...restricted];
+  return [...each('check', 'return', permits), ...each('check', 'drop', denied)];
+}
+
+function each(chain: Rule['chain'], verdict: Rule['verdict'], conditions: readonly Partial<Rule>[]): Rule[] {
+  return conditions.map((condition) => ({ ...condition, chain, verdict }));
+}
+
+function matches(ports: readonly FilteredPort[]): Pick<Rule, 'protocol' | 'port'>[] {
+  return inRanges(ports).map(({ first, numbers }) => ({ protocol: first.protocol, port: numbers }));
 }
 
 function isRestriction({ port, from }: PortRule): boolean {
@@ -88,9 +111,9 @@ function matchOf({ port, protocol }: PortRule): Pick<Rule, 'protocol' | 'port'> 
 
 /**
  * Returns what a filter keeps closed only because it lists it. Services publish their old ports until they are updated,
- * so a filter in which this changes has to stay beside its successor until the end of the run.
+ * so settings in which this changes have to stay in force until the end of the run.
  */
-export function listedClosures({ rules: { policy, allow }, ports }: Pick<Filter, 'rules' | 'ports'>): string[] {
+export function listedClosures({ rules: { policy, allow }, ports }: Settings): string[] {
   const mayBeOpened = (port: FilteredPort): boolean =>
     allow.some((rule) => rule.port === undefined || namesPort(rule, port));
   const listed = ports.filter(

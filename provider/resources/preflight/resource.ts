@@ -55,8 +55,11 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.run.isUpdate = true;
     this.run.volumePolicies = getResolved(volumes);
     if (Array.isArray(machines)) this.run.machineCount = machines.length;
-    this.run.firstContact.managers = managersAmong(getResolved(machines) ?? []);
-    this.run.images.declare(getResolved(machines) ?? []);
+    const known = getResolved(machines) ?? [];
+    this.run.endpoints = known;
+    this.run.firstContact.managers = managersAmong(known);
+    this.run.downNodes.managers = managersAmong(known);
+    this.run.images.declare(known);
     return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
   }
 
@@ -115,7 +118,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       if (!machine) return [name, before];
       const connection = { ...machine.connection, ...SHORT_TIMEOUTS };
       try {
-        const ssh = await this.run.access.ssh({ name, connection }, context);
+        const ssh = await this.run.downNodes.logIn({ name, connection }, context);
         const state = await readState(ssh, settings, context.signal);
         const address = addressNow(machine, before, state, context);
         answering.push({ machine, isNew: false, ssh, choice: { address }, reachableAt: address, state });

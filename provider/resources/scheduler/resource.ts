@@ -27,7 +27,7 @@ import {
 } from '../../run/inputs';
 import { type Run } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { connectIfReachable } from '../../run/unreachable';
+import { connectIfReachable, isUnreachable } from '../../run/unreachable';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { noTimer, timerPart } from './timer';
@@ -85,9 +85,9 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
     inputs: SchedulerInputs,
     context: OperationContext,
   ): Promise<SchedulerOutputs> {
-    const canWait = isOnlyUnchecked(this.diff(old, inputs));
+    const isUnchanged = isOnlyUnchecked(this.diff(old, inputs));
     const consequence = 'its timer of schedules was not checked';
-    if (canWait && !(await connectIfReachable(this.run, inputs, consequence, context))) return old.outputs;
+    if (isUnchanged && !(await connectIfReachable(this.run, inputs, consequence, context))) return old.outputs;
     return this.converge(inputs, context);
   }
 
@@ -97,7 +97,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
   ): Promise<Found<SchedulerInputs, SchedulerOutputs>> {
     assertNotImported(this.token, old.inputs);
     const inputs = old.inputs as SchedulerInputs;
-    const ssh = await connectForRefresh(this.run.access, inputs, context);
+    const ssh = await connectForRefresh(this.run, inputs, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as SchedulerOutputs), isUnchecked: true } };
     const { found, wanted } = await readSettings(ssh, [timerPart(inputs)], context.signal);
     const isInstalled = found.schedules === wanted.schedules;
@@ -121,10 +121,14 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
     return false;
   }
 
+  /** Succeeds for an unreachable manager, as the other managers start the jobs meanwhile. */
   private async converge(inputs: SchedulerInputs, context: OperationContext): Promise<SchedulerOutputs> {
+    const { name, stack } = inputs;
+    const consequence = `the timer for the schedules of ${stack} waits for ${name}: run \`up\` when it is back`;
+    if (await isUnreachable(this.run, inputs, consequence, context)) return { name, isPending: true };
     const ssh = await this.run.access.ssh(inputs, context);
     await setUp(ssh, [timerPart(inputs)], withDefaultLimits(inputs.limits).installSeconds, context);
-    return { name: inputs.name, installed: hashOf(inputs.stack) };
+    return { name, installed: hashOf(stack) };
   }
 }
 

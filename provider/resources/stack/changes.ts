@@ -23,6 +23,7 @@ import { networkOf } from './observe';
 import { pauseLines } from './pauses';
 import { type StackInputs, type StackOutputs } from './properties';
 import { rebalanceLines } from './rebalance';
+import { tagLines } from './tags';
 
 type ExistingStack = Existing<StackInputs, StackOutputs>;
 
@@ -104,7 +105,7 @@ export function describeStack(
     ...contentLines('secrets', inputs, news, telling),
     ...loginLines(inputs.registries, news.registries),
     ...rebalanceLines(old, news),
-    ...pullLines(old, news),
+    ...tagLines(old, news, isSecret),
     ...volumeLines(inputs, news),
   ];
   return limited([...new Set(lines)]);
@@ -158,27 +159,6 @@ export function loginLines(
     changes.map(({ keys: [host = '', ...inside], kind }) => [host, inside.length > 0 ? 'update' : kind]),
   );
   return [...hosts].map(([host, kind]) => `registries.${host}: ${descriptions[kind]}`);
-}
-
-type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
-type News = Pick<PreviewInputs<StackInputs>, 'pull'>;
-
-/** Returns true also after a failed deployment, as a newly pushed image may fix it. */
-export function looksUpTags(before: Before, news: News): boolean {
-  return isPullAsked(before, news) || Object.keys(before.outputs.deployed).length === 0;
-}
-
-export function pullChanges(before: Before, news: News): Diff['changes'] {
-  return isPullAsked(before, news) ? { pull: { kind: 'update' } } : {};
-}
-
-function pullLines(before: Before, news: News): string[] {
-  if (!isPullAsked(before, news)) return [];
-  return ['images: looking up all tags again (tasks are replaced if a tag has a newer image)'];
-}
-
-function isPullAsked({ inputs }: Before, { pull }: News): boolean {
-  return pull !== undefined && pull !== inputs.pull;
 }
 
 /** Compares the policies of a stack's volumes. */

@@ -4,11 +4,13 @@ import { type ApiTask } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { isReady, nameOf } from '../../../core/swarm/membership/nodes';
+import { isMissingImageLabel, missingImageLabel } from '../../../core/swarm/missing-images';
 import { type Release, RELEASE_LABEL, releaseIn } from '../../../core/swarm/releases/history';
 import { imageOf } from '../../../core/swarm/releases/undo';
 import { type ImageUse, unusedOn } from '../../../core/swarm/releases/unused';
 import { isScheduled } from '../../../core/swarm/schedules/marks';
 import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
+import { labelNodes } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
 import { type Run } from '../../run/run';
 import { machineOf } from './pins';
@@ -51,6 +53,10 @@ export async function cleanUpNodes(
       built: [...run.declaredImages],
       scheduled: services.flatMap(({ Spec }) => (isScheduled(Spec) ? [Spec.Name] : [])),
     };
+    const current = new Set([...use.needed, ...use.built].map(missingImageLabel));
+    const labels = nodes.flatMap(({ Spec }) => Object.keys(Spec.Labels ?? {}));
+    const outdated = labels.filter((label) => isMissingImageLabel(label) && !current.has(label));
+    await labelNodes(onManager, new Map(outdated.map((label) => [label, []])), context);
     // In a large swarm, most nodes have nothing of a small stack.
     const isAnywhere =
       use.former.some((image) => !use.needed.includes(image)) ||

@@ -17,6 +17,7 @@ import { type RunOnManager, type SwarmTarget } from '../../../operations/access/
 import { type Logins, loginsFor } from '../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../operations/access/services';
 import { beginHistory, recordRelease } from '../../../operations/stacks/history';
+import { placeDuringOutage } from '../../../operations/stacks/outage';
 import { pruneServices } from '../../../operations/stacks/services';
 import { nameInStack } from '../../../operations/stacks/view';
 import { deployWaves } from '../../../operations/stacks/waves';
@@ -57,8 +58,11 @@ export async function deploy(
     withImage(runningOnce(run.allowsKeepalive ? withKeepalive(spec) : spec), images.get(service)),
   );
   const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
-  const { specs, placements } = await pinServices(toPin, run, onManager, context);
-  const waiting = new Map([...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
+  const { specs: pinned, placements } = await pinServices(toPin, run, onManager, context);
+  const environment = environmentOf(context.urn);
+  const toPlace = { environment, stack: name, specs: pinned, nodes: before.nodes };
+  const { specs, waiting: short } = await placeDuringOutage(toPlace, onManager, context);
+  const waiting = new Map([...short, ...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
   for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);
   await onManager((manager) => beginHistory(manager, name, before, context));
   await removeChangedNetworks(deployment, onManager, context);
@@ -67,7 +71,7 @@ export async function deploy(
   const isUnwanted = isUnwantedIn(deployment);
   await deployWaves(
     {
-      environment: environmentOf(context.urn),
+      environment,
       stack: name,
       specs,
       logins,

@@ -15,10 +15,8 @@ export interface Deployment {
   previous?: StackModel;
   /** Services and networks as they were after the last deployment; unknown ones are missing. */
   deployed: Readonly<Record<string, Fingerprint>>;
-  /**
-   * True if the tags of all images are looked up again. Default: an image is only looked up if its name or tag changes.
-   */
-  looksUpTags?: boolean;
+  /** The tags to look up again. Default: a tag is only looked up if no service of the stack runs it yet. */
+  tagsToLookUp?: readonly string[];
   /** True if running tasks are redistributed over the nodes. */
   rebalance: boolean;
   /** Default: none. */

@@ -1,5 +1,5 @@
 /** Finds the digests of images, so that all nodes run the same version. */
-import { hasName, normalImage, platformsOf, type ResolvedImage, withDigest } from '../../../core/compose/image';
+import { normalImage, platformsOf, type ResolvedImage, withDigest } from '../../../core/compose/image';
 import { type EngineApi } from '../../../core/docker/engine-api';
 import { type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf } from '../../../core/errors';
@@ -10,25 +10,27 @@ import { stackFilter } from '../../../operations/access/services';
 import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { type Deployment } from './deployment';
+import { deployedImage, keptImages } from './tags';
 
 /** The image of a service, with its digest if it is known, and the platforms that it supports. */
 export type ServiceImage = { image: string } & Pick<ResolvedImage, 'platforms'>;
 
-interface ImagesToFind extends Pick<Deployment, 'name' | 'model' | 'deployed' | 'looksUpTags'> {
+interface ImagesToFind extends Pick<Deployment, 'name' | 'model' | 'deployed' | 'tagsToLookUp'> {
   logins: Logins;
 }
 
 /**
- * Returns the images for all services, by their names in the compose file. A tag is looked up when a service gets a new
- * image. While the name and tag stay the same, the service keeps its image, even if the tag points to a newer one.
+ * Returns the images for all services, by their names in the compose file. A tag is looked up when it is new to the stack.
+ * After that, its services keep their image, even if the tag points to a newer one.
  */
 export async function findImages(
   { api }: ConnectedMachine,
-  { name, model, deployed, looksUpTags, logins }: ImagesToFind,
+  { name, model, deployed, tagsToLookUp = [], logins }: ImagesToFind,
   context: OperationContext,
 ): Promise<Map<string, ServiceImage>> {
   const services = await api.services(stackFilter(name), { signal: context.signal });
-  const tasks = new Map(services.map(({ Spec }) => [nameInStack(name, Spec), Spec.TaskTemplate]));
+  const running = new Map(services.map(({ Spec }) => [nameInStack(name, Spec), imageOf(Spec.TaskTemplate)]));
+  const kept = keptImages(model, (service) => deployedImage(deployed, service) ?? running.get(service)?.image);
   const asked = new Map<string, Promise<ResolvedImage | undefined>>();
   const ask = (image: string): Promise<ResolvedImage | undefined> => {
     const answer = asked.get(image) ?? resolveImage(api, image, logins, context);
@@ -36,23 +38,22 @@ export async function findImages(
     return answer;
   };
   const found = Object.entries(model.services).map(async ([service, { image }]): Promise<[string, ServiceImage]> => {
-    const running = imageOf(tasks.get(service));
-    const before = (deployed[service]?.image as string | undefined) ?? running.image;
-    const wanted = normalImage(image);
-    const isKept = !looksUpTags && hasName(before, wanted);
-    if (isKept && before === running.image) return [service, running];
-    const chosen = isKept ? before : wanted;
+    const tag = normalImage(image);
+    const before = kept.get(service);
+    const known = [...running.values()].find((one) => one.image === before);
+    const chosen = before === undefined || tagsToLookUp.includes(tag) ? tag : before;
+    if (known && !tagsToLookUp.includes(tag)) return [service, known];
     const resolved = await ask(chosen);
     if (resolved) return [service, { image: withDigest(chosen, resolved.digest), platforms: resolved.platforms }];
-    if (isKept) return [service, { ...running, image: before }];
-    return [service, hasName(running.image, wanted) ? running : { image: wanted, platforms: [] }];
+    if (before === undefined) return [service, { image: tag, platforms: [] }];
+    return [service, known ?? { image: before, platforms: running.get(service)?.platforms ?? [] }];
   });
   return new Map(await Promise.all(found));
 }
 
-function imageOf(task: TaskSpec | undefined): ServiceImage {
-  const platforms = (task?.Placement?.Platforms ?? []) as ResolvedImage['platforms'];
-  return { image: task?.ContainerSpec?.Image ?? '', platforms };
+function imageOf(task: TaskSpec): ServiceImage {
+  const platforms = (task.Placement?.Platforms ?? []) as ResolvedImage['platforms'];
+  return { image: task.ContainerSpec?.Image ?? '', platforms };
 }
 
 /** Looks up the digest of an image; undefined if no registry has it. */

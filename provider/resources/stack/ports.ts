@@ -100,22 +100,18 @@ export function assertFiltered(
 ): void {
   const isProxied = nodes.some(({ Description }) => proxiesMeshPorts(Description.Engine.EngineVersion));
   assertFilterDeclared(stack, ports, run, isProxied);
-  const filters = new Map([...run.portFilters].map(([name, filter]) => [name.toLowerCase(), filter]));
-  const unfiltered = nodes.map(hostnameOf).filter((name) => {
-    const filter = filters.get(name.toLowerCase());
-    return filter === undefined || filter === 'unreachable';
-  });
+  const filtering = new Set([...run.portFilters.keys()].map((name) => name.toLowerCase()));
+  const unfiltered = nodes.map(hostnameOf).filter((name) => !filtering.has(name.toLowerCase()));
   if (ports.length === 0 || unfiltered.length === 0) return;
   throw refusal(
     stack,
     ports,
     `${unfiltered.join(', ')} would not close it`,
-    'start nodes that are off; add other nodes to the environment, or let them leave the swarm in a run of their own',
+    'add these nodes to the environment, or let them leave the swarm in a run of their own',
   );
 }
 
 function mayClose(filter: FilterState, port: ServicePort, isProxied: boolean): boolean {
-  if (filter === 'unreachable') return true;
   const isListed = filter.ports.some((one) => one.loopback && portName(one) === portName(port));
   // Without its number, a port of docker-proxy stays open for IPv6.
   if (isListed || isProxied || port.mode === 'host') return isListed;

@@ -27,6 +27,10 @@ export interface StackOutputs extends Checked {
   deployed: Record<string, Fingerprint>;
   /** Last known state of the services; absent if it equals `deployed`. */
   observed?: Record<string, Fingerprint>;
+  /** Names in the compose file of the services that have failed since the last successful deployment. */
+  failedServices?: string[];
+  /** True if the last deployment has failed before it could apply a new value of `pull`. */
+  isPullPending?: true;
   /** Number of the release that `rollback` has returned to, as of the last refresh. */
   rolledBackTo?: number;
   /** Triggers for rebalancing that were already applied. */

@@ -11,6 +11,9 @@ import { changedTriggers } from '../../../core/swarm/services/rebalance';
 import { outlineOf } from '../../../core/swarm/volumes/outline';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { readHistory } from '../../../operations/stacks/history';
+import { OutageRefusal } from '../../../operations/stacks/outage';
+import { nameInStack } from '../../../operations/stacks/view';
+import { ServicesFailed } from '../../../operations/stacks/waves';
 import {
   IncompleteError,
   type CheckContext,
@@ -37,7 +40,7 @@ import {
 } from '../../run/inputs';
 import { type Run } from '../../run/run';
 import { uncheckedDiff } from '../../run/unchecked';
-import { describeStack, stackChanges, looksUpTags, pullChanges, volumeChanges } from './changes';
+import { describeStack, stackChanges, volumeChanges } from './changes';
 import { commitOf } from './commit';
 import { DataGuard } from './data-guard';
 import { deploy } from './deploy';
@@ -51,6 +54,7 @@ import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
 import { summarize } from './summary';
 import { assertDeployable } from './survey';
+import { isPullAsked, pullChanges, tagsToLookUp } from './tags';
 import { takeOverStack } from './takeover';
 
 /** A stack. The id of the resource is the name of the stack. */
@@ -246,7 +250,12 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const { root } = parseResolved(inputs);
     const predecessors = await this.guard.beforeDeployment(inputs, old?.inputs, context);
     const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
-    await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context);
+    await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context).catch(
+      (error: unknown) => {
+        this.run.failures.recordContained(context.urn, error);
+        throw error;
+      },
+    );
     try {
       const deployed = await deploy(
         {
@@ -262,7 +271,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           commit: commitOf(file),
           nameKey,
           limitSeconds,
-          looksUpTags: old !== undefined && looksUpTags(old, inputs),
+          tagsToLookUp: old && tagsToLookUp(old, { model, pull: inputs.pull }),
           rebalance: old !== undefined && changedTriggers(appliedTriggers(old), reasons).length > 0,
         },
         target,
@@ -270,9 +279,20 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       );
       return { ...outputs, deployed, rebalanced: reasons };
     } catch (error) {
-      const rebalanced = old ? appliedTriggers(old) : reasons;
+      this.run.failures.recordContained(context.urn, error);
+      if (old && error instanceof OutageRefusal) throw error;
+      const failing = error instanceof ServicesFailed ? error.services : [];
+      // The image that was to fix an earlier failure has been taken back too.
+      const earlier = old?.outputs.failedServices ?? [];
+      const failed = new Set([...earlier, ...failing.map((service) => nameInStack(name, { Name: service.name }))]);
+      const unfinished = {
+        deployed: {},
+        rebalanced: old ? appliedTriggers(old) : reasons,
+        ...(failed.size > 0 && { failedServices: [...failed] }),
+        ...(old && isPullAsked(old, inputs) && { isPullPending: true }),
+      };
       // This resource keeps what is already running, so that the next run updates it and a delete removes it.
-      throw new IncompleteError(name, { ...outputs, deployed: {}, rebalanced }, error as Error);
+      throw new IncompleteError(name, { ...outputs, ...unfinished }, error as Error);
     }
   }
 }

@@ -50,6 +50,7 @@ export function setUpHost(machine: SimulatedMachine, stdin: string): string {
   const { parts, wanted } = wantedBy(stdin);
   const { hostname = machine.hostname, ...others } = wanted;
   machine.hostname = hostname;
+  machine.portFilter = /^NFTABLES_FILTER='([^']*)'/m.exec(stdin)?.[1] ?? machine.portFilter;
   machine.partsSetUp.push(...parts);
   const kept = Object.entries(machine.settings).filter(([place]) => !parts.has(partOf(place)));
   machine.settings = { ...Object.fromEntries(kept), ...others };

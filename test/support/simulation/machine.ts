@@ -38,6 +38,10 @@ export class SimulatedMachine {
   engine: EngineState = 'up';
   /** Settings of the operating system, by their place; see host.ts. */
   settings: Record<string, string> = {};
+  /** The rules for published ports that it has loaded last, for nftables. */
+  portFilter = '';
+  /** Text of the file with the earlier settings of that filter. */
+  earlierRules = '';
   areBackupsEnded = false;
   /** What it finds in the repository of the backups. */
   snapshots: Snapshot[] = [];

@@ -153,6 +153,15 @@ const SCRIPTS: Script[] = [
       return '';
     },
   },
+  {
+    name: 'earlier rules',
+    matches: (command) => command.includes('/ports/earlier.json'),
+    run: (machine, stdin, command) => {
+      if (command.startsWith('[')) return machine.earlierRules;
+      machine.earlierRules = stdin;
+      return '';
+    },
+  },
   ...IMAGE_SCRIPTS,
   {
     name: 'set-up',

@@ -46,7 +46,8 @@ const filter = (rules: Partial<PortRules>, ...ports: Partial<FilteredPort>[]): F
   rules: { policy: 'open', allow: [], ...rules } as FilterSettings['rules'],
   ports: ports.map((port) => ({ published: 8000, protocol: 'tcp', mode: 'ingress', ...port })),
 });
-const setUp = (settings: FilterSettings): HostScript[] => filterPart(settings, MEMBERS).setupScripts;
+const setUp = (settings: FilterSettings, ...earlier: FilterSettings[]): HostScript[] =>
+  filterPart(settings, MEMBERS, earlier).setupScripts;
 
 let root: MachineRoot;
 beforeEach(() => {
@@ -140,6 +141,26 @@ describe.each(['nftables', 'iptables'])('a port filter with %s', (backend) => {
       'stranger tcp 8000 open',
       'stranger tcp 8001 closed',
     );
+  });
+
+  it('keeps the rules of earlier settings for the ports that the new ones don’t name', () => {
+    const closed = (allow: PortRules['allow'], ...ports: Partial<FilteredPort>[]): FilterSettings =>
+      filter({ policy: 'closed', allow }, ...ports);
+    const running = closed(
+      [{ port: 8000 }, { port: 8003 }, { port: 8004, from: ['members'] }],
+      { published: 8004, mode: 'host' },
+      { published: 8005, loopback: true },
+    );
+    const failed = closed([{ port: 8001 }]);
+    const next = closed([{ port: 8002 }, { port: 8005 }], { published: 8003 });
+    expectPorts(
+      setUp(next, failed, running),
+      ...['stranger tcp 8000 open', 'stranger tcp 8001 open', 'stranger tcp 8002 open', 'stranger tcp 8006 closed'],
+      ...['member tcp 8004 open', 'stranger tcp 8004 closed', 'stranger tcp 8004 v6 closed'],
+      // The new settings close 8003, and the running version still has 8005 on 127.0.0.1.
+      ...['stranger tcp 8003 closed', 'stranger tcp 8005 closed'],
+    );
+    expectPorts([...setUp(next, running), ...setUp(next)], 'stranger tcp 8000 closed', 'stranger tcp 8005 open');
   });
 
   it('is loaded by the start of Docker', () => {

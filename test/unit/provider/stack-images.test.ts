@@ -41,10 +41,17 @@ describe('a tag that points to a newer image', () => {
     expect(tasks()).toHaveLength(before.length + 1);
   });
 
-  it('gives the newer image to a new service, while existing ones keep theirs', async () => {
+  it('doesn’t reach a new service either, which gets the image that the stack runs under that tag', async () => {
     push('new');
-    await run.up(file(1, 'more: {image: "web:1"}'));
-    expect(images()).toEqual({ app_web: 'old', app_db: 'old', app_more: 'new' });
+    await run.up(file(1, 'migrate: {image: "docker.io/library/web:1"}'));
+    expect(images()).toEqual({ app_web: 'old', app_db: 'old', app_migrate: 'old' });
+    expect(run.lines).toContainEqual(expect.stringMatching(/^services\.migrate\.image: gets the image that the stack/));
+  });
+
+  it('is looked up for a service that takes the tag over from another one', async () => {
+    push('new');
+    await run.up('services: {web: {image: "db:1"}}');
+    expect(images()).toEqual({ app_web: 'new' });
   });
 
   it('is pulled by all services on request, once, as the preview says', async () => {
@@ -65,6 +72,64 @@ describe('a tag that points to a newer image', () => {
     scene.simulation.digests.set('web:2', 'sha256:mended');
     await run.up(next);
     expect(images()).toMatchObject({ app_web: 'mended' });
+  });
+
+  describe('after a failed release', () => {
+    const shop = (web: object = {}, db: object = {}): string =>
+      JSON.stringify({
+        services: {
+          web: { image: 'web:1', ...web },
+          worker: { image: 'web:1' },
+          cache: { image: 'cache:1' },
+          db: { image: 'db:1', volumes: ['data:/data'], ...db },
+        },
+        volumes: { data: {} },
+      });
+    const pushAll = (content: string): void => {
+      push(content);
+      scene.simulation.digests.set('cache:1', `sha256:${content}`);
+    };
+    const fail = async (image: string, compose: string, more = {}): Promise<void> => {
+      const { brokenImages } = scene.simulation.swarm.workload;
+      brokenImages.add(image);
+      await expect(run.up(compose, more)).rejects.toThrow('it does not start');
+      brokenImages.clear();
+      run.lines.length = 0;
+    };
+    beforeEach(async () => {
+      pushAll('old');
+      await run.up(shop());
+      pushAll('new');
+    });
+
+    it('is looked up for the service that failed and for those with its tag, as the preview says', async () => {
+      await fail('web:1@sha256:old', shop({ command: 'fail' }));
+      await run.up(shop());
+      expect(images()).toEqual({ app_web: 'new', app_worker: 'new', app_cache: 'old', app_db: 'old' });
+      expect(run.lines.filter((line) => line.includes('looked up')).map((line) => line.split(':')[0])).toEqual([
+        'services.web.image',
+        'services.worker.image',
+      ]);
+      pushAll('newer');
+      await run.up(shop({ command: 'serve' }));
+      expect(images()).toMatchObject({ app_web: 'new' });
+    });
+
+    it('is not looked up for a failed service with data, until `pull` says so', async () => {
+      await fail('db:1@sha256:old', shop({}, { command: 'fail' }));
+      await run.up(shop());
+      expect(Object.values(images())).toEqual(['old', 'old', 'old', 'old']);
+      expect(run.lines).toContainEqual(expect.stringMatching(/^services\.db\.image: has data, so .* change `pull`/));
+      await run.up(shop(), { pull: 'now' });
+      expect(images()).toMatchObject({ app_db: 'new' });
+      expect(run.lines).toContain('services.db.image: has data, and is upgraded if its tag has a newer image');
+    });
+
+    it('is still looked up for all services if the release was a `pull`', async () => {
+      await fail('web:1@sha256:new', shop(), { pull: 'now' });
+      await run.up(shop(), { pull: 'now' });
+      expect(Object.values(images())).toEqual(['new', 'new', 'new', 'new']);
+    });
   });
 
   it('doesn’t change a service that is adopted from a manual deployment', async () => {

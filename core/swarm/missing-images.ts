@@ -1,0 +1,52 @@
+/**
+ * Keeps tasks off a node that has missed a built image, which the node couldn't pull either. The node has a label for the
+ * image, and the services with that image have a constraint against the label. When the node gets the image, only the
+ * label is removed: no service changes, and no task restarts.
+ */
+import { normalImage } from '../compose/image';
+import type { ApiNode, ServiceSpec } from '../docker/types';
+import { NO_REGISTRY } from '../registries';
+
+const PREFIX = 'pulumi-swarm.lacks.';
+
+/** Returns the label of the nodes that lack an image. */
+export function missingImageLabel(image: string): string {
+  // Constraints allow no other characters.
+  return `${PREFIX}${shortImage(image).replace(/[^\w.-]/g, '_')}`;
+}
+
+/** Returns `shop-web:3f2a90c` for `localhost:0/shop-web:3f2a90c`. */
+export function shortImage(image: string): string {
+  return normalImage(image).replace(`${NO_REGISTRY}/`, '');
+}
+
+export function isMissingImageLabel(key: string): boolean {
+  return key.startsWith(PREFIX);
+}
+
+export function isMissingImageConstraint(constraint: string): boolean {
+  return constraint.startsWith(`node.labels.${PREFIX}`);
+}
+
+/** True if a node is known to lack the image of a service. */
+export function lacksImageOf(node: ApiNode, spec: ServiceSpec): boolean {
+  return node.Spec.Labels?.[labelFor(spec)] !== undefined;
+}
+
+/** Returns the spec with the constraint if one of the nodes lacks its image, and else without. */
+export function avoidingMissingImage(spec: ServiceSpec, nodes: readonly ApiNode[]): ServiceSpec {
+  const { Placement } = spec.TaskTemplate;
+  const declared = Placement?.Constraints ?? [];
+  const added = nodes.some((node) => lacksImageOf(node, spec)) ? [`node.labels.${labelFor(spec)}!=true`] : [];
+  if (added.length === 0 && !declared.some(isMissingImageConstraint)) return spec;
+  const Constraints = [...declared.filter((constraint) => !isMissingImageConstraint(constraint)), ...added];
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...Placement, Constraints } } };
+}
+
+export function withoutMissingImageConstraint(spec: ServiceSpec): ServiceSpec {
+  return avoidingMissingImage(spec, []);
+}
+
+function labelFor({ TaskTemplate }: ServiceSpec): string {
+  return missingImageLabel(TaskTemplate.ContainerSpec?.Image ?? '');
+}

@@ -1,0 +1,44 @@
+/** Names what nodes have missed while they were down. */
+import { commandLine } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { canonicalAddress } from '../../core/ip-addresses';
+import { grouped } from '../../core/records';
+import { type NodeEndpoint } from '../../core/swarm/endpoints';
+import { addressOf, compareNames, nameOf } from '../../core/swarm/membership/nodes';
+import { lacksImageOf, shortImage } from '../../core/swarm/missing-images';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+
+/** A change that waits for a node. */
+export interface PendingChange {
+  node: string;
+  /** Such as `the image shop-web:3f2a90c`. */
+  lacks: string;
+}
+
+/** @param stored the pending changes in the state. Only the swarm knows the images that a node has missed in a rollback. */
+export function pendingChanges(
+  { nodes, services }: Pick<SwarmSnapshot, 'nodes' | 'services'>,
+  machines: readonly Pick<NodeEndpoint, 'name' | 'address'>[],
+  stored: readonly PendingChange[],
+): PendingChange[] {
+  const images = nodes.flatMap((node) => {
+    const name = machines.find(({ address }) => canonicalAddress(address) === addressOf(node))?.name ?? nameOf(node);
+    const missed = services.filter(({ Spec }) => lacksImageOf(node, Spec));
+    return missed.map(({ Spec }) => ({ node: name, lacks: describeImage(imageOf(Spec)) }));
+  });
+  const all = new Map([...images, ...stored].map((change) => [`${change.node} ${change.lacks}`, change]));
+  return [...all.values()].sort((one, other) => compareNames(one.node, other.node));
+}
+
+export function describeImage(image: string): string {
+  return `the image ${shortImage(image)}`;
+}
+
+/** Returns a line for each node, and the fix. */
+export function pendingText(environment: string, changes: readonly PendingChange[]): string {
+  const lines = [...grouped(changes, ({ node }) => node)].map(
+    ([node, own]) => `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
+  );
+  return withFix(lines.join('\n'), `when the machine is back, run: ${commandLine('up', environment)}`);
+}

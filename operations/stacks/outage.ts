@@ -1,0 +1,75 @@
+/** Places the services of a deployment or a rollback while nodes are down. */
+import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { isReady } from '../../core/swarm/membership/nodes';
+import { avoidingMissingImage, shortImage } from '../../core/swarm/missing-images';
+import { isOutage, type Shortage, shortagesOf } from '../../core/swarm/outage';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { restoreCommand } from '../../core/swarm/volumes/advice';
+import { dataVolumes, nodesText } from '../../core/swarm/volumes/location';
+import { pinOf } from '../../core/swarm/volumes/marks';
+import { type RunOnManager } from '../access/access';
+import { type StepContext } from '../context';
+import { nameInStack, viewServices } from './view';
+
+interface ToPlace {
+  /** For commands in messages. */
+  environment: string;
+  stack: string;
+  /** With their pins, whose labels the nodes have already. */
+  specs: readonly ServiceSpec[];
+  /** All nodes, as they were read before. */
+  nodes: readonly ApiNode[];
+}
+
+interface Placed {
+  /** Kept off the nodes that lack their images. */
+  specs: ServiceSpec[];
+  /** The reasons why services stay below their replicas for now, by their names in the compose file. */
+  waiting: [string, string][];
+}
+
+/** A service can't be deployed without a node. No service has been changed. */
+export class OutageRefusal extends StepError {}
+
+/** @throws OutageRefusal */
+export async function placeDuringOutage(
+  { environment, stack, specs, nodes: earlier }: ToPlace,
+  onManager: RunOnManager,
+  { signal }: Pick<StepContext, 'signal'>,
+): Promise<Placed> {
+  if (!isOutage(specs, earlier)) return { specs: [...specs], waiting: [] };
+  const [view, nodes] = await onManager(({ api }) =>
+    Promise.all([viewServices(api, stack, signal), api.nodes({}, { signal })]),
+  );
+  const shortages = shortagesOf(specs, { ...view, nodes });
+  const refused = shortages.filter(({ isRefused }) => isRefused);
+  if (refused.length > 0) {
+    throw new OutageRefusal({
+      machine: `stack ${stack}`,
+      step: 'deploying it (nothing was released)',
+      cause: refused.map((shortage) => `${shortage.spec.Name} ${describe(shortage)}`).join('\n'),
+      fix: [...new Set(refused.map((shortage) => wayOut(shortage, specs, environment)))].join('\n'),
+    });
+  }
+  return {
+    specs: specs.map((spec) => avoidingMissingImage(spec, nodes)),
+    waiting: shortages.map((shortage) => [nameInStack(stack, shortage.spec), describe(shortage)]),
+  };
+}
+
+function describe({ spec, reason, nodes, room }: Shortage): string {
+  const needed = `needs ${nodesText(nodes)}, which ${nodes.some(isReady) ? 'can’t be reached' : 'is down'}`;
+  return reason === 'image'
+    ? `${needed} and can’t get the image ${shortImage(imageOf(spec))}`
+    : `${needed}: the other nodes have room for ${room} of its replicas`;
+}
+
+function wayOut({ spec, reason, nodes, room }: Shortage, all: readonly ServiceSpec[], environment: string): string {
+  const again = `bring ${nodesText(nodes)} back, and run it again`;
+  if (reason === 'room') return `${again}; or set the replicas of ${spec.Name} to ${room} for now`;
+  const [volume] = pinOf(spec) ? dataVolumes(spec, all) : [];
+  return volume === undefined
+    ? `${again}; or change the constraints of ${spec.Name}, so that it doesn’t need that node`
+    : `${again}; or first restore its data on another node: ${restoreCommand(environment, volume)}`;
+}

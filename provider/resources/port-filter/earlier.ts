@@ -1,0 +1,27 @@
+/**
+ * The earlier settings that are still in force in a machine's filter, because a run hasn't finished its stacks yet. They
+ * are stored on the machine: the deletion of the old resource ends them, and can't change the state of the new one.
+ */
+import { type SshConnection } from '../../../core/ssh/session';
+import { type FilterState } from '../../run/run';
+
+const FILE = '/etc/pulumi-swarm/ports/earlier.json';
+const SECONDS = 60;
+
+/** @returns the newest first */
+export async function readEarlier(ssh: SshConnection, signal: AbortSignal): Promise<FilterState[]> {
+  const command = `[ ! -e ${FILE} ] || cat ${FILE}`;
+  const text = await ssh.run('reading its earlier rules for ports', command, { signal, timeoutSeconds: SECONDS });
+  return text.trim() === '' ? [] : (JSON.parse(text) as FilterState[]);
+}
+
+export async function writeEarlier(
+  ssh: SshConnection,
+  earlier: readonly FilterState[],
+  signal: AbortSignal,
+): Promise<void> {
+  const command =
+    earlier.length === 0 ? `rm -f ${FILE}` : `cat >${FILE}.new && sync ${FILE}.new && mv ${FILE}.new ${FILE}`;
+  const options = { signal, timeoutSeconds: SECONDS, ...(earlier.length > 0 && { stdin: JSON.stringify(earlier) }) };
+  await ssh.run('storing its earlier rules for ports', command, options);
+}

@@ -1,0 +1,76 @@
+/** Refuses rules for published ports that a node would break when it comes back with its old ones. */
+import { proxiesMeshPorts } from '../../../core/engine/known-faults';
+import { StepError } from '../../../core/errors';
+import { inRanges, portName, type Sources, sourcesOf } from '../../../core/hosts/published-ports';
+import { type FilteredPort } from '../../../core/settings/values';
+import { type MachineEndpoint } from '../../../core/swarm/endpoints';
+import { type OperationContext } from '../../protocol/resource';
+import { type FilterState, type Run } from '../../run/run';
+import { connectionFailure } from '../../run/unreachable';
+
+/**
+ * Lists the ports of the wanted filter that the applied filter leaves open to more sources.
+ * @param isProxied true if the node also takes IPv6 connections to the routing mesh, as it does in host mode
+ */
+export function portsLeftOpen(applied: FilterState, wanted: FilterState, isProxied: boolean): FilteredPort[] {
+  const listed = new Map(applied.ports.map((port) => [portName(port), port]));
+  const sourcesBefore = (port: FilteredPort): Sources => {
+    const own = listed.get(portName(port));
+    // Without its number, a port of docker-proxy stays open for IPv6.
+    if (!own && (isProxied || port.mode === 'host')) return 'anybody';
+    return sourcesOf({ ...port, loopback: own?.loopback }, applied.rules);
+  };
+  return wanted.ports.filter((port) => {
+    const [before, after] = [sourcesBefore(port), sourcesOf(port, wanted.rules)];
+    return after !== 'anybody' && (before === 'anybody' || before.some((source) => !after.includes(source)));
+  });
+}
+
+/** @throws StepError if an unreachable machine can't keep its applied filter */
+export async function assertCanWait(
+  run: Run,
+  machine: string,
+  filters: { applied: FilterState; wanted: FilterState },
+  context: OperationContext,
+): Promise<void> {
+  const node = await run.downNodes.nodeOf(machine, context);
+  const isProxied = node === undefined || proxiesMeshPorts(node.Description.Engine.EngineVersion);
+  const open = portsLeftOpen(filters.applied, filters.wanted, isProxied);
+  if (open.length === 0) return;
+  const ports = inRanges(open).map(({ first, numbers }) => `${numbers}/${first.protocol}`);
+  const refusal = new StepError({
+    machine,
+    step: 'setting up the rules for published ports',
+    cause: `the node can’t be reached, and its old rules would leave ${ports.join(', ')} open; nothing was released`,
+    fix:
+      `bring ${machine} back, or take it out of the environment file; ` +
+      'or remove the port from its compose file for now, as `tunnel` also reaches unpublished ports',
+  });
+  run.failures.recordContained(context.urn, refusal);
+  if (run.isFirstTime(refusal.message)) throw refusal;
+  throw new StepError({ ...refusal.parts, cause: 'see the error of another node’s rules', fix: undefined });
+}
+
+/**
+ * Keeps a working node from changing its filter if the filter of a node that is down will refuse the same change. All
+ * nodes have the same rules for the ports of the routing mesh.
+ * @throws StepError
+ */
+export async function assertOthersCanWait(
+  run: Run,
+  machine: string,
+  { applied, wanted: all }: { applied: FilterState; wanted: FilterState },
+  context: OperationContext,
+): Promise<void> {
+  const wanted = { ...all, ports: all.ports.filter(({ mode }) => mode === 'ingress') };
+  if (portsLeftOpen(applied, wanted, true).length === 0) return;
+  for (const other of run.endpoints.filter(({ name }) => name !== machine)) {
+    if (await isOff(run, other, context)) await assertCanWait(run, other.name, { applied, wanted }, context);
+  }
+}
+
+/** A node with a stopped Docker is Down too, but gets its rules. */
+async function isOff(run: Run, machine: MachineEndpoint, context: OperationContext): Promise<boolean> {
+  if (!(await run.downNodes.isDown(machine.name, context))) return false;
+  return (await connectionFailure(run, machine, context)) !== undefined;
+}

@@ -1,0 +1,116 @@
+/** Decides which tags a deployment looks up, and which images the other services keep. */
+import { hasName, normalImage } from '../../../core/compose/image';
+import { type ServiceModel, type StackModel } from '../../../core/compose/model';
+import { mountsOf } from '../../../core/compose/swarm-spec/mounts';
+import { grouped } from '../../../core/records';
+import { isBuiltOnNodes } from '../../../core/registries';
+import { storageOf } from '../../../core/swarm/services/change';
+import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
+import { getResolved } from '../../run/inputs';
+import { type StackInputs, type StackOutputs } from './properties';
+
+type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
+type Pull = Pick<PreviewInputs<StackInputs>, 'pull'>;
+
+/** The services that name one tag. */
+interface TagUsers {
+  tag: string;
+  /** Names in the compose file, sorted. */
+  services: string[];
+  /** The services that write to a volume or a folder. A newer image may change their data for good. */
+  withData: string[];
+}
+
+/** True if `pull` has a value that no deployment has applied yet. */
+export function isPullAsked({ inputs, outputs }: Before, { pull }: Pull): boolean {
+  return pull !== undefined && (pull !== inputs.pull || outputs.isPullPending === true);
+}
+
+export function pullChanges(before: Before, news: Pull): Diff['changes'] {
+  return news.pull !== undefined && news.pull !== before.inputs.pull ? { pull: { kind: 'update' } } : {};
+}
+
+/** Lists all tags for `pull`; else the tags of failed services without data, as a newly pushed image may be the fix. */
+export function tagsToLookUp(before: Before, { model, pull }: Pull & { model: StackModel }): string[] {
+  const isLookedUp = (users: TagUsers): boolean =>
+    isPullAsked(before, { pull }) || (hasFailed(users, before) && users.withData.length === 0);
+  return usersOfTags(model)
+    .filter(isLookedUp)
+    .map(({ tag }) => tag);
+}
+
+/**
+ * Returns the image that each service runs without a look-up, for the tags that the stack runs already. The services of
+ * a tag get the same image, preferably that of a service with data. Only two services with data can keep different ones.
+ * @param imageOf returns the image that a service has had so far
+ */
+export function keptImages(model: StackModel, imageOf: (service: string) => string | undefined): Map<string, string> {
+  const kept = usersOfTags(model).flatMap(({ tag, services, withData }) => {
+    const ownImage = (service: string): string | undefined => {
+      const image = imageOf(service);
+      return image !== undefined && hasName(image, tag) ? image : undefined;
+    };
+    const images = [...withData, ...services].flatMap((service) => ownImage(service) ?? []);
+    const shared = images.find((image) => image.includes('@')) ?? images[0];
+    if (shared === undefined) return [];
+    return services.map((service) => [service, (withData.includes(service) && ownImage(service)) || shared] as const);
+  });
+  return new Map(kept);
+}
+
+export function deployedImage(deployed: StackOutputs['deployed'], service: string): string | undefined {
+  return deployed[service]?.image as string | undefined;
+}
+
+/** Returns a line for each service whose image may change, or stays, for another reason than its line in the file. */
+export function tagLines(
+  before: Before,
+  news: PreviewInputs<StackInputs>,
+  isSecret: (keys: readonly string[]) => boolean,
+): string[] {
+  const model = getResolved(news.model) as StackModel | undefined;
+  const named = (services: readonly string[]): string[] =>
+    services.filter((service) => !isSecret(['services', service, 'image']));
+  const all = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !tag.includes('@')) : [];
+  if (isPullAsked(before, news)) {
+    return [
+      'images: looking up all tags again (tasks are replaced if a tag has a newer image)',
+      ...named(all.flatMap(({ withData }) => withData)).map(
+        (service) => `services.${service}.image: has data, and is upgraded if its tag has a newer image`,
+      ),
+    ];
+  }
+  if (!model) return [];
+  const kept = keptImages(model, (service) => deployedImage(before.outputs.deployed, service));
+  const linesOf = (users: TagUsers): string[] => {
+    const { services, withData } = users;
+    const lines = (some: readonly string[], text: string): string[] =>
+      named(some).map((service) => `services.${service}.image: ${text}`);
+    if (hasFailed(users, before)) {
+      return withData.length === 0
+        ? lines(services, 'its tag is looked up again, as a newer image may fix the failure')
+        : lines(withData, 'has data, so its tag is not looked up again; to get a newer image, change `pull`');
+    }
+    const joining = services.filter(
+      (service) => kept.has(service) && kept.get(service) !== deployedImage(before.outputs.deployed, service),
+    );
+    return lines(joining, 'gets the image that the stack runs under this tag; to get a newer one, change `pull`');
+  };
+  return all.flatMap(linesOf);
+}
+
+function hasFailed({ services }: TagUsers, { outputs: { failedServices = [] } }: Before): boolean {
+  return services.some((service) => failedServices.includes(service));
+}
+
+function usersOfTags({ services, volumes }: StackModel): TagUsers[] {
+  const hasData = (service: ServiceModel): boolean =>
+    storageOf({ ContainerSpec: { Image: service.image, Mounts: mountsOf(service.volumes, { stack: 'any', volumes }) } })
+      .length > 0;
+  const sorted = Object.entries(services).sort(([one], [other]) => (one < other ? -1 : 1));
+  return [...grouped(sorted, ([, { image }]) => normalImage(image))].map(([tag, users]) => ({
+    tag,
+    services: users.map(([name]) => name),
+    withData: users.filter(([, service]) => hasData(service)).map(([name]) => name),
+  }));
+}
