@@ -7,7 +7,7 @@ import { messageOf, withFix } from '../core/errors';
 import { type Exposure, type PortRules, servicePorts } from '../core/hosts/published-ports';
 import { servedNames } from '../core/https/route-labels';
 import { HTTPS_STACK, PROXY_LABEL, PROXY_SERVICE } from '../core/https/sites';
-import { isRecordOrList, mapValues } from '../core/records';
+import { grouped, isRecordOrList, mapValues } from '../core/records';
 import { type Connection } from '../core/ssh/connection';
 import { withLoginOf } from '../core/ssh/login';
 import { withoutConnectionLines } from '../core/state/connection-encoding';
@@ -219,6 +219,13 @@ export function filteringNodesAmong(resources: readonly StoredResource[]): Store
     resources.filter(({ type }) => type === 'swarm:index:PortFilter').map(({ inputs }) => nameIn(inputs)),
   );
   return nodesAmong(resources).filter(({ name }) => names.has(name));
+}
+
+/** Returns the built images of the last `up`, by the names of the machines. */
+export function builtImagesAmong(resources: readonly StoredResource[]): Map<string, string[]> {
+  const all = resources.filter(({ type }) => type === 'swarm:index:NodeImage');
+  const byMachine = [...grouped(all, ({ inputs }) => nameIn(inputs))];
+  return new Map(byMachine.map(([name, own]) => [name, own.map(({ inputs }) => (inputs as { image: string }).image)]));
 }
 
 /** Lists the changes that a run has left for nodes that were down. */

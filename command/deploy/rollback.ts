@@ -18,7 +18,7 @@ import { type RunningEnvironment, withEnvironment } from '../open';
 import { environmentFile, readEnvironment, settingsIn } from '../project/environment-file';
 import { UsageError } from '../project/project';
 import { exclusively } from '../project/state/exclusive';
-import { stacksAmong, type StoredStack } from '../stored';
+import { builtImagesAmong, stacksAmong, type StoredStack } from '../stored';
 import { type NamedEnvironment, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
@@ -93,7 +93,9 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
   const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) console.error(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
   const { installSeconds } = withDefaultLimits(running.nodes[0]?.limits);
-  await provideBuiltImages({ ...plan, time: to.time }, running.nodes, running, installSeconds, context);
+  const images = builtImagesAmong(running.resources);
+  const machines = running.nodes.map((node) => ({ ...node, images: images.get(node.name) }));
+  await provideBuiltImages({ ...plan, time: to.time }, machines, running, installSeconds, context);
   await refreshingAfter(running, stored, async () => {
     await rollBackStack({ environment, stack, history, to, registries, limitSeconds, machineOf }, onManager, context);
     console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);

@@ -3,7 +3,7 @@ import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { addressOf, isNamed, isReady } from '../../core/swarm/membership/nodes';
+import { addressOf, hostnameOf, isReady } from '../../core/swarm/membership/nodes';
 import { pause, whenAborted } from '../../core/time-limit';
 import { type Access, type AccessContext } from './access';
 
@@ -15,10 +15,13 @@ const SHARED_MS = 2000;
 
 type Context = Pick<AccessContext, 'signal'>;
 
+/** By name in lowercase. */
+type NodesByMachine = ReadonlyMap<string, ApiNode>;
+
 export class DownNodes {
   /** The managers to ask. Without any, no machine counts as Down. */
   managers: readonly MachineEndpoint[] = [];
-  private latest?: { at: number; nodes: Promise<ApiNode[]> };
+  private latest?: { at: number; nodes: Promise<NodesByMachine> };
 
   /** @param machineAt returns the name of the machine with an advertise address, if it is known */
   constructor(
@@ -26,22 +29,21 @@ export class DownNodes {
     private readonly machineAt: (address: string) => string | undefined = () => undefined,
   ) {}
 
-  /** Lists all nodes; none if no manager answers, as before the swarm is formed. */
-  async list({ signal }: Context): Promise<ApiNode[]> {
-    if (!this.latest || Date.now() - this.latest.at > SHARED_MS) {
-      const latest = { at: Infinity, nodes: this.read(signal) };
+  /**
+   * Returns the nodes by the names of their machines; none if no manager answers, as before the swarm is formed.
+   * @param maxAgeMs how old an earlier answer may be
+   */
+  async byMachine({ signal }: Context, maxAgeMs = SHARED_MS): Promise<NodesByMachine> {
+    if (!this.latest || Date.now() - this.latest.at > maxAgeMs) {
+      const latest = { at: Infinity, nodes: this.read(signal).then((nodes) => this.index(nodes)) };
       this.latest = latest;
       void latest.nodes.then(() => (latest.at = Date.now()));
     }
     return this.latest.nodes;
   }
 
-  /** Returns a machine's node: of several entries, the one that is Ready, or else the newest. */
-  async nodeOf(name: string, context: Context): Promise<ApiNode | undefined> {
-    const entries = (await this.list(context))
-      .filter((node) => isNamed(node, { name }) || this.machineAt(addressOf(node)) === name)
-      .sort((one, other) => (one.CreatedAt < other.CreatedAt ? 1 : -1));
-    return entries.find(isReady) ?? entries[0];
+  async nodeOf(name: string, context: Context, maxAgeMs?: number): Promise<ApiNode | undefined> {
+    return (await this.byMachine(context, maxAgeMs)).get(name.toLowerCase());
   }
 
   async isDown(name: string, context: Context): Promise<boolean> {
@@ -68,6 +70,14 @@ export class DownNodes {
       forget();
       attempt.abort(new Error('the login has ended'));
     }
+  }
+
+  /** Of several entries for one machine, takes the one that is Ready, or else the newest. */
+  private index(nodes: readonly ApiNode[]): NodesByMachine {
+    const ranked = nodes.toSorted(
+      (one, other) => Number(isReady(one)) - Number(isReady(other)) || (one.CreatedAt < other.CreatedAt ? -1 : 1),
+    );
+    return new Map(ranked.map((node) => [(this.machineAt(addressOf(node)) ?? hostnameOf(node)).toLowerCase(), node]));
   }
 
   private async read(signal: AbortSignal): Promise<ApiNode[]> {

@@ -3,7 +3,7 @@ import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type NodeEndpoint } from '../../core/swarm/endpoints';
-import { isAt, isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { isAt, isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { lacksImageOf, shortImage, withoutMissingImageConstraint } from '../../core/swarm/missing-images';
 import { type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, type RollbackPlan, type RunningStack } from '../../core/swarm/releases/rollback';
@@ -98,6 +98,11 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
   await release(onManager, isChanging, context);
 }
 
+export interface MachineWithImages extends NodeEndpoint {
+  /** The built images that the last `up` has brought to it. Default: unknown. */
+  images?: readonly string[];
+}
+
 /**
  * Copies the built images of these services to the nodes that lack them, such as nodes that have joined since. A node that
  * doesn't answer gets a label instead, which keeps the services off it.
@@ -106,7 +111,7 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
  */
 export async function provideBuiltImages(
   { specs, time }: Pick<RollbackPlan, 'specs'> & Pick<Release, 'time'>,
-  machines: readonly NodeEndpoint[],
+  machines: readonly MachineWithImages[],
   { logIn, onManager }: SwarmAccess,
   seconds: number,
   context: StepContext,
@@ -140,9 +145,11 @@ export async function provideBuiltImages(
       await Promise.all(lacking.map(({ ssh }) => original.copyTo(ssh, context))).finally(() => original.close());
       for (const { node } of alike) await markImagePresent(onManager, node, image, context);
     }
-    for (const node of nodes.filter((one) => !stocks.some((stock) => stock.node === one))) {
+    for (const node of nodes.filter((one) => !isStaleJoin(one) && !stocks.some((stock) => stock.node === one))) {
       // A node that was a member at the time of the release has got either the image or the label then.
-      if (!lacksImageOf(node, spec) && Date.parse(node.CreatedAt) <= Date.parse(time)) continue;
+      const wasMember = Date.parse(node.CreatedAt) <= Date.parse(time);
+      const hasGotIt = machines.some((machine) => isAt(node, machine) && machine.images?.includes(image));
+      if (!lacksImageOf(node, spec) && (wasMember || hasGotIt)) continue;
       await markImageMissing(onManager, node, image, context);
       context.warn(
         `${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its services run on the other nodes`,

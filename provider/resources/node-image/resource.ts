@@ -88,6 +88,9 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     const canWait = isOnlyUnchecked(this.diff(old, inputs)) && !old.outputs.isPending;
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
     const outputs = await this.provide(inputs, context);
+    // Without a manager, the node still has the label which says that it lacks the image.
+    if (old.outputs.isPending && (await this.run.downNodes.byMachine(context, Infinity)).size === 0)
+      return { ...outputs, isPending: true };
     // Stacks remove old versions of the environment's own images, as only they know what a rollback needs.
     if (!isBuiltOnNodes(inputs.image) && !outputs.isPending)
       await removeOldVersions(
@@ -138,7 +141,8 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       if (!(error instanceof StepError) || this.run.isFirstTime(error.message)) throw error;
       throw new StepError({ ...error.parts, cause: 'see the error of another node’s image', fix: undefined });
     }
-    const node = await this.run.downNodes.nodeOf(name, context);
+    // Only earlier runs can have set the label, so any list of this run will do.
+    const node = await this.run.downNodes.nodeOf(name, context, Infinity);
     if (node) await this.label(inputs, context, (onManager) => markImagePresent(onManager, node, image, context));
     return { name, image };
   }

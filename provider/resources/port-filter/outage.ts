@@ -3,7 +3,6 @@ import { proxiesMeshPorts } from '../../../core/engine/known-faults';
 import { StepError } from '../../../core/errors';
 import { inRanges, portName, type Sources, sourcesOf } from '../../../core/hosts/published-ports';
 import { type FilteredPort } from '../../../core/settings/values';
-import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { type OperationContext } from '../../protocol/resource';
 import { type FilterState, type Run } from '../../run/run';
 import { connectionFailure } from '../../run/unreachable';
@@ -64,13 +63,13 @@ export async function assertOthersCanWait(
 ): Promise<void> {
   const wanted = { ...all, ports: all.ports.filter(({ mode }) => mode === 'ingress') };
   if (portsLeftOpen(applied, wanted, true).length === 0) return;
-  for (const other of run.endpoints.filter(({ name }) => name !== machine)) {
-    if (await isOff(run, other, context)) await assertCanWait(run, other.name, { applied, wanted }, context);
+  const nodes = await run.downNodes.byMachine(context);
+  const down = run.endpoints.filter(
+    ({ name }) => name !== machine && nodes.get(name.toLowerCase())?.Status.State === 'down',
+  );
+  for (const other of down) {
+    // A node with a stopped Docker is Down too, but gets its rules.
+    if ((await connectionFailure(run, other, context)) !== undefined)
+      await assertCanWait(run, other.name, { applied, wanted }, context);
   }
-}
-
-/** A node with a stopped Docker is Down too, but gets its rules. */
-async function isOff(run: Run, machine: MachineEndpoint, context: OperationContext): Promise<boolean> {
-  if (!(await run.downNodes.isDown(machine.name, context))) return false;
-  return (await connectionFailure(run, machine, context)) !== undefined;
 }
