@@ -5,6 +5,7 @@ import { STACK_LABEL } from '../../core/compose/objects';
 import type { ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
+import { isHalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
 import { DEFAULT_CONVERGE_SECONDS } from '../../operations/access/limits';
 import { loggingContext } from '../../operations/context';
@@ -47,7 +48,9 @@ export function addRestart(program: Command): void {
       (error: unknown) => {
         if (!signal.aborted) throw error;
         const fix = `see how far it is: ${inspectCommand('tasks', environment, name)}`;
-        throw new Error(withFix('interrupted; swarm goes on with a restart that has begun', fix), { cause: error });
+        throw new Error(withFix('interrupted; swarm goes on with a rolling update that has begun', fix), {
+          cause: error,
+        });
       },
     );
   });
@@ -65,7 +68,7 @@ export function assertRestartable(environment: string, { Spec, ServiceStatus }: 
       ),
     );
   }
-  if ((Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
+  if (!isHalted(Spec) && (Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
     throw new Error(`${Name} has no tasks to restart: ${Mode.Global ? 'no node fits it' : 'it has 0 replicas'}`);
   }
 }

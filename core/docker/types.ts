@@ -133,11 +133,14 @@ export interface ApiPort {
 }
 
 export interface UpdateConfig {
+  /** Tasks that are replaced at the same time; 0: all. */
+  Parallelism?: number;
   /** Nanoseconds between two tasks. */
   Delay?: number;
   /** Nanoseconds for which a new task is watched for failures. */
   Monitor?: number;
   FailureAction?: string;
+  Order?: string;
   [more: string]: unknown;
 }
 
@@ -147,7 +150,7 @@ export interface ServiceSpec {
   TaskTemplate: TaskSpec;
   Mode: ServiceMode;
   UpdateConfig?: UpdateConfig;
-  RollbackConfig?: object;
+  RollbackConfig?: UpdateConfig;
   EndpointSpec?: { Mode?: string; Ports?: ApiPort[] };
 }
 

@@ -14,6 +14,7 @@ import {
   nodeShell,
   type WaitingShell,
 } from '../../core/swarm/services/fresh';
+import { graceSecondsOf } from '../../core/swarm/services/slow-stop';
 import { isWanted, reasonOf } from '../../core/swarm/services/tasks';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
 import { authenticationFor, type Logins, loginsFor } from '../access/registry-logins';
@@ -40,8 +41,6 @@ export interface FreshContainer {
 /** A manager removes the service after this long without a sign of life from the command. */
 const SILENCE_SECONDS = 120;
 const HEARTBEAT_MILLISECONDS = 15_000;
-/** Swarm's default for `stop_grace_period`, in nanoseconds. */
-const DEFAULT_GRACE = 10e9;
 const REMOVAL_SECONDS = 30;
 
 class NoShell extends Error {}
@@ -171,7 +170,7 @@ async function remove(onManager: RunOnManager, machine: ConnectedMachine, spec: 
   const wait = {
     machine: machine.name,
     step: 'the container to be gone',
-    limitSeconds: (spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? DEFAULT_GRACE) / 1e9 + REMOVAL_SECONDS,
+    limitSeconds: graceSecondsOf(spec.TaskTemplate) + REMOVAL_SECONDS,
     intervalMs: 100,
     fix: 'see `docker ps --all` there',
   };

@@ -1,7 +1,8 @@
 /** Replaces the tasks of a service in a rolling update. */
 import { STACK_LABEL } from '../../core/compose/objects';
-import { type ApiService } from '../../core/docker/types';
+import { type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import { volumesText } from '../../core/swarm/volumes/local';
 import { nodesText } from '../../core/swarm/volumes/location';
@@ -9,6 +10,7 @@ import { type RunOnManager } from '../access/access';
 import { changeService, readSwarm } from '../access/services';
 import { type StepContext } from '../context';
 import { hold, release, type Selection, servicesToHold } from '../volumes/holds';
+import { forgetHalt, haltBeforeUpdate, resume } from './halt';
 import { waitForServices } from './wait';
 
 /**
@@ -29,12 +31,14 @@ export async function restartService(
   for (const { nodes, volumes } of stateful)
     context.info(`stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   if (stateful.length > 0) await hold(onManager, stateful, context);
-  const service = await onManager(({ api }) => api.service(id, context));
-  const ForceUpdate = forceUpdateOf(service) + 1;
-  await changeService(onManager, id, context, (spec) => ({
-    ...spec,
-    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate },
-  }));
+  const read = (): Promise<ApiService> => onManager(({ api }) => api.service(id, context));
+  const found = await read();
+  const ForceUpdate = forceUpdateOf(found) + 1;
+  const restarted = (spec: ServiceSpec): ServiceSpec =>
+    unhalted({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } });
+  const wasHalted = await haltBeforeUpdate(onManager, found, restarted(found.Spec), context);
+  const service = wasHalted ? await read() : found;
+  await changeService(onManager, id, context, restarted);
   const { services } = await waitForServices(
     {
       stack: Labels?.[STACK_LABEL],
@@ -47,7 +51,15 @@ export async function restartService(
     onManager,
     context,
   );
+  if (wasHalted && services[0]) {
+    const now = await read();
+    if (isHalted(now.Spec)) {
+      // Swarm has rolled the restart back, to the halted spec.
+      await haltBeforeUpdate(onManager, now, unhalted(now.Spec), context);
+      await resume(onManager, id, context);
+    } else if (!services[0].failed) await forgetHalt(onManager, id, context);
+  }
   // After a failure the hold stays, as the next tasks would start elsewhere.
-  if (stateful.length > 0 && services[0]?.failed === false) await release(onManager, isThisOne, context);
+  if ((stateful.length > 0 || wasHalted) && services[0]?.failed === false) await release(onManager, isThisOne, context);
   return services[0];
 }

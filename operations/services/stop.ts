@@ -1,6 +1,7 @@
-import { type ServiceSpec } from '../../core/docker/types';
+import { type ApiFilter, type ApiTask, type ServiceSpec } from '../../core/docker/types';
 import { isScheduled, suspended, withRunStopped } from '../../core/swarm/schedules/marks';
 import { isGlobal, isJob } from '../../core/swarm/services/mode';
+import { DEFAULT_GRACE_SECONDS, graceSecondsOf, LONGEST_SAFE_GRACE_SECONDS } from '../../core/swarm/services/slow-stop';
 import { unfinished } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { changeService } from '../access/services';
@@ -10,8 +11,6 @@ import { type StepContext } from '../context';
 /** No node has this id, so a service with this constraint runs nowhere. */
 export const NOWHERE = 'node.id==none';
 
-/** Time that Docker gives a container to stop if its service has no `stop_grace_period`. */
-const DEFAULT_GRACE_SECONDS = 10;
 /** Time for the swarm to notice that containers have ended. */
 const NOTICE_SECONDS = 60;
 
@@ -32,22 +31,48 @@ export async function stopServices(
   const all = await on(({ api }) => api.services({}, { signal }));
   const services = all.filter(({ Spec }) => names.includes(Spec.Name) && !isJob(Spec.Mode));
   await Promise.all(services.map(({ ID }) => changeService(on, ID, context, stop)));
-  const graces = services.map(({ Spec }) => graceSecondsOf(Spec));
+  if (services.length === 0) return;
+  const graces = services.map(({ Spec }) => graceSecondsOf(Spec.TaskTemplate));
+  const filter = { service: services.map(({ ID }) => ID) };
+  await waitUntilEnded(names.join(', '), graces, context, () => readUnfinished(on, filter, context));
+}
+
+/**
+ * Waits until tasks that were told to stop have ended.
+ * @param subject the services or the node, for messages
+ * @param graces the seconds that the tasks may take
+ * @param readTasks lists the tasks that are left
+ * @throws StepError if they take much longer
+ */
+export async function waitUntilEnded(
+  subject: string,
+  graces: readonly number[],
+  context: Pick<StepContext, 'signal' | 'status'>,
+  readTasks: () => Promise<ApiTask[]>,
+): Promise<void> {
+  const longest = Math.max(DEFAULT_GRACE_SECONDS, ...graces);
   const wait = {
-    machine: names.join(', '),
+    machine: subject,
     step: 'its containers to end',
-    limitSeconds: Math.max(DEFAULT_GRACE_SECONDS, ...graces) + NOTICE_SECONDS,
+    limitSeconds: longest + NOTICE_SECONDS,
+    // A wait that may take minutes asks the manager less often.
+    intervalMs: longest > LONGEST_SAFE_GRACE_SECONDS ? 1000 : undefined,
     fix: 'find the containers that still run with `docker service ps`, stop them, then run this again',
   };
   await waitUntil(wait, context, async (): Promise<Observation<true>> => {
-    const ids = services.map(({ ID }) => ID);
-    if (ids.length === 0) return { done: true };
-    const [tasks, nodes] = await on(({ api }) =>
-      Promise.all([api.tasks({ service: ids }, { signal }), api.nodes({}, { signal })]),
-    );
-    const running = unfinished(tasks, nodes).length;
-    return running === 0 ? { done: true } : { pending: `${running} still running` };
+    const { length } = await readTasks();
+    return length === 0 ? { done: true } : { pending: `${length} still running` };
   });
+}
+
+/** Lists the tasks that haven't ended, on nodes that are Ready. */
+export async function readUnfinished(
+  on: RunOnManager,
+  filter: ApiFilter,
+  { signal }: Pick<StepContext, 'signal'>,
+): Promise<ApiTask[]> {
+  const [tasks, nodes] = await on(({ api }) => Promise.all([api.tasks(filter, { signal }), api.nodes({}, { signal })]));
+  return unfinished(tasks, nodes);
 }
 
 /** Returns the specification of the same service with no tasks. */
@@ -58,8 +83,4 @@ export function stopped(spec: ServiceSpec): ServiceSpec {
   const constraints = placement?.Constraints ?? [];
   if (constraints.includes(NOWHERE)) return spec;
   return { ...spec, TaskTemplate: { ...task, Placement: { ...placement, Constraints: [...constraints, NOWHERE] } } };
-}
-
-function graceSecondsOf({ TaskTemplate: { ContainerSpec: container } }: ServiceSpec): number {
-  return (container?.StopGracePeriod ?? DEFAULT_GRACE_SECONDS * 1e9) / 1e9;
 }

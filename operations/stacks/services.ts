@@ -1,11 +1,13 @@
 /** Creates, updates and removes the services of a stack. Each update is based on the version that was just read. */
 import { setTimeout } from 'node:timers/promises';
 import { ApiError } from '../../core/docker/engine-api';
-import { type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
 import { changeOf, excludes, storageOf, updateFor } from '../../core/swarm/services/change';
+import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
+import { graceSecondsOf } from '../../core/swarm/services/slow-stop';
 import { canonical, unfinished } from '../../core/swarm/services/tasks';
 import { type ConnectedMachine } from '../access/access';
 import { authenticationFor, type Logins } from '../access/registry-logins';
@@ -13,6 +15,7 @@ import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { ignoreNotFound, readSwarm, isRace, stackFilter } from '../access/services';
 import { waitUntil, type Observation } from '../access/wait';
 import { type StepContext } from '../context';
+import { haltBeforeUpdate } from '../services/halt';
 import { changeBetweenRuns } from './between-runs';
 import { viewServices, type ServicesView } from './view';
 
@@ -33,6 +36,8 @@ export interface Wave {
   previousVersions: Map<string, number>;
   /** Names of created services; extended during the deployment. */
   created: Set<string>;
+  /** Ids of the services that were halted for their update; extended during the deployment. */
+  halted: Set<string>;
   /** Previous specs of removed services, by service name; extended during the deployment. */
   removed: Map<string, ServiceSpec>;
   /**
@@ -42,10 +47,17 @@ export interface Wave {
 }
 
 /** The settings of a deployment, without the record of what it has done. */
-export type WantedServices = Omit<Wave, 'previousVersions' | 'created' | 'removed' | 'unchangedChecks'>;
+export type WantedServices = Omit<Wave, 'previousVersions' | 'created' | 'halted' | 'removed' | 'unchangedChecks'>;
 
 export function newWave(wanted: WantedServices): Wave {
-  return { ...wanted, previousVersions: new Map(), created: new Set(), removed: new Map(), unchangedChecks: new Map() };
+  return {
+    ...wanted,
+    previousVersions: new Map(),
+    created: new Set(),
+    halted: new Set(),
+    removed: new Map(),
+    unchangedChecks: new Map(),
+  };
 }
 
 /** Creates and updates services at the same time. Can be repeated on another manager, and then skips what is done. */
@@ -82,7 +94,7 @@ export async function retryUntilPortsAreFree(
   }
 }
 
-function isPortTaken(error: unknown): boolean {
+export function isPortTaken(error: unknown): boolean {
   return error instanceof ApiError && /port .* is already in use by service/.test(error.parts.cause);
 }
 
@@ -97,15 +109,35 @@ async function applyService(
     await changeBetweenRuns(manager.api, spec, wave, context, (now) => change(manager, spec, wave, now, context));
     return;
   }
+  const readServices = (): Promise<ServicesView> => viewServices(manager.api, wave.stack, context.signal);
+  const current = (await haltIfSlow(manager, spec, wave, view, context)) ? await readServices() : view;
   try {
-    await change(manager, spec, wave, view, context);
+    await change(manager, spec, wave, current, context);
   } catch (error) {
     if (!isRace(error)) throw error;
-    const again = await viewServices(manager.api, wave.stack, context.signal);
-    await change(manager, spec, wave, again, context).catch((repeated: unknown) => {
+    await change(manager, spec, wave, await readServices(), context).catch((repeated: unknown) => {
       throw isRace(repeated) ? concurrentChangeError(wave.stack, spec.Name) : repeated;
     });
   }
+}
+
+/** Stops the old tasks of a service if swarm might not wait for them. @returns true if the view is outdated then */
+async function haltIfSlow(
+  manager: ConnectedMachine,
+  spec: ServiceSpec,
+  { forced, halted }: Wave,
+  { services, networkNames }: ServicesView,
+  context: StepContext,
+): Promise<boolean> {
+  const running = services.find(({ Spec }) => Spec.Name === spec.Name);
+  const times = forced.get(spec.Name);
+  // An earlier run may have been interrupted after its update.
+  if (running && isHalted(running.PreviousSpec)) halted.add(running.ID);
+  if (!running || changeOf(running, spec, networkNames, times) === 'keep') return false;
+  const next = updateFor(running, spec, networkNames, times);
+  const isStopped = await haltBeforeUpdate((work) => work(manager), running, next, context);
+  if (isStopped) halted.add(running.ID);
+  return isStopped;
 }
 
 async function change(
@@ -135,7 +167,7 @@ async function change(
   }
   if (running && kind === 'replace') {
     // Swarm can't change the mode of a service.
-    removed.set(spec.Name, running.Spec);
+    removed.set(spec.Name, unhalted(running.Spec));
     await removeService(manager, running, context);
   }
   unchangedChecks.set(spec.Name, (now) => {
@@ -169,18 +201,23 @@ async function waitForStorage(
 ): Promise<void> {
   const wanted = storageOf(TaskTemplate);
   if (wanted.length === 0) return;
-  const wait = {
-    machine: `service ${Name}`,
-    step: 'other tasks to release its volumes or folders',
-    limitSeconds: DEFAULT_CONVERGE_SECONDS,
-    fix: 'find out why these tasks don’t stop (docker stack ps), then run it again',
-  };
-  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+  const readUsers = async (): Promise<ApiTask[]> => {
     const { services, tasks, nodes } = await readSwarm((work) => work(manager), context);
-    const left = unfinished(tasks, nodes).filter(
+    return unfinished(tasks, nodes).filter(
       ({ ServiceID, Spec }) =>
         !services.some(({ ID }) => ID === ServiceID) && storageOf(Spec).some((place) => wanted.includes(place)),
     );
+  };
+  const graces = (await readUsers()).map(({ Spec }) => graceSecondsOf(Spec));
+  if (graces.length === 0) return;
+  const wait = {
+    machine: `service ${Name}`,
+    step: 'other tasks to release its volumes or folders',
+    limitSeconds: DEFAULT_CONVERGE_SECONDS + Math.max(...graces),
+    fix: 'find out why these tasks don’t stop (docker stack ps), then run it again',
+  };
+  await waitUntil(wait, context, async (): Promise<Observation<true>> => {
+    const left = await readUsers();
     return left.length === 0
       ? { done: true }
       : { pending: left.map(({ ID }) => `task ${ID} is still running`).join(', ') };
@@ -234,7 +271,7 @@ export async function pruneServices(
 ): Promise<void> {
   const services = await manager.api.services(stackFilter(stack), { signal: context.signal });
   for (const service of services.filter(isUnwanted)) {
-    removed.set(service.Spec.Name, service.Spec);
+    removed.set(service.Spec.Name, unhalted(service.Spec));
     await removeService(manager, service, context);
   }
 }

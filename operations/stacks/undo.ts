@@ -1,18 +1,22 @@
 /** Takes a failed deployment back, unless the compose file sets another failure action. */
-import { type ApiService, type ApiTask } from '../../core/docker/types';
+import { type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
+import { mayOverlap } from '../../core/swarm/services/slow-stop';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
+import { forgetHalt, haltBeforeUpdate } from '../services/halt';
 import { waitForServices } from '../services/wait';
 import {
   applyServices,
   createService,
+  isPortTaken,
   newWave,
   removeService,
   retryUntilPortsAreFree,
@@ -38,26 +42,31 @@ export async function undoDeployment(
       services.flatMap(({ ID, PreviousSpec }) => {
         // The runs of a scheduled job overwrite its previous spec.
         const previous = found.services.find((service) => service.ID === ID)?.Spec ?? PreviousSpec;
-        return previous && wave.previousVersions.has(ID) ? [[ID, previous] as const] : [];
+        return previous && wave.previousVersions.has(ID) ? [[ID, unhalted(previous)] as const] : [];
       }),
     );
     const plan = planUndo({ ...wave, updated, removed: [...wave.removed.values()], failed }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
-    await revert(plan, wave, onManager, context);
+    const slow = slowToRevert(plan, services);
+    await revert(plan, slow, wave, onManager, context);
     if (scheduled.length > 0)
       await onManager((manager) => applyServices(manager, newWave({ ...wave, specs: scheduled }), context));
     const selfReverted = services.filter(
       ({ ID, UpdateStatus }) => updated.has(ID) && UpdateStatus?.State.startsWith('rollback'),
     );
     const back = [...plan.reverted.map(({ Spec }) => Spec.Name), ...plan.restored.map(({ Name }) => Name)];
+    const returning = new Set([...back, ...selfReverted.map(({ Spec }) => Spec.Name), ...slow.map(({ Name }) => Name)]);
+    const wasHalted = (id: string): boolean => found.services.some(({ ID, Spec }) => ID === id && isHalted(Spec));
     // A service that didn't run before won't now.
     const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
-      .services.filter(
-        ({ converged, name }) =>
-          converged && (back.includes(name) || selfReverted.some(({ Spec }) => Spec.Name === name)),
-      )
+      .services.filter(({ converged, id, name }) => (converged || wasHalted(id)) && returning.has(name))
       .map(({ name }) => name);
     const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), onManager, context);
+    // Not for a service that stays although it has failed: swarm would go on with its paused update.
+    const settled = services.filter(
+      (service) => isAmong(slow, service) || (wave.halted.has(service.ID) && !failed.has(service.ID)),
+    );
+    for (const { ID } of settled) await forgetHalt(onManager, ID, context);
     const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
     const ran = jobs.flatMap((job) => runOf(job, tasks));
     return [...outcomeOf(back, plan), ...ran, ...missing];
@@ -75,22 +84,53 @@ function runOf(job: ApiService, tasks: readonly ApiTask[]): string[] {
   return [`the job ${job.Spec.Name} has ${verb} in its new version, which is not undone`];
 }
 
+/**
+ * Returns the specs to go back to for the services that swarm's own rollback can't take back: it would start their old
+ * version too early, or return to a halt. Also lists the services that are halted now, such as after that rollback.
+ */
+function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): ServiceSpec[] {
+  return services.flatMap((service) => {
+    const { Spec, PreviousSpec } = service;
+    if (isHalted(Spec)) return [unhalted(Spec)];
+    if (!PreviousSpec || !reverted.includes(service)) return [];
+    return isHalted(PreviousSpec) || mayOverlap(Spec, PreviousSpec) ? [unhalted(PreviousSpec)] : [];
+  });
+}
+
+function isAmong(specs: readonly ServiceSpec[], { Spec }: ApiService): boolean {
+  return specs.some(({ Name }) => Name === Spec.Name);
+}
+
+/** @param slow see {@link slowToRevert} */
 async function revert(
   { reverted, discarded, restored }: UndoPlan,
-  { logins }: Wave,
+  slow: readonly ServiceSpec[],
+  wave: Wave,
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<void> {
-  for (const service of discarded) await onManager((manager) => removeService(manager, service, context));
-  // A port may have moved from one service to another, which has to release it first.
-  await Promise.all(
-    reverted
-      .filter(({ Spec }) => !isScheduled(Spec))
-      .map((service) => {
-        context.status(`rolling back the service ${service.Spec.Name}`);
-        return retryUntilPortsAreFree(() => onManager((manager) => rollBack(manager, service, context)), context);
-      }),
-  );
+  const { logins } = wave;
+  for (const service of discarded) {
+    const predecessor = restored.find(({ Name }) => Name === service.Spec.Name);
+    if (predecessor) await haltBeforeUpdate(onManager, service, predecessor, context);
+    await onManager((manager) => removeService(manager, service, context));
+  }
+  const slowWave = newWave({ ...wave, specs: slow, forced: new Map() });
+  const slowDone = slow.length > 0 ? onManager((manager) => applyServices(manager, slowWave, context)) : undefined;
+  const others = reverted.filter((service) => !isScheduled(service.Spec) && !isAmong(slow, service));
+  const rollbacks = others.map(async (service) => {
+    context.status(`rolling back the service ${service.Spec.Name}`);
+    // A port may have moved from one service to another, which has to release it first.
+    const attempt = (): Promise<void> =>
+      retryUntilPortsAreFree(() => onManager((manager) => rollBack(manager, service, context)), context);
+    await attempt().catch(async (error: unknown) => {
+      if (!slowDone || !isPortTaken(error)) throw error;
+      await slowDone.then(attempt);
+    });
+  });
+  // No failure may end the run while a service is halted.
+  const results = await Promise.allSettled([slowDone, ...rollbacks]);
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
   for (const spec of restored) {
     const create = (): Promise<void> =>
       onManager((manager) => createService(manager, spec, logins, context).catch(ignoreConflict));

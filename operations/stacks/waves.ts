@@ -8,6 +8,7 @@ import { type RunOnManager } from '../access/access';
 import { type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
 import { type Investigation } from '../services/diagnose';
+import { forgetHalt } from '../services/halt';
 import { waitForServices } from '../services/wait';
 import { explainFailures } from './failures';
 import { watchingJobs } from './jobs';
@@ -90,6 +91,7 @@ async function deployOrUndo(
     throw outcome.length > 0 ? new StepError(parts) : error;
   }
   await onManager((manager) => assertUnchanged(manager, all, context));
+  for (const id of all.halted) await forgetHalt(onManager, id, context);
 }
 
 async function deployInOrder(

@@ -16,6 +16,7 @@ import { type Limits } from '../access/limits';
 import { changeNode, waitReady } from '../access/nodes';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
+import { drainWithoutOverlap } from '../services/halt';
 import { waitForReplicas } from '../services/wait';
 import { holdOnNode, release, withDataOn, servicesToHold } from '../volumes/holds';
 
@@ -56,18 +57,18 @@ export async function drain(
     );
   }
   context.status('draining');
-  await changeNode(onManager, nodeId, context, (spec) => ({
-    ...spec,
-    Labels: { ...spec.Labels, [AVAILABILITY_LABEL]: previousAvailability(spec) },
-    Availability: 'drain',
-  }));
+  await drainWithoutOverlap(onManager, { id: nodeId, name: machine }, context, () =>
+    changeNode(onManager, nodeId, context, (spec) => ({
+      ...spec,
+      Labels: { ...spec.Labels, [AVAILABILITY_LABEL]: previousAvailability(spec) },
+      Availability: 'drain',
+    })),
+  );
   const wait = {
     machine,
     step: 'its tasks to run on other nodes',
     limitSeconds: limits.drainSeconds,
-    fix:
-      'find the cause with `docker service ps`, such as a long stop_grace_period or no free resources on other nodes; ' +
-      'then run it again',
+    fix: 'find the cause with `docker service ps`, such as no free resources on other nodes; then run it again',
   };
   await waitForReplicas(wait, onManager, context, (seen) => judgeDrained(seen, nodeId, fullyReplicated));
 }

@@ -2,6 +2,7 @@
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { nameOf, takesTasks } from '../../core/swarm/membership/nodes';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { isScaledByHalt } from '../../core/swarm/services/halt';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { replicasOf } from '../../core/swarm/volumes/choose-nodes';
 import { volumesText } from '../../core/swarm/volumes/local';
@@ -32,7 +33,9 @@ export function withDataOn(nodeId: string): Selection {
 
 /** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned or held. */
 export function servicesToHold(look: SwarmSnapshot): StatefulService[] {
-  return statefulServices(look).filter(({ service, nodes }) => mayBeRescheduled(service.Spec) && nodes.length > 0);
+  return statefulServices(look).filter(
+    ({ service, nodes }) => mayBeRescheduled(service.Spec) && !isScaledByHalt(service.Spec) && nodes.length > 0,
+  );
 }
 
 /** Returns the announcement for a service whose node is about to be drained. */

@@ -14,6 +14,7 @@ import {
   type TasksBySlot,
   unsatisfiable,
 } from './failure-signs';
+import { isHalted, unhalted } from './halt';
 import { isGlobal, isJob } from './mode';
 import {
   isScheduledRestart,
@@ -107,7 +108,7 @@ export function judgeConvergence(
     .map((service) => {
       if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
       const own = tasks.filter((task) => task.ServiceID === service.ID);
-      return judge(service, own, nodes, deployed);
+      return (isHalted(service.Spec) ? judgeHalted : judge)(service, own, nodes, deployed);
     })
     .sort((one, other) => (one.name < other.name ? -1 : 1));
   return {
@@ -120,6 +121,22 @@ export function judgeConvergence(
 /** Nothing waits for the runs of a scheduled job, whose report tells how they went. */
 function withoutReplicas(service: ApiService): ApiService {
   return { ...service, Spec: { ...service.Spec, Mode: { Replicated: { Replicas: 0 } } }, UpdateStatus: undefined };
+}
+
+/** A halted service lacks the tasks that it had before its halt, and doesn't converge until a run ends the halt. */
+function judgeHalted(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+  deployed: Deployed,
+): ServiceConvergence {
+  // The scheduler's complaint about the halt's constraint would hide the reason.
+  const assigned = tasks.filter(({ NodeID }) => NodeID !== undefined);
+  const judged = judge({ ...service, Spec: unhalted(service.Spec) }, assigned, nodes, deployed);
+  // Swarm's rollback of a failed update returns to the halted spec.
+  if (judged.failed) return { ...judged, converged: false };
+  const reason = 'stopped until its old tasks have ended; if the command that stopped it was interrupted, run it again';
+  return { ...judged, converged: false, errors: [reason, ...judged.errors] };
 }
 
 function judge(

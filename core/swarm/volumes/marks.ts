@@ -7,6 +7,7 @@
 import type { ServiceSpec } from '../../docker/types';
 import { isMissingImageConstraint, withoutMissingImageConstraint } from '../missing-images';
 import { isRunConstraint } from '../schedules/marks';
+import { HALTED } from '../services/halt';
 import { STOPPED_JOB } from '../services/jobs';
 
 const PIN_PREFIX = 'pulumi-swarm.pin.';
@@ -75,7 +76,10 @@ export function pinConstraints({ TaskTemplate }: ServiceSpec): string[] {
 /** Returns the constraints that the user has declared. */
 export function ownConstraints(spec: ServiceSpec): string[] {
   return otherConstraints(spec).filter(
-    (constraint) => !isRunConstraint(constraint) && !isMissingImageConstraint(constraint) && constraint !== STOPPED_JOB,
+    (constraint) =>
+      !isRunConstraint(constraint) &&
+      !isMissingImageConstraint(constraint) &&
+      ![STOPPED_JOB, HALTED].includes(constraint),
   );
 }
 

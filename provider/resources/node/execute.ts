@@ -14,6 +14,7 @@ import { withDefaultLimits, type Limits } from '../../../operations/access/limit
 import { changeNode, removeEntry, waitDown, waitEmpty, waitReady } from '../../../operations/access/nodes';
 import { setRole } from '../../../operations/access/roles';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { drainWithoutOverlap } from '../../../operations/services/halt';
 import { type OperationContext } from '../../protocol/resource';
 import { readMtu } from '../cluster/mtu';
 import { fitGateway } from './gateway';
@@ -103,9 +104,14 @@ async function executeByManager(
         context,
       );
       break;
-    case 'setSpec':
-      await changeNode(onManager, nodeId, context, (spec) => specAfter(spec, step), target.entry);
+    case 'setSpec': {
+      const change = (): Promise<void> =>
+        changeNode(onManager, nodeId, context, (spec) => specAfter(spec, step), target.entry);
+      if (step.availability === 'drain')
+        await drainWithoutOverlap(onManager, { id: nodeId, name: target.name }, context, change);
+      else await change();
       break;
+    }
     case 'waitEmpty':
       await waitEmpty(onManager, nodeId, target.name, context, limits.drainSeconds);
       break;
