@@ -2,11 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type StackChange } from '../../../core/compose/diff';
 import { uses } from '../../../core/compose/diff/describe';
+import { parseDuration } from '../../../core/compose/units';
 import { type ServiceModel, type StackModel } from '../../../core/compose/model';
-import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../core/compose/start-first';
+import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst, writtenOnNode } from '../../../core/compose/start-first';
+import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { mapValues, ownValue } from '../../../core/records';
 import { UNKNOWN } from '../../../core/state/values';
+import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/services/slow-stop';
 import { type Existing, type PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
 import { type StackInputs, type StackOutputs } from './properties';
@@ -36,13 +39,19 @@ export function pauseLines(
     const service = ownValue(model.services, name);
     if (!service || !restarted.has(name) || service.deploy.mode.endsWith('-job')) return undefined;
     if (replaced.has(name)) return `${name} is deleted and created again`;
-    if (!isAwayDuringUpdate(service)) return undefined;
+    if (!isAwayDuringUpdate(service)) {
+      if (isSecret(['services', name, 'stop_grace_period']) || !losesRollingUpdate(service, model)) return undefined;
+      return `all tasks of ${name} stop before a new one starts, as it has data on its nodes and a stop_grace_period over ${LONGEST_SAFE_GRACE_SECONDS} s`;
+    }
     const reason = reasonToStopFirst(service, model);
     return `${name} stops before its new task starts${reason === undefined ? '' : `, as ${reason}`}`;
   };
   return Object.entries(model.services).flatMap(([name, service]) => {
     const urls = ownValue(sites, name);
-    if (!urls && !(startFirst && hasMeshPort(service))) return [];
+    if (!urls && !(startFirst && hasMeshPort(service))) {
+      // Nobody expects a pause of a service with several tasks.
+      return isAwayDuringUpdate(service) || replaced.has(name) ? [] : (whyAway(name) ?? []);
+    }
     if (isSecret(['services', name, 'depends_on'])) return [];
     const subject = urls?.join(', ') ?? `the port of ${name}`;
     const away = whyAway(name);
@@ -58,6 +67,14 @@ export function pauseLines(
       ? [`may pause ${subject} until its new server listens: ${name} has no healthcheck in the file`]
       : [];
   });
+}
+
+/** True if a service with several tasks is halted for its update; see `mayOverlap`. */
+function losesRollingUpdate(service: ServiceModel, model: StackModel): boolean {
+  const { stop_grace_period: grace = '0s', deploy } = service;
+  const isSlow = Number(parseDuration(grace) ?? 0) > LONGEST_SAFE_GRACE_SECONDS * NANOSECONDS_PER_SECOND;
+  const stopsFirst = deploy.replicas !== 0 && deploy.update_config?.order !== 'start-first';
+  return isSlow && stopsFirst && writtenOnNode(service, model).length > 0;
 }
 
 /** Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built. */
