@@ -72,6 +72,7 @@ export const DURATIONS: Durations = {
   schedules: 860,
   simulation: 250,
   sites: 1300,
+  'slow-stop': 600,
   'stack-faults': 530,
   stacks: 700,
   storage: 430,

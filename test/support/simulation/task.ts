@@ -18,6 +18,10 @@ export class Task {
    * True if the service was scaled down. Swarm then deletes the task when it has ended, but keeps earlier failed ones.
    */
   isScaledAway = false;
+  /** True if the service was updated after it was scaled down. Swarm then no longer lists the task, even if it runs. */
+  isForgotten = false;
+  /** Time at which the task was told to stop, in milliseconds since the epoch. */
+  stoppingSince = 0;
   /** Why the task can't be assigned to a node. */
   obstacle = '';
   /** The task template from which it was created. */
@@ -81,7 +85,9 @@ export class Task {
   }
 
   stop(milliseconds: number): void {
-    this.endsAt ??= Date.now() + milliseconds;
+    if (this.endsAt !== undefined) return;
+    this.stoppingSince = Date.now();
+    this.endsAt = this.stoppingSince + milliseconds;
   }
 
   /** @param crash milliseconds after which the process fails; undefined: never */

@@ -2,6 +2,7 @@
 import { type ApiPort, type ApiService, type ApiTask, type ServiceSpec } from '../../../core/docker/types';
 import { matchesConstraints } from '../../../core/swarm/services/constraints';
 import { isJob } from '../../../core/swarm/services/mode';
+import { graceSecondsOf } from '../../../core/swarm/services/slow-stop';
 import { type Member, randomId } from './member';
 import { type Pace } from './pace';
 import { precondition, Refusal } from './refusal';
@@ -9,6 +10,9 @@ import { type Place, Task } from './task';
 
 /** Memory in bytes that tasks can reserve on a node. */
 const MEMORY = 1e9;
+
+/** Milliseconds that swarm waits for an old task before it starts the new one (swarmkit restart.go, defaultOldTaskTimeout). */
+const OLD_TASK_TIMEOUT = 60_000;
 
 export class Workload {
   readonly services = new Map<string, ApiService>();
@@ -22,6 +26,10 @@ export class Workload {
   readonly crashes = new Map<string, number>();
   /** Milliseconds that the job of an image takes. Default: as the pace says. */
   readonly jobTimes = new Map<string, number>();
+  /** Milliseconds that the process of an image takes to stop, if its grace period allows. Default: as the pace says. */
+  readonly stopTimes = new Map<string, number>();
+  /** A line for each task that has started while another one of its slot was running. */
+  readonly overlaps: string[] = [];
   private tasks: Task[] = [];
 
   constructor(private readonly pace: Pick<Pace, 'stop' | 'job'>) {}
@@ -51,7 +59,10 @@ export class Workload {
     const change = { PreviousSpec: service.Spec, Spec: spec, Version: { Index: version }, Endpoint };
     Object.assign(service, { ...change, UpdateStatus: undefined });
     if (service.JobStatus) service.JobStatus = { JobIteration: { Index: runsOf(service) + 1 } };
-    for (const task of this.tasksOf(service).filter(({ isStale }) => isStale)) task.stop(this.pace.stop);
+    for (const task of this.tasksOf(service)) {
+      task.isForgotten = task.isScaledAway;
+      if (task.isStale) this.stop(task);
+    }
   }
 
   rollBack(id: string, version: number): void {
@@ -97,7 +108,9 @@ export class Workload {
   }
 
   list(): (ApiTask & { labels: ServiceSpec['Labels'] })[] {
-    return this.tasks.map((task) => ({ ...task.entry(), labels: task.service.Spec.Labels }));
+    return this.tasks
+      .filter(({ isForgotten }) => !isForgotten)
+      .map((task) => ({ ...task.entry(), labels: task.service.Spec.Labels }));
   }
 
   private assertPortsFree({ EndpointSpec }: ServiceSpec, id?: string): void {
@@ -134,11 +147,16 @@ export class Workload {
     const isWanted = this.services.has(service.ID);
     const isOver = typeof place === 'number' && !this.placesOf(service, members).includes(place);
     if (isOver && !task.hasEnded) task.isScaledAway = true;
-    if (!isWanted || isOver) task.stop(this.pace.stop);
+    if (!isWanted || isOver) this.stop(task);
     if (!member || !task.isRunning) return;
     if (!members.includes(member) || member.state === 'down') task.endsAt = Date.now();
-    else if (member.spec.Availability === 'drain') task.stop(this.pace.stop);
-    else if (!matchesConstraints(member.entry(false), constraintsOf(service))) task.stop(this.pace.stop);
+    else if (member.spec.Availability === 'drain') this.stop(task);
+    else if (!matchesConstraints(member.entry(false), constraintsOf(service))) this.stop(task);
+  }
+
+  private stop(task: Task): void {
+    const needed = task.isRunning ? this.stopTimes.get(task.image) : undefined;
+    task.stop(needed === undefined ? this.pace.stop : Math.min(needed, graceSecondsOf(task.spec) * 1000));
   }
 
   private refusalOf({ image }: Task): string | undefined {
@@ -158,7 +176,7 @@ export class Workload {
       task = new Task(service, place);
       this.tasks.push(task);
     }
-    if (task.member) return;
+    if (task.member || waitsFor(here.filter((other) => other !== task).at(-1))) return;
     const fitting = members.filter((one) => matchesConstraints(one.entry(false), constraintsOf(service)));
     const lack = fitting.length === 0 ? 'scheduling constraints not satisfied' : 'insufficient resources';
     task.obstacle = `no suitable node (${lack} on ${members.length} nodes)`;
@@ -169,8 +187,21 @@ export class Workload {
       .filter((one) => limit === 0 || replicasOn(one) < limit)
       .filter((one) => (typeof place === 'number' || one.id === place) && canTake(one, service))
       .sort((one, other) => this.runningOn(one) - this.runningOn(other));
-    if (member) task.start(member, this.refusalOf(task));
+    if (!member) return;
+    const { Name } = service.Spec;
+    const old = this.tasks.find(
+      (other) => other.isRunning && other.service.Spec.Name === Name && other.place === place,
+    );
+    task.start(member, this.refusalOf(task));
+    if (old && task.isRunning) this.overlaps.push(`${Name}: ${task.image} beside ${old.image}`);
   }
+}
+
+/** True if swarm holds a task back for the one before it in its slot. Earlier ones don't count. */
+function waitsFor(predecessor: Task | undefined): boolean {
+  if (!predecessor?.isRunning || predecessor.isScaledAway) return false;
+  const startsFirst = predecessor.isStale && predecessor.service.Spec.UpdateConfig?.Order === 'start-first';
+  return !startsFirst && Date.now() - predecessor.stoppingSince < OLD_TASK_TIMEOUT;
 }
 
 function constraintsOf({ Spec }: ApiService): string[] {
