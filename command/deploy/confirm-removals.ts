@@ -1,12 +1,13 @@
-/** Asks before `up` or `down` removes something, in environments with `confirm`. */
+/** Asks before `up` or `down` removes something, or `up` undoes a commit, in environments with `confirm`. */
 import { withFix } from '../../core/errors';
 import { restoreRequest } from '../../core/restore-request';
+import type { CheckoutStatus } from '../project/checkout';
 import { type CommandSettings, mergedSettingsIn, readEnvironment } from '../project/environment-file';
 import { runsOnlyItsFile } from '../project/pulumi/program';
 import { requireUnclaimed } from '../project/state/exclusive';
 import { allResourcesOf, encryptedResourcesOf, type StoredResource } from '../stored';
 import type { Target } from '../target';
-import { confirm, yesFlag } from '../terminal/question';
+import { agreeFix, confirm, yesFlag } from '../terminal/question';
 import { keepsEverything } from './keeps-everything';
 import { previewSteps } from './preview-steps';
 import { describeRemovals, removalsIn, type PreviewStep } from './removals';
@@ -16,17 +17,42 @@ export function mustAsk({ confirm: isWanted }: CommandSettings, options: readonl
   return isWanted && !options.includes('--yes') && !options.includes('-y');
 }
 
+/** True if the environment has `confirm` or a deploy job runs `up`, and no option agrees beforehand. */
+export function mustAskBeforeUp(settings: CommandSettings, options: readonly string[]): boolean {
+  return mustAsk({ ...settings, confirm: settings.confirm || isDeployJob() }, options);
+}
+
+/** The jobs of `init --ci` set the variable, so that they remove nothing unasked in environments without `confirm` either. */
+function isDeployJob(): boolean {
+  return process.env.SWARM_CONFIRM === '1';
+}
+
 /**
  * @param steps of the run, if they are known already
- * @throws Error if `pulumi up` would remove nodes or stacks, and the user doesn't agree
+ * @throws Error if `pulumi up` would remove nodes or stacks or undo a commit, and the user doesn't agree
  */
-export async function confirmUp(target: Target, steps?: readonly PreviewStep[]): Promise<void> {
+export async function confirmUp(
+  target: Target,
+  checkout: CheckoutStatus,
+  steps?: readonly PreviewStep[],
+): Promise<void> {
+  const { environment } = target;
   // A restore only runs once the swarm is lost.
-  if (restoreRequest(target.environment)) return;
-  if (!steps && removesNothing(target)) return;
-  await confirmRemovals(target, steps ?? previewRemovals(target, ['preview']));
+  if (restoreRequest(environment)) return;
+  const lines =
+    !steps && removesNothing(target) ? [] : removalLines(target, steps ?? previewRemovals(target, ['preview']));
+  if (checkout === 'behind')
+    lines.unshift(`This deploys a checkout that is behind ${environment}, and may undo newer changes.`);
+  const reason = isDeployJob() ? 'SWARM_CONFIRM is set' : undefined;
+  if (lines.length > 0) await confirm(environment, lines.join('\n'), reason, fixesFor(checkout));
   // The answer may have taken long.
   requireUnclaimed(target);
+}
+
+/** What a checkout that is behind would remove is most likely what a colleague has added, so `--yes` comes second. */
+function fixesFor(checkout: CheckoutStatus): [string, ...string[]] {
+  const agree = isDeployJob() ? 'to agree, start the deploy job with --yes' : agreeFix();
+  return checkout === 'current' ? [agree] : ['git pull', `or, ${agree}`];
 }
 
 /** True if file and state show that a run removes nothing. A preview would take as long as a run without changes. */
@@ -38,14 +64,16 @@ function removesNothing(target: Target): boolean {
 
 /** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */
 export async function confirmDestroy(target: Target): Promise<void> {
-  await confirmRemovals(target, previewRemovals(target, ['destroy', '--preview-only']));
+  const lines = removalLines(target, previewRemovals(target, ['destroy', '--preview-only']));
+  if (lines.length > 0) await confirm(target.environment, lines.join('\n'));
   requireUnclaimed(target);
 }
 
-async function confirmRemovals(target: Target, steps: readonly PreviewStep[]): Promise<void> {
+/** Describes what the steps remove; no lines if they remove nothing. */
+function removalLines(target: Target, steps: readonly PreviewStep[]): string[] {
   const removals = removalsIn(steps);
   const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals, steps) : undefined;
-  if (text !== undefined) await confirm(target.environment, `This removes parts of ${target.environment}:\n${text}`);
+  return text === undefined ? [] : [`This removes parts of ${target.environment}:`, text];
 }
 
 /** @param resources the whole state @throws Error unless the user agrees */

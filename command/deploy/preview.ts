@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn } from '../project/environment-file';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
 import { checkOptions, limitTo, onlyOption } from './only';
@@ -24,6 +25,7 @@ export function addPreview(program: Command): void {
       // For large swarms: Pulumi checks the next resource while the provider compares one.
       if (!settings.checkpoints) process.env.PULUMI_PARALLEL_DIFF ??= 'true';
       const state = await prepareState(target, settings);
+      if (!state.isNew) warnIfBehind(target);
       const options = [...target.options, ...(only ? limitTo(only, target, state).options : [])];
       // Pulumi prints lists in the outputs in full if one item changes; the changes of resources are shown anyway.
       const args = ['preview', '--stack', environment, '--suppress-outputs', ...(json ? ['--json'] : []), ...options];

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { withFix } from '../../core/errors';
+import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
 import { warnOfTrackedPassphrase } from '../project/init/gitignore';
 import { bootLab, labSharer } from '../project/lab';
@@ -12,7 +13,7 @@ import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
 import { yesOption } from '../terminal/question';
-import { confirmUp, mustAsk } from './confirm-removals';
+import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { previewSteps } from './preview-steps';
@@ -64,11 +65,13 @@ export async function up(target: Target, only?: readonly string[]): Promise<numb
   const mustRefresh = hasBooted || settings.autolock || wasInterrupted;
   const given = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
   const { isNew } = await prepareState(target, settings);
+  const checkout = isNew ? 'current' : warnIfBehind(target);
   const limit = only && limitTo(only, { ...target, options: given }, { isNew });
   const options = [...given, ...(limit?.options ?? [])];
-  if (!isNew && mustAsk(settings, options)) {
+  if (!isNew && mustAskBeforeUp(settings, options)) {
     // As in the first run of upWithJournal.
-    await confirmUp({ ...target, options: isContinued ? [...options, '--refresh=false'] : options }, limit?.steps);
+    const previewed = isContinued ? [...options, '--refresh=false'] : options;
+    await confirmUp({ ...target, options: previewed }, checkout, limit?.steps);
   }
   project.noteUnfinished(environment);
   const run = async (chosen: readonly string[]): Promise<Outcome> => {

@@ -13,23 +13,25 @@ export function yesFlag(): string {
   return isPackaged() ? '--yes' : 'YES=1';
 }
 
+export function agreeFix(): string {
+  return `to agree, add ${yesFlag()} to the command`;
+}
+
 /**
  * Shows what a command is about to do, and waits for the user to type the environment's name: `yes` is typed by habit,
  * also in the wrong environment.
  * @param reason why it asks
+ * @param fixes what to do if there is no terminal, the best way first
  * @throws Error for any other answer, or without a terminal
  */
 export async function confirm(
   environment: string,
   consequences: string,
   reason = `${environment} has confirm: true`,
+  fixes: [string, ...string[]] = [agreeFix()],
 ): Promise<void> {
   console.error(`${consequences}\n`);
-  if (!canAsk()) {
-    throw new Error(
-      withFix(`${reason}, and there is no terminal to ask on`, `to agree, add ${yesFlag()} to the command`),
-    );
-  }
+  if (!canAsk()) throw new Error(withFix(`${reason}, and there is no terminal to ask on`, ...fixes));
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);
   if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was removed or stopped');
 }

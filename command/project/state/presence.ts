@@ -10,11 +10,11 @@ import { backendOf, hasOwnBackend, hasPassphrase, ownBackend, readProjectFile } 
 import { isPulumiCloud } from './backend-url';
 import { hasEncryptedValues, hasSalt, needsKeyOfState } from './salt';
 
-/** Returns where a file backend keeps an environment's state and locks; undefined for another backend. */
+/** Returns where a file backend keeps an environment's state, locks and history; undefined for another backend. */
 export function stateFiles(
   { project, environment }: NamedEnvironment,
   backend = backendOf(project.folder),
-): { state: string; locks: string } | undefined {
+): { state: string; locks: string; history: string } | undefined {
   const place = /^file:\/\/([^]*)/.exec(backend)?.[1];
   if (place === undefined) return undefined;
   const folder = path.resolve(project.folder, expandHome(place), '.pulumi');
@@ -22,6 +22,7 @@ export function stateFiles(
   return {
     state: path.join(folder, 'stacks', name, `${environment}.json`),
     locks: path.join(folder, 'locks/organization', name, environment),
+    history: path.join(folder, 'history', name, environment),
   };
 }
 

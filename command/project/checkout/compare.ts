@@ -1,0 +1,110 @@
+/** Asks git whether a checkout has what was deployed. Nothing is fetched. */
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import type { Deployment } from '../state/history';
+
+/** Whether a checkout has a deployment. `unknown` says why git can't tell. */
+export type Comparison = 'has' | 'lacks' | { unknown: string };
+
+/** Git answers in milliseconds, unless the repository is huge or on a network drive. */
+const GIT_MS = 10_000;
+
+/** Git has answered neither yes (exit status 0) nor no (1). */
+class GitFailure extends Error {}
+
+/** @param folder of the project */
+export function compareCheckout(folder: string, deployment: Deployment): Comparison {
+  try {
+    return compare(new Checkout(folder), deployment);
+  } catch (error) {
+    if (error instanceof GitFailure) return { unknown: `git failed: ${error.message}` };
+    throw error;
+  }
+}
+
+function compare(checkout: Checkout, { commit, startTime, isDirty }: Deployment): Comparison {
+  const head = checkout.head();
+  if (head === commit) {
+    // A checkout that has deployed uncommitted changes still has them, or has committed them since.
+    return isDirty && checkout.isClean() ? { unknown: 'it was deployed with uncommitted changes' } : 'has';
+  }
+  const isKnown = checkout.knows(commit);
+  if (isKnown && checkout.isAncestor(commit, head)) return 'has';
+  if (isKnown && checkout.isAncestor(head, commit)) return 'lacks';
+  if (checkout.isShallow()) return { unknown: 'this clone is shallow' };
+  if (isKnown && (checkout.hasRewritten(commit) || checkout.hasChangesOf(commit))) return 'has';
+  // A squash merge or a rebase elsewhere gives the same changes another hash, and a later date.
+  return checkout.hasReceivedCommitSince(startTime)
+    ? { unknown: 'it is not on this branch, but may have been squashed or rebased' }
+    : 'lacks';
+}
+
+/** All methods throw GitFailure if git can't answer. */
+class Checkout {
+  constructor(private readonly folder: string) {}
+
+  head(): string {
+    return this.git(['rev-parse', '--verify', 'HEAD']).output;
+  }
+
+  /** Counts untracked files, as Pulumi does. */
+  isClean(): boolean {
+    return this.git(['status', '--porcelain']).output === '';
+  }
+
+  isShallow(): boolean {
+    return this.git(['rev-parse', '--is-shallow-repository']).output === 'true';
+  }
+
+  /** True if the repository has the commit, on any branch or none. */
+  knows(commit: string): boolean {
+    return this.git(['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]).isYes;
+  }
+
+  isAncestor(older: string, newer: string): boolean {
+    return this.git(['merge-base', '--is-ancestor', older, newer]).isYes;
+  }
+
+  /** True if the current branch had the commit before an amend or a rebase. `git push --force-if-includes` asks the same. */
+  hasRewritten(commit: string): boolean {
+    const branch = this.git(['symbolic-ref', '--quiet', 'HEAD']);
+    if (!branch.isYes) return false;
+    const earlier = this.lines(['log', '--walk-reflogs', '--no-show-signature', '--format=^%H', branch.output, '--']);
+    return this.git(['rev-list', '--max-count=1', '--stdin'], [commit, ...earlier, ''].join('\n')).output === '';
+  }
+
+  /** True if merging the commit would change no file. Before version 2.38, git can't tell. */
+  hasChangesOf(commit: string): boolean {
+    const { status, stdout } = this.run(['merge-tree', '--write-tree', 'HEAD', commit]);
+    return status === 0 && stdout.trim() === this.git(['rev-parse', 'HEAD^{tree}']).output;
+  }
+
+  /** True if the history has a commit of that time or later that wasn't made by `git commit` in this checkout. */
+  hasReceivedCommitSince(seconds: number): boolean {
+    const own = new Set(this.lines(['rev-list', '--walk-reflogs', '--grep-reflog=^commit', 'HEAD', '--']));
+    return this.lines(['rev-list', `--max-age=${Math.floor(seconds)}`, 'HEAD', '--']).some((one) => !own.has(one));
+  }
+
+  private lines(args: readonly string[]): string[] {
+    return this.git(args).output.split('\n').filter(Boolean);
+  }
+
+  private git(args: readonly string[], input?: string): { isYes: boolean; output: string } {
+    const { status, stdout, stderr, error } = this.run(args, input);
+    if (error) throw new GitFailure(error.message);
+    if (status !== 0 && status !== 1) throw new GitFailure(stderr.replace(/^fatal: |\n[^]*/g, ''));
+    return { isYes: status === 0, output: stdout.trim() };
+  }
+
+  private run(args: readonly string[], input?: string): SpawnSyncReturns<string> {
+    // A partial clone would ask its remote for a commit that it lacks.
+    const env = { ...process.env, GIT_NO_LAZY_FETCH: '1', GIT_TERMINAL_PROMPT: '0', GIT_OPTIONAL_LOCKS: '0' };
+    return spawnSync('git', args, {
+      cwd: this.folder,
+      env,
+      input,
+      encoding: 'utf8',
+      timeout: GIT_MS,
+      maxBuffer: 2 ** 28,
+    });
+  }
+}

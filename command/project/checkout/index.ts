@@ -1,0 +1,52 @@
+/** Tells a checkout that it is behind: `up` makes the environment like the files here, and so undoes newer commits. */
+import { messageOf, withFix } from '../../../core/errors';
+import type { NamedEnvironment } from '../../target';
+import { deploymentsOf, type Deployment } from '../state/history';
+import { compareCheckout } from './compare';
+
+export type CheckoutStatus = 'current' | 'behind' | 'unknown';
+
+const LONGEST_SUBJECT = 60;
+
+/** Prints a warning if the checkout lacks a commit that the environment runs, or if that can't be found out. */
+export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
+  const { project, environment } = stack;
+  const warnOfUnknown = (cause: string): CheckoutStatus => {
+    const problem = [`warning: it is unknown whether this checkout is behind ${environment}`, cause];
+    console.error(withFix(problem, 'if somebody else has deployed since your last pull: git pull'));
+    return 'unknown';
+  };
+  let deployments: Deployment[];
+  try {
+    deployments = deploymentsOf(stack);
+  } catch (error) {
+    return warnOfUnknown(`Pulumi's history can't be read: ${messageOf(error)}`);
+  }
+  const compared = deployments.map((deployment) => ({
+    deployment,
+    result: compareCheckout(project.folder, deployment),
+  }));
+  const lacking = compared.find(({ result }) => result === 'lacks');
+  if (lacking) {
+    console.error(
+      withFix(
+        `warning: ${environment} runs a commit that this checkout lacks: ${describe(lacking.deployment)}`,
+        'git pull; if that does not bring the commit, have it pushed or merged first',
+      ),
+    );
+    return 'behind';
+  }
+  for (const { deployment, result } of compared) {
+    if (typeof result === 'object')
+      return warnOfUnknown(`${environment} runs ${describe(deployment)}; ${result.unknown}`);
+  }
+  return 'current';
+}
+
+function describe({ commit, subject, author }: Deployment): string {
+  const words = [commit.slice(0, 7), subject && `"${subject.slice(0, LONGEST_SUBJECT)}"`, author && `by ${author}`];
+  return words
+    .filter(Boolean)
+    .join(' ')
+    .replaceAll(/\p{Cc}/gu, ' ');
+}

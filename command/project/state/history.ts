@@ -1,0 +1,90 @@
+/**
+ * Finds the commits that an environment was deployed from, in Pulumi's history of updates. Every backend keeps one, also for
+ * plain `pulumi up`, and it is no part of the resources: a new commit makes no diff.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import * as path from 'node:path';
+import type { NamedEnvironment } from '../../target';
+import { stateFiles } from './presence';
+
+/** The fields that Pulumi's files and `pulumi stack history --json` share. Source: pulumi/pulumi, backend.UpdateInfo. */
+export interface Update {
+  kind: string;
+  result: string;
+  /** Seconds since 1970 in a file, a date in Pulumi's output. */
+  startTime: number | string;
+  /** The commit's subject, unless `--message` gave another. */
+  message?: string;
+  environment?: Record<string, string | undefined> | null;
+  resourceChanges?: Record<string, number> | null;
+}
+
+export interface Deployment {
+  /** Full hash. */
+  commit: string;
+  subject: string;
+  author: string;
+  /** Seconds since 1970. */
+  startTime: number;
+  /** True if its checkout had changed or untracked files. */
+  isDirty: boolean;
+}
+
+/** A bucket needs a request for each update. */
+const MOST_UPDATES = 20;
+
+const LIMITING_FLAGS = ['pulumi.flag.target', 'pulumi.flag.exclude'];
+const CHANGES = ['create', 'update', 'replace', 'delete'];
+
+/** @throws Error if the history can't be read */
+export function deploymentsOf(stack: NamedEnvironment): Deployment[] {
+  const newest = readUpdates(stack, 1);
+  return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(stack, MOST_UPDATES));
+}
+
+/**
+ * Returns the last complete deployment, after the last partial one that has changed something since: a run that failed, or
+ * had `--only`. Leaves out those that weren't made from a commit.
+ * @param updates newest first
+ */
+export function deploymentsAmong(updates: readonly Update[]): Deployment[] {
+  const complete = updates.find(isComplete);
+  const partial = updates.slice(0, complete && updates.indexOf(complete)).find(hasDeployedPart);
+  return [partial, complete].flatMap((update) => (update?.kind === 'update' ? deploymentIn(update) : []));
+}
+
+/** True if nothing of earlier updates is left after this one. */
+function isComplete({ kind, result, environment }: Update): boolean {
+  const isLimited = LIMITING_FLAGS.some((flag) => environment?.[flag] !== undefined);
+  return ['update', 'destroy'].includes(kind) && result === 'succeeded' && !isLimited;
+}
+
+function hasDeployedPart({ kind, resourceChanges }: Update): boolean {
+  return kind === 'update' && CHANGES.some((change) => (resourceChanges?.[change] ?? 0) > 0);
+}
+
+function deploymentIn({ startTime, message = '', environment }: Update): Deployment[] {
+  const { 'git.head': commit = '', 'git.author': author = '', 'git.dirty': dirty } = environment ?? {};
+  if (!/^[\da-f]{40,64}$/.test(commit)) return [];
+  const seconds = typeof startTime === 'number' ? startTime : Date.parse(startTime) / 1000;
+  return [{ commit, subject: message, author, startTime: seconds, isDirty: dirty === 'true' }];
+}
+
+/** Returns the last updates, newest first. */
+function readUpdates(stack: NamedEnvironment, count: number): Update[] {
+  const args = ['stack', 'history', '--json', '--page-size', String(count), '--stack', stack.environment];
+  return updatesInFolder(stack, count) ?? (JSON.parse(stack.project.pulumi(args)) as Update[]);
+}
+
+/** Saves a start of Pulumi, which takes 0.3 s. Returns undefined for other backends, and for compressed files. */
+function updatesInFolder(stack: NamedEnvironment, count: number): Update[] | undefined {
+  const folder = stateFiles(stack)?.history;
+  if (folder === undefined) return undefined;
+  // The names differ in their time, in nanoseconds.
+  const names = (existsSync(folder) ? readdirSync(folder) : []).filter((name) =>
+    /\.history\.json(\.gz|\.zst)?$/.test(name),
+  );
+  const last = names.sort().reverse().slice(0, count);
+  if (!last.every((name) => name.endsWith('.json'))) return undefined;
+  return last.map((name) => JSON.parse(readFileSync(path.join(folder, name), 'utf8')) as Update);
+}
