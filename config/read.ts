@@ -76,7 +76,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   const loadFiles = composeLoader();
   const builds = declareBuilds(written, encrypted, loadFiles);
   const { load, https, ...proxies } = declareHttps(builds.environment, loadFiles);
-  const found = inspectStacks(proxies.environment, load, https);
+  const found = inspectStacks(proxies.environment, load, https, fileText === undefined ? undefined : name);
   const { environment: entries, warnings: cycles } = withNetworkDependencies(
     withRegistryDependencies(proxies.environment, found.registryDependencies),
     found.networkDependencies,

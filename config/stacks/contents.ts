@@ -7,16 +7,19 @@ import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
 import type { ParsedStack } from './checks';
+import { type StackInFile, withSecretFileFix } from './missing-files';
 
 /**
  * Reports files that can't be read, and contents that are empty or too long for swarm, from files, compose files and
  * the environment file.
  * @param secrets contents from the environment file, by name
+ * @param inFile undefined for a program's own environment
  */
 export function contentProblems(
   { name: stack, model, root }: ParsedStack,
   compose: ComposeFile,
   secrets: Readonly<Record<string, string>>,
+  inFile?: StackInFile,
 ): { problems: Problem[]; composeProblems: ComposeProblem[] } {
   const inFiles = (['config', 'secret'] as const).flatMap((kind) =>
     Object.entries(model[`${kind}s`]).flatMap(([key, { file }]) => {
@@ -24,7 +27,10 @@ export function contentProblems(
       const read = readBytes(besideCompose(compose, file));
       const problem = 'bytes' in read ? sizeProblem(kind, read.bytes.length) : read.failure;
       if (problem === undefined) return [];
-      return [{ path: `stacks.${stack}.compose`, message: `${compose.file}: ${kind}s.${key}: ${file}: ${problem}` }];
+      const cause = `${compose.file}: ${kind}s.${key}: ${file}: ${problem}`;
+      const isMissingSecret = kind === 'secret' && 'failure' in read && read.kind === 'missing';
+      const message = isMissingSecret && inFile ? withSecretFileFix(cause, key, inFile) : cause;
+      return [{ path: `stacks.${stack}.compose`, message }];
     }),
   );
   const given = contentsWithProblems(model, { configs: {}, secrets });

@@ -24,6 +24,7 @@ import {
 import { contentProblems, missingSecrets } from './contents';
 import { exclusiveResources } from './exclusive-resources';
 import { composeOf, type LoadCompose } from './files';
+import { withEnvFileFix } from './missing-files';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { addressFindings, sharedNameWarnings } from './overlay-networks';
 import { declaredPorts } from './ports';
@@ -69,15 +70,23 @@ type Declared = Pick<
 > &
   VolumeSettings;
 
-/** Checks all compose files of an environment. */
-export function inspectStacks(environment: Declared, load: LoadCompose, https?: HttpsSettings): ComposeFindings {
+/**
+ * Checks all compose files of an environment.
+ * @param environmentName only for an environment in a file, where `secret set` can write
+ */
+export function inspectStacks(
+  environment: Declared,
+  load: LoadCompose,
+  https?: HttpsSettings,
+  environmentName?: string,
+): ComposeFindings {
   const { nodes, membership } = environment;
   const problems: Problem[] = [];
   const composeProblems: string[] = [];
   const unused: Problem[] = [];
   const hidden: Hidden[] = [];
-  const report = (found: readonly ComposeProblem[]): void => {
-    for (const problem of found.length === 0 ? [] : withHidden(found, hidden)) {
+  const report = (found: readonly ComposeProblem[], complete = (problem: ComposeProblem) => problem): void => {
+    for (const problem of found.length === 0 ? [] : withHidden(found, hidden).map(complete)) {
       if (problem.file === '') problems.push({ path: problem.path, message: problem.message });
       else composeProblems.push(formatProblem(problem));
     }
@@ -103,13 +112,14 @@ export function inspectStacks(environment: Declared, load: LoadCompose, https?: 
       problem.file === '' && problem.path === VARIABLES_FROM
         ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
         : problem;
-    report(parsed.problems.map(inEntry));
+    const inFile = environmentName === undefined ? undefined : { environment: environmentName, stack: name };
+    report(parsed.problems.map(inEntry), inFile && ((problem) => withEnvFileFix(problem, parsed, inFile)));
     const unread = unreadVariables(compose, parsed, readSource);
     // Warnings aren't shown beside problems, of which this may be the cause.
     if (unread !== undefined) (model ? unused : problems).push({ path: `stacks.${name}`, message: unread });
     if (!model || parsed.isOpen) return [];
     const stack = { name, model, root };
-    const contents = contentProblems(stack, compose, knownTexts(entry.secrets));
+    const contents = contentProblems(stack, compose, knownTexts(entry.secrets), inFile);
     problems.push(...contents.problems);
     report(contents.composeProblems);
     unused.push(...unusedByStack(stack, entry, compose), ...unusedProfiles(name, entry, parsed.profiles));

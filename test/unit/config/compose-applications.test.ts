@@ -15,6 +15,8 @@ beforeAll(() => {
     'word/a.yaml': 'services: {app: {image: app, dns: $WORD}}',
     'word/b.yaml': 'services: {app: {image: app, deploy: {placement: {constraints: [node.labels.a == $WORD]}}}}',
     'word/.env': 'WORD=hunter2\n',
+    'lacking/env-file.yaml': 'services: {app: {image: app, env_file: app.env}}',
+    'lacking/secret.yaml': 'services: {app: {image: app, secrets: [token]}}\nsecrets: {token: {file: token}}',
     'shop/compose.yaml': 'include: [../parts/web.yaml]',
     'parts/web.yaml': 'services: {web: {image: "web:${TAG}", build: {args: {A: "${A}"}}, ports: ["81:80"]}}',
     'parts/.env': 'TAG=2\nA=hunter2\n',
@@ -62,8 +64,18 @@ describe('a .env file beside a compose file', () => {
 
 it('a missing .env file is a problem of the environment file', () => {
   expect(() => read('compose: HOME/needed, variablesFrom: HOME/none.env')).toThrow(
-    new RegExp(`^[^\\n]*stacks.app.variablesFrom: ${home}/none.env: no such file$`),
+    new RegExp(
+      `^[^\\n]*stacks.app.variablesFrom: ${home}/none.env: no such file\\n  fix: [^\\n]*\\n {7}or copy [^\\n]*$`,
+    ),
   );
+});
+
+it.each([
+  ['variablesFrom', 'compose: HOME/needed, variablesFrom: HOME/none.env', 'stacks.app.variables.NAME'],
+  ['env_file', 'compose: HOME/lacking/env-file.yaml', 'stacks.app.variables.NAME'],
+  ['a secret', 'compose: HOME/lacking/secret.yaml', 'app/token'],
+])('a missing file of %s leads to secret set', (_, stack, name) => {
+  expect(() => read(stack)).toThrow(new RegExp(`no such file\\n  fix: encrypt .* secret set test ${name}\\n`));
 });
 
 it.each(['a.yaml', 'b.yaml'])('a value of a .env file is masked in the problems of %s', (file) => {

@@ -106,6 +106,8 @@ describe('problems with the files that an environment names', () => {
     expect(complain(lab({ stacks: '{ home: { compose: HOME/namesakes.yaml } }' }))).toEqual([
       expect.stringContaining('HOME/namesakes.yaml: configs.c: a: no such file'),
       expect.stringContaining('HOME/namesakes.yaml: secrets.c: b: no such file'),
+      expect.stringMatching(/fix: .* secret set test home\/c$/),
+      expect.stringContaining('or copy the file'),
     ]);
   });
 

@@ -1,0 +1,44 @@
+/** Says what to do about a missing file with secrets: git ignores such files, so a second checkout or a CI job lacks them. */
+import * as path from 'node:path';
+import { page } from '../../core/command-line';
+import { VARIABLES_FROM } from '../../core/compose/load';
+import type { ParsedCompose } from '../../core/compose/parse';
+import type { ComposeProblem } from '../../core/compose/yaml/source';
+import { withFix } from '../../core/errors';
+import { secretSetLine } from '../file/secret-names';
+
+/** A stack in an environment's file. */
+export interface StackInFile {
+  environment: string;
+  stack: string;
+}
+
+/** Adds the fix to a problem if that is a missing file of `variablesFrom` or `env_file`. */
+export function withEnvFileFix(
+  problem: ComposeProblem,
+  { referenced }: ParsedCompose,
+  at: StackInFile,
+): ComposeProblem {
+  const isMissing = Object.entries(referenced.envFiles).some(
+    ([file, read]) =>
+      'failure' in read &&
+      read.kind === 'missing' &&
+      problem.message.includes(`${path.basename(file)}: ${read.failure}`),
+  );
+  if (!isMissing) return problem;
+  const command = secretSetLine(at.environment, ['stacks', at.stack, 'variables', 'NAME']);
+  const change = problem.path.endsWith(VARIABLES_FROM)
+    ? `remove the file from ${VARIABLES_FROM}`
+    : `pass them as \${NAME} (${page('stacks.md#files-with-secrets')})`;
+  return { ...problem, message: withFix(problem.message, `encrypt its values, and ${change}: ${command}`, orCopy(at)) };
+}
+
+/** @param key of the secret in the compose file */
+export function withSecretFileFix(message: string, key: string, at: StackInFile): string {
+  const command = secretSetLine(at.environment, ['stacks', at.stack, 'secrets', key]);
+  return withFix(message, `encrypt its content, and remove file from the secret: ${command}`, orCopy(at));
+}
+
+function orCopy({ environment }: StackInFile): string {
+  return `or copy the file that ${environment} was deployed with; an example or your own would change its passwords`;
+}
