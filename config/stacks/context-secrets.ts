@@ -52,7 +52,11 @@ function filesOfStacks({ stacks, images, build }: BuiltEnvironment, load: LoadCo
     const read = composeOf(stack, entry, { load, images, builds: build !== undefined });
     if ('failure' in read) return [];
     const secrets = Object.values(read.parsed.model?.secrets ?? {}).flatMap(({ file }) => file ?? []);
-    return [...Object.keys(read.compose.envFiles), ...secrets].map((file) => besideCompose(read.compose, file));
+    // `add` leaves `variablesFrom: []` when it has encrypted the values of .env, which still has them.
+    const unread = read.compose.variablesFrom?.length === 0 ? ['.env'] : [];
+    return [...Object.keys(read.compose.envFiles), ...unread, ...secrets].map((file) =>
+      besideCompose(read.compose, file),
+    );
   });
 }
 

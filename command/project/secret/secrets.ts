@@ -13,8 +13,8 @@ import { environmentSchema } from '../../../config/schema';
 import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
-import { isRecord } from '../../../core/records';
-import type { Target } from '../../target';
+import { isRecord, mapValues } from '../../../core/records';
+import type { NamedEnvironment } from '../../target';
 import { editFile } from '../edit-file';
 import { environmentFile, mergedSettingsIn, readEnvironment, settingsIn } from '../environment-file';
 import { UsageError } from '../project';
@@ -42,7 +42,7 @@ export class Secrets {
   /** The settings when the command began, with those of shared files. */
   private readonly settings: unknown;
 
-  constructor(private readonly target: Target) {
+  constructor(private readonly target: NamedEnvironment) {
     this.files = this.read(mergedSettingsIn);
     this.settings = this.files.value;
   }
@@ -77,15 +77,19 @@ export class Secrets {
       );
     }
     await createStack(this.target);
-    const value = await getValue();
-    // Pulumi drops one line break at the end.
-    const encrypted = this.configure({}, ['set', '--secret'], `${value}\n`).stored;
+    const encrypted = this.encrypt(await getValue());
     editFile(this.file, (text) => {
       const changed = withValue(text, inFile(keys), encrypted);
       // Checks that Pulumi can still pass the environment on.
       settingsIn(changed, this.file);
       return changed;
     });
+  }
+
+  /** Returns what stands for each value in the environment's file. */
+  async encryptAll(values: Readonly<Record<string, string>>): Promise<Record<string, unknown>> {
+    await createStack(this.target);
+    return mapValues(values, (value) => this.encrypt(value));
   }
 
   decrypt(name: string): string {
@@ -104,6 +108,11 @@ export class Secrets {
       throw new Error(withFix(`${name} is in ${shared}, which other environments may use`, fix));
     }
     editFile(this.file, (text) => withoutKey(text, inFile(keys)));
+  }
+
+  private encrypt(value: string): unknown {
+    // Pulumi drops one line break at the end.
+    return this.configure({}, ['set', '--secret'], `${value}\n`).stored;
   }
 
   /** Returns the shared file that a value comes from; undefined if it is the environment's own. */

@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import * as path from 'node:path';
 import { EXAMPLE } from '../../../command/project/init/project-files';
+import { Secrets } from '../../../command/project/secret/secrets';
 import { canAsk, choose } from '../../../command/terminal/question';
 import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { mapValues } from '../../../core/records';
 import { commandInFolder } from '../../support/command';
 import { readYaml } from '../../support/environment-file';
 import { needs } from '../../support/needs';
@@ -75,6 +77,95 @@ it('names the files that may have passwords, unless git ignores them', async () 
   expect(said.join()).toMatch(
     /\.gitignore .*\n {2}shop\/\.env\n {2}shop\/web\.env\n {2}shop\/key\n {2}shop\/token\n\n/,
   );
+});
+
+describe('a .env file with passwords', () => {
+  const ENVIRONMENT =
+    'environment: { A: "${DB_PASSWORD}", B: "${DATABASE_URL}", LICENSE, LOG_LEVEL: "${LEVEL}", C: "${EMPTY}" }';
+  const answer = (choice: string): void => {
+    jest.mocked(canAsk).mockReturnValue(true);
+    jest.mocked(choose).mockResolvedValue(choice);
+  };
+
+  beforeEach(() => {
+    const lines = [
+      'DB_PASSWORD=hunter2',
+      'DATABASE_URL=db://a:${DB_PASSWORD}@db',
+      'LICENSE=hunter3',
+      'UNUSED_KEY=hunter4',
+    ];
+    write('shop/.env', [...lines, 'LEVEL=debug', 'EMPTY=', 'AUTH_PORT=8000', 'COMPOSE_PROFILES=all'].join('\n'));
+    web(`ports: ["\${AUTH_PORT}:80"], profiles: [all], ${ENVIRONMENT}`);
+    jest.mocked(choose).mockReset();
+    jest
+      .spyOn(Secrets.prototype, 'encryptAll')
+      .mockImplementation((values) => Promise.resolve(mapValues(values, (value) => ({ secure: btoa(value) }))));
+  });
+
+  it('is replaced by variables of the stack, which are encrypted unless previews show them anyway', async () => {
+    answer('encrypt');
+    expect(await add()).toBe(0);
+    expect(jest.mocked(choose).mock.calls[0]?.[0]).toMatch(/^shop\/.env has passwords: DB_PASSWORD, DATABASE_URL\n/);
+    expect(settings().stacks.shop).toEqual({
+      compose: 'shop/compose.yaml',
+      envFileFormat: 'compose',
+      variablesFrom: [],
+      variables: {
+        LEVEL: 'debug',
+        EMPTY: '',
+        AUTH_PORT: '8000',
+        COMPOSE_PROFILES: 'all',
+        DB_PASSWORD: { secure: btoa('hunter2') },
+        DATABASE_URL: { secure: btoa('db://a:hunter2@db') },
+        LICENSE: { secure: btoa('hunter3') },
+      },
+    });
+    expect(said.join()).toContain('home has the passwords of shop/.env, encrypted');
+    expect(said.join()).not.toContain('hunter');
+  });
+
+  it('has a setting encrypted that contains a password', async () => {
+    write('shop/.env', 'DB_PASSWORD=hunter2\nHOST=${DB_PASSWORD}.example.org');
+    web('environment: { DB_HOST: "${HOST}" }');
+    answer('encrypt');
+    await add();
+    expect(read('Pulumi.home.yaml')).not.toContain('hunter2');
+  });
+
+  it.each(['keep', 'no terminal'])('stays, with the commands that encrypt its passwords: %s', async (choice) => {
+    if (choice === 'keep') answer(choice);
+    expect(await add()).toBe(0);
+    expect(settings().stacks.shop).toHaveProperty('variablesFrom', 'shop/.env');
+    expect(said.join()).toMatch(
+      /shop\/.env has passwords\. home gets those of whichever checkout.*\n.* secret set home stacks.shop.variables.DB_PASSWORD\n.*DATABASE_URL\n\n/,
+    );
+    expect(said.join()).not.toContain('hunter');
+  });
+
+  it.each(['env_file: ./.env', 'volumes: [".env:/app/.env:ro"]'])(
+    'is named without an offer if a service needs the file itself: %s',
+    async (keys) => {
+      web(`${keys}, ${ENVIRONMENT}`);
+      answer('encrypt');
+      expect(await add()).toBe(0);
+      expect(choose).not.toHaveBeenCalled();
+      expect(said.join()).toMatch(/These files have passwords.* secret set .*\n {2}shop\/.env\n\n/);
+    },
+  );
+
+  it('leaves the environment file as it was if the encryption fails', async () => {
+    answer('encrypt');
+    jest.spyOn(Secrets.prototype, 'encryptAll').mockRejectedValue(new Error('incorrect passphrase'));
+    expect([await add(), read('Pulumi.home.yaml')]).toEqual([1, FILE]);
+  });
+
+  it('is not mentioned if the stack uses none of them', async () => {
+    web('ports: ["${AUTH_PORT}:80"]');
+    answer('encrypt');
+    expect(await add()).toBe(0);
+    expect(choose).not.toHaveBeenCalled();
+    expect(said.join()).not.toMatch(/ha(s|ve) passwords/);
+  });
 });
 
 describe('a folder that may be several things', () => {

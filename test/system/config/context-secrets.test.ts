@@ -135,13 +135,13 @@ describe('files with secrets of the environment', () => {
   web: { build: ., env_file: [web.env, { path: absent.env, required: false }], secrets: [password] }
   worker: { build: { context: ., args: { ROLE: worker } } }
 secrets: { password: { file: secrets/db password } }`;
-  const warnings = (): string[] =>
+  const warnings = (variablesFrom = "'HOME/.env'"): string[] =>
     readYaml(
       `machines: { kind: existing }
 ssh: { privateKeyFile: 'HOME/keys/deploy' }
 nodes: [{ name: n1, role: manager, address: 192.168.1.1 }]
 build: { registry: registry.lan:5000, platforms: { linux/amd64: n1 } }
-stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: 'HOME/.env' } }`,
+stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: ${variablesFrom} } }`,
       project,
     ).warnings.filter((warning) => warning.startsWith('image '));
 
@@ -169,6 +169,10 @@ stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: 'HOME/.env' } }`,
     ]);
     write({ '.dockerignore': lines.join('\n') });
     expect(warnings()).toEqual([]);
+  });
+
+  it('include a .env file that is no longer read, as after add has encrypted its values', () => {
+    expect(warnings('[]')).toEqual([expect.stringContaining('.dockerignore:\n    .env\n')]);
   });
 
   it('are named where a link leads, for the ignore file that counts', () => {

@@ -22,12 +22,13 @@ import { hintAt } from '../../../../core/suggest';
 import type { NamedEnvironment } from '../../../target';
 import { canAsk, choose } from '../../../terminal/question';
 import { editFile } from '../../edit-file';
-import { environmentFile, mergedSettingsIn, readEnvironment } from '../../environment-file';
+import { environmentFile, hasLocalMachines, mergedSettingsIn, readEnvironment } from '../../environment-file';
 import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
 import { dataNotes, portNotes, section } from './notes';
+import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
 import { variablesFor } from './variables';
 
 /** The flags of `add`: a name for the stack, and the paths of each kind. */
@@ -90,10 +91,17 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     .at('services')
     .records()
     .flatMap(([, service]) => envFileReferences(service).map((one) => one.path));
+  const passwords: Passwords = hasLocalMachines(project, environment)
+    ? { files: [] }
+    : findPasswords(parsed, (values) =>
+        parse(files, { envFileFormat: 'compose', variables: { ...values, ...variables }, stack, unknown, mounts }),
+      );
+  const encrypted = passwords.dotenv && (await offerEncryption(target, inProject('.env'), passwords.dotenv));
+  const allVariables = { ...variables, ...encrypted };
   const entry = {
     compose,
-    ...(hasVariables && { variablesFrom: inProject('.env') }),
-    ...(Object.keys(variables).length > 0 && { variables }),
+    ...(hasVariables && { variablesFrom: encrypted ? [] : inProject('.env') }),
+    ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
     ...((envFiles.length > 0 || hasVariables) && { envFileFormat: 'compose' }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
@@ -127,6 +135,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ),
     ...portNotes(settings, stack, parsed.model),
     ...dataNotes(settings, stack, parsed.model),
+    ...passwordNotes({ ...passwords, environment, stack, isEncrypted: encrypted !== undefined, inProject }),
     ...section(
       `Git doesn't ignore these files. Add those with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,
       unignored(project.folder, folder, confidential),
@@ -141,6 +150,25 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ]),
   ];
   console.log(lines.join('\n'));
+}
+
+/** Returns the variables that replace the `.env` file; undefined if the user keeps the file, or there is no terminal. */
+async function offerEncryption(
+  target: NamedEnvironment,
+  file: string,
+  { passwords, plain, secret }: DotenvValues,
+): Promise<Record<string, unknown> | undefined> {
+  if (!canAsk()) return undefined;
+  const { environment } = target;
+  const question = [
+    `${file} has passwords: ${passwords.join(', ')}`,
+    `  encrypt  copy its values to Pulumi.${environment}.yaml, encrypted, so that all checkouts and CI deploy the same`,
+    `  keep     read ${file} at each up, so that ${environment} gets the values of whichever checkout runs it`,
+  ];
+  if ((await choose(question.join('\n'), ['encrypt', 'keep'], 'encrypt')) !== 'encrypt') return undefined;
+  console.error(`encrypting ${Object.keys(secret).join(', ')}`);
+  const { Secrets } = await import('../../secret/secrets');
+  return { ...plain, ...(await new Secrets(target).encryptAll(secret)) };
 }
 
 /** Lists those of a stack's files that a commit of the project would include, by their path in the project. */

@@ -16,7 +16,8 @@ const IN_PATHS: Readonly<Record<string, string>> = { PWD: '.', HOME: '~' };
 
 const PATH_KEYS = ['volumes', 'env_file', 'build', 'file'];
 
-const SECRET_NAME = /pass|secret|token|key|auth|credential/i;
+/** Matches the names of variables that may be secret. */
+export const SECRET_NAME = /pass|secret|token|key|auth|credential/i;
 
 /** @param parsed the file with its `.env` and no other variables */
 export function variablesFor({ problems, root }: ParsedCompose, stack: string): Variables {

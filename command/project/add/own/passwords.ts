@@ -1,0 +1,114 @@
+/** Finds the passwords that a stack takes from files on this computer, and the settings that replace its `.env` file. */
+import * as path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { secretSetLine } from '../../../../config/file/secret-names';
+import { page } from '../../../../core/command-line';
+import { placesOf } from '../../../../core/compose/flow';
+import { looksSecret } from '../../../../core/compose/from-swarm/variables';
+import { isPublic } from '../../../../core/compose/hidden-values';
+import { parseDotenv } from '../../../../core/compose/load/dotenv';
+import { PROFILES_VARIABLE } from '../../../../core/compose/load/profiles';
+import { textsOf } from '../../../../core/compose/load/reading';
+import type { ParsedCompose } from '../../../../core/compose/parse';
+import { section } from './notes';
+import { SECRET_NAME } from './variables';
+
+/** The values that a stack takes from its `.env` file. */
+export interface DotenvValues {
+  /** Names of the values that look like passwords. */
+  passwords: string[];
+  /** Images, ports and settings such as `production`, which previews and logs show anyway. */
+  plain: Record<string, string>;
+  /** All others, as any of them may be a password. */
+  secret: Record<string, string>;
+}
+
+export interface Passwords {
+  /** Undefined if `.env` gives no password to a `${NAME}`, or is needed even with its values in the environment file. */
+  dotenv?: DotenvValues;
+  /** The other files with passwords, such as those of `env_file`, from the compose file's folder. */
+  files: string[];
+}
+
+/**
+ * @param parsed the stack with its `.env` file
+ * @param parseWith parses it with these variables in place of that file
+ */
+export function findPasswords(
+  parsed: ParsedCompose,
+  parseWith: (variables: Record<string, string>) => ParsedCompose,
+): Passwords {
+  const values = dotenvValues(parsed);
+  const without = parseWith({ ...values.plain, ...values.secret });
+  const isReplaceable = isDeepStrictEqual(without.model, parsed.model) && !readsDotenv(without);
+  if (!isReplaceable) return { files: filesWithPasswords(parsed) };
+  return { ...(values.passwords.length > 0 && { dotenv: values }), files: filesWithPasswords(without) };
+}
+
+function dotenvValues({ root, readable }: ParsedCompose): DotenvValues {
+  const { uses } = root.source;
+  const { variables, origins } = root.scope;
+  const inPublicPlaces = uses.filter((use) => placesOf(use).some(isPublic)).flatMap(({ names }) => names);
+  const shown = new Set([...inPublicPlaces, PROFILES_VARIABLE]);
+  const used = new Set([...uses.flatMap(({ names }) => names), ...shown]);
+  const values = [...origins.keys()]
+    .filter((name) => used.has(name))
+    .map((name) => [name, variables[name] ?? ''] as const);
+  const passwords = values.filter(([name, value]) => !shown.has(name) && isPassword(name, value));
+  const isSetting = (value: string): boolean =>
+    readable.settings.includes(value) && !passwords.some(([, password]) => value.includes(password));
+  const isPlain = ([name, value]: readonly [string, string]): boolean =>
+    shown.has(name) || value === '' || isSetting(value);
+  return {
+    passwords: passwords.map(([name]) => name),
+    plain: Object.fromEntries(values.filter(isPlain)),
+    secret: Object.fromEntries(values.filter((one) => !isPlain(one))),
+  };
+}
+
+/** True if a service gets the file itself: as an `env_file`, a mount, a config or a secret. */
+function readsDotenv({ referenced, model }: ParsedCompose): boolean {
+  const contents = [model?.configs, model?.secrets].flatMap((all) => Object.values(all ?? {}));
+  const files = [
+    ...Object.keys({ ...referenced.envFiles, ...referenced.mounted }),
+    ...contents.flatMap(({ file }) => file ?? []),
+  ];
+  return files.some((file) => path.normalize(file) === '.env');
+}
+
+function filesWithPasswords({ referenced }: ParsedCompose): string[] {
+  const found = Object.entries(textsOf(referenced.envFiles)).filter(([, text]) =>
+    parseDotenv(text).some((entry) => 'name' in entry && isPassword(entry.name, entry.template)),
+  );
+  return [...new Set(found.map(([file]) => path.normalize(file)))];
+}
+
+function isPassword(name: string, value: string): boolean {
+  return !/^(|true|false)$/i.test(value) && (SECRET_NAME.test(name) || looksSecret(name) || looksSecret(value));
+}
+
+/** What `add` has done with the passwords of a stack. */
+export interface PasswordReport extends Passwords {
+  environment: string;
+  stack: string;
+  isEncrypted: boolean;
+  /** Returns the path of a file in the project. */
+  inProject: (file: string) => string;
+}
+
+export function passwordNotes({ dotenv, files, environment, stack, isEncrypted, inProject }: PasswordReport): string[] {
+  const [file, manual] = [inProject('.env'), page('stacks.md#files-with-secrets')];
+  const heading = isEncrypted
+    ? `${environment} has the passwords of ${file}, encrypted, and doesn't read that file. To give it its own, before the first up:`
+    : `${file} has passwords. ${environment} gets those of whichever checkout runs up. To give it its own, encrypted (${manual}):`;
+  return [
+    ...section(
+      heading,
+      (dotenv?.passwords ?? []).map((name) => secretSetLine(environment, ['stacks', stack, 'variables', name])),
+    ),
+    ...section(
+      `These files have passwords. ${environment} gets those of whichever checkout runs up, unless you encrypt them with secret set (${manual}):`,
+      files.map(inProject),
+    ),
+  ];
+}
