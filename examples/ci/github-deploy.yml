@@ -5,6 +5,12 @@ name: deploy
 on:
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      agree:
+        description: '--yes: agree to remove or replace nodes and stacks, and to undo a newer commit'
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -26,7 +32,11 @@ jobs:
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
+          # The history shows whether a newer commit has been deployed.
+          fetch-depth: 0
           persist-credentials: false
       - name: Deploy
-        # The approval stands in for the question of an environment with `confirm`.
-        run: make up ENV="$ENVIRONMENT" YES=1
+        # Fails where `up` would ask, unless somebody has started the workflow and agreed.
+        env:
+          AGREE: ${{ inputs.agree }}
+        run: SWARM_CONFIRM=1 make up ENV="$ENVIRONMENT" YES="$AGREE"

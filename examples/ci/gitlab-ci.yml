@@ -36,6 +36,9 @@ deploy:
   resource_group: production
   interruptible: false
   environment: production
+  variables:
+    # The history shows whether a newer commit has been deployed.
+    GIT_DEPTH: '0'
   script:
-    # Starting the job stands in for the question of an environment with `confirm`.
-    - make up ENV=production YES=1
+    # Fails where `up` would ask. To agree to removals, start the job with the variable AGREE set to true.
+    - SWARM_CONFIRM=1 make up ENV=production YES="$AGREE"

@@ -27,7 +27,7 @@ it('deploys, opens an issue about a label that somebody took off a node, and clo
       path.join(EXAMPLES, workflow),
       projectRoot,
       {
-        ...{ ENVIRONMENT: environment.name, GITHUB_TOKEN: 'token' },
+        ...{ AGREE: '', ENVIRONMENT: environment.name, GITHUB_TOKEN: 'token' },
         ...{ PULUMI_BACKEND_URL, PULUMI_ACCESS_TOKEN: '', PULUMI_CONFIG_PASSPHRASE: '' },
       },
       { ...environment.variables, GITHUB_API_URL, GITHUB_REPOSITORY: 'owner/name' },

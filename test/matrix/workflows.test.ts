@@ -58,7 +58,7 @@ function onGitHub(workflow: string, secrets: Record<string, string>): Promise<St
   return runWorkflow(
     path.join(folder, `.github/workflows/swarm-${workflow}.yml`),
     folder,
-    { BASE: base, ENVIRONMENT: 'home', GITHUB_TOKEN: 'token', PULL_REQUEST: '1', ...secrets },
+    { AGREE: 'false', BASE: base, ENVIRONMENT: 'home', GITHUB_TOKEN: 'token', PULL_REQUEST: '1', ...secrets },
     {
       ...variables,
       GITHUB_API_URL: forgeUrl,

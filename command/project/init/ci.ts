@@ -4,10 +4,13 @@ import * as path from 'node:path';
 import { page, subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
+import type { NamedEnvironment } from '../../target';
 import { hasLocalMachines, readEnvironment, settingsIn } from '../environment-file';
 import { writeAndList } from '../new-files';
 import type { Project } from '../project';
 import { readProjectFile } from '../pulumi/settings';
+import { isIgnored } from './gitignore';
+import { neededFiles } from './needed-files';
 import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowSettings } from './workflows';
 
 /** @throws Error if a file exists with other contents, which then stays */
@@ -23,6 +26,7 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,
   );
   const kept = writeAndList(project.folder, Object.fromEntries(files));
+  for (const environment of settings.environments) warnOfIgnoredFiles({ project, environment });
   console.log(adviceFor(system, settings));
   const others = files.filter(
     ([file, text]) => kept.includes(file) && requireBytes(path.join(project.folder, file)).toString() !== text,
@@ -32,6 +36,23 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     withFix(
       `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
       'move it away, run this again, then take over your own changes',
+    ),
+  );
+}
+
+function warnOfIgnoredFiles(stack: NamedEnvironment): void {
+  const { project, environment } = stack;
+  const ignored = neededFiles(stack).filter(isIgnored);
+  const outermost = ignored.filter((file) => !ignored.some((folder) => file.startsWith(`${folder}${path.sep}`)));
+  if (outermost.length === 0) return;
+  console.error(
+    withFix(
+      [
+        `warning: ${environment} needs files that git ignores, and that CI jobs therefore lack:`,
+        ...outermost.map((file) => path.relative(project.folder, file)),
+      ],
+      `encrypt their secrets (${page('stacks.md#files-with-secrets')}): ${subcommandLine('secret set', environment, '<name>')}`,
+      'commit a file without secrets, or make it in the job',
     ),
   );
 }

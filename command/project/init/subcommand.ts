@@ -12,7 +12,6 @@ import { type NewFile, writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
-import { setUpCi } from './ci';
 import { completeGitignore } from './gitignore';
 import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
 import { keepTarballIn } from './tarball';
@@ -67,7 +66,8 @@ export function addInit(program: Command): void {
       const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && isProject(folder);
       const next = onlyCi ? undefined : await createProject(projectFolder, environment ?? 'production', options);
       keepTarballIn(folder);
-      if (ci) setUpCi(new Project(folder), ci);
+      // Loaded on demand, as it includes the parser of compose files.
+      if (ci) (await import('./ci')).setUpCi(new Project(folder), ci);
       if (next !== undefined) console.log(next);
     });
 }

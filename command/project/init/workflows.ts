@@ -121,7 +121,7 @@ ${lines(10, reviewScript('BASE'))}
 }
 
 /** Returns the rest of a job that connects to the machines. */
-function gitHubConnected(settings: WorkflowSettings, variables: readonly string[], command: string): string {
+function gitHubConnected(settings: WorkflowSettings, variables: readonly string[], script: readonly string[]): string {
   return `    # For machines in a private network, set this variable of the repository to the label of a runner there.
     runs-on: \${{ vars.SWARM_RUNNER || 'ubuntu-latest' }}
 ${gitHubSetUp(settings)}
@@ -132,11 +132,17 @@ ${lines(10, fromSecrets(['SSH_PRIVATE_KEY']))}
           ${INSTALL_KEY}
       - env:
 ${lines(10, [...variables, ...fromSecrets(stateSecrets(settings))])}
-        run: npx ${PACKAGE} ${command}
+        run: ${script.length === 1 ? script.join('') : `|\n${lines(10, script)}`}
 `;
 }
 
+/** Without `--yes`, the job fails where `up` would ask, also in an environment without `confirm`. */
+const DEPLOY = `SWARM_CONFIRM=1 npx ${PACKAGE} up "$ENVIRONMENT"`;
+
+const AGREES_TO = 'remove or replace nodes and stacks, and to undo a newer commit';
+
 function gitHubDeploy(settings: WorkflowSettings): string {
+  const variables = ['ENVIRONMENT: ${{ inputs.environment }}', 'AGREE: ${{ inputs.agree }}'];
   return `# Deploys an environment when somebody starts this workflow: ${page('teams.md#pull-requests-and-ci')}
 name: swarm deploy
 on:
@@ -145,6 +151,10 @@ on:
       environment:
         type: choice
         options: ${listOf(settings.environments)}
+      agree:
+        description: '--yes: agree to ${AGREES_TO}'
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -155,7 +165,7 @@ jobs:
     environment: \${{ inputs.environment }}
     # A running job is never cancelled, as it may be changing managers.
     concurrency: swarm-\${{ inputs.environment }}
-${gitHubConnected(settings, ['ENVIRONMENT: ${{ inputs.environment }}'], 'up "$ENVIRONMENT" --yes')}`;
+${gitHubConnected(settings, variables, ['[ "$AGREE" != true ] || set -- --yes', `${DEPLOY} "$@"`])}`;
 }
 
 function gitHubDrift(settings: WorkflowSettings): string {
@@ -179,7 +189,7 @@ jobs:
         environment: ${listOf(settings.environments)}
     concurrency: swarm-\${{ matrix.environment }}
     timeout-minutes: 30
-${gitHubConnected(settings, variables, 'drift "$ENVIRONMENT"')}`;
+${gitHubConnected(settings, variables, [`npx ${PACKAGE} drift "$ENVIRONMENT"`])}`;
 }
 
 /** An exit status that no command of the job has. */
@@ -248,7 +258,13 @@ swarm deploy:
       allow_failure: true
   environment: $ENVIRONMENT
   script:
-${script([INSTALL_KEY, `npx ${PACKAGE} up "$ENVIRONMENT" --yes`])}
+${script([INSTALL_KEY, DEPLOY])}
+
+# Whoever starts this job agrees to ${AGREES_TO}.
+swarm deploy --yes:
+  extends: swarm deploy
+  script:
+${script([INSTALL_KEY, `${DEPLOY} --yes`])}
 
 # Runs in a scheduled pipeline, and reports manual changes in one issue.
 swarm drift:

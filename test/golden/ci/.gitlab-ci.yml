@@ -51,7 +51,15 @@ swarm deploy:
   script:
     - |
       [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
-      npx pulumi-swarm up "$ENVIRONMENT" --yes
+      SWARM_CONFIRM=1 npx pulumi-swarm up "$ENVIRONMENT"
+
+# Whoever starts this job agrees to remove or replace nodes and stacks, and to undo a newer commit.
+swarm deploy --yes:
+  extends: swarm deploy
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      SWARM_CONFIRM=1 npx pulumi-swarm up "$ENVIRONMENT" --yes
 
 # Runs in a scheduled pipeline, and reports manual changes in one issue.
 swarm drift:

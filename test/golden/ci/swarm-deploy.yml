@@ -6,6 +6,10 @@ on:
       environment:
         type: choice
         options: ['production']
+      agree:
+        description: '--yes: agree to remove or replace nodes and stacks, and to undo a newer commit'
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -37,7 +41,10 @@ jobs:
           [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
       - env:
           ENVIRONMENT: ${{ inputs.environment }}
+          AGREE: ${{ inputs.agree }}
           PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
           AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
           AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
-        run: npx pulumi-swarm up "$ENVIRONMENT" --yes
+        run: |
+          [ "$AGREE" != true ] || set -- --yes
+          SWARM_CONFIRM=1 npx pulumi-swarm up "$ENVIRONMENT" "$@"

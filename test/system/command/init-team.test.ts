@@ -74,6 +74,80 @@ it('--ci in an existing project writes only the workflows, at the top of its rep
   expect(said.at(-1)).toContain('need a shared state');
 });
 
+it('--ci names each file that a deployment needs and git ignores', async () => {
+  await init();
+  execFileSync('git', ['init', '--quiet'], { cwd: folder() });
+  write('.gitignore', '.env\n*.env\n*.key\nlocal*\n');
+  write('local.yaml', 'https: { sites: { a.test: { privateKeyFile: site.key } } }');
+  const shop = {
+    compose: 'shop',
+    variablesFrom: 'shop/.env',
+    mounts: { './conf': 'content', './local': 'content' },
+    variables: { PORT: { secure: 'v1:x' } },
+  };
+  write(
+    'Pulumi.home.yaml',
+    JSON.stringify({ config: { 'swarm:environment': { extends: 'local.yaml', stacks: { shop } } } }),
+  );
+  write(
+    'shop/compose.yaml',
+    `services:
+  web:
+    build: { context: ., dockerfile: local.Dockerfile }
+    ports: ['\${PORT}:80']
+    env_file: [web.env, absent.env, tracked.env, { path: optional.env, required: false }]
+    volumes: ['./conf:/conf:ro', './local:/local:ro']
+    secrets: [token]
+secrets: { token: { file: token.key } }`,
+  );
+  const needed = ['.env', 'web.env', 'token.key', 'conf/tls.key', 'local.Dockerfile'];
+  for (const file of [...needed, 'tracked.env', 'unused.env', 'conf/app.ini', 'local/a'])
+    write(`shop/${file}`, 'A=hunter2');
+  execFileSync('git', ['add', '--force', 'shop/tracked.env'], { cwd: folder() });
+  expect(await run('init', '--ci', 'github')).toBe(0);
+  const [heading, ...lines] = said.at(-2)?.split('\n  ') ?? [];
+  expect(heading).toBe('warning: home needs files that git ignores, and that CI jobs therefore lack:');
+  expect(lines.slice(0, -2).sort()).toEqual(
+    ['local.yaml', 'site.key', ...[...needed, 'absent.env', 'local'].map((file) => `shop/${file}`)].sort(),
+  );
+  expect(lines.at(-2)).toMatch(/^fix: .* secret set home /);
+});
+
+it('--ci warns of no file in a new project', async () => {
+  execFileSync('git', ['init', '--quiet'], { cwd: folder() });
+  await init('--ci', 'github');
+  expect(said.join()).not.toContain('git ignores');
+});
+
+describe('the deploy job asks before a removal in any environment, and agrees only if it is started so', () => {
+  interface Job {
+    script: string[];
+    steps: { run: string }[];
+  }
+  const settings = { folder: '.', backend: 's3://states', environments: ['home'], usesAws: false };
+  const commandOf = (script = '', variables = {}): string =>
+    execFileSync('bash', ['-ec', `npx() { echo "$SWARM_CONFIRM $*"; }\n${script}`], {
+      env: { PATH: '/usr/bin:/bin', ENVIRONMENT: 'home', ...variables },
+      encoding: 'utf8',
+    });
+
+  it('on GitHub', () => {
+    const workflow = parse(workflowFiles('github', settings)['.github/workflows/swarm-deploy.yml'] ?? '') as {
+      jobs: { deploy: Job };
+    };
+    expect(workflow).toHaveProperty('on.workflow_dispatch.inputs.agree.default', false);
+    const script = workflow.jobs.deploy.steps.at(-1)?.run;
+    expect(commandOf(script, { AGREE: 'false' })).toBe('1 pulumi-swarm up home\n');
+    expect(commandOf(script, { AGREE: 'true' })).toBe('1 pulumi-swarm up home --yes\n');
+  });
+
+  it('on GitLab', () => {
+    const jobs = parse(workflowFiles('gitlab', settings)['.gitlab-ci.yml'] ?? '') as Record<string, Job>;
+    expect(commandOf(jobs['swarm deploy']?.script[0])).toBe('1 pulumi-swarm up home\n');
+    expect(commandOf(jobs['swarm deploy --yes']?.script[0])).toBe('1 pulumi-swarm up home --yes\n');
+  });
+});
+
 it('--ci fails if a file with other jobs is in the way, and keeps it', async () => {
   write('.gitlab-ci.yml', 'mine');
   expect([await init('--ci', 'gitlab'), read('.gitlab-ci.yml')]).toEqual([1, 'mine']);

@@ -1,0 +1,81 @@
+/** Lists the files that a deployment reads. The settings aren't validated, and encrypted values stay unknown. */
+import { existsSync } from 'node:fs';
+import * as path from 'node:path';
+import { placesOf, valueAt } from '../../../config/file/edit';
+import { envFileReferences } from '../../../core/compose/env-files';
+import { besideCompose, fromCompose, loadComposeFiles, parseWithFiles } from '../../../core/compose/files';
+import { listingsOf, textsOf } from '../../../core/compose/load/reading';
+import type { ComposeFile } from '../../../core/compose/parse';
+import { buildsOf } from '../../../core/compose/read/build';
+import { readSource } from '../../../core/read-text';
+import { isRecord } from '../../../core/records';
+import type { NamedEnvironment } from '../../target';
+import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
+
+/** Keys of the environment file that name a file or folder, outside of `stacks`. */
+const PATH_KEYS = ['privateKeyFile', 'certificateFile', 'knownHostsFile', 'context'];
+
+/** Returns absolute paths. Of a build, it has the context and the Dockerfile: what else that needs is up to the Dockerfile. */
+export function neededFiles({ project, environment }: NamedEnvironment): string[] {
+  const { own, value: settings } = readEnvironment(project, environment, mergedSettingsIn);
+  const resolved = (places: unknown): string[] => textsIn(places).map((place) => path.resolve(project.folder, place));
+  const named = placesOf(settings, (value) => typeof value === 'string')
+    .filter((keys) => keys[0] !== 'stacks' && PATH_KEYS.includes(String(keys.at(-1))))
+    .map((keys) => valueAt(settings, keys));
+  const ofStacks = Object.values(fieldsOf(valueAt(settings, ['stacks'])))
+    .map(fieldsOf)
+    .flatMap((entry) => filesOfStack(entry, resolved(entry.compose), resolved(entry.variablesFrom)));
+  const all = [environmentFile(project, environment), ...resolved(valueAt(own, ['extends'])), ...resolved(named)];
+  return [...new Set([...all, ...ofStacks])];
+}
+
+function filesOfStack(entry: Record<string, unknown>, places: string[], variablesFrom: string[]): string[] {
+  const loaded = loadComposeFiles(places, readSource);
+  if ('failure' in loaded) return [...places, ...variablesFrom];
+  const { files } = loaded;
+  const given = Object.entries(fieldsOf(entry.variables));
+  const { root, referenced } = parseWithFiles(
+    {
+      ...files,
+      envFileFormat: entry.envFileFormat as ComposeFile['envFileFormat'],
+      variables: Object.fromEntries(given.filter((one): one is [string, string] => typeof one[1] === 'string')),
+      unknown: [
+        ...given.flatMap(([name, value]) => (isRecord(value) ? name : [])),
+        ...Object.keys(fieldsOf(entry.images)),
+      ],
+      variablesFrom: fromCompose(
+        files.file,
+        variablesFrom.filter((file) => existsSync(file)),
+      ),
+      profiles: entry.profiles === undefined ? undefined : textsIn(entry.profiles),
+      mounts: fieldsOf(entry.mounts) as ComposeFile['mounts'],
+      builds: true,
+    },
+    readSource,
+  );
+  const services = root.at('services').records();
+  const contents = ['configs', 'secrets'].flatMap((section) => root.at(section).records());
+  const inCompose = [
+    ...Object.keys(textsOf({ ...referenced.files, ...referenced.envFiles })),
+    ...services.flatMap(([, service]) => envFileReferences(service).flatMap((one) => (one.required ? one.path : []))),
+    ...contents.flatMap(([, content]) => content.at('file').file() ?? []),
+    ...Object.entries(listingsOf(referenced.mounted)).flatMap(([place, listing]) =>
+      ['.', ...Object.keys(listing)].map((file) => path.join(place, file)),
+    ),
+  ];
+  const built = buildsOf(root).flatMap(({ build: { context, dockerfile = 'Dockerfile' } }) => [
+    context,
+    path.join(context, dockerfile),
+  ]);
+  const composeFiles = [files, ...files.layers].map(({ file }) => file);
+  return [...composeFiles, ...variablesFrom, ...[...inCompose, ...built].map((file) => besideCompose(files, file))];
+}
+
+function fieldsOf(value: unknown): Record<string, unknown> {
+  return isRecord(value) ? value : {};
+}
+
+/** Takes a text, or a list of them. */
+function textsIn(value: unknown): string[] {
+  return [value].flat().filter((one) => typeof one === 'string');
+}
