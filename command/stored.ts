@@ -231,7 +231,7 @@ export function builtImagesAmong(resources: readonly StoredResource[]): Map<stri
 /** Lists the changes that a run has left for nodes that were down. */
 export function pendingAmong(resources: readonly StoredResource[]): PendingChange[] {
   return resources.flatMap(({ type, inputs, outputs }) => {
-    if (!(outputs as { isPending?: boolean } | undefined)?.isPending) return [];
+    if (!outputs || !('isPending' in outputs)) return [];
     const { image = '', stack = '' } = inputs as { image?: string; stack?: string };
     const lacks = {
       'swarm:index:NodeImage': describeImage(image),

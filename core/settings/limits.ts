@@ -15,7 +15,7 @@ export const limitsType = object(
   'How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else.',
   {
     drainSeconds: seconds(
-      'Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more.',
+      'Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition.',
       180,
       600,
     ),

@@ -269,7 +269,7 @@ export interface AddressToCome {
 
 /** How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else. */
 export interface Limits {
-  /** Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Default: 180. */
+  /** Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition. Default: 180. */
   drainSeconds?: number;
   /** Seconds to wait until a node that joined or restarted is Ready and services have all their replicas again. Default: 180. */
   readySeconds?: number;

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Keys, withValue } from '../../config/file/edit';
 import { LabMachines } from '../support/existing';
-import { Installation } from '../support/installation';
+import { Installation, type Result } from '../support/installation';
 import { labKeyFile } from '../support/lab';
 import { Load, type LoadCount } from '../support/load';
 import { labImage } from '../support/stack-trial';
@@ -28,7 +28,7 @@ function writeApplication(version: number, { port = 8000, isBroken = false } = {
     init: true,
     ports: [`${port}:80`],
     ...(isBroken && { command: 'sh -c "exit 3"' }),
-    healthcheck: { test: ['CMD', 'wget', '-qO-', 'http://127.0.0.1/'], interval: '2s' },
+    healthcheck: { test: ['CMD', 'wget', '-qO-', 'http://127.0.0.1/'], start_period: '30s', start_interval: '1s' },
     deploy: { replicas: 3 },
   };
   installation.write('compose.yaml', JSON.stringify({ services: { web } }));
@@ -47,9 +47,9 @@ function versionAt(node: number, port?: number): Promise<string> {
   );
 }
 
-/** Sends five requests a second to node2, which is always on, and records the figures. */
-async function underLoad<Result>(name: string, work: () => Promise<Result>): Promise<Result & LoadCount> {
-  const [load, begun] = [new Load([urlOf(2)], 200), Date.now()];
+/** Sends four requests a second to node2, which is always on, and records the figures. */
+async function underLoad(name: string, work: () => Promise<unknown>): Promise<Partial<Result> & LoadCount> {
+  const [load, begun] = [new Load([urlOf(2)], 250), Date.now()];
   const result = await work().catch(async (error: unknown) => {
     await load.stop();
     throw error;
@@ -57,7 +57,7 @@ async function underLoad<Result>(name: string, work: () => Promise<Result>): Pro
   const seconds = Math.round((Date.now() - begun) / 1000);
   const count = await load.stop();
   figures.push(`${name}: ${seconds} s, ${count.failures.length} of ${count.requests} failed, ${count.longestWait} ms`);
-  return { ...result, ...count };
+  return { ...(result as Partial<Result>), ...count };
 }
 
 const up = (name: string) => underLoad(name, () => installation.command(['up', '--yes']));
@@ -111,10 +111,10 @@ it('a hot fix is released while a worker is off', async () => {
 });
 
 it('the worker comes back without the image, and gets no task when another node is lost', async () => {
-  expect(
-    (await underLoad('return', () => machines.boot(4).then(() => settled(4, 'ready').then(Object)))).failures,
-  ).toEqual([]);
-  await underLoad('loss of another node', () => machines.off(3).then(() => settled(3, 'down').then(Object)));
+  const back = await underLoad('return', () => machines.boot(4).then(() => settled(4, 'ready')));
+  expect(back.failures).toEqual([]);
+  // The routing mesh sends requests to the lost node's task until the node is Down.
+  await underLoad('loss of another node', () => machines.off(3).then(() => settled(3, 'down')));
   expect((await machines.run(2, "docker service ps shop_web --format '{{.Error}}'")).join()).not.toContain('image');
   expect((await tasks()).join()).not.toContain('node4');
   expect(await versionAt(4)).toBe('v3');

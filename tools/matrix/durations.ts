@@ -14,6 +14,7 @@ export const DURATIONS: Durations = {
   backup: 1010,
   'backup-restic': 320,
   'backup-volumes': 480,
+  'bad-days': 1100,
   bucket: 40,
   builds: 1830,
   causes: 900,

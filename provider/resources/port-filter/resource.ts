@@ -175,7 +175,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const { inputs } = old;
     const { name } = inputs;
     if (this.pending.has(name)) return;
-    const successor = getResolved(this.declared.get(name)) as PortFilterInputs | undefined;
+    const successor = getResolved<PortFilterInputs | undefined>(this.declared.get(name));
     const isInUse = getResolved(this.run.members)?.some((member) => member.name === name) ?? false;
     // Nothing would ever remove the rules from a machine that stays in use, so there this has to succeed.
     const ssh =

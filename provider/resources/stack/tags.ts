@@ -53,7 +53,10 @@ export function keptImages(model: StackModel, imageOf: (service: string) => stri
     const images = [...withData, ...services].flatMap((service) => ownImage(service) ?? []);
     const shared = images.find((image) => image.includes('@')) ?? images[0];
     if (shared === undefined) return [];
-    return services.map((service) => [service, (withData.includes(service) && ownImage(service)) || shared] as const);
+    return services.map((service) => {
+      const own = withData.includes(service) ? ownImage(service) : undefined;
+      return [service, own ?? shared] as const;
+    });
   });
   return new Map(kept);
 }
@@ -68,7 +71,7 @@ export function tagLines(
   news: PreviewInputs<StackInputs>,
   isSecret: (keys: readonly string[]) => boolean,
 ): string[] {
-  const model = getResolved(news.model) as StackModel | undefined;
+  const model = getResolved<StackModel | undefined>(news.model);
   const named = (services: readonly string[]): string[] =>
     services.filter((service) => !isSecret(['services', service, 'image']));
   const all = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !tag.includes('@')) : [];

@@ -25,8 +25,8 @@ const onManager: RunOnManager = (work) => scene.run.access.onManager(scene.swarm
 const built = (version: number): string => `localhost:0/app:${version}`;
 const compose = (services: object): string => JSON.stringify({ services, volumes: { data: {} } });
 const nodes = (): Promise<ApiNode[]> => onManager(({ api }) => api.nodes({}));
-const node = async (name: string): Promise<ApiNode> =>
-  (await nodes()).find(({ Description }) => Description.Hostname === name) as ApiNode;
+const node = (name: string): Promise<ApiNode> =>
+  onManager(({ api }) => api.node(scene.simulation.machine(name).membership?.member.id ?? ''));
 
 async function setPower(name: string, power: 'on' | 'off'): Promise<void> {
   scene.simulation.machine(name).setPower(power);
@@ -117,7 +117,8 @@ describe('a node that has missed an image', () => {
     });
     const rollBack = async (number: number): Promise<void> => {
       const history = await onManager((manager) => readHistory(manager, 'app', scene.context));
-      const to = history.releases.find((release) => release.number === number) as (typeof history.releases)[0];
+      const to = history.releases.find((release) => release.number === number);
+      if (!to) throw new RangeError(`no release ${number}`);
       const { signal } = scene.context;
       const access = {
         onManager,
