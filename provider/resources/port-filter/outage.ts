@@ -42,7 +42,7 @@ export async function assertCanWait(
     step: 'setting up the rules for published ports',
     cause: `the node can’t be reached, and its old rules would leave ${ports.join(', ')} open; nothing was released`,
     fix:
-      `bring ${machine} back, or take it out of the environment file; ` +
+      `bring ${machine} back, or take it out of the environment file in a run of its own; ` +
       'or remove the port from its compose file for now, as `tunnel` also reaches unpublished ports',
   });
   run.failures.recordContained(context.urn, refusal);

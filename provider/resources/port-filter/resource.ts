@@ -175,14 +175,12 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const { inputs } = old;
     const { name } = inputs;
     if (this.pending.has(name)) return;
-    const successor = getResolved<PortFilterInputs | undefined>(this.declared.get(name));
+    const successor = this.declared.get(name) as PortFilterInputs | undefined;
     const isInUse = getResolved(this.run.members)?.some((member) => member.name === name) ?? false;
-    // Nothing would ever remove the rules from a machine that stays in use, so there this has to succeed.
-    const ssh =
-      isInUse && !successor
-        ? await this.run.access.ssh(inputs, context)
-        : await connectForRefresh(this.run, successor ?? inputs, context);
+    const ssh = await connectForRefresh(this.run, successor ?? inputs, context);
     if (!ssh) {
+      // Nothing would ever remove the rules from a machine that stays in use, so there this has to succeed.
+      if (isInUse && !successor) throw this.notRemoved(name, context);
       const next = successor ? ' of earlier releases: run `up --refresh` when it is back' : '';
       context.warn(`the machine can’t be reached, and keeps its rules for published ports${next}`);
     } else if (successor) {
@@ -239,6 +237,17 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     warnOfUnreachable(this.run, name, failure, consequence, context);
     this.pending.add(name);
     return { name, applied, isPending: true };
+  }
+
+  private notRemoved(machine: string, { urn }: OperationContext): StepError {
+    const error = new StepError({
+      machine,
+      step: 'removing its last rules for published ports',
+      cause: 'the machine can’t be reached; the stacks have been released',
+      fix: `run \`up\` again when ${machine} is back`,
+    });
+    this.run.failures.recordContained(urn, error);
+    return error;
   }
 
   /** Sets up a filter, and removes all other filters and earlier settings from the machine. */

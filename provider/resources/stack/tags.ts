@@ -6,7 +6,7 @@ import { grouped } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { storageOf } from '../../../core/swarm/services/change';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
-import { getResolved } from '../../run/inputs';
+import { isResolved } from '../../run/inputs';
 import { type StackInputs, type StackOutputs } from './properties';
 
 type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
@@ -71,7 +71,8 @@ export function tagLines(
   news: PreviewInputs<StackInputs>,
   isSecret: (keys: readonly string[]) => boolean,
 ): string[] {
-  const model = getResolved<StackModel | undefined>(news.model);
+  // A preview doesn't know the digest of an image that is still to be pushed.
+  const model = isResolved(news.model) ? (news.model as StackModel) : before.inputs.model;
   const named = (services: readonly string[]): string[] =>
     services.filter((service) => !isSecret(['services', service, 'image']));
   const all = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !tag.includes('@')) : [];
