@@ -133,8 +133,9 @@ function isDeletion({ op }: PreviewStep): boolean {
   return op === 'delete';
 }
 
-/** Returns true for a step that creates, updates or replaces a resource. */
-function isChange({ op }: PreviewStep): boolean {
+/** Returns true for a step that creates, updates or replaces a resource, unless it waits for a node that is down. */
+function isChange({ op, oldState }: PreviewStep): boolean {
+  if (oldState?.outputs?.isPending === true) return false;
   return ['create', 'update', 'replace', 'create-replacement', 'import'].includes(op);
 }
 

@@ -34,6 +34,7 @@ export function warnOfUnreachable(
   context: OperationContext,
 ): void {
   run.failures.record('machine', machine, failure);
+  run.busyMachines.add(machine);
   context.warn(run.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
 }
 

@@ -23,7 +23,7 @@ const NODES = new Map<string, SimulatedNode>([
 ]);
 const stacks: Record<string, object> = {};
 const sites: Record<string, string> = {};
-const settings = { ports: [8080], more: {} };
+const settings = { ports: [8080, 9100], more: {} };
 let environment: Environment;
 
 function configure(): void {
@@ -69,7 +69,7 @@ const routeOf = (site: string): unknown =>
   service('https_tls-proxy')?.Spec.TaskTemplate.ContainerSpec?.Labels?.[`pulumi-swarm.route.${site}/`];
 /** Returns the ports of services that a node's filter lets everybody reach. */
 const openOn = (name: string): string[] =>
-  [...new Set(simulation.machine(name).portFilter.match(/(?<=proto-dst )\d{4}(?= return)/g))].sort();
+  [...new Set(simulation.machine(name).portFilter.match(/(?<=proto-dst )8\d{3}(?= return)/g))].sort();
 
 beforeAll(async () => {
   simulation.addMachines(4);
@@ -111,6 +111,20 @@ describe('while a manager that builds is down', () => {
     expect(text).toContain('the builder n1 is Down, so another node builds');
     expect(text).toMatch(/the image shop-web:\w+ waits for n1/);
     expect(text).not.toContain(' tries)');
+  });
+
+  it('a new port can move, as the node never had its rule; but a rule that the node has can’t go', async () => {
+    writeStack('blog', { image: 'blog:1', ports: ['8089:80'] });
+    settings.ports = [8080, 8089, 9100];
+    configure();
+    succeed(await environment.up());
+    writeStack('blog', { image: 'blog:1', ports: ['8090:80'] });
+    settings.ports = [8080, 8090];
+    configure();
+    expect((await environment.up()).text).toMatch(
+      /n1: changing its firewall failed: .* removed rule 9100; nothing was released/,
+    );
+    settings.ports = [8080, 8090, 9100];
   });
 
   it('a setting of the host is refused, and so no stack is released', async () => {

@@ -1,9 +1,14 @@
 /** Decides whether a change of a host's firewall can wait for a machine that is down. */
 import { isDeepStrictEqual } from 'node:util';
-import { namesPort, runningPorts } from '../../../core/hosts/published-ports';
-import { type OperationContext } from '../../protocol/resource';
+import { StepError } from '../../../core/errors';
+import { swarmPorts } from '../../../core/hosts/firewalls';
+import { namesPort, type PortRule, type RuledPort, runningPorts } from '../../../core/hosts/published-ports';
+import { DATA_PATH_PORT } from '../../../core/settings/cluster';
+import { type Existing, type OperationContext } from '../../protocol/resource';
 import { type Run } from '../../run/run';
-import { type HostInputs } from './properties';
+import { connectionFailure, warnOfUnreachable } from '../../run/unreachable';
+import { formatTraffic } from './describe';
+import { type HostInputs, type HostOutputs } from './properties';
 
 /** True for the path of a change under `firewall.allow`. */
 export function isRuleChange(path: string): boolean {
@@ -11,20 +16,54 @@ export function isRuleChange(path: string): boolean {
 }
 
 /**
- * Returns true if the old rules let nobody reach a program of the machine that the new
- * rules close. So a rule may only go if a service publishes its port, for which the port filter is responsible.
+ * Lets a change of `firewall.allow` wait for an unreachable machine.
+ * @returns the outputs of the pending host; undefined if the machine can be reached
+ * @throws StepError if a removed rule would still let others reach a program of the machine when it is back
  */
-export async function canFirewallWait(
-  { access, downNodes }: Run,
-  old: HostInputs,
+export async function postponeRules(
+  run: Run,
+  old: Existing<HostInputs, HostOutputs>,
   inputs: HostInputs,
   context: OperationContext,
-): Promise<boolean> {
-  const wanted = inputs.firewall?.allow ?? [];
-  const removed = (old.firewall?.allow ?? []).filter((rule) => !wanted.some((one) => isDeepStrictEqual(one, rule)));
-  if (removed.length === 0) return true;
-  if (!(await downNodes.isDown(inputs.name, context))) return false;
-  const services = await access.onManager(downNodes, context, ({ api }) => api.services({}, context));
-  const published = runningPorts(services);
-  return removed.every((rule) => published.some((port) => namesPort(rule, port)));
+): Promise<HostOutputs | undefined> {
+  const { name, firewall } = inputs;
+  const failure = run.failures.ofMachine(name) ?? (await connectionFailure(run, inputs, context));
+  if (failure === undefined) return undefined;
+  const applied = old.outputs.appliedRules ?? old.inputs.firewall?.allow ?? [];
+  const isKept = (rule: PortRule): boolean => firewall?.allow.some((one) => isDeepStrictEqual(one, rule)) ?? false;
+  const removed = applied.filter((rule) => !isKept(rule) && opensProgram(rule, inputs));
+  // The port filter is responsible for the ports of services.
+  const published = removed.length === 0 ? [] : await publishedPorts(run, context);
+  const open = removed.filter((rule) => !published.some((port) => namesPort(rule, port)));
+  if (open.length > 0) {
+    const refusal = new StepError({
+      machine: name,
+      step: 'changing its firewall',
+      cause: `the node can’t be reached, and would keep the removed rule ${formatTraffic(open)}; nothing was released`,
+      fix: `bring ${name} back, or keep the rule in hosts.firewall.allow until then`,
+    });
+    run.failures.recordContained(context.urn, refusal);
+    throw refusal;
+  }
+  warnOfUnreachable(
+    run,
+    name,
+    failure,
+    `the rules of its firewall wait for ${name}: run \`up\` when it is back`,
+    context,
+  );
+  return { ...old.outputs, appliedRules: applied.filter(isKept), isPending: true };
+}
+
+/** Without the policy `drop`, the firewall only closes the swarm's own ports. */
+function opensProgram(rule: PortRule, { firewall }: HostInputs): boolean {
+  if (firewall?.policy === 'drop' || rule.port === undefined) return true;
+  return Object.entries(swarmPorts(firewall?.dataPathPort ?? DATA_PATH_PORT)).some(([protocol, numbers]) =>
+    numbers.some((published) => namesPort(rule, { published, protocol })),
+  );
+}
+
+async function publishedPorts({ access, downNodes }: Run, context: OperationContext): Promise<RuledPort[]> {
+  if (downNodes.managers.length === 0) return [];
+  return runningPorts(await access.onManager(downNodes, context, ({ api }) => api.services({}, context)));
 }

@@ -35,6 +35,8 @@ export interface HostOutputs extends Checked {
   expected?: SettingsByPath;
   /** Digest of the names, addresses and keys of the other hosts. Stored states have it under this name. */
   told?: string;
+  /** While the host is pending: the rules of `firewall.allow` that the machine has already. */
+  appliedRules?: NonNullable<HostInputs['firewall']>['allow'];
 }
 
 /** Returns the part that a path belongs to. */

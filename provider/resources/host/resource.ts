@@ -19,7 +19,7 @@ import { isUnreachable, requireMachine } from '../../run/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
 import { hostChanges, OTHER_HOSTS } from './diff';
-import { canFirewallWait, isRuleChange } from './firewall-outage';
+import { isRuleChange, postponeRules } from './firewall-outage';
 import { MTU_PROBING } from './kernel';
 import { otherHostsDigest } from './member';
 import { partsOf, type Part } from './parts';
@@ -97,11 +97,8 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     const consequence = changes.includes(UNCHECKED) ? HOST_NOT_CHECKED : HOSTS_NOT_UPDATED;
     if (canWait && (await isUnreachable(this.run, inputs, consequence, context))) return old.outputs;
     const changesRules = !canWait && changes.every((path) => mayWait(path) || isRuleChange(path));
-    if (changesRules && (await canFirewallWait(this.run, old.inputs, inputs, context))) {
-      const waits = `the rules of its firewall wait for ${inputs.name}: run \`up\` when it is back`;
-      if (await isUnreachable(this.run, inputs, waits, context)) return { ...old.outputs, isPending: true };
-    }
-    return this.converge(inputs, context);
+    const pending = changesRules ? await postponeRules(this.run, old, inputs, context) : undefined;
+    return pending ?? this.converge(inputs, context);
   }
 
   async read(

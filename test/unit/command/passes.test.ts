@@ -36,6 +36,14 @@ it.each<[string, Parameters<typeof passes>]>([
   ['a kill', [[{ failed: [BAD], status: 137 }]]],
   ['a run with targets', [[{ failed: [BAD] }], ['--target', NEW]]],
   ['a failure with nothing else to do', [[{ failed: [BAD] }], [], OPEN.slice(1)]],
+  [
+    'a failure with only changes that wait for a node',
+    [
+      [{ failed: [BAD] }],
+      [],
+      [{ op: 'update', urn: NEW, oldState: { outputs: { isPending: true } } } as (typeof OPEN)[0]],
+    ],
+  ],
   ['a failure after which the preview fails', [[{ failed: [BAD] }], [], 'failure']],
 ])('no second pass follows %s', async (_, args) => {
   expect((await passes(...args)).runs).toHaveLength(1);
