@@ -23,10 +23,14 @@ export interface HttpsSummary {
   warnings: string[];
 }
 
-/** Returns undefined if the environment has no sites. Saves the certificate of the internal authority. */
+/**
+ * Returns undefined if the environment has no sites. Saves the certificate of the internal authority.
+ * @param down names of the nodes that are Down, whose logins would only wait for their timeout
+ */
 export async function summarizeHttps(
   running: RunningEnvironment,
   routes: readonly RouteHealth[],
+  down: readonly string[] = [],
   resolve: Resolver = resolveHere,
 ): Promise<HttpsSummary | undefined> {
   const { resources } = running;
@@ -42,7 +46,10 @@ export async function summarizeHttps(
     resolve,
     https.sites.flatMap(({ name, issuer }) => (issuer === 'acme' && access?.usesLetsEncrypt ? name : [])),
   );
-  const certificates = await awaitCertificates(running, https, dns);
+  const { onManager, signal } = running;
+  const logIn: SwarmAccess['logIn'] = (node) =>
+    down.includes(node.name) ? Promise.reject(new Error('its node is down')) : running.logIn(node);
+  const certificates = await awaitCertificates({ onManager, signal, logIn }, https, dns);
   const nodes = https.proxies.map(({ name }) => name);
   return renderHttps(
     { sites: https.sites, nodes, routes },

@@ -24,6 +24,7 @@ export interface StepState extends Pick<StoredResource, 'type' | 'provider' | 'd
   custom?: boolean;
   parent?: string;
   inputs?: Record<string, unknown>;
+  outputs?: Record<string, unknown>;
 }
 
 const STACK = 'swarm:index:Stack';

@@ -2,6 +2,7 @@ import { commandLine } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { usesOpenSsh } from '../../core/ssh/connection';
+import { isAt } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { withDefaultLimits } from '../../operations/access/limits';
 import { ForeignSwarm } from '../../operations/access/ownership';
@@ -31,6 +32,8 @@ interface Findings {
   services: ServiceOutcome[];
   /** A line for each node that isn't ready. */
   nodes: string[];
+  /** The nodes that the swarm reports as Down. */
+  down: StoredNode[];
   ports: PortStatus[];
   routes: RouteHealth[];
   /** Why the swarm couldn't be asked. */
@@ -65,7 +68,19 @@ async function summarize(running: RunningEnvironment, all: Outputs, options: Sum
     withoutAliases(stored.endpoints, connections),
   ]);
   const outputs = { ...stored, endpoints };
-  const [answers, https] = await Promise.all([askEndpoints(outputs), summarizeHttps(running, findings.routes)]);
+  const { down, routes } = findings;
+  const [answers, https] = await Promise.all([
+    askEndpoints(
+      outputs,
+      undefined,
+      down.flatMap(({ address, connection }) => [address, connection.host]),
+    ),
+    summarizeHttps(
+      running,
+      routes,
+      down.map(({ name }) => name),
+    ),
+  ]);
   // The proxies have a section of their own.
   const details = {
     services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK),
@@ -114,7 +129,13 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
   const { access, storedNodes: nodes, signal } = running;
   const deployed = stacksAmong(running.resources);
   const stacks = deployed.filter(({ name }) => only?.includes(name) ?? true);
-  const unknown: Findings = { services: serviceOutcomes(stacks, undefined), nodes: [], ports: [], routes: [] };
+  const unknown: Findings = {
+    services: serviceOutcomes(stacks, undefined),
+    nodes: [],
+    down: [],
+    ports: [],
+    routes: [],
+  };
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) return unknown;
   const swarm = { managers: running.managers, limits: nodes[0]?.limits };
@@ -129,6 +150,7 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
       const found: Findings = {
         services: serviceOutcomes(stacks, view),
         nodes: nodeProblems(nodes, view),
+        down: nodes.filter((node) => isDown(node, view)),
         routes: [],
         ports: portStatuses(view, exposuresOf(deployed)),
       };
@@ -151,6 +173,11 @@ async function askSwarm(running: RunningEnvironment, { allNodes, only }: Summary
     if (error instanceof ForeignSwarm) throw error;
     return { ...unknown, failure: messageOf(error) };
   }
+}
+
+function isDown(node: StoredNode, { nodes }: SwarmSnapshot): boolean {
+  const entries = nodes.filter((entry) => isAt(entry, node));
+  return entries.length > 0 && entries.every(({ Status }) => Status.State === 'down');
 }
 
 /** Adds to each problem what can be found out about it. */

@@ -134,14 +134,23 @@ function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Sends a request to every endpoint on this computer. Other endpoints may not be reachable from here. */
-export async function askEndpoints(outputs: Outputs, timeouts = TIMEOUTS): Promise<Answers> {
+/**
+ * Sends a request to every endpoint on this computer. Other endpoints may not be reachable from here.
+ * @param downHosts addresses of the nodes that are Down, which aren't asked
+ */
+export async function askEndpoints(
+  outputs: Outputs,
+  timeouts = TIMEOUTS,
+  downHosts: readonly string[] = [],
+): Promise<Answers> {
   const urls = listServices(outputs).flatMap((service) => service.urls);
   const local = urls.filter((url) => isOnThisComputer(url));
   const until = Date.now() + timeouts.connect;
-  return new Map(
-    await Promise.all(local.map(async (url): Promise<[string, string]> => [url, await ask(url, timeouts, until)])),
-  );
+  const answers = local.map(async (url): Promise<[string, string]> => {
+    const isDown = downHosts.includes(new URL(url).hostname);
+    return [url, isDown ? `${NO_ANSWER}: its node is down` : await ask(url, timeouts, until)];
+  });
+  return new Map(await Promise.all(answers));
 }
 
 async function ask(url: string, timeouts: Timeouts, until: number): Promise<string> {

@@ -106,6 +106,7 @@ it('a hot fix is released while a worker is off', async () => {
   writeApplication(3);
   const result = await up('worker off');
   expect(result).toMatchObject({ status: 0, failures: [] });
+  expect(result.text).toContain('no answer: its node is down');
   expect(result.text).toMatch(/node4 was down, and lacks the image shop-web:/);
   expect(await versionAt(2)).toBe('v3');
 });

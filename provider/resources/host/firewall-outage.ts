@@ -30,7 +30,7 @@ export async function postponeRules(
   const failure = run.failures.ofMachine(name) ?? (await connectionFailure(run, inputs, context));
   if (failure === undefined) return undefined;
   const applied = old.outputs.appliedRules ?? old.inputs.firewall?.allow ?? [];
-  const isKept = (rule: PortRule): boolean => firewall?.allow.some((one) => isDeepStrictEqual(one, rule)) ?? false;
+  const isKept = (rule: PortRule): boolean => firewall?.allow?.some((one) => isDeepStrictEqual(one, rule)) ?? false;
   const removed = applied.filter((rule) => !isKept(rule) && opensProgram(rule, inputs));
   // The port filter is responsible for the ports of services.
   const published = removed.length === 0 ? [] : await publishedPorts(run, context);
