@@ -97,5 +97,6 @@ function downError(machine: string): StepError {
     step: 'connecting over SSH',
     kind: 'unreachable',
     cause: 'no answer, and the swarm reports the node as Down',
+    fix: 'check that the machine is running, and connected to its network',
   });
 }
