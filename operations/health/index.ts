@@ -99,10 +99,11 @@ async function readSwarmHealth(
 /** Returns the tables of `status`, with the problems. */
 export async function describeHealth(environment: string, health: Health, access: SwarmAccess): Promise<string> {
   const { releases, pending, ports, filterProblems, jobs, backups, certificates, routes = [] } = health;
+  const rolledBack = (releases ?? []).filter(({ state }) => state === 'rolled back').map(({ stack }) => stack);
   const sections = [
     healthText(environment, health),
     releases && releaseNoticesText(environment, releases),
-    pending && pendingText(environment, pending),
+    pending && pendingText(environment, pending, rolledBack),
     ports && portsText(ports),
     filterProblems && filterProblemsText(environment, filterProblems),
     jobs && jobHealthText(environment, jobs, await jobLogs(jobs, access)),

@@ -35,10 +35,16 @@ export function describeImage(image: string): string {
   return `the image ${shortImage(image)}`;
 }
 
-/** Returns a line for each node, and the fix. */
-export function pendingText(environment: string, changes: readonly PendingChange[]): string {
+/** Returns a line for each node, and the fix. @param rolledBack names of stacks whose rollback that `up` would end */
+export function pendingText(
+  environment: string,
+  changes: readonly PendingChange[],
+  rolledBack: readonly string[] = [],
+): string {
   const lines = [...grouped(changes, ({ node }) => node)].map(
     ([node, own]) => `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
   );
-  return withFix(lines.join('\n'), `when the machine is back, run: ${commandLine('up', environment)}`);
+  const first =
+    rolledBack.length === 0 ? '' : `revert or fix the files of ${rolledBack.join(', ')}, as up ends a rollback; then, `;
+  return withFix(lines.join('\n'), `${first}with the machine running: ${commandLine('up', environment)}`);
 }

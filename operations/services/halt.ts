@@ -4,7 +4,7 @@ import { halted, isHalted, unhalted } from '../../core/swarm/services/halt';
 import {
   graceSecondsOf,
   isSlowToStop,
-  mayOverlap,
+  needsHalt,
   replacesTasks,
   servicesToHaltForDrain,
 } from '../../core/swarm/services/slow-stop';
@@ -27,7 +27,7 @@ export async function haltBeforeUpdate(
 ): Promise<boolean> {
   const { ID, Spec } = service;
   if (!isHalted(Spec)) {
-    if (!mayOverlap(Spec, next)) return false;
+    if (!needsHalt(Spec, next)) return false;
     const [tasks, nodes] = await onManager(({ api }) =>
       Promise.all([api.tasks({ service: [ID] }, context), api.nodes({}, context)]),
     );

@@ -5,7 +5,7 @@ import { isReady } from '../../core/swarm/membership/nodes';
 import { avoidingMissingImage, shortImage } from '../../core/swarm/missing-images';
 import { isOutage, type Shortage, shortagesOf } from '../../core/swarm/outage';
 import { imageOf } from '../../core/swarm/releases/undo';
-import { restoreCommand } from '../../core/swarm/volumes/advice';
+import { lostVolumeFix } from '../../core/swarm/volumes/advice';
 import { dataVolumes, nodesText } from '../../core/swarm/volumes/location';
 import { pinOf } from '../../core/swarm/volumes/marks';
 import { type RunOnManager } from '../access/access';
@@ -71,5 +71,5 @@ function wayOut({ spec, reason, nodes, room }: Shortage, all: readonly ServiceSp
   const [volume] = pinOf(spec) ? dataVolumes(spec, all) : [];
   return volume === undefined
     ? `${again}; or change the constraints of ${spec.Name}, so that it doesn’t need that node`
-    : `${again}; or first restore its data on another node: ${restoreCommand(environment, volume)}`;
+    : `${again}; or first ${lostVolumeFix(environment, volume)}`;
 }

@@ -151,9 +151,7 @@ export async function provideBuiltImages(
       const hasGotIt = machines.some((machine) => isAt(node, machine) && machine.images?.includes(image));
       if (!lacksImageOf(node, spec) && (wasMember || hasGotIt)) continue;
       await markImageMissing(onManager, node, image, context);
-      context.warn(
-        `${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its services run on the other nodes`,
-      );
+      context.warn(`${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its tasks are kept off that node`);
     }
   }
 }

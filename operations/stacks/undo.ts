@@ -6,7 +6,7 @@ import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
 import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
-import { mayOverlap } from '../../core/swarm/services/slow-stop';
+import { needsHalt } from '../../core/swarm/services/slow-stop';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView, viewStack } from '../access/services';
@@ -93,7 +93,7 @@ function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): 
     const { Spec, PreviousSpec } = service;
     if (isHalted(Spec)) return [unhalted(Spec)];
     if (!PreviousSpec || !reverted.includes(service)) return [];
-    return isHalted(PreviousSpec) || mayOverlap(Spec, PreviousSpec) ? [unhalted(PreviousSpec)] : [];
+    return isHalted(PreviousSpec) || needsHalt(Spec, PreviousSpec) ? [unhalted(PreviousSpec)] : [];
   });
 }
 

@@ -160,7 +160,8 @@ it('the fix needs no refresh, and closes the old port', async () => {
   const result = await up('fix (the old port closes)');
   expect(result).toMatchObject({ status: 0 });
   expect(result.text).not.toContain('refresh');
-  expect([await versionAt(2, 8001), await versionAt(2)]).toEqual(['v6', 'no answer']);
+  expect(await Promise.all([1, 2, 3, 4].map((node) => versionAt(node, 8001)))).toEqual(['v6', 'v6', 'v6', 'v6']);
+  expect(await versionAt(2)).toBe('no answer');
   expect((await machines.run(2, 'cat /etc/pulumi-swarm/ports/*.*')).join()).not.toContain('8000');
   expect(await installation.command(['drift'])).toMatchObject({ status: 0 });
 });

@@ -147,7 +147,7 @@ describe('when that node is back', () => {
     expect(own.map(({ NodeID }) => NodeID)).not.toContain(simulation.machine('n1').membership?.member.id);
     await setPower('n4', 'on');
     const [line] = /^n1 was down, and lacks .*\n.*/m.exec(await environment.makeOrFail('status')) ?? [];
-    for (const part of ['image shop-web:', 'published ports', 'firewall', 'schedules of report', 'run: make up'])
+    for (const part of ['image shop-web:', 'published ports', 'firewall', 'schedules of report', 'running: make up'])
       expect(line).toContain(part);
   });
 

@@ -51,7 +51,7 @@ function warnOfIgnoredFiles(stack: NamedEnvironment): void {
         `warning: ${environment} needs files that git ignores, and that CI jobs therefore lack:`,
         ...outermost.map((file) => path.relative(project.folder, file)),
       ],
-      `encrypt their secrets (${page('stacks.md#files-with-secrets')}): ${subcommandLine('secret set', environment, '<name>')}`,
+      `encrypt their secrets (${page('stacks.md#files-with-secrets')}): ${subcommandLine('secret set', environment, 'stacks.<stack>.variables.<NAME>')}`,
       'commit a file without secrets, or make it in the job',
     ),
   );

@@ -1,6 +1,7 @@
 /**
  * Decides which services are halted before their tasks are replaced. In the order stop-first, swarm starts the new task
- * after a minute, even if the old one is still stopping (swarmkit restart.go, defaultOldTaskTimeout; issue 3274).
+ * after a minute, even if the old one is still stopping (swarmkit restart.go, defaultOldTaskTimeout; issue 3274). The
+ * other reason for a halt is in mesh-ports.ts.
  */
 import { type ApiService, NANOSECONDS_PER_SECOND, type ServiceSpec, type TaskSpec } from '../../docker/types';
 import { volumeMounts } from '../volumes/local';
@@ -9,6 +10,7 @@ import { pinOf } from '../volumes/marks';
 import { storageOf } from './change';
 import { matchesConstraints } from './constraints';
 import { isHaltedForDrain, startsNoTasks } from './halt';
+import { breaksMeshPorts } from './mesh-ports';
 import { isAnyJob, isGlobal, modeName } from './mode';
 import type { SwarmSnapshot } from './replicas';
 import { canonical, isCurrent, isWanted, unfinished } from './tasks';
@@ -32,15 +34,20 @@ export function isSlowToStop(task: TaskSpec): boolean {
   return graceSecondsOf(task) > LONGEST_SAFE_GRACE_SECONDS;
 }
 
+/** True if a service must be halted before tasks of `from` are replaced by tasks of `to`. */
+export function needsHalt(from: ServiceSpec, to: ServiceSpec): boolean {
+  return mayOverlap(from, to) || (!isAnyJob(from) && !isAnyJob(to) && breaksMeshPorts(from, to));
+}
+
 /**
- * True if a service must be halted before tasks of `from` are replaced by tasks of `to`. The grace period of `to` counts
+ * True if swarm may start a task of `to` while its predecessor is still stopping. The grace period of `to` counts
  * too, as swarm may roll the update back.
  *
  * Swarm can't hold back the successor of one task among several, so a halt stops them all. That is only done if they
  * would all stop anyway, or if a successor gets the data of its old task. Other replicas keep their rolling update: in it,
  * old and new tasks run side by side in any case.
  */
-export function mayOverlap(from: ServiceSpec, to: ServiceSpec): boolean {
+function mayOverlap(from: ServiceSpec, to: ServiceSpec): boolean {
   if (isAnyJob(from) || isAnyJob(to) || !stopsFirst(to) || to.Mode.Replicated?.Replicas === 0) return false;
   if (!isSlowToStop(from.TaskTemplate) && !isSlowToStop(to.TaskTemplate)) return false;
   const { Parallelism = 1 } = to.UpdateConfig ?? {};

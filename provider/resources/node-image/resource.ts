@@ -159,7 +159,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     if (!node) return false;
     await this.label(inputs, context, (onManager) => markImageMissing(onManager, node, image, context));
     const consequence =
-      `the image ${shortImage(image)} waits for ${name}: its services run on the other nodes, ` +
+      `the image ${shortImage(image)} waits for ${name}: its tasks are kept off that node, ` +
       `until you run \`up\` with ${name} back`;
     warnOfUnreachable(this.run, name, failure, consequence, context);
     return true;

@@ -89,7 +89,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   diff(old: ExistingFilter, news: PreviewInputs<PortFilterInputs>): Diff {
     const { inputs, outputs } = old;
     const settings = settingsOf(news);
-    const replace = settings === undefined || outputs.isPending === true || needsTransition(inputs, settings);
+    const hasOldRules = outputs.isPending === true && !isDeepStrictEqual(outputs.applied, NO_FILTER);
+    const replace = settings === undefined || hasOldRules || needsTransition(inputs, settings);
     if (replace) this.replaced.set(inputs.name, appliedOf(old));
     const installed = this.hashOf(news);
     const changes = {
@@ -149,7 +150,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const pending = await this.postpone(inputs, appliedOf(old), context);
     if (pending) return pending;
     const ssh = await this.run.access.ssh(inputs, context);
-    // Version 0.2.0 stored this for a filter whose machine was off, and so still has the filter before it.
+    // The machine was off when this filter was created, and may have an unknown one.
     if (old.outputs.found === undefined) return this.installAlone(ssh, inputs, context);
     return this.install(ssh, inputs, await readEarlier(ssh, context.signal), context);
   }

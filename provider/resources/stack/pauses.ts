@@ -35,14 +35,19 @@ export function pauseLines(
   const replaced = new Set(
     changes.flatMap(({ keys: [, name], effect }) => (effect === 'replacesService' ? [name] : [])),
   );
+  const whyHalted = (name: string, service: ServiceModel): string | undefined => {
+    if (!restarted.has(name) || replaced.has(name)) return undefined;
+    const allStop = `all tasks of ${name} stop before a new one starts`;
+    if (changesMeshPorts(ownValue(old.inputs.model?.services ?? {}, name), service) && !isAwayDuringUpdate(service))
+      return `${allStop}, as Docker can’t change the ports of a running service`;
+    if (isSecret(['services', name, 'stop_grace_period']) || !losesRollingUpdate(service, model)) return undefined;
+    return `${allStop}, as it has data on its nodes and a stop_grace_period over ${LONGEST_SAFE_GRACE_SECONDS} s`;
+  };
   const whyAway = (name: string): string | undefined => {
     const service = ownValue(model.services, name);
     if (!service || !restarted.has(name) || service.deploy.mode.endsWith('-job')) return undefined;
     if (replaced.has(name)) return `${name} is deleted and created again`;
-    if (!isAwayDuringUpdate(service)) {
-      if (isSecret(['services', name, 'stop_grace_period']) || !losesRollingUpdate(service, model)) return undefined;
-      return `all tasks of ${name} stop before a new one starts, as it has data on its nodes and a stop_grace_period over ${LONGEST_SAFE_GRACE_SECONDS} s`;
-    }
+    if (!isAwayDuringUpdate(service)) return whyHalted(name, service);
     const reason = reasonToStopFirst(service, model);
     return `${name} stops before its new task starts${reason === undefined ? '' : `, as ${reason}`}`;
   };
@@ -50,13 +55,13 @@ export function pauseLines(
     const urls = ownValue(sites, name);
     if (!urls && !(startFirst && hasMeshPort(service))) {
       // Nobody expects a pause of a service with several tasks.
-      return isAwayDuringUpdate(service) || replaced.has(name) ? [] : (whyAway(name) ?? []);
+      return whyHalted(name, service) ?? [];
     }
     if (isSecret(['services', name, 'depends_on'])) return [];
     const subject = urls?.join(', ') ?? `the port of ${name}`;
     const away = whyAway(name);
     if (away !== undefined) {
-      const isAvoidable = !startFirst && reasonToStopFirst(service, model) === undefined;
+      const isAvoidable = !startFirst && isAwayDuringUpdate(service) && reasonToStopFirst(service, model) === undefined;
       return [`pauses ${subject}: ${away}${isAvoidable ? '; to avoid that, set startFirst: true' : ''}`];
     }
     const needed = [...neededBy(name, model)].flatMap((other) => whyAway(other) ?? []);
@@ -74,7 +79,18 @@ function losesRollingUpdate(service: ServiceModel, model: StackModel): boolean {
   const { stop_grace_period: grace = '0s', deploy } = service;
   const isSlow = Number(parseDuration(grace) ?? 0) > LONGEST_SAFE_GRACE_SECONDS * NANOSECONDS_PER_SECOND;
   const stopsFirst = deploy.replicas !== 0 && deploy.update_config?.order !== 'start-first';
-  return isSlow && stopsFirst && writtenOnNode(service, model).length > 0;
+  if (!isSlow || !stopsFirst || deploy.mode.endsWith('-job')) return false;
+  return !isAwayDuringUpdate(service) && writtenOnNode(service, model).length > 0;
+}
+
+/** True if a service has ports in the routing mesh before and after, and other ones; see `breaksMeshPorts`. */
+function changesMeshPorts(before: ServiceModel | undefined, after: ServiceModel): boolean {
+  const [old, next] = [before, after].map((service) => {
+    const inMesh = (service?.ports ?? []).filter(({ mode }) => mode === 'ingress');
+    return new Set(inMesh.map(({ published, target, protocol }) => `${published}:${target}/${protocol}`));
+  });
+  const hasTasks = after.deploy.replicas !== 0 && !after.deploy.mode.endsWith('-job');
+  return hasTasks && old?.size !== 0 && next?.size !== 0 && !isDeepStrictEqual(old, next);
 }
 
 /** Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built. */

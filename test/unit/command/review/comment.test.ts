@@ -20,7 +20,9 @@ const plan = (...resources: [string, PlannedResource][]): Resources => new Map(r
 const node = (name: string, inputs: object = {}) => resource('Node', name, { role: 'worker', ...inputs });
 const manager = (name: string) => node(name, { role: 'manager' });
 const stack = (name: string, services: Record<string, object>) =>
-  resource('Stack', name, { model: { services: mapValues(services, (service) => ({ deploy: {}, ...service })) } });
+  resource('Stack', name, {
+    model: { services: mapValues(services, (service) => ({ deploy: { mode: 'replicated' }, ...service })) },
+  });
 const review = (before: Resources, after: Resources, more: Partial<Reviewed> = {}): string =>
   renderComment([{ environment: 'home', ...planBetween(before, after), ...more }]);
 
@@ -45,7 +47,7 @@ describe('the comment says', () => {
   it('which ports become open to all, but not one that moves to another stack', () => {
     const publishing = (name: string, numbers: number[], allow: object[]) => {
       const ports = numbers.map((published) => ({ published, target: 80, protocol: 'tcp', mode: 'ingress' }));
-      const model = { services: { web: { image: 'web:1', deploy: {}, ports } } };
+      const model = { services: { web: { image: 'web:1', deploy: { mode: 'replicated' }, ports } } };
       return plan(resource('Stack', name, { model, portRules: { policy: 'closed', allow } }));
     };
     const before = publishing('shop', [80, 8080], [{ port: 80 }]);
