@@ -5,7 +5,14 @@ import { messageOf } from '../../core/errors';
 import { readHealth, describeHealth } from '../../operations/health';
 import { backupNodesAmong } from '../data/backup-nodes';
 import { withEnvironment } from '../open';
-import { httpsAmong, exposuresOf, stacksAmong, filteringNodesAmong, pendingAmong } from '../stored';
+import {
+  encryptedResourcesOf,
+  httpsAmong,
+  exposuresOf,
+  stacksAmong,
+  filteringNodesAmong,
+  pendingAmong,
+} from '../stored';
 import { environmentCommand, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 
@@ -31,6 +38,8 @@ export function addStatus(program: Command): void {
           pending: pendingAmong(resources),
           backupNodes: backupNodesAmong(resources),
           filteringNodes: filteringNodesAmong(resources),
+          isReplacingFilters: () =>
+            encryptedResourcesOf(running).some(({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld),
           https: httpsAmong(resources),
         };
         const show = async (): Promise<boolean> => {

@@ -29,6 +29,9 @@ export interface ServicePort extends PortModel {
 /** Addresses, networks and `members`; none if only the nodes themselves get through. */
 export type Sources = 'anybody' | readonly string[];
 
+/** The file on a node with the earlier settings that are still in force in its filter. */
+export const EARLIER_RULES_FILE = '/etc/pulumi-swarm/ports/earlier.json';
+
 /** As Docker has it. */
 export const NO_RULES: PortRules = { policy: 'open', allow: [] };
 

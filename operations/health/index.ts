@@ -26,6 +26,8 @@ export interface DeclaredParts {
   backupNodes: readonly MachineEndpoint[];
   /** The nodes that have rules for published ports. */
   filteringNodes: readonly MachineEndpoint[];
+  /** Returns true if old port filters are still to be deleted, as after a failed release. Default: unknown. */
+  isReplacingFilters?: () => boolean;
   https?: DeployedHttps;
   /** Names of the stacks whose last deployment has failed. Default: none. */
   failedStacks?: readonly string[];
@@ -62,7 +64,9 @@ export async function readHealth(declared: DeclaredParts, access: SwarmAccess & 
   // A node that is down is reported as that, and a login there would only wait for its timeout.
   const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
   const asked = declared.filteringNodes.filter(({ name }) => !isDown(name));
-  const filterProblems = (await Promise.all(asked.map((node) => readFilterProblems(node, access)))).flat();
+  const filterProblems = (
+    await Promise.all(asked.map((node) => readFilterProblems(node, access, declared.isReplacingFilters)))
+  ).flat();
   return {
     ...swarm,
     isHealthy:

@@ -1,6 +1,7 @@
 /** Asks the machines for what the other files here judge. The certificates have read-certificates.ts. */
 import { type ApiService } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
+import { EARLIER_RULES_FILE } from '../../core/hosts/published-ports';
 import { scriptCall } from '../../core/ssh/script';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { compareNames } from '../../core/swarm/membership/nodes';
@@ -80,15 +81,23 @@ export async function jobLogs(jobs: readonly JobHealth[], access: SwarmAccess): 
   return new Map(await Promise.all(logs));
 }
 
-/** Asks a node whether its rules for published ports are in force. @returns its problem, if it has one */
+/**
+ * Asks a node whether its rules for published ports are in force.
+ * @param isReplacing returns true if a run still has to end the earlier rules
+ * @returns its problem, if it has one
+ */
 export async function readFilterProblems(
   node: MachineEndpoint,
   { logIn, signal }: SwarmAccess,
+  isReplacing: () => boolean = () => true,
 ): Promise<FilterProblem[]> {
   const options = { step: 'checking its rules for published ports', timeoutSeconds: STATE_SECONDS, signal };
   try {
-    const { code } = await (await logIn(node)).exec('sh /etc/pulumi-swarm/ports/load --check', options);
-    return code === 0 ? [] : [{ node: node.name, problem: 'their rules were changed or removed' }];
+    const command = `sh /etc/pulumi-swarm/ports/load --check && { [ ! -e ${EARLIER_RULES_FILE} ] || echo earlier; }`;
+    const { code, stdout } = await (await logIn(node)).exec(command, options);
+    if (code !== 0) return [{ node: node.name, problem: 'their rules were changed or removed' }];
+    const isLeftOver = stdout.trim() === 'earlier' && !isReplacing();
+    return isLeftOver ? [{ node: node.name, problem: 'the node was down when old rules were removed' }] : [];
   } catch (error) {
     return [{ node: node.name, problem: messageOf(error).split('\n')[0] ?? '' }];
   }

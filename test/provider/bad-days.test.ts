@@ -194,9 +194,19 @@ describe('a release that moves a port and fails', () => {
     expect(routeOf('blog.localhost')).toContain('blog_web:80');
   });
 
-  it('closes the old ports with the fix, and leaves no drift', async () => {
+  it('closes the old ports with the fix, and status names a node that has missed that', async () => {
+    const leftOver = /n\d(?=: closed ports may be open: the node was down)/g;
+    expect((await environment.makeOrFail('status')).match(leftOver)).toBeNull();
     move(8092, { image: 'blog:2' });
+    await setPower('n4', 'off');
     succeed(await environment.up());
+    await setPower('n4', 'on');
+    expect(openOn('n1')).toEqual(['8080', '8092']);
+    expect((await environment.makeOrFail('status')).match(leftOver)).toEqual(['n4']);
+  });
+
+  it('a refresh completes that node, and leaves no drift', async () => {
+    succeed(await environment.up({ refresh: true }));
     for (const name of NODES.keys())
       expect([openOn(name), simulation.machine(name).earlierRules]).toEqual([['8080', '8092'], '']);
     expect(

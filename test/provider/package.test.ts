@@ -79,7 +79,7 @@ describe('the npm package', () => {
     const list = `${[...new Set(shown)].sort().join('\n')}\n`;
     if (process.env.UPDATE_GOLDEN) writeFileSync(GOLDEN, list);
     expect(list).toBe(readFileSync(GOLDEN, 'utf8'));
-    // It has 2.04 MB. The margin is for code of our own, and too small for a large dependency that is bundled by mistake.
+    // It has 2.17 MB. The margin is for code of our own, and too small for a large dependency that is bundled by mistake.
     expect(tarball.size).toBeLessThan(2.2 * MEGABYTE);
     // `import { z } from 'zod'`, unlike `import * as z`, would bring its translations into each bundle.
     expect(installation.read('node_modules/pulumi-swarm/dist/library.js').includes('Unbekannter Schl')).toBe(false);

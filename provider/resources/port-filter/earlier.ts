@@ -2,10 +2,10 @@
  * The earlier settings that are still in force in a machine's filter, because a run hasn't finished its stacks yet. They
  * are stored on the machine: the deletion of the old resource ends them, and can't change the state of the new one.
  */
+import { EARLIER_RULES_FILE as FILE } from '../../../core/hosts/published-ports';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type FilterState } from '../../run/run';
 
-const FILE = '/etc/pulumi-swarm/ports/earlier.json';
 const SECONDS = 60;
 
 /** @returns the newest first */

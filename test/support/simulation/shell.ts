@@ -157,6 +157,7 @@ const SCRIPTS: Script[] = [
     name: 'earlier rules',
     matches: (command) => command.includes('/ports/earlier.json'),
     run: (machine, stdin, command) => {
+      if (command.includes('load --check')) return machine.earlierRules === '' ? '' : 'earlier\n';
       if (command.startsWith('[')) return machine.earlierRules;
       machine.earlierRules = stdin;
       return '';
