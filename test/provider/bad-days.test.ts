@@ -125,6 +125,8 @@ describe('while a manager that builds is down', () => {
       /n1: changing its firewall failed: .* removed rule 9100; nothing was released/,
     );
     settings.ports = [8080, 8090, 9100];
+    configure();
+    succeed(await environment.up());
   });
 
   it('a setting of the host is refused, and so no stack is released', async () => {
