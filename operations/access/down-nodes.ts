@@ -52,15 +52,16 @@ export class DownNodes {
 
   /**
    * Logs in to a machine, and gives up early if the swarm reports it as Down.
+   * @param seconds time for the login before the swarm is asked
    * @throws StepError
    */
-  async logIn(machine: MachineEndpoint, context: AccessContext): Promise<SshConnection> {
+  async logIn(machine: MachineEndpoint, context: AccessContext, seconds = LOGIN_SECONDS): Promise<SshConnection> {
     const attempt = new AbortController();
     const forget = whenAborted(context.signal, (reason) => {
       attempt.abort(reason);
     });
     const giveUpIfDown = async (): Promise<never> => {
-      do await pause(LOGIN_SECONDS, attempt.signal);
+      do await pause(seconds, attempt.signal);
       while (!(await this.isDown(machine.name, context)));
       throw downError(machine.name);
     };

@@ -6,6 +6,9 @@ import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type OperationContext } from '../protocol/resource';
 import { type Run } from './run';
 
+/** A machine that has just booted is still Down, and busy: with a load of 24 on one processor, a login took 10 s. */
+const REQUIRED_LOGIN_SECONDS = 15;
+
 /** Not among them: a different host key or a refused login, which are errors. */
 export const UNREACHABLE_KINDS: readonly FailureKind[] = ['unreachable', 'dropped', 'time-limit'];
 
@@ -55,7 +58,7 @@ export async function requireMachine(
   context: OperationContext,
 ): Promise<SshConnection> {
   try {
-    return await run.downNodes.logIn(machine, context);
+    return await run.downNodes.logIn(machine, context, REQUIRED_LOGIN_SECONDS);
   } catch (error) {
     const { name } = machine;
     if (!isUnreachableError(error) || !(await run.downNodes.isDown(name, context))) throw error;
