@@ -1,6 +1,6 @@
 /**
  * Two checkouts of a project with a shared state: the npm package, real git and real Pulumi, on simulated machines. Each test
- * goes on from where the one before has ended.
+ * starts where the previous test ended.
  * @steps
  */
 import { execFileSync } from 'node:child_process';

@@ -197,7 +197,7 @@ export class Workload {
   }
 }
 
-/** True if swarm holds a task back for the one before it in its slot. Earlier ones don't count. */
+/** True if swarm holds a task back for its predecessor in the slot. Earlier ones don't count. */
 function waitsFor(predecessor: Task | undefined): boolean {
   if (!predecessor?.isRunning || predecessor.isScaledAway) return false;
   const startsFirst = predecessor.isStale && predecessor.service.Spec.UpdateConfig?.Order === 'start-first';

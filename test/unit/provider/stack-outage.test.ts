@@ -178,7 +178,7 @@ describe('a release that needs the node', () => {
     );
   });
 
-  it('doesn’t hold up other services of the stack while that service stays as it is', async () => {
+  it('doesn’t block other services of the stack while that service stays as it is', async () => {
     const services = (version: number): string =>
       compose({ other: { image: `other:${version}` }, web: { image: 'web:1', deploy: SPREAD } });
     await run.up(services(1));
