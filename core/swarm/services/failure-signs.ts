@@ -4,6 +4,8 @@ import { isPullFailure } from '../../registries';
 import { matchesConstraints } from './constraints';
 import { isGlobal, isJob } from './mode';
 import {
+  changedAt,
+  endedWithItsNode,
   groupTasks,
   isComplete,
   isEnded,
@@ -11,12 +13,13 @@ import {
   isScheduledRestart,
   isWanted,
   lastOf,
+  lifeOf,
   nodeNameOf,
   type NodesById,
 } from './tasks';
 
 /** Number of failures of one replica in the current version after which the service is considered failed. */
-const CRASH_LOOP = 3;
+export const CRASH_LOOP = 3;
 
 /** Tasks by the place that they fill, in the user's words: `replica 2`. */
 export type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
@@ -41,20 +44,6 @@ export function crashLoops({ Spec }: ApiService, places: TasksBySlot): string[] 
 
 /** Failures that are further apart than this are no loop. */
 const LOOP_MS = 10 * 60_000;
-
-/** A node takes about this long to restart and report, so a task with a shorter life has ended by itself. */
-const RESTART_MS = 60_000;
-
-const changedAt = ({ Status }: ApiTask): number => Date.parse(Status.Timestamp);
-const lifeOf = (task: ApiTask): number => changedAt(task) - Date.parse(task.CreatedAt);
-
-/**
- * After a power cut, Docker reports the status 255 for the containers that ran, or doesn't find them. Programs end with
- * that status too, such as PHP after a fatal error.
- */
-function endedWithItsNode(task: ApiTask): boolean {
-  return /non-zero exit \(255\)|No such container/.test(task.Status.Err ?? '') && lifeOf(task) >= RESTART_MS;
-}
 
 /**
  * Finds places whose task may run at this moment, but has just failed {@link CRASH_LOOP} times. A place has recovered

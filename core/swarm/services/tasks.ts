@@ -53,6 +53,30 @@ export function reasonOf({ Status: { Err, ContainerStatus } }: ApiTask): string 
   return Err ?? (code > 0 ? `exit code ${code}` : undefined);
 }
 
+/** Returns when a task reached its state, in milliseconds since 1970 by the clock of its node. */
+export function changedAt({ Status }: ApiTask): number {
+  return Date.parse(Status.Timestamp);
+}
+
+/**
+ * Returns the milliseconds from the creation of an ended task to its end. The leader sets `CreatedAt` and `UpdatedAt`,
+ * so a node whose clock is behind doesn't shorten the result.
+ */
+export function lifeOf(task: ApiTask): number {
+  return Math.max(changedAt(task), Date.parse(task.UpdatedAt)) - Date.parse(task.CreatedAt);
+}
+
+/** A node takes about this long to restart and report, so a task with a shorter life has ended by itself. */
+const RESTART_MS = 60_000;
+
+/**
+ * After a power cut, Docker reports the status 255 for the containers that ran, or doesn't find them. Programs end with
+ * that status too, such as PHP after a fatal error.
+ */
+export function endedWithItsNode(task: ApiTask): boolean {
+  return /non-zero exit \(255\)|No such container/.test(task.Status.Err ?? '') && lifeOf(task) >= RESTART_MS;
+}
+
 /** Returns the newest task. */
 export function lastOf(tasks: readonly ApiTask[]): ApiTask | undefined {
   return [...tasks].sort((one, other) => (one.CreatedAt < other.CreatedAt ? 1 : -1))[0];
