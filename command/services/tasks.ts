@@ -9,6 +9,7 @@ import { isEnded, isWanted, nodeNameOf, reasonOf } from '../../core/swarm/servic
 import { withDiagnoses } from '../../operations/health/read';
 import { healthOf } from '../../operations/health/swarm';
 import { diagnosisLines } from '../../operations/services/diagnose';
+import { markUnhealthy } from '../../operations/services/unhealthy';
 import { withEnvironment } from '../open';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
@@ -26,7 +27,7 @@ export function addTasks(program: Command): void {
         const [tasks, nodes] = await Promise.all([manager.api.tasks({ service: [found.ID] }), manager.api.nodes()]);
         return { services: [found], tasks, nodes };
       });
-      console.log(taskTable(look.tasks, look.nodes, Date.now()));
+      console.log(taskTable(await markUnhealthy(look.tasks, running), look.nodes, Date.now()));
       for (const { name, problems, diagnosis } of await withDiagnoses(healthOf(look).services, look, running)) {
         if (diagnosis)
           console.log(`\n${withFix([`${name}: ${problems[0]}`, ...diagnosisLines(diagnosis)], diagnosis.fix)}`);

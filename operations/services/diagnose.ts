@@ -1,7 +1,7 @@
 /** Looks for the reason why a service fails: in its task's container, on its node, in the registry and in the swarm. */
 import { inspectCommand } from '../../core/command-line';
 import { ApiError } from '../../core/docker/engine-api';
-import { type ApiNode, type ApiTask } from '../../core/docker/types';
+import { type ApiContainer, type ApiNode, type ApiTask } from '../../core/docker/types';
 import { freeSpaceText, isNearlyFull } from '../../core/hosts/usage';
 import { printable } from '../../core/printable';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
@@ -100,13 +100,22 @@ async function findCause(
   if (full) return full;
   const scene = await sceneOf(task, ways);
   const { node, machine } = scene;
-  const id = task.Status.ContainerStatus?.ContainerID;
-  if (!id && failedPull) return explainPull(failedPull, task, scene, ways);
-  const container = id && machine ? await attempt(ways, (signal) => machine.api.container(id, { signal })) : undefined;
-  const found = causeInContainer(task, node, container);
+  if (!hasContainer(task) && failedPull) return explainPull(failedPull, task, scene, ways);
+  const found = causeInContainer(task, node, await containerOf(task, ways, scene));
   if (found || !machine) return found;
   const disk = (await attempt(ways, (signal) => readUsage(machine.ssh, signal)))?.disk;
   return disk && isNearlyFull(disk) ? fullDisk(node, disk) : undefined;
+}
+
+/** Reads the container of a task on its node. @returns undefined if the container is gone or the node is unreachable */
+export async function containerOf(
+  task: ApiTask,
+  ways: Investigation,
+  scene?: Scene,
+): Promise<ApiContainer | undefined> {
+  const id = task.Status.ContainerStatus?.ContainerID;
+  const { machine } = scene ?? (await sceneOf(task, ways));
+  return id && machine ? attempt(ways, (signal) => machine.api.container(id, { signal })) : undefined;
 }
 
 async function sceneOf({ NodeID: id }: ApiTask, ways: Investigation): Promise<Scene> {

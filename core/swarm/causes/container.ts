@@ -38,8 +38,8 @@ function outOfMemory(node: string, limit: number | undefined, killed: string): C
   };
 }
 
-/** Doesn't go by the health status: Docker calls every container unhealthy once it has ended. */
-function failingHealthCheck({ State: { Health, Running }, Config }: ApiContainer): Cause | undefined {
+/** Returns the cause if a health check fails. Doesn't go by the health status: Docker calls every container unhealthy once it has ended. */
+export function failingHealthCheck({ State: { Health, Running }, Config }: ApiContainer): Cause | undefined {
   const last = Health?.Log?.at(-1);
   if (!Health || !last) return undefined;
   // Docker sends 0 for the default.

@@ -7,6 +7,7 @@ import {
   changedAt,
   endedWithItsNode,
   groupTasks,
+  hasHealthCheck,
   isComplete,
   isEnded,
   isFailed,
@@ -32,9 +33,9 @@ export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes:
 }
 
 export function crashLoops({ Spec }: ApiService, places: TasksBySlot): string[] {
-  const [test] = Spec.TaskTemplate.ContainerSpec?.Healthcheck?.Test ?? ['NONE'];
   // Swarm stops a task whose health check fails. If its server ends cleanly then, the task is `complete`.
-  const mayBeUnhealthy = (task: ApiTask): boolean => test !== 'NONE' && !isJob(Spec.Mode) && isComplete(task);
+  const mayBeUnhealthy = (task: ApiTask): boolean =>
+    hasHealthCheck(Spec.TaskTemplate) && !isJob(Spec.Mode) && isComplete(task);
   return [...places].flatMap(([place, tasks]) => {
     const isUp = tasks.some((task) => task.Status.State === 'running' || isScheduledRestart(task, tasks));
     const { length } = tasks.filter((task) => isFailed(task) || (!isUp && mayBeUnhealthy(task)));

@@ -1,4 +1,4 @@
-import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
+import type { ApiNode, ApiService, ApiTask, TaskSpec } from '../../docker/types';
 import { isReady, nameOf } from '../membership/nodes';
 
 /**
@@ -24,6 +24,11 @@ export function isEnded(task: ApiTask): boolean {
 /** True if a task has got as far as its container, which has a log. */
 export function hasContainer(task: ApiTask | undefined): boolean {
   return Boolean(task?.Status.ContainerStatus?.ContainerID);
+}
+
+/** True if the spec has a health check. The image may have one too. */
+export function hasHealthCheck({ ContainerSpec }: TaskSpec): boolean {
+  return (ContainerSpec?.Healthcheck?.Test ?? ['NONE'])[0] !== 'NONE';
 }
 
 /** True if a task has no addresses yet, or its node has none. Swarm only tells the leader's journal why. */
