@@ -10,12 +10,14 @@ import { type RunOnManager } from '../access/access';
 import { changeService, readSwarm } from '../access/services';
 import { type StepContext } from '../context';
 import { hold, release, type Selection, servicesToHold } from '../volumes/holds';
+import { type Investigation } from './diagnose';
 import { forgetHalt, haltBeforeUpdate, resume } from './halt';
 import { waitForServices } from './wait';
 
 /**
  * Raises the service's ForceUpdate, which is neither drift nor a change in a preview. Swarm then follows its update_config.
  * @param limitSeconds longest time without another running task
+ * @param investigation the ways to the cause of a crash
  * @returns the final state, in which it has converged or failed; undefined if it was removed meanwhile
  */
 export async function restartService(
@@ -23,6 +25,7 @@ export async function restartService(
   limitSeconds: number,
   onManager: RunOnManager,
   context: StepContext,
+  investigation?: Investigation,
 ): Promise<ServiceConvergence | undefined> {
   const look = await readSwarm(onManager, context);
   const isThisOne: Selection = ({ service }) => service.ID === id;
@@ -47,6 +50,7 @@ export async function restartService(
       before: new Set(look.tasks.map(({ ID }) => ID)),
       limitSeconds,
       lasting: true,
+      investigation,
     },
     onManager,
     context,

@@ -1,12 +1,19 @@
 /** Waits until services have converged. */
-import { judgeConvergence, type Convergence } from '../../core/swarm/services/convergence';
+import { type ApiTask } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { isScheduled } from '../../core/swarm/schedules/marks';
+import { judgeConvergence, type Convergence, type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { isCrash } from '../../core/swarm/services/crashes';
 import { Progress, type ProgressOptions } from '../../core/swarm/services/progress';
 import { type ReplicaVerdict, type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { TaskHistory } from '../../core/swarm/services/task-history';
+import { lastOf, reasonOf } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { readSwarm, viewStack } from '../access/services';
 import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
 import { type StepContext } from '../context';
+import { diagnose, type Investigation } from './diagnose';
+import { markUnhealthy } from './unhealthy';
 
 export interface ServicesToWaitFor extends ProgressOptions {
   /** Default: the services may belong to any stack. */
@@ -15,30 +22,63 @@ export interface ServicesToWaitFor extends ProgressOptions {
   services: ReadonlySet<string>;
   /** Previous versions of updated services, by service id. */
   touched: ReadonlyMap<string, number>;
+  /** The tasks that earlier waits of the deployment have seen. Default: none. */
+  history?: TaskHistory;
+  /** The ways to the cause of a crash. Default: only swarm's own errors are known. */
+  investigation?: Investigation;
 }
 
 /** Milliseconds between two reads of the tasks, as the Engine API has no events for them. */
 const LOOK_INTERVAL = 400;
 
-/** @returns the final state: all services have converged, or some have failed */
+/**
+ * Warns of each service that has got over a crash, if the services have to last.
+ * @returns the final state: all services have converged, or some have failed
+ */
 export async function waitForServices(
-  { stack, services, touched, ...terms }: ServicesToWaitFor,
+  { stack, services, touched, history = new TaskHistory(), investigation, ...terms }: ServicesToWaitFor,
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<Convergence> {
   const progress = new Progress(terms);
-  const history = new TaskHistory();
-  return pollUntilDone({ step: 'its services', intervalMs: LOOK_INTERVAL }, context, async () => {
-    const view = await (stack === undefined
+  const { before } = terms;
+  const statuses = new Map<string, ApiTask['Status']>();
+  let hasCrashed = false;
+  const outcome = await pollUntilDone({ step: 'its services', intervalMs: LOOK_INTERVAL }, context, async () => {
+    // A crashed service may be waiting for the database of another stack.
+    const view = await (stack === undefined || hasCrashed
       ? readSwarm(onManager, context)
       : onManager(({ api }) => viewStack(api, stack, context.signal)));
     const wanted = view.services.filter(({ Spec }) => services.has(Spec.Name));
-    const { before } = terms;
-    return progress.judge(
-      judgeConvergence(wanted, history.add(view.tasks), view.nodes, { before, touched }),
-      Date.now(),
-    );
+    const ids = new Set(wanted.filter(({ Spec }) => !isScheduled(Spec)).map(({ ID }) => ID));
+    const own = history.add(view.tasks).filter(({ ServiceID }) => ids.has(ServiceID));
+    const started = own.filter(({ ID }) => !before.has(ID));
+    const marked = investigation ? await markUnhealthy(started, investigation, statuses) : started;
+    if (!hasCrashed && marked.some(isCrash)) {
+      hasCrashed = true;
+      return { pending: 'a task has crashed' };
+    }
+    const tasks = [...own.filter(({ ID }) => before.has(ID)), ...marked];
+    return progress.judge(judgeConvergence(wanted, tasks, view.nodes, { before, touched }), Date.now(), view.tasks);
   });
+  if (terms.lasting && !outcome.failed)
+    await Promise.all(outcome.services.map((service) => warnOfCrashes(service, investigation, context)));
+  return outcome;
+}
+
+async function warnOfCrashes(
+  { name, places }: ServiceConvergence,
+  investigation: Investigation | undefined,
+  context: StepContext,
+): Promise<void> {
+  const crashes = [...places.values()].flat().filter(isCrash);
+  const suspect = lastOf(crashes);
+  if (!suspect) return;
+  const errors = [reasonOf(suspect) ?? []].flat();
+  const diagnosis = investigation && (await diagnose({ name, errors, suspect }, investigation));
+  const times = crashes.length === 1 ? 'once' : `${crashes.length} times`;
+  const text = `${name} crashed ${times}, and runs now: ${[errors, diagnosis?.cause ?? []].flat().join('; ')}`;
+  context.warn(diagnosis ? withFix(text, diagnosis.fix) : text);
 }
 
 /** Milliseconds between two checks of all services and tasks. */

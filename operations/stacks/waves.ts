@@ -4,6 +4,7 @@ import { type ApiService } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { excludes } from '../../core/swarm/services/change';
 import { type Convergence } from '../../core/swarm/services/convergence';
+import { TaskHistory } from '../../core/swarm/services/task-history';
 import { type RunOnManager } from '../access/access';
 import { type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
@@ -103,6 +104,8 @@ async function deployInOrder(
 ): Promise<void> {
   const before = new Set(found.tasks.map(({ ID }) => ID));
   const services = new Set<string>();
+  const history = new TaskHistory();
+  const investigation = { environment, onManager, machineOf, logins, signal: context.signal };
   for (const [index, names] of waves.entries()) {
     const inWave = new Set(names);
     const specs = all.specs.filter(({ Name }) => inWave.has(Name));
@@ -116,13 +119,12 @@ async function deployInOrder(
       for (const spec of specs) if (!all.waiting.has(nameInStack(stack, spec))) services.add(spec.Name);
       const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
       const convergence = await waitForServices(
-        { stack, services, touched: all.previousVersions, ...terms },
+        { stack, services, touched: all.previousVersions, history, investigation, ...terms },
         onManager,
         context,
       );
       if (!convergence.failed) return;
       const failing = convergence.services.filter(({ failed }) => failed);
-      const investigation = { environment, onManager, machineOf, logins, signal: context.signal };
       throw new ServicesFailed(await explainFailures({ stack, root }, failing, investigation), failing);
     });
   }

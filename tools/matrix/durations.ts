@@ -23,6 +23,7 @@ export const DURATIONS: Durations = {
   cluster: 470,
   commands: 180,
   compose: 60,
+  crashes: 400,
   daily: 780,
   database: 200,
   dev: 520,

@@ -1,7 +1,7 @@
 /** Decides what the crashes of a new version mean: a bad start, or a failed release. */
 import type { ApiTask } from '../../docker/types';
 import { CRASH_LOOP, type TasksBySlot } from './failure-signs';
-import { changedAt, endedWithItsNode, hasContainer, isComplete, isWanted, lastOf, lifeOf } from './tasks';
+import { changedAt, endedWithItsNode, hasContainer, isComplete, isWanted, lastOf, lifeOf, reasonOf } from './tasks';
 
 /** A successor has outlasted a crash once it has run twice as long as the crashed task lived, within these bounds. */
 const SHORTEST_TRIAL_MS = 10_000;
@@ -46,6 +46,12 @@ export function judgeCrashes(places: TasksBySlot, now: number, circumstances: Ci
   return verdicts.reduce((worst, one) => (weightOf(one) > weightOf(worst) ? one : worst), { kind: 'none' });
 }
 
+/** Returns the line that explains the wait for a successor. The seconds go in steps of 10, as logs keep each new line. */
+export function describeTrial(service: string, { crash, seconds }: { crash: ApiTask; seconds: number }): string {
+  const left = Math.ceil(seconds / 10) * 10;
+  return `${service} has crashed (${reasonOf(crash) ?? 'no reason known'}): watching its new task for up to ${left} s more`;
+}
+
 function weightOf(verdict: CrashVerdict): number {
   return verdict.kind === 'waiting' ? verdict.seconds : { none: -1, outlasted: 0, repeated: Infinity }[verdict.kind];
 }
@@ -65,7 +71,7 @@ function judgePlace(
   // A worker that exits after each batch may never run for long.
   if (own.some((task) => isComplete(task) && task.CreatedAt > crash.CreatedAt)) return { kind: 'outlasted', ...found };
   // No successor will come: the service was scaled down, or it has failed because of its restart policy.
-  if (crash.DesiredState === 'shutdown' && !own.some(isWanted)) return { kind: 'none' };
+  if (crash.DesiredState !== 'running' && !own.some(isWanted)) return { kind: 'none' };
   const trial = Math.min(Math.max(2 * Math.max(...crashes.map(lifeOf)), SHORTEST_TRIAL_MS), LONGEST_TRIAL_MS);
   const successor = own.find((task) => isWanted(task) && task.Status.State === 'running');
   const since = successor ? (runningSince?.get(successor.ID) ?? changedAt(successor)) : now;

@@ -1,5 +1,7 @@
 /** Decides when a deployment is finished or stuck. */
+import type { ApiTask } from '../../docker/types';
 import type { Convergence, ServiceConvergence } from './convergence';
+import { type CrashVerdict, describeTrial, judgeCrashes } from './crashes';
 
 export interface ProgressOptions {
   /** Ids of tasks that existed before the deployment. */
@@ -9,7 +11,7 @@ export interface ProgressOptions {
    * added.
    */
   limitSeconds: number;
-  /** True if new tasks must keep running during the monitoring period of an update. */
+  /** True if new tasks must keep running during the monitoring period of an update, and outlast a crash. */
   lasting: boolean;
 }
 
@@ -29,18 +31,37 @@ export class Progress {
   /**
    * Needs two successful checks in a row: if only ports change, the first one may still show the state before the
    * update.
+   * @param tasks the tasks of the swarm, among which may be a database that is starting
    */
-  judge(convergence: Convergence, now: number): Outcome {
+  judge(convergence: Convergence, now: number, tasks: readonly ApiTask[] = []): Outcome {
     if (convergence.failed) return { done: convergence };
     this.note(convergence, now);
+    const crashesOf = ({ places }: ServiceConvergence): CrashVerdict =>
+      judgeCrashes(places, now, { tasks, runningSince: this.runningSince });
+    const judged = withFailures(convergence, (service) => {
+      const crashes = crashesOf(service);
+      return crashes.kind === 'repeated' ? `${crashes.place} failed ${crashes.count} times` : undefined;
+    });
+    if (judged.failed) return { done: judged };
+    const trials = convergence.services.flatMap((service) => {
+      const crashes = crashesOf(service);
+      if (!this.options.lasting || crashes.kind !== 'waiting') return [];
+      const hasSuccessor = service.places.get(crashes.place)?.some(({ ID }) => service.tasks.includes(ID));
+      return hasSuccessor ? [describeTrial(service.name, crashes)] : [];
+    });
+    // The wait for a running successor has a bound of its own, so it doesn't count towards the time limit.
+    if (trials.length > 0) this.furtherAt = now;
     this.goodLooks = convergence.converged ? this.goodLooks + 1 : 0;
     const open = convergence.services.filter((service) => !service.converged || this.isOnTrial(service, now));
-    if (this.goodLooks > 1 && open.length === 0) return { done: convergence };
+    if (this.goodLooks > 1 && open.length === 0 && trials.length === 0) return { done: convergence };
     const pauses = convergence.services.map(({ delay, monitor }) => delay + monitor);
     const patience = this.options.limitSeconds + Math.max(...pauses, 0);
-    if (open.length > 0 && now - this.furtherAt > patience * 1000) return { done: this.giveUp(convergence, open) };
+    if (open.length > 0 && now - this.furtherAt > patience * 1000) {
+      const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
+      return { done: withFailures(convergence, (service) => (open.includes(service) ? reason : undefined)) };
+    }
     const missing = open.filter(({ converged }) => !converged).map(({ line }) => line);
-    return { pending: missing.join('; ') || 'all tasks running, monitoring them for failures' };
+    return { pending: [...missing, ...trials].join('; ') || 'all tasks running, monitoring them for failures' };
   }
 
   private note({ services }: Convergence, now: number): void {
@@ -58,13 +79,16 @@ export class Progress {
     const isYoung = (id: string): boolean => now - (this.runningSince.get(id) ?? now) < monitor * 1000;
     return lasting && tasks.some((id) => !before.has(id) && isYoung(id));
   }
+}
 
-  /** Marks all services that haven't converged as failed. */
-  private giveUp(convergence: Convergence, open: readonly ServiceConvergence[]): Convergence {
-    const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
-    const services = convergence.services.map((service) =>
-      open.includes(service) ? { ...service, failed: true, errors: [reason, ...service.errors] } : service,
-    );
-    return { ...convergence, services, failed: true };
-  }
+/** Marks each service as failed for which `reasonFor` returns a reason. */
+function withFailures(
+  convergence: Convergence,
+  reasonFor: (service: ServiceConvergence) => string | undefined,
+): Convergence {
+  const services = convergence.services.map((service) => {
+    const reason = reasonFor(service);
+    return reason === undefined ? service : { ...service, failed: true, errors: [reason, ...service.errors] };
+  });
+  return { ...convergence, services, failed: services.some(({ failed }) => failed) };
 }

@@ -9,6 +9,12 @@ import { type Pace } from './pace';
 /** The slot of a task: the number of a replica, or the id of a node for a global service. */
 export type Place = number | string;
 
+/** The end of a process, `after` some milliseconds. Default status: 1. */
+export interface Ending {
+  after: number;
+  status?: number;
+}
+
 export class Task {
   state: 'pending' | 'running' | 'complete' | 'failed' | 'rejected' | 'shutdown' = 'pending';
   member: Member | undefined;
@@ -24,11 +30,14 @@ export class Task {
   stoppingSince = 0;
   /** Why the task can't be assigned to a node. */
   obstacle = '';
+  /** How its process ends, if the test has planned that. */
+  ending: Ending | undefined;
   /** The task template from which it was created. */
   readonly spec: TaskSpec;
   private readonly iteration: number | undefined;
   private readonly id = randomId();
-  private readonly createdAt = new Date().toISOString();
+  private readonly createdAt = timestamp();
+  private changedAt: string | undefined;
   private startedAt = 0;
   private refusal = '';
 
@@ -70,8 +79,9 @@ export class Task {
   start(member: Member, refusal = ''): void {
     this.member = member;
     this.startedAt = Date.now();
+    this.changedAt = timestamp();
     this.refusal = refusal;
-    if (refusal) this.fail('rejected');
+    if (refusal) this.end('rejected');
     else this.run(member);
   }
 
@@ -97,21 +107,24 @@ export class Task {
       this.state = 'shutdown';
     }
     if (!this.isRunning) return;
-    if (crash !== undefined && now - this.startedAt >= crash) this.fail('failed');
+    const { after = crash, status } = this.ending ?? {};
+    if (after !== undefined && now - this.startedAt >= after) this.end(status === 0 ? 'complete' : 'failed');
     else if (isJob(this.service.Spec.Mode) && now - this.startedAt >= job) this.state = 'complete';
+    if (this.hasEnded) this.changedAt = timestamp();
   }
 
   entry(): ApiTask {
     const { id: ID, createdAt, service, member, place, spec, iteration, state } = this;
     const wanted = isJob(service.Spec.Mode) ? 'complete' : 'running';
+    const changedAt = this.changedAt ?? createdAt;
     return {
-      ...{ ID, CreatedAt: createdAt, UpdatedAt: createdAt, ServiceID: service.ID, Spec: spec },
+      ...{ ID, CreatedAt: createdAt, UpdatedAt: changedAt, ServiceID: service.ID, Spec: spec },
       ...(member && { NodeID: member.id }),
       // The API omits zeros: the first replica of a job, and its first run.
       ...(typeof place === 'number' && place > 0 && { Slot: place }),
       ...(iteration !== undefined && { JobIteration: { Index: iteration || undefined } }),
       DesiredState: this.endsAt === undefined ? wanted : 'shutdown',
-      Status: { Timestamp: createdAt, State: state, ...(member && { ContainerStatus }), ...this.error() },
+      Status: { Timestamp: changedAt, State: state, ...(member && { ContainerStatus }), ...this.error() },
     };
   }
 
@@ -119,10 +132,11 @@ export class Task {
     if (this.state === 'pending') return { Err: this.obstacle };
     if (this.state === 'rejected') return { Err: this.refusal };
     if (this.state !== 'failed') return {};
-    return { Err: 'task: non-zero exit (1)', ContainerStatus: { ContainerID: 'container', ExitCode: 1 } };
+    const ExitCode = this.ending?.status ?? 1;
+    return { Err: `task: non-zero exit (${ExitCode})`, ContainerStatus: { ContainerID: 'container', ExitCode } };
   }
 
-  private fail(state: 'failed' | 'rejected'): void {
+  private end(state: 'failed' | 'rejected' | 'complete'): void {
     this.state = state;
     this.endsAt = Date.now();
   }
@@ -140,6 +154,11 @@ function unplaced(spec: TaskSpec): string {
 
 /** Container status of a task that hasn't failed. */
 const ContainerStatus = { ContainerID: 'container', ExitCode: 0 };
+
+/** `new Date()` alone doesn't follow the simulated clock. */
+function timestamp(): string {
+  return new Date(Date.now()).toISOString();
+}
 
 function iterationOf({ JobStatus }: ApiService): number | undefined {
   return JobStatus && (JobStatus.JobIteration.Index ?? 0);

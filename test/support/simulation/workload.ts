@@ -6,7 +6,7 @@ import { graceSecondsOf } from '../../../core/swarm/services/slow-stop';
 import { type Member, randomId } from './member';
 import { type Pace } from './pace';
 import { precondition, Refusal } from './refusal';
-import { type Place, Task } from './task';
+import { type Ending, type Place, Task } from './task';
 
 /** Memory in bytes that tasks can reserve on a node. */
 const MEMORY = 1e9;
@@ -24,6 +24,8 @@ export class Workload {
   readonly earlyTasks = new Map<string, number>();
   /** Milliseconds after which the process of an image fails. A key such as `web:1 2` means one slot. */
   readonly crashes = new Map<string, number>();
+  /** How the next tasks of an image end, one entry for each. Later tasks keep running. */
+  readonly endings = new Map<string, Ending[]>();
   /** Milliseconds that the job of an image takes. Default: as the pace says. */
   readonly jobTimes = new Map<string, number>();
   /** Milliseconds that the process of an image takes to stop, if its grace period allows. Default: as the pace says. */
@@ -192,6 +194,7 @@ export class Workload {
     const old = this.tasks.find(
       (other) => other.isRunning && other.service.Spec.Name === Name && other.place === place,
     );
+    task.ending = this.endings.get(task.image)?.shift();
     task.start(member, this.refusalOf(task));
     if (old && task.isRunning) this.overlaps.push(`${Name}: ${task.image} beside ${old.image}`);
   }

@@ -119,5 +119,5 @@ it('a service with a port that swarm has chosen is not removed early for a succe
 it('a new service that crashes soon after its start fails the deployment', async () => {
   const scene = await Scene.start();
   scene.simulation.swarm.workload.crashes.set('web:1', 2000);
-  expect(await refusalOf(scene.deploy(WEB))).toMatch(/replica 1 failed 3 times; n\d: task: non-zero exit \(1\)/);
+  expect(await refusalOf(scene.deploy(WEB))).toMatch(/replica 1 failed 2 times; n\d: task: non-zero exit \(1\)/);
 });

@@ -65,6 +65,11 @@ describe('a deployment', () => {
     expect(follow(slow, () => tasks(slow, 1), { limitSeconds: 60 }).after).toBe(600 + 60 + 5 + 1);
   });
 
+  it('doesn’t wait for the successor of a crashed replica that was scaled away', () => {
+    const crashed = aTask(service, { slot: 3, node: 'node1', state: 'failed', error: 'task: non-zero exit (1)' });
+    expect(follow(service, () => [crashed, ...tasks(service, 2)])).toEqual({ after: 5, outcome: GOOD });
+  });
+
   it('comes to an end whatever its tasks do', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { minLength: 1 }), fc.boolean(), (counts, again) => {
