@@ -188,7 +188,7 @@ export interface ApiTask {
   Spec: TaskSpec;
   DesiredState: string;
   /** Absent until it has its addresses. */
-  NetworksAttachments?: { Network: { ID: string }; Addresses?: string[] }[];
+  NetworksAttachments?: { Network: { ID: string; Spec?: { Ingress?: boolean } }; Addresses?: string[] }[];
   Status: {
     Timestamp: string;
     State: string;

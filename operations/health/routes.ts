@@ -125,14 +125,16 @@ async function connectFrom(
   }).catch((error: unknown) => messageOf(error).split('\n')[0] ?? '');
 }
 
-async function socketsOf({ node, container }: RunningTask, ways: Ways): Promise<TaskSockets | undefined> {
+/** Returns undefined if the task has ended, or its node doesn't answer. */
+export async function socketsOf({ node, container }: RunningTask, ways: Ways): Promise<TaskSockets | undefined> {
   return onNode(node, ways, async (machine, signal) => {
     const network = await networkOf(machine, container, signal);
     return network && { node: machine.name, listeners: await listenersOf(network, signal) };
   }).catch(() => undefined);
 }
 
-function onNode<T>(
+/** Works on a node, within a time limit. */
+export function onNode<T>(
   node: ApiNode,
   ways: Ways,
   work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,

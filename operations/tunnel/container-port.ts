@@ -59,9 +59,13 @@ const DOCKER_DNS = ['0B00007F', '7F00000B'];
 
 /** @param table lines of /proc/net/tcp and tcp6, in which the state 0A is LISTEN (Linux, proc_net_tcp.rst) */
 export function parseListeners(table: string): Listener[] {
-  return [...table.matchAll(/^ *\d+: (\w+):([\dA-F]{4}) \S+ 0A /gm)]
+  return [...table.matchAll(/^ *\d+: (\w+):([\dA-F]{4}) \S+ 0A (?:\w+:(\w+))?/gm)]
     .filter(([, address = '']) => !DOCKER_DNS.includes(address))
-    .map(([, address = '', port = '']) => ({ port: parseInt(port, 16), isLoopback: LOOPBACK.test(address) }))
+    .map(([, address = '', port = '', waiting = '0']): Listener => ({
+      port: parseInt(port, 16),
+      isLoopback: LOOPBACK.test(address),
+      ...(parseInt(waiting, 16) > 0 && { isBusy: true }),
+    }))
     .sort((one, other) => one.port - other.port);
 }
 

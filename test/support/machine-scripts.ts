@@ -7,6 +7,7 @@ import { type Access } from '../../operations/access/access';
 import { PROGRAM_TEXT as backupProgram } from '../../operations/backup/program';
 import startBackup from '../../operations/backup/start.sh';
 import backupState from '../../operations/health/backup-state.sh';
+import reachability from '../../operations/health/reachability.sh';
 import routes from '../../operations/health/routes.sh';
 import usage from '../../operations/health/usage.sh';
 import { provideBuildKit } from '../../operations/images/build';
@@ -106,6 +107,7 @@ export async function machineScripts(): Promise<Record<string, string>> {
     'state of backups': backupState,
     'files of volumes': volumeFiles,
     relay,
+    reachability: withVariables(empty('WAIT_SECONDS'), reachability),
     routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF'), routes),
     usage,
   };

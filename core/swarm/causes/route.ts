@@ -10,6 +10,8 @@ type Failure = 'unknown-name' | 'refused' | 'silent';
 export interface Listener {
   port: number;
   isLoopback: boolean;
+  /** True if connections wait for the server to accept them. */
+  isBusy?: true;
 }
 
 /** What was seen in a running task of the service. */
@@ -22,6 +24,9 @@ export interface RouteCause extends Cause {
   /** True if it listens on no port at all, as a server that is still starting. */
   mayBeStarting?: true;
 }
+
+export const OVERLAY_FIX =
+  'let UDP port 4789 (or cluster.dataPathPort) pass between the nodes, and ESP for encrypted networks, also in the firewall of their hoster';
 
 /** @param task undefined if none could be looked at */
 export function brokenRoute(
@@ -69,6 +74,6 @@ function brokenOverlay(port: number, result: Failure, node: string): Cause {
     return { cause: `${listens}, but connections are refused`, fix: `let all its tasks listen on 0.0.0.0:${port}` };
   return {
     cause: `${listens}, but the overlay network doesn’t carry traffic there`,
-    fix: 'let UDP port 4789 (or cluster.dataPathPort) pass between the nodes, and ESP for encrypted networks, also in the firewall of their hoster',
+    fix: OVERLAY_FIX,
   };
 }
