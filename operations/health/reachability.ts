@@ -1,37 +1,38 @@
 /**
- * Finds out whether the published ports take connections on each node. One quick call for each node tries them all. Only a
- * port that fails there is tried again with patience, and its cause is looked up.
+ * Finds out whether the published ports take connections on each node. One quick call for each node tries them all. Only
+ * the ports that fail there are tried again, and their causes are looked up.
  */
-import { isIPv4 } from 'node:net';
 import { type ApiNode } from '../../core/docker/types';
-import { messageOf, withFix } from '../../core/errors';
-import {
-  type Exposure,
-  inRanges,
-  portName,
-  runningPorts,
-  type ServicePort,
-  sourcesOf,
-} from '../../core/hosts/published-ports';
+import { withFix } from '../../core/errors';
+import { type Exposure, portName } from '../../core/hosts/published-ports';
 import { grouped } from '../../core/records';
-import { scriptCall } from '../../core/ssh/script';
+import { type RemoteScript, scriptCall } from '../../core/ssh/script';
 import {
   brokenFromOutside,
   brokenOnNode,
-  type CountedResult,
-  type PacketCounts,
+  NODE_IN_FIX,
+  type PacketRise,
   type PortResult,
-  type PortTarget,
   type PortVerdict,
-  unreachedTasks,
   unusedPort,
 } from '../../core/swarm/causes/port';
-import { compareNames, isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { type Listener } from '../../core/swarm/causes/route';
+import { nameOf } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
 import { type Investigation } from '../services/diagnose';
-import reachabilityScript from './reachability.sh';
-import { onNode, socketsOf } from './routes';
+import countersScript from './port-counters.sh';
+import {
+  outsideTarget,
+  ownTarget,
+  type Plan,
+  plansOf,
+  type Port,
+  type PortTask,
+  tasksBehind,
+  taskTarget,
+} from './reachability-plan';
+import connectScript from './reachability.sh';
+import { firstLine, onNode, socketsOf } from './routes';
 
 /** A published port on one node. */
 export interface PortReach extends PortVerdict {
@@ -44,44 +45,25 @@ export interface PortReach extends PortVerdict {
 
 type Ways = Pick<Investigation, 'environment' | 'machineOf' | 'signal'>;
 
-/** Linux sends a SYN again after 1, 3 and 7 s at the latest (RFC 6298), so patience survives two lost packets. */
+interface Probing extends Ways {
+  /** Returns the task's sockets as they were at some time after `since`; undefined if it has ended. */
+  listenersOf: (task: PortTask, since: number) => Promise<readonly Listener[] | undefined>;
+}
+
+/** Returns undefined for a target that wasn't tried. */
+type Results = (target: string) => PortResult | undefined;
+
+type Verdicts = [Port, PortVerdict][];
+
+/** Linux sends a SYN again after 1 and 3 s (RFC 6298), so the patient try survives two lost packets. */
 const QUICK_SECONDS = 1;
 const PATIENT_SECONDS = 5;
 
-/** For each node: every connection takes a process there, and a closer look takes several calls. */
-const MOST_PORTS = 50;
-const MOST_TASK_NODES = 10;
-const MOST_CLOSER_LOOKS = 4;
-
-interface Port extends ServicePort, PortTarget {
-  /** True if the rules let other nodes in. */
-  isOpenToNodes: boolean;
-  /** False for UDP, which has no answer to wait for, and inside a range. */
-  canBeTried: boolean;
-  tasks: PortTask[];
-}
-
-interface PortTask extends RunningTask {
-  /** In the ingress network. */
-  address?: string;
-}
-
-/** The words that the script has printed, by target. */
-type Answers = Map<string, string[]>;
-
-/** What to try for one node. */
-interface Plan {
-  node: ApiNode;
-  ports: Port[];
-  tried: Port[];
-  /** The node that connects from outside, as a node's connection to itself passes none of its filters. */
-  neighbour?: ApiNode;
-  /** A task on each other node, as swarm's balancer would hide a node that is cut off. */
-  direct: { port: Port; task: PortTask }[];
-}
+/** The balancer takes the tasks in turn, so one that is just ending can't fail all of these. */
+const PATIENT_CONNECTIONS = 3;
 
 /**
- * Leaves out nodes that aren't Ready, and services that aren't declared or have no running task.
+ * Leaves out nodes that aren't Ready, jobs, and services that aren't declared or have no running task.
  * @param isWanted by the name of a service. Default: all
  */
 export async function readReachability(
@@ -90,9 +72,8 @@ export async function readReachability(
   ways: Ways,
   isWanted: (service: string) => boolean = () => true,
 ): Promise<PortReach[]> {
-  const ports = portsOf(look, declared, isWanted);
-  const nodes = look.nodes.filter(isReady).sort((one, other) => compareNames(nameOf(one), nameOf(other)));
-  const plans = nodes.map((_, index) => planOf(nodes, index, ports));
+  const plans = plansOf(look, declared, isWanted);
+  const probing = { ...ways, listenersOf: sharedListeners(ways) };
   const calls = new Map(
     plans.map(({ node, tried, direct }) => {
       const other = plans.find(({ neighbour }) => neighbour === node);
@@ -104,204 +85,164 @@ export async function readReachability(
       return [node, connect(node, targets, QUICK_SECONDS, ways).catch(firstLine)];
     }),
   );
-  const sockets = new Map<string, ReturnType<typeof socketsOf>>();
-  const sharedSocketsOf = (task: RunningTask): ReturnType<typeof socketsOf> => {
-    const reading = sockets.get(task.container) ?? socketsOf(task, ways);
-    sockets.set(task.container, reading);
-    return reading;
-  };
   const byNode = plans.map(async (plan) => {
     const [own = '', outside] = await Promise.all([calls.get(plan.node), plan.neighbour && calls.get(plan.neighbour)]);
-    let closerLooks = 0;
-    // In turn, as the connections for one port would show in the counters of another.
-    let filterLooks: Promise<unknown> = Promise.resolve();
-    const judge = async (port: Port): Promise<PortVerdict> => {
-      if (!plan.tried.includes(port)) return { state: 'unknown' };
-      if (typeof own === 'string') return { state: 'unknown', cause: own };
-      const result = resultOf(own, ownTarget(port));
-      const cutOff = plan.direct.filter(
-        (probe) => probe.port === port && resultOf(own, taskTarget(port, probe.task)) === 'silent',
-      );
-      if (result === 'refused') {
-        const seen = await Promise.all(tasksBehind(port, plan.node).map(sharedSocketsOf));
-        const [unused] = seen.flatMap((task) => (task && unusedPort(port, task.listeners)) ?? []);
-        if (unused) return unused;
-      }
+    const verdicts = new Map(
+      typeof own === 'string' ? allUnknown(plan.tried, own) : await judgeOwn(plan, own, probing),
+    );
+    // A neighbour that can't be asked is reported for its own ports.
+    const keptOut = plan.tried.filter((port) => {
       const target = outsideTarget(plan, port);
-      // A neighbour that can't be asked is reported for its own ports.
-      const isLetIn = target === undefined || typeof outside !== 'object' || resultOf(outside, target) === 'ok';
-      const works = result === 'ok' && cutOff.length === 0;
-      if (works && isLetIn) return { state: 'ok' };
-      if (closerLooks++ >= MOST_CLOSER_LOOKS)
-        return { state: 'unknown', cause: 'a quick try failed, as for other ports' };
-      if (!works)
-        return lookAtNode(
-          plan,
-          port,
-          cutOff.map(({ task }) => task),
-          ways,
-        );
-      const verdict = filterLooks.then(() => lookAtFilter(plan, port, ways));
-      filterLooks = verdict.catch(() => undefined);
-      return verdict;
-    };
-    const results = plan.ports.map(async (port): Promise<PortReach> => {
-      const verdict = await judge(port).catch((error: unknown): PortVerdict => ({
-        state: 'unknown',
-        cause: firstLine(error),
-      }));
+      return verdicts.get(port)?.state === 'ok' && target && typeof outside === 'function' && outside(target) !== 'ok';
+    });
+    const filtered = await judgeFilter(plan, keptOut, ways).catch((error: unknown) =>
+      allUnknown(keptOut, firstLine(error)),
+    );
+    for (const [port, verdict] of filtered) verdicts.set(port, verdict);
+    return plan.ports.map((port): PortReach => {
+      const verdict = verdicts.get(port) ?? { state: 'unknown' };
       return { port: portName(port), service: port.service, node: nameOf(plan.node), ...verdict };
     });
-    return Promise.all(results);
   });
   return (await Promise.all(byNode)).flat();
 }
 
-function portsOf(look: SwarmSnapshot, declared: readonly Exposure[], isWanted: (service: string) => boolean): Port[] {
-  const known = declared.flatMap(({ ports }) => ports);
-  const rules = declared.find((stack) => stack.rules)?.rules;
-  return look.services.flatMap((service) => {
-    const { Name, Mode } = service.Spec;
-    const own = known.filter((port) => port.service === Name);
-    if (own.length === 0 || !isWanted(Name) || Mode.ReplicatedJob || Mode.GlobalJob) return [];
-    const tasks = look.tasks
-      .filter(
-        (task) => task.ServiceID === service.ID && task.Status.State === 'running' && task.DesiredState === 'running',
-      )
-      .flatMap((task) => {
-        const ingress = task.NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress);
-        const address = ingress?.Addresses?.[0]?.replace(/\/.*/, '');
-        return runningTasks([task], look.nodes).map((running) => ({ ...running, address }));
-      });
-    if (tasks.length === 0) return [];
-    // In host mode, a port without a number has another one on each node.
-    const all = runningPorts([service]).filter(({ published }) => published !== undefined);
-    const firsts = inRanges(all, ({ mode }) => mode).flatMap(({ first, numbers }) => {
-      // Two or three neighbours, such as 8080 and 8081, are ports in their own right.
-      const start = first.published ?? 0;
-      const last = Number(numbers.split('-').at(-1));
-      return [start, start + 1, last].filter((number) => number <= last);
-    });
-    return all.map((port): Port => {
-      const loopback = own.find((other) => portName(other) === portName(port))?.loopback;
-      const sources = sourcesOf({ ...port, loopback }, rules);
-      const isOpenToNodes = sources === 'anybody' || sources.includes('members') || sources.includes('0.0.0.0/0');
-      const canBeTried = port.protocol === 'tcp' && firsts.includes(port.published ?? 0);
-      return { ...port, all, tasks, isOpenToNodes, canBeTried };
-    });
-  });
-}
-
-function planOf(nodes: readonly ApiNode[], index: number, all: readonly Port[]): Plan {
-  const node = nodes[index] as ApiNode;
-  const ports = all.filter((port) => tasksBehind(port, node).length > 0);
-  // Each node takes another part of a long list.
-  const tried = sample(
-    ports.filter(({ canBeTried }) => canBeTried),
-    index,
-    MOST_PORTS,
-  );
-  const remote = tried.flatMap((port) =>
-    port.tasks.flatMap((task) => (port.mode === 'host' || !task.address || task.node === node ? [] : { port, task })),
-  );
-  const direct = sample([...new Map(remote.map((probe) => [probe.task.node, probe])).values()], index, MOST_TASK_NODES);
-  return { node, ports, tried, direct, neighbour: nodes.length > 1 ? nodes[(index + 1) % nodes.length] : undefined };
-}
-
-function sample<Item>(items: readonly Item[], part: number, size: number): Item[] {
-  const start = items.length > size ? (part * size) % items.length : 0;
-  return [...items.slice(start), ...items.slice(0, start)].slice(0, size);
-}
-
-/** Returns tasks that a connection to the node may reach, on different nodes. */
-function tasksBehind({ mode, tasks }: Port, node: ApiNode): PortTask[] {
-  const reached = tasks.filter((task) => mode !== 'host' || task.node === node);
-  return [...new Map(reached.map((task) => [task.node, task])).values()].slice(0, MOST_TASK_NODES);
-}
-
-const ownTarget = ({ published }: Port): string => `own/${published}`;
-
-const taskTarget = ({ published }: Port, { address }: PortTask): string => `task/${published}/${address}`;
-
-/** Returns undefined if no other node can be expected to get through. The routing mesh has no IPv6. */
-function outsideTarget({ node, neighbour }: Plan, { published, isOpenToNodes }: Port): string | undefined {
-  // A manager's Status.Addr may be 0.0.0.0 (moby issue 35437).
-  const address = node.ManagerStatus?.Addr.replace(/:\d+$/, '') ?? node.Status.Addr;
-  return neighbour && isOpenToNodes && isIPv4(address) ? `node/${published}/${address}` : undefined;
-}
-
-/** Tries the node's own port again, and the tasks behind it. */
-async function lookAtNode(plan: Plan, port: Port, suspects: readonly PortTask[], ways: Ways): Promise<PortVerdict> {
-  const { node } = plan;
-  const tasks = [...new Set([...suspects, ...tasksBehind(port, node)])];
-  const targets = port.mode === 'host' ? [] : tasks.map((task) => taskTarget(port, task));
-  let answers: Answers = new Map();
-  const own = await counted(node, port, ways, async () => {
-    answers = await connect(node, [ownTarget(port), ...targets], PATIENT_SECONDS, ways);
-    return resultOf(answers, ownTarget(port));
-  });
-  // Lost rules often cut the overlay network as well, and a restart of Docker fixes both.
-  if (own.result === 'held') return brokenOnNode(own, ways.environment);
-  const seen = tasks.map(async (task) => {
-    const result = port.mode === 'host' ? own.result : resultOf(answers, taskTarget(port, task));
-    // Read again, as the task may have ended since the snapshot.
-    const listeners = result === 'ok' ? undefined : (await socketsOf(task, ways))?.listeners;
-    return { node: nameOf(task.node), result, listeners };
-  });
-  const unreached = unreachedTasks(port.target, await Promise.all(seen));
-  // In host mode, no overlay network lies between the node and its task.
-  if (unreached && (port.mode !== 'host' || unreached.state === 'unknown' || own.result === 'refused'))
-    return unreached;
-  return own.result === 'ok' ? lookAtFilter(plan, port, ways) : brokenOnNode(own, ways.environment);
-}
-
-/** Tries the port again from the neighbour. */
-async function lookAtFilter(plan: Plan, port: Port, ways: Ways): Promise<PortVerdict> {
-  const { node, neighbour } = plan;
-  const target = outsideTarget(plan, port);
-  if (!neighbour || target === undefined) return { state: 'ok' };
-  // The counters are the evidence, so there is no need for patience.
-  const outside = await counted(node, port, ways, async () =>
-    resultOf(await connect(neighbour, [target], QUICK_SECONDS, ways), target),
-  );
-  return brokenFromOutside(outside, ways.environment);
-}
-
-/** Reads the node's counters for a port before and after a connection. */
-async function counted(
-  node: ApiNode,
-  port: Port,
-  ways: Ways,
-  attempt: () => Promise<PortResult | undefined>,
-): Promise<CountedResult> {
-  const [task] = port.mode === 'host' ? tasksBehind(port, node) : [];
-  const container = task && (await onNode(node, ways, ({ api }, signal) => api.container(task.container, { signal })));
-  const target = `count/${port.published}/${container?.State.Pid ?? ''}`;
-  const count = async (): Promise<PacketCounts> => {
-    const words = (await connect(node, [target], 0, ways)).get(target) ?? [];
-    const [translated, entered] = words.map((word) => (word === '-' ? undefined : Number(word)));
-    return { translated, entered };
+/** All nodes ask about the same few tasks, at about the same time. */
+function sharedListeners(ways: Ways): Probing['listenersOf'] {
+  const readings = new Map<string, { at: number; listeners: ReturnType<Probing['listenersOf']> }>();
+  return (task, since) => {
+    const known = readings.get(task.container);
+    if (known && known.at >= since) return known.listeners;
+    const listeners = socketsOf(task, ways).then((sockets) => sockets?.listeners);
+    readings.set(task.container, { at: performance.now(), listeners });
+    return listeners;
   };
-  return { before: await count(), result: await attempt(), after: await count() };
 }
 
-async function connect(node: ApiNode, targets: readonly string[], seconds: number, ways: Ways): Promise<Answers> {
-  if (targets.length === 0) return new Map();
-  const variables = { WAIT_SECONDS: String(seconds) };
-  const { command, stdin } = scriptCall({ shell: 'bash', text: reachabilityScript, variables, parameters: targets });
-  const text = await onNode(node, ways, ({ ssh }, signal) =>
-    ssh.run('connecting to published ports', command, { stdin, signal }),
-  );
-  const lines = text.split('\n').map((line) => line.split(' '));
-  return new Map(lines.map(([target = '', ...words]) => [target, words]));
+/** Judges the way from a node to the tasks behind its ports. */
+async function judgeOwn(plan: Plan, quick: Results, probing: Probing): Promise<Verdicts> {
+  const plain: Verdicts = [];
+  const suspects = new Map<Port, PortTask[]>();
+  const sorted = plan.tried.map(async (port) => {
+    const result = quick(ownTarget(port));
+    const tasks = tasksBehind(port, plan.node);
+    const cutOff = plan.direct.flatMap(({ port: other, task }) =>
+      other === port && quick(taskTarget(port, task)) === 'silent' ? task : [],
+    );
+    const seen = result === 'refused' ? await Promise.all(tasks.map((task) => probing.listenersOf(task, 0))) : [];
+    const [unused] = seen.flatMap((listeners) => (listeners && unusedPort(port, listeners)) ?? []);
+    if (unused) plain.push([port, unused]);
+    else if (result === 'ok' && cutOff.length === 0) plain.push([port, { state: 'ok' }]);
+    else suspects.set(port, [...new Set([...cutOff, ...tasks])]);
+  });
+  await Promise.all(sorted);
+  if (suspects.size === 0) return plain;
+  const again = tryAgain(plan.node, suspects, probing);
+  return [...plain, ...(await again.catch((error: unknown) => allUnknown([...suspects.keys()], firstLine(error))))];
 }
 
-function resultOf(answers: Answers, target: string): PortResult | undefined {
-  return answers.get(target)?.[0] as PortResult | undefined;
+/** Tries ports again with patience, and also the given tasks behind each. */
+async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing: Probing): Promise<Verdicts> {
+  const targets = [...suspects].flatMap(([port, tasks]) => [
+    ...Array<string>(PATIENT_CONNECTIONS).fill(ownTarget(port)),
+    ...tasks.map((task) => taskTarget(port, task)),
+  ]);
+  const stopCounting = await startCounting(node, [...suspects.keys()], probing);
+  const results = await connect(node, targets, PATIENT_SECONDS, probing);
+  const end = performance.now();
+  const riseOf = await stopCounting();
+  const verdicts = [...suspects].map(async ([port, tasks]): Promise<Verdicts[number]> => {
+    const seen = tasks.map(async (task) => {
+      const result = results(taskTarget(port, task));
+      // The task may have ended since the snapshot.
+      const listeners = result === 'ok' ? undefined : await probing.listenersOf(task, end);
+      return { node: nameOf(task.node), result, listeners };
+    });
+    const verdict = brokenOnNode(
+      port,
+      results(ownTarget(port)),
+      await Promise.all(seen),
+      riseOf(port),
+      probing.environment,
+    );
+    return [port, verdict];
+  });
+  return Promise.all(verdicts);
 }
 
-function firstLine(error: unknown): string {
-  return messageOf(error).split('\n')[0] ?? '';
+/**
+ * Tries ports again from the neighbour. The counters are the evidence, so there is no need for patience. A drop has to
+ * show twice, as the node may have dropped a banned client's packet just then.
+ */
+async function judgeFilter(plan: Plan, ports: readonly Port[], ways: Ways, isRepeated = false): Promise<Verdicts> {
+  if (!plan.neighbour || ports.length === 0) return [];
+  const targetOf = (port: Port): string => outsideTarget(plan, port) ?? '';
+  const stopCounting = await startCounting(plan.node, ports, ways);
+  const results = await connect(plan.neighbour, ports.map(targetOf), QUICK_SECONDS, ways);
+  const riseOf = await stopCounting();
+  const verdicts: Verdicts = ports.map((port) => [
+    port,
+    brokenFromOutside(results(targetOf(port)), riseOf(port), port.openTo === 'members', ways.environment),
+  ]);
+  const dropped = verdicts.flatMap(([port, { state }]) => (state === 'broken' ? port : []));
+  return isRepeated ? verdicts : [...verdicts, ...(await judgeFilter(plan, dropped, ways, true))];
+}
+
+/** Reads the node's counters for some ports. Returns a function that reads them again. */
+async function startCounting(
+  node: ApiNode,
+  ports: readonly Port[],
+  ways: Ways,
+): Promise<() => Promise<(port: Port) => PacketRise>> {
+  const named = ports.map(async (port): Promise<[Port, string]> => {
+    const [task] = port.mode === 'host' ? tasksBehind(port, node) : [];
+    const container =
+      task && (await onNode(node, ways, ({ api }, signal) => api.container(task.container, { signal })));
+    return [port, `entered/${port.published}/${container?.State.Pid ?? ''}`];
+  });
+  const entered = new Map(await Promise.all(named));
+  const translated = ({ published }: Port): string => `translated/${published}`;
+  const read = async (parameters: string[]): Promise<Map<string, number>> => {
+    const lines = await runScript(node, 'counting packets', { text: countersScript, parameters }, ways);
+    return new Map(lines.flatMap(([counter = '', packets]) => (packets ? [[counter, Number(packets)]] : [])));
+  };
+  // In this order, a packet that passes between two readings never counts as translated without having entered.
+  const counters = [...entered.values(), ...ports.map(translated)];
+  const before = await read(counters);
+  return async () => {
+    const after = await read([...counters].reverse());
+    const rise = (counter = ''): number | undefined => {
+      const last = after.get(counter);
+      return last === undefined ? undefined : last - (before.get(counter) ?? 0);
+    };
+    return (port) => ({ translated: rise(translated(port)), entered: rise(entered.get(port)) });
+  };
+}
+
+/** Of several results for a target, the first of these counts. */
+const PRECEDENCE: PortResult[] = ['held', 'ok', 'refused', 'silent'];
+
+async function connect(node: ApiNode, targets: readonly string[], seconds: number, ways: Ways): Promise<Results> {
+  const script = { text: connectScript, variables: { WAIT_SECONDS: String(seconds) }, parameters: targets };
+  const lines = targets.length === 0 ? [] : await runScript(node, 'connecting to published ports', script, ways);
+  const printed = new Set(lines.map((words) => words.join(' ')));
+  return (target) => PRECEDENCE.find((result) => printed.has(`${target} ${result}`));
+}
+
+/** Returns the words of each line. */
+async function runScript(
+  node: ApiNode,
+  step: string,
+  script: Omit<RemoteScript, 'shell'>,
+  ways: Ways,
+): Promise<string[][]> {
+  const { command, stdin } = scriptCall({ shell: 'bash', ...script });
+  const text = await onNode(node, ways, ({ ssh }, signal) => ssh.run(step, command, { stdin, signal }));
+  return text.split('\n').map((line) => line.split(' '));
+}
+
+function allUnknown(ports: readonly Port[], cause: string): Verdicts {
+  return ports.map((port) => [port, { state: 'unknown', cause }]);
 }
 
 /** Returns each cause once, with all ports and nodes that have it. Leaves out the ports that can never be tried. */
@@ -313,7 +254,7 @@ export function reachabilityProblems(results: readonly PortReach[], state: 'brok
     const place = `on ${nodes.join(', ')}: ${cause}`;
     return fix === undefined
       ? `it is unknown whether ${portsText(all)} can be reached ${place}`
-      : withFix(`${portsText(all)} can’t be reached ${place}`, fix.replace('<node>', nodes[0] ?? ''));
+      : withFix(`${portsText(all)} can’t be reached ${place}`, fix.replace(NODE_IN_FIX, nodes[0] ?? ''));
   });
 }
 

@@ -1,21 +1,35 @@
 # shellcheck shell=bash
-# routes.sh <name or address>:<port>...: connects to each as a proxy does, from its network and through its DNS server, with
-# programs of the node. Prints each with its result: ok, unknown-name, refused or silent.
+# routes.sh <name or address>:<port>/<site>/<path>...: asks each as a proxy does, from its network and through its DNS server,
+# with programs of the node. Prints each <name or address>:<port> with its result: ok, unknown-name, refused, silent or hangs.
 set -eu
 
+# ask ADDRESS PORT METHOD SITE/PATH: returns at the first byte of any answer, or when the server closes the connection.
+ask() {
+  exec 3<>"/dev/tcp/$1/$2" || exit
+  echo connected
+  trap '' PIPE
+  printf '%s /%s HTTP/1.1\r\nHost: %s\r\nUser-Agent: pulumi-swarm\r\nConnection: close\r\n\r\n' "$3" "${4#*/}" "${4%%/*}" >&3
+  read -r -d '' -n 1 -u 3 _ || true
+}
+
 try() {
-  local name=${1%:*} port=${1##*:} address error result
+  local target=${1%%/*} name=${1%%:*} method=OPTIONS seconds=2 tries=3 address output result
   # The proxy tries again too.
-  for _ in 1 2 3; do
+  while ((tries-- > 0)); do
     result=unknown-name
     address=$name
     [[ $name =~ ^[0-9.]+$ ]] || read -r address _ < <(timeout 3 getent -s dns ahostsv4 "$name.") || continue
     result=ok
-    # shellcheck disable=SC2016 # for the inner shell
-    error=$(LC_ALL=C timeout 2 bash --norc -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" 2>&1) && break
-    if [[ $error == *refused* ]]; then result=refused; else result=silent; fi
+    output=$(LC_ALL=C timeout "$seconds" bash --norc -c 'ask "$@"' ask "$address" "${target#*:}" "$method" "${1#*/}" 2>&1) && break
+    case $output in
+      connected*) result=hangs ;;
+      *refused*) result=refused ;;
+      *) result=silent ;;
+    esac
+    # Most servers answer OPTIONS without any work. A busy one, or one that ignores the method, gets a second chance.
+    [ "$result $method" != 'hangs OPTIONS' ] || method=GET seconds=$ANSWER_SECONDS tries=1
   done
-  echo "$1 $result"
+  echo "$target $result"
 }
 
 try_all() {
@@ -25,5 +39,6 @@ try_all() {
   wait
 }
 
-export -f try try_all
+export -f ask try try_all
+export ANSWER_SECONDS
 nsenter --target "$PROXY_PID" --net unshare --mount bash --norc -c 'try_all "$@"' routes "$RESOLV_CONF" "$@"

@@ -1,11 +1,11 @@
-/** Finds out whether each proxy reaches each service behind a site. */
+/** Finds out whether each proxy gets an answer from each service behind a site. */
 import { type ApiNode, type ApiTask } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
 import { type LabelledRoute, routesIn, targetOf } from '../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { scriptCall } from '../../core/ssh/script';
-import { brokenRoute, type ConnectionResult, type TaskSockets } from '../../core/swarm/causes/route';
+import { ANSWER_SECONDS, brokenRoute, type ConnectionResult, type TaskSockets } from '../../core/swarm/causes/route';
 import { compareNames, nameOf } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
@@ -31,7 +31,7 @@ export interface RouteHealth {
 type Ways = Pick<Investigation, 'machineOf' | 'signal'>;
 
 /** Three tries of five seconds at most, and a login. */
-const PROXY_SECONDS = 30;
+const NODE_SECONDS = 30;
 
 /** For each service. Every connection takes three processes on the proxy's node. */
 const MOST_NODES = 10;
@@ -66,7 +66,7 @@ export async function readRoutes(
     }));
     const results = await connectFrom(
       from,
-      probed.flatMap(({ probes }) => probes.map(({ to }) => to)),
+      probed.flatMap(({ route, probes }) => probes.map(({ to }) => `${to}/${route.name}${route.path}`)),
       ways,
     );
     const states = probed.map(async ({ target, route, probes }): Promise<RouteHealth> => {
@@ -116,13 +116,23 @@ async function connectFrom(
   ways: Ways,
 ): Promise<Map<string, ConnectionResult> | string> {
   if (targets.length === 0) return new Map();
-  return onNode(node, ways, async ({ api, ssh }, signal) => {
+  const ask = async ({ api, ssh }: ConnectedMachine, signal: AbortSignal): Promise<Map<string, ConnectionResult>> => {
     const { State, ResolvConfPath = '' } = await api.container(container, { signal });
-    const variables = { PROXY_PID: String(State.Pid), RESOLV_CONF: ResolvConfPath };
+    const variables = {
+      PROXY_PID: String(State.Pid),
+      RESOLV_CONF: ResolvConfPath,
+      ANSWER_SECONDS: String(ANSWER_SECONDS),
+    };
     const { command, stdin } = scriptCall({ shell: 'bash', text: routesScript, variables, parameters: targets });
     const text = await ssh.run('connecting from the proxy', command, { stdin, signal });
     return new Map(text.split('\n').map((line) => line.split(' ') as [string, ConnectionResult]));
-  }).catch((error: unknown) => messageOf(error).split('\n')[0] ?? '');
+  };
+  return onNode(node, ways, ask, NODE_SECONDS + ANSWER_SECONDS).catch(firstLine);
+}
+
+/** Returns an error's message without its fix. */
+export function firstLine(error: unknown): string {
+  return messageOf(error).split('\n')[0] ?? '';
 }
 
 /** Returns undefined if the task has ended, or its node doesn't answer. */
@@ -138,8 +148,9 @@ export function onNode<T>(
   node: ApiNode,
   ways: Ways,
   work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,
+  seconds: number = NODE_SECONDS,
 ): Promise<T> {
-  return within({ signal: ways.signal, seconds: PROXY_SECONDS }, async (signal) => {
+  return within({ signal: ways.signal, seconds }, async (signal) => {
     const machine = await ways.machineOf(node);
     if (!machine) throw new Error(`there is no login for ${nameOf(node)}`);
     return work(machine, signal);

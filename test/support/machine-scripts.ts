@@ -7,6 +7,7 @@ import { type Access } from '../../operations/access/access';
 import { PROGRAM_TEXT as backupProgram } from '../../operations/backup/program';
 import startBackup from '../../operations/backup/start.sh';
 import backupState from '../../operations/health/backup-state.sh';
+import portCounters from '../../operations/health/port-counters.sh';
 import reachability from '../../operations/health/reachability.sh';
 import routes from '../../operations/health/routes.sh';
 import usage from '../../operations/health/usage.sh';
@@ -108,7 +109,8 @@ export async function machineScripts(): Promise<Record<string, string>> {
     'files of volumes': volumeFiles,
     relay,
     reachability: withVariables(empty('WAIT_SECONDS'), reachability),
-    routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF'), routes),
+    'port counters': portCounters,
+    routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF', 'ANSWER_SECONDS'), routes),
     usage,
   };
 }

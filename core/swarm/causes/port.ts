@@ -1,5 +1,5 @@
 /** Explains why a published port doesn't take connections on a node. */
-import { commandLine, subcommandLine } from '../../command-line';
+import { subcommandLine } from '../../command-line';
 import { type Listener, OVERLAY_FIX } from './route';
 
 /** What became of a connection. `held`: the socket with which dockerd reserves the port took it, and no task. */
@@ -18,24 +18,21 @@ export interface PortVerdict {
 /** The container's side of a published port. */
 export interface PortTarget {
   target: number;
+  mode: 'ingress' | 'host';
   /** All ports that the service publishes, with this one. */
   all: readonly { target: number; protocol: string }[];
 }
 
-/** Counters of a port's packets on a node; undefined where the node has no such rule. */
-export interface PacketCounts {
+/** How many packets for a port a node has counted during a connection; undefined where it has no such rule. */
+export interface PacketRise {
   /** By Docker's rule for the port, which comes before the node's filters. */
   translated?: number;
   /** Into the routing mesh, or the container in host mode, which come after the filters. */
   entered?: number;
 }
 
-/** A connection with the node's counters before and after it. */
-export interface CountedResult {
-  result?: PortResult;
-  before: PacketCounts;
-  after: PacketCounts;
-}
+/** Stands in a fix for the name of the node, so that all nodes with one cause share a message. */
+export const NODE_IN_FIX = '<node>';
 
 /** A connection from the routing mesh straight to a task, and the task's sockets after it. */
 export interface TaskResult {
@@ -71,10 +68,12 @@ export function unusedPort({ target, all }: PortTarget, listeners: readonly List
 }
 
 /** Judges the way from a node's routing mesh to the tasks. Returns undefined if all tasks took their connection. */
-export function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdict | undefined {
+function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdict | undefined {
   const failed = tasks.filter(({ result }) => result !== 'ok');
   if (failed.length === 0) return undefined;
-  const listening = failed.filter(({ listeners = [] }) => listeners.some(({ port }) => port === target));
+  const listening = failed.filter(({ listeners = [] }) =>
+    listeners.some(({ port, isLoopback }) => port === target && !isLoopback),
+  );
   // Linux drops a connection silently while the queue of a listener is full.
   const idle = listening.filter(({ listeners = [] }) => !listeners.some(({ isBusy }) => isBusy));
   const nodesWith = (wanted: PortResult): string =>
@@ -86,7 +85,7 @@ export function unreachedTasks(target: number, tasks: readonly TaskResult[]): Po
   if (nodesWith('refused')) {
     return {
       state: 'broken',
-      cause: `the service listens on port ${target}, but not at its address in the ingress network`,
+      cause: `the service listens on port ${target}, but not on all of its addresses`,
       fix: `let its server listen on 0.0.0.0:${target}`,
       mayBeStarting: true,
     };
@@ -94,38 +93,55 @@ export function unreachedTasks(target: number, tasks: readonly TaskResult[]): Po
   return { state: 'unknown', cause: 'a task is busy, has just ended, or can’t be looked at' };
 }
 
-/** Judges a failed connection of a node to its own port, behind which the tasks work. */
-export function brokenOnNode({ result, before, after }: CountedResult, environment: string): PortVerdict {
+/** Judges a node's patient connections to its own port, and to some tasks behind it. */
+export function brokenOnNode(
+  { target, mode }: PortTarget,
+  result: PortResult | undefined,
+  tasks: readonly TaskResult[],
+  { translated, entered = 0 }: PacketRise,
+  environment: string,
+): PortVerdict {
   const broken = (cause: string): PortVerdict => ({ state: 'broken', cause, fix: restartFix(environment) });
+  const rulesAreGone = broken('Docker’s iptables rules for published ports are gone, as after a restart of firewalld');
   if (result === undefined) return { state: 'unknown', cause: 'the node was too busy to try' };
-  if (result === 'held' || after.translated === undefined)
-    return broken('Docker’s iptables rules for published ports are gone, as after a restart of firewalld');
-  if (hasRisen(before.entered, after.entered)) return broken('Docker doesn’t pass connections on to the tasks');
+  // Once the queue of dockerd's socket is full, it answers no more.
+  if (result === 'held' || (result === 'silent' && translated === undefined && mode !== 'host')) return rulesAreGone;
+  const unreached = unreachedTasks(target, tasks);
+  // In host mode, no overlay network lies between the node and its task.
+  if (unreached && !(mode === 'host' && unreached.fix === OVERLAY_FIX)) return unreached;
+  if (result === 'ok') return { state: 'ok' };
+  if (entered > 0 && mode !== 'host') return broken('the routing mesh doesn’t pass connections on to the tasks');
+  // The service may have been removed or changed since the snapshot.
+  if (translated === undefined) return { state: 'unknown', cause: 'Docker doesn’t publish the port there just now' };
   return { state: 'unknown', cause: 'the node can’t connect to itself, as with a firewall for outgoing traffic' };
 }
 
 /**
- * Judges a connection from another node to a port that the node itself reaches. A hoster's firewall may separate the nodes
- * and still let clients in, so only packets that were lost on the node count.
+ * Judges a connection from another node to a port that the node itself reaches. Only packets that were lost on the node
+ * count: a hoster's firewall may keep other nodes from a public port and still let clients in, as on AWS.
+ * @param isForMembers true if a rule opens the port to the other nodes by name
  */
-export function brokenFromOutside({ result, before, after }: CountedResult, environment: string): PortVerdict {
+export function brokenFromOutside(
+  result: PortResult | undefined,
+  { translated = 0, entered }: PacketRise,
+  isForMembers: boolean,
+  environment: string,
+): PortVerdict {
   if (result === 'ok') return { state: 'ok' };
-  if (!hasRisen(before.translated, after.translated) || after.entered === undefined || after.entered !== before.entered)
-    return { state: 'unknown', cause: 'the node itself reaches the service, but a firewall keeps other nodes out' };
-  return {
-    state: 'broken',
-    cause: 'the node’s packet filter drops connections from other machines',
-    fix:
-      `remove a rule of your own that drops them, as in the chain DOCKER-USER; if there is none, ` +
-      `run \`${commandLine('up', environment, '--refresh')}\`, and if that doesn’t help, ${restartFix(environment)}`,
-  };
-}
-
-function hasRisen(before: number | undefined, after: number | undefined): boolean {
-  return before !== undefined && after !== undefined && after > before;
+  if (result !== undefined && translated > 0 && entered === 0) {
+    return {
+      state: 'broken',
+      cause: 'the node’s packet filter drops connections from other machines',
+      fix:
+        'remove your own rule that drops them, as in the chain DOCKER-USER, or name the sources in hosts.firewall.allow; ' +
+        `if there is none, ${restartFix(environment)}`,
+    };
+  }
+  if (!isForMembers) return { state: 'unknown' };
+  return { state: 'unknown', cause: 'the node itself reaches the service, but another node gets no connection' };
 }
 
 function restartFix(environment: string): string {
-  const command = subcommandLine('run', environment, '--node', '<node>', '--', 'systemctl restart docker');
-  return `restart Docker, which restarts the node’s tasks, on one node at a time: ${command}`;
+  const command = subcommandLine('ssh', environment, NODE_IN_FIX, '--', 'systemctl restart docker');
+  return `restart Docker, and with it the node’s tasks, on one node at a time: ${command}`;
 }

@@ -2,10 +2,13 @@
 import { page } from '../../command-line';
 import type { Cause } from './cause';
 
-/** What became of a connection. */
+/** What became of a request. `silent`: it got no connection. `hangs`: it got a connection, but no answer. */
 export type ConnectionResult = 'ok' | Failure;
 
-type Failure = 'unknown-name' | 'refused' | 'silent';
+type Failure = 'unknown-name' | 'refused' | 'silent' | 'hangs';
+
+/** Time for a server to begin its answer: half of what nginx gives an upstream by default (proxy_read_timeout). */
+export const ANSWER_SECONDS = 30;
 
 export interface Listener {
   port: number;
@@ -21,7 +24,7 @@ export interface TaskSockets {
 }
 
 export interface RouteCause extends Cause {
-  /** True if it listens on no port at all, as a server that is still starting. */
+  /** True if it listens on no port or doesn't answer, as a server that is still starting. */
   mayBeStarting?: true;
 }
 
@@ -34,6 +37,15 @@ export function brokenRoute(
   result: Failure,
   task: TaskSockets | undefined,
 ): RouteCause {
+  // A server that accepts nothing ends up with a full queue, and then Linux drops connections silently.
+  const isQueueFull = result === 'silent' && task?.listeners.some((one) => one.port === port && one.isBusy);
+  if (result === 'hangs' || isQueueFull) {
+    return {
+      cause: `it listens on port ${port}, but ${isQueueFull ? 'accepts no connection' : `gives no answer within ${ANSWER_SECONDS} s`}`,
+      fix: 'see in its log what it waits for, and restart it; with a healthcheck, swarm replaces a task that hangs',
+      mayBeStarting: true,
+    };
+  }
   if (!task) {
     const what = { 'unknown-name': 'its name is unknown', refused: 'it refuses', silent: 'nothing answers' }[result];
     return {

@@ -38,13 +38,21 @@ export function describeHost(
   const drift = driftedPaths(outputs, news).filter((path) => !parts.some((line) => line.startsWith(`${path}: `)));
   return [
     ...parts,
-    ...drift.map((path) => changeLine(path, found[path], expected[path] === '' ? undefined : expected[path], true)),
+    ...drift.map((path) => driftLine(path, found[path], expected[path] === '' ? undefined : expected[path])),
     ...(changes.includes(OTHER_HOSTS) && outputs.told !== undefined
       ? ['updating the names, addresses and keys of the other hosts']
       : []),
     ...(changes.includes(UNCHECKED) ? ['the machine could not be reached before: checking its host'] : []),
     ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
   ];
+}
+
+function driftLine(path: string, found: string | undefined, expected: string | undefined): string {
+  // inspect/open-ports.sh lists each active firewall, also one without rules.
+  const [, firewall] = /^openSwarmPorts\.(\w+)$/.exec(path) ?? [];
+  if (firewall && found === undefined) return `${path}: ${firewall} is no longer active, and is left so`;
+  if (firewall && expected === undefined) return `${path}: ${firewall} has been switched on: opening the swarm’s ports`;
+  return changeLine(path, found, expected, true);
 }
 
 function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[Name], next: unknown): string[] {

@@ -163,6 +163,15 @@ const SCRIPTS: Script[] = [
       return '';
     },
   },
+  {
+    name: 'published ports',
+    matches: (_, stdin) => stdin.includes('\n# reachability.sh '),
+    run: ({ hasLostMesh }, stdin) =>
+      [...stdin.matchAll(/'((own|node|task)\/[\d./]+)'/g)]
+        .map(([, target, way]) => `${target} ${hasLostMesh && way === 'own' ? 'held' : 'ok'}\n`)
+        .join(''),
+  },
+  { name: 'port counters', matches: (_, stdin) => stdin.includes('\n# port-counters.sh '), run: () => '' },
   ...IMAGE_SCRIPTS,
   {
     name: 'set-up',

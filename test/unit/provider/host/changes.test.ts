@@ -91,6 +91,18 @@ describe('the preview text of a host', () => {
     ]);
   });
 
+  it('says that a firewall was stopped or started, and not that its rules were changed', () => {
+    const parts = { openSwarmPorts: {} };
+    const old = existing(parts, {
+      found: { 'openSwarmPorts.ufw': 'no rules' },
+      expected: { 'openSwarmPorts.firewalld': 'rules 0123456789ab', 'openSwarmPorts.ufw': '' },
+    });
+    expect(linesOf(old, parts)).toEqual([
+      'openSwarmPorts.firewalld: firewalld is no longer active, and is left so',
+      'openSwarmPorts.ufw: ufw has been switched on: opening the swarm’s ports',
+    ]);
+  });
+
   it('has a line for each change, and is empty without one', () => {
     fc.assert(
       fc.property(anyParts, anyParts, (before, after) => {
