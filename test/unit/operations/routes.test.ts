@@ -68,6 +68,13 @@ it('a node that is cut off is found, although the service’s name leads to anot
   expect(problem).toMatch(/^the proxy on node1 can’t reach shop_web:8080/);
 });
 
+it('a service that takes connections and never answers is not well', async () => {
+  expect(await routesWith({ node1: 'hangs', node2: 'hangs' })).toEqual([
+    '0 of 2 proxies reach the service',
+    expect.stringMatching(/shop_web:8080: it listens on port 8080, but gives no answer within 30 s\n  fix: /),
+  ]);
+});
+
 it('a proxy that can’t be asked is not taken for one that works', async () => {
   expect(await routesWith({ node2: 'ok' })).toEqual([
     'the service was not tried',
