@@ -194,11 +194,13 @@ async function startCounting(
   ports: readonly Port[],
   ways: Ways,
 ): Promise<() => Promise<(port: Port) => PacketRise>> {
-  const named = ports.map(async (port): Promise<[Port, string]> => {
+  const named = ports.map(async (port): Promise<[Port, string[]]> => {
     const [task] = port.mode === 'host' ? tasksBehind(port, node) : [];
     const container =
       task && (await onNode(node, ways, ({ api }, signal) => api.container(task.container, { signal })));
-    return [port, `entered/${port.published}/${container?.State.Pid ?? ''}`];
+    const pid = container?.State.Pid;
+    // A container has no counter for one port. Broadcasts add to one of these, and health checks to the other.
+    return [port, pid === undefined ? [`mesh/${port.published}`] : [`interface/${pid}`, `tcp/${pid}`]];
   });
   const entered = new Map(await Promise.all(named));
   const translated = ({ published }: Port): string => `translated/${published}`;
@@ -207,15 +209,18 @@ async function startCounting(
     return new Map(lines.flatMap(([counter = '', packets]) => (packets ? [[counter, Number(packets)]] : [])));
   };
   // In this order, a packet that passes between two readings never counts as translated without having entered.
-  const counters = [...entered.values(), ...ports.map(translated)];
+  const counters = [...new Set([...entered.values()].flat()), ...ports.map(translated)];
   const before = await read(counters);
   return async () => {
     const after = await read([...counters].reverse());
-    const rise = (counter = ''): number | undefined => {
+    const rise = (counter: string): number | undefined => {
       const last = after.get(counter);
       return last === undefined ? undefined : last - (before.get(counter) ?? 0);
     };
-    return (port) => ({ translated: rise(translated(port)), entered: rise(entered.get(port)) });
+    return (port) => {
+      const rises = entered.get(port)?.flatMap((counter) => rise(counter) ?? []) ?? [];
+      return { translated: rise(translated(port)), entered: rises.length > 0 ? Math.min(...rises) : undefined };
+    };
   };
 }
 

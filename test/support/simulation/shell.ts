@@ -165,13 +165,13 @@ const SCRIPTS: Script[] = [
   },
   {
     name: 'published ports',
-    matches: (_, stdin) => stdin.includes('\n# reachability.sh '),
+    matches: (_, stdin) => stdin.includes('ss -Htne state close-wait'),
     run: ({ hasLostMesh }, stdin) =>
       [...stdin.matchAll(/'((own|node|task)\/[\d./]+)'/g)]
         .map(([, target, way]) => `${target} ${hasLostMesh && way === 'own' ? 'held' : 'ok'}\n`)
         .join(''),
   },
-  { name: 'port counters', matches: (_, stdin) => stdin.includes('\n# port-counters.sh '), run: () => '' },
+  { name: 'port counters', matches: (_, stdin) => stdin.includes('iptables-save -c -t nat'), run: () => '' },
   ...IMAGE_SCRIPTS,
   {
     name: 'set-up',

@@ -145,7 +145,7 @@ it.each<[string, Situation, RegExp]>([
   ],
   [
     'a balancer without tasks',
-    { results: { 'node2 own': 'refused' }, rise: { entered: 3 } },
+    { results: { 'node2 own': 'refused' }, rise: { mesh: 3 } },
     /mesh doesn’t pass connections on/,
   ],
   [
@@ -171,7 +171,7 @@ it.each<[string, Situation]>([
     { results: KEPT_OUT, rise: { translated: 1 }, rules: { policy: 'closed', allow: [] } },
   ],
   ['a hoster’s firewall between the nodes', { results: KEPT_OUT }],
-  ['such a firewall, while clients get in', { results: KEPT_OUT, rise: { translated: 9, entered: 40 } }],
+  ['such a firewall, while clients get in', { results: KEPT_OUT, rise: { translated: 9, mesh: 40 } }],
   ['one dropped packet', { results: { 'node1 node': ['silent', 'silent', 'ok'] }, rise: { translated: 1 } }],
 ])('no problem: %s', async (_, situation) => {
   expect((await probe(situation)).problems).toEqual([]);
