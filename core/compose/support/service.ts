@@ -1,7 +1,9 @@
 import { honoured, refused, translated, warned, type SupportTable } from '.';
 
 const processors = refused('swarm can only limit and reserve a number of processors; use cpus');
-const pulls = warned('swarm pulls the digest that the image has at deployment');
+const pulls = warned(
+  'a service keeps the image that its tag first stood for; to get a newer one, change `pull` of the stack',
+);
 
 /** The keys of a service. */
 export const SERVICE_KEYS: SupportTable = {

@@ -17,6 +17,8 @@ export interface Deployment {
   deployed: Readonly<Record<string, Fingerprint>>;
   /** The tags to look up again. Default: a tag is only looked up if no service of the stack runs it yet. */
   tagsToLookUp?: readonly string[];
+  /** True if `pull` asks for the look-ups, which then must not fail. Default: false. */
+  isPull?: boolean;
   /** True if running tasks are redistributed over the nodes. */
   rebalance: boolean;
   /** Default: none. */

@@ -2,8 +2,8 @@
 import { normalImage, platformsOf, type ResolvedImage, withDigest } from '../../../core/compose/image';
 import { type EngineApi } from '../../../core/docker/engine-api';
 import { type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
-import { isConnectionFailure, messageOf } from '../../../core/errors';
-import { isBuiltOnNodes } from '../../../core/registries';
+import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
+import { DOCKER_HUB, explainPullFailure, isBuiltOnNodes, registryOf } from '../../../core/registries';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { askRegistry, type Logins } from '../../../operations/access/registry-logins';
 import { stackFilter } from '../../../operations/access/services';
@@ -15,24 +15,34 @@ import { deployedImage, keptImages } from './tags';
 /** The image of a service, with its digest if it is known, and the platforms that it supports. */
 export type ServiceImage = { image: string } & Pick<ResolvedImage, 'platforms'>;
 
-interface ImagesToFind extends Pick<Deployment, 'name' | 'model' | 'deployed' | 'tagsToLookUp'> {
+interface ImagesToFind extends Pick<Deployment, 'name' | 'model' | 'deployed' | 'tagsToLookUp' | 'isPull'> {
   logins: Logins;
+}
+
+/** The answer of a registry; neither field for an image that is built on the nodes. */
+interface LookUp {
+  resolved?: ResolvedImage;
+  /** The error of the registry, or of the connection to it. */
+  failure?: string;
 }
 
 /**
  * Returns the images for all services, by their names in the compose file. A tag is looked up when it is new to the stack.
  * After that, its services keep their image, even if the tag points to a newer one.
+ * @throws StepError if a look-up for `pull` fails
  */
 export async function findImages(
   { api }: ConnectedMachine,
-  { name, model, deployed, tagsToLookUp = [], logins }: ImagesToFind,
+  { name, model, deployed, tagsToLookUp = [], isPull, logins }: ImagesToFind,
   context: OperationContext,
 ): Promise<Map<string, ServiceImage>> {
   const services = await api.services(stackFilter(name), { signal: context.signal });
   const running = new Map(services.map(({ Spec }) => [nameInStack(name, Spec), imageOf(Spec.TaskTemplate)]));
   const kept = keptImages(model, (service) => deployedImage(deployed, service) ?? running.get(service)?.image);
-  const asked = new Map<string, Promise<ResolvedImage | undefined>>();
-  const ask = (image: string): Promise<ResolvedImage | undefined> => {
+  const asked = new Map<string, Promise<LookUp>>();
+  const failedTags = new Map<string, string>();
+  const handMadeTags = new Map<string, string>();
+  const ask = (image: string): Promise<LookUp> => {
     const answer = asked.get(image) ?? resolveImage(api, image, logins, context);
     asked.set(image, answer);
     return answer;
@@ -43,12 +53,46 @@ export async function findImages(
     const known = [...running.values()].find((one) => one.image === before);
     const chosen = before === undefined || tagsToLookUp.includes(tag) ? tag : before;
     if (known && !tagsToLookUp.includes(tag)) return [service, known];
-    const resolved = await ask(chosen);
+    const { resolved, failure } = await ask(chosen);
     if (resolved) return [service, { image: withDigest(chosen, resolved.digest), platforms: resolved.platforms }];
+    if (failure !== undefined) {
+      context.status(`looking up ${chosen} failed: ${failure}`);
+      if (isPull && !tag.includes('@'))
+        (mayBeHandMade(before ?? tag, failure) ? handMadeTags : failedTags).set(tag, failure);
+    }
     if (before === undefined) return [service, { image: tag, platforms: [] }];
     return [service, known ?? { image: before, platforms: running.get(service)?.platforms ?? [] }];
   });
-  return new Map(await Promise.all(found));
+  const images = new Map(await Promise.all(found));
+  if (failedTags.size > 0) throw pullError(name, failedTags, logins);
+  for (const [tag, failure] of handMadeTags)
+    context.warn(`\`pull\` leaves out ${tag}, for which no registry has ever given a digest: ${failure}`);
+  return images;
+}
+
+/**
+ * True if an image may exist only on the nodes, so that `pull` has nothing to look up. A name without a registry stands for
+ * Docker Hub, which refuses the login for an unknown name, and which a swarm without internet access can't ask.
+ * @param image with its digest, if it has ever had one
+ */
+function mayBeHandMade(image: string, failure: string): boolean {
+  return (
+    !image.includes('@') && (registryOf(image) === DOCKER_HUB || /(manifest|name) unknown|not found/i.test(failure))
+  );
+}
+
+/** @param failures the error for each tag */
+function pullError(stack: string, failures: ReadonlyMap<string, string>, logins: Logins): StepError {
+  const causes = [...failures.keys()]
+    .sort()
+    .map((tag) => explainPullFailure(tag, failures.get(tag) ?? '', registryOf(tag) in logins));
+  const fixes = [...new Set(causes.map(({ fix }) => fix))];
+  return new StepError({
+    machine: `stack ${stack}`,
+    step: 'looking up its tags for `pull` (no service was changed)',
+    cause: causes.map(({ cause }) => cause).join('; '),
+    fix: `${fixes.join('; ')}; then run \`up\` again. To deploy without newer images, remove \`pull\``,
+  });
 }
 
 function imageOf(task: TaskSpec): ServiceImage {
@@ -56,23 +100,16 @@ function imageOf(task: TaskSpec): ServiceImage {
   return { image: task.ContainerSpec?.Image ?? '', platforms };
 }
 
-/** Looks up the digest of an image; undefined if no registry has it. */
-async function resolveImage(
-  api: EngineApi,
-  image: string,
-  logins: Logins,
-  context: OperationContext,
-): Promise<ResolvedImage | undefined> {
-  if (isBuiltOnNodes(image)) return undefined;
+async function resolveImage(api: EngineApi, image: string, logins: Logins, context: OperationContext): Promise<LookUp> {
+  if (isBuiltOnNodes(image)) return {};
   try {
     const { Descriptor, Platforms } = await askRegistry(api, image, logins, context.signal);
-    return { digest: Descriptor.digest, platforms: platformsOf(Platforms ?? []) };
+    return { resolved: { digest: Descriptor.digest, platforms: platformsOf(Platforms ?? []) } };
   } catch (error) {
     context.signal.throwIfAborted();
-    // A failed manager is an error; an unreachable registry is not.
+    // If the manager has failed, another one takes over.
     if (isConnectionFailure(error) && error.kind !== 'time-limit') throw error;
-    context.status(`deploying ${image} without its digest: ${messageOf(error).split('\n')[0] ?? ''}`);
-    return undefined;
+    return { failure: (error instanceof StepError ? error.parts.cause : messageOf(error)).split('\n')[0] ?? '' };
   }
 }
 

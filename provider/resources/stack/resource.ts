@@ -272,6 +272,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           nameKey,
           limitSeconds,
           tagsToLookUp: old && tagsToLookUp(old, { model, pull: inputs.pull }),
+          isPull: old && isPullAsked(old, inputs),
           rebalance: old !== undefined && changedTriggers(appliedTriggers(old), reasons).length > 0,
         },
         target,

@@ -64,6 +64,51 @@ describe('a tag that points to a newer image', () => {
     expect(await run.up(file(1))).toEqual([]);
   });
 
+  describe('while its registry is down', () => {
+    const pull = { pull: 'second' };
+
+    it('fails a `pull` without changing a service, and the next run tries again', async () => {
+      const before = structuredClone(scene.services);
+      push('new');
+      scene.simulation.digests.delete('web:1');
+      const message =
+        /no service was changed.*cannot pull web:1 from docker\.io: .*refused\s+fix: check that docker\.io/s;
+      await expect(run.up(file(2), pull)).rejects.toThrow(message);
+      await run.refresh();
+      await expect(run.up(file(2), pull)).rejects.toThrow(message);
+      expect(scene.services).toEqual(before);
+      push('new');
+      await run.up(file(2), pull);
+      expect(images()).toEqual({ app_web: 'new', app_db: 'new' });
+      expect(await run.up(file(2), pull)).toEqual([]);
+    });
+
+    it('stays as it is once `pull` is removed again', async () => {
+      scene.simulation.digests.clear();
+      await expect(run.up(file(2), pull)).rejects.toThrow(/db:1.*web:1.*remove `pull`/s);
+      await run.up(file(2));
+      expect(images()).toEqual({ app_web: 'old', app_db: 'old' });
+    });
+
+    it('doesn’t fail a first deployment, but the next `pull`', async () => {
+      const other = new StackRun(scene, 'other');
+      const compose = 'services: {web: {image: "registry.lan/web:1"}}';
+      await other.up(compose, { pull: 'first' });
+      await expect(other.up(compose, pull)).rejects.toThrow('cannot pull registry.lan/web:1 from registry.lan');
+    });
+  });
+
+  it('is pulled beside images that are made by hand, built on the nodes or named by their digest', async () => {
+    const others = { hand: 'tool:1', built: 'localhost:0/app-built:1', fixed: `lan:5000/a@sha256:${'0'.repeat(64)}` };
+    const services = Object.entries({ web: 'web:1', ...others }).map(([name, image]) => `${name}: {image: "${image}"}`);
+    const compose = `services: {${services.join(', ')}}`;
+    await run.up(compose);
+    push('new');
+    await run.up(compose, { pull: 'now' });
+    expect(images()).toMatchObject({ app_web: 'new' });
+    expect(scene.warnings).toEqual([expect.stringMatching(/^`pull` leaves out tool:1, /)]);
+  });
+
   it('is looked up again after a failed deployment, as the new image may be the fix', async () => {
     scene.simulation.swarm.workload.brokenImages.add('web:2@sha256:broken');
     scene.simulation.digests.set('web:2', 'sha256:broken');
