@@ -27,7 +27,7 @@ export interface SwarmSpec {
   Dispatcher?: { HeartbeatPeriod?: number };
   CAConfig?: { NodeCertExpiry?: number; ExternalCAs?: unknown[]; ForceRotate?: number };
   EncryptionConfig?: { AutoLockManagers?: boolean };
-  TaskDefaults?: object;
+  TaskDefaults?: { LogDriver?: LogDriver };
 }
 
 export interface ApiSwarm {
@@ -103,6 +103,7 @@ export interface ContainerSpec {
 }
 
 export interface TaskSpec {
+  LogDriver?: LogDriver;
   ContainerSpec?: ContainerSpec;
   Resources?: { Reservations?: ApiResources; Limits?: ApiResources & { Pids?: number }; [more: string]: unknown };
   /** The delay is in nanoseconds. */
@@ -116,6 +117,11 @@ export interface TaskSpec {
   Networks?: { Target: string; Aliases?: string[]; DriverOpts?: Record<string, string> }[];
   ForceUpdate?: number;
   [more: string]: unknown;
+}
+
+export interface LogDriver {
+  Name?: string;
+  Options?: Record<string, string>;
 }
 
 export interface ServiceMode {

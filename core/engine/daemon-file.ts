@@ -14,10 +14,18 @@ export interface UsedAddresses {
   addresses?: readonly string[];
 }
 
-/** Docker doesn't rotate its json-file logs by default. Source: Docker documentation, "JSON File logging driver". */
-const LOG_ROTATION = { 'log-driver': 'json-file', 'log-opts': { 'max-size': '10m', 'max-file': '3' } };
+/** Docker's default log driver. */
+export const JSON_FILE = 'json-file';
 
-/** Adds log rotation, 3 files of 10 MB per container, unless the file configures logs itself. */
+/** For each container. Docker doesn't rotate its json-file logs by default. Source: Docker documentation, "JSON File logging driver". */
+export const LOG_LIMIT = { files: 3, megabytes: 10 };
+
+const LOG_ROTATION = {
+  'log-driver': JSON_FILE,
+  'log-opts': { 'max-size': `${LOG_LIMIT.megabytes}m`, 'max-file': String(LOG_LIMIT.files) },
+};
+
+/** Adds log rotation, unless the file configures logs itself. */
 export function withLogRotation<File extends DaemonFile>(file: File): File {
   return 'log-driver' in file || 'log-opts' in file ? file : { ...file, ...LOG_ROTATION };
 }

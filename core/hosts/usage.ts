@@ -1,5 +1,7 @@
 /** How full and how busy a machine is. */
+import { JSON_FILE } from '../engine/daemon-file';
 import { sizeText } from '../sizes';
+import { type LogDefault } from '../swarm/services/log-limit';
 import { wholeNumber } from './numbers';
 
 /** Sizes are bytes. */
@@ -24,6 +26,8 @@ export interface Usage {
   /** Seconds that its clock is ahead of this computer's; 0 if the difference is too small to measure. */
   clockAheadSeconds?: number;
   isDockerStopped?: boolean;
+  /** From daemon.json and the flags of the running engine. */
+  logDefault?: LogDefault;
 }
 
 /** A disk is nearly full if both hold: a tenth of a large one is still much, and a small one never has 5 GB. */
@@ -45,9 +49,18 @@ export function parseUsage(text: string, asked: { begin: number; end: number }):
     load: load === undefined ? undefined : Number(load),
     processors: numberAfter('processors='),
     isDockerStopped: /^docker=stopped$/m.test(text),
+    logDefault: logDefaultIn(text),
     clockAheadSeconds:
       clock === undefined ? undefined : clock - Math.min(Math.max(clock, seconds(asked.begin)), seconds(asked.end)),
   };
+}
+
+function logDefaultIn(text: string): LogDefault | undefined {
+  const settings = /^logs=(.*)$/m.exec(text)?.[1];
+  if (settings === undefined || settings.includes('Permission denied')) return undefined;
+  // An engine in a container of the machine adds its flags.
+  const drivers = [...settings.matchAll(/log-driver[" :=]+(\S+)/g)].map(([, name]) => name);
+  return { driver: drivers.find((name) => name !== JSON_FILE) ?? JSON_FILE, hasMaxSize: settings.includes('max-size') };
 }
 
 function seconds(milliseconds: number): number {

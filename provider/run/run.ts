@@ -70,6 +70,8 @@ export class Run {
   sendingTooLarge: ReadonlySet<string> = new Set();
   /** True if the kernels of all machines are known to have a keepalive for each container. */
   allowsKeepalive = false;
+  /** True if no engine limits its logs or has another driver; undefined if that is unknown. The first stack asks. */
+  areLogsUnlimited?: Promise<boolean | undefined>;
   /** The declared nodes that were checked so far, by advertise address in its canonical spelling. */
   readonly nodesByAddress = new Map<string, MachineEndpoint>();
   /** The policies that the environment declares; undefined until Preflight has been checked. */

@@ -5,6 +5,7 @@ import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { changeOf, storageOf } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
+import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
 import { isPaused } from '../services/pause';
 import { localNames, volumeMounts, volumesText } from '../volumes/local';
@@ -63,7 +64,9 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
   const isOpen = openPorts(all);
   const wanted = recorded.map((spec) => {
     const now = running.get(spec.Name)?.Spec;
-    const linked = withPorts(withFileIds(withoutMarks(spec), stack), (port) => isOpen(spec, port));
+    // The engines' defaults may have changed since the release.
+    const limited = now && !hasOwnLogging(now) ? withLogLimitOf(now, spec) : spec;
+    const linked = withPorts(withFileIds(withoutMarks(limited), stack), (port) => isOpen(spec, port));
     const placed = now && dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
     return withDisposable(now ? inOrderOf(now, placed) : placed, disposableOf(now ?? spec));
   });

@@ -60,6 +60,8 @@ export function updateFor(
     ...withReportOf(now, wanted),
     TaskTemplate: {
       ...(isSameTask ? now.TaskTemplate : wanted.TaskTemplate),
+      // A forced restart replaces the tasks anyway, so the log limit can change with it.
+      ...(forced > forceUpdateOf(running) && { LogDriver: task.LogDriver }),
       Placement: isSamePlacement ? now.TaskTemplate.Placement : Placement,
       ForceUpdate: Math.max(forceUpdateOf(running), forced),
     },

@@ -6,12 +6,14 @@ import { withoutEncryption } from '../encryption';
 import { withoutRuns } from '../schedules/marks';
 import { describeRest, PARTS, record, set, type Description } from './describe';
 import { withoutKeepalive } from './keepalive';
+import { withoutLogLimit } from './log-limit';
 import { modeName } from './mode';
 
 /**
  * The declared settings of a service or a network, by their paths in a compose file. Settings without a key in a
  * compose file are under `other`, by their names in the Engine API. Equivalent services have equal fingerprints:
- * defaults, values that swarm adds, the keepalive, forced restarts and the runs of scheduled jobs are left out.
+ * defaults, values that swarm adds, the keepalive, the log limit, forced restarts and the runs of scheduled jobs are
+ * left out.
  */
 export type Fingerprint = Readonly<Record<string, Description>>;
 
@@ -24,7 +26,7 @@ const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 
  * @param networkNames the name of each network by its id; a network without a name here keeps its id
  */
 export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): Fingerprint {
-  const whole = JSON.parse(JSON.stringify(withoutKeepalive(withoutRuns(spec)))) as Tree;
+  const whole = JSON.parse(JSON.stringify(withoutLogLimit(withoutKeepalive(withoutRuns(spec))))) as Tree;
   const print: Tree = {};
   const { replicas, concurrent } = countsOf(spec.Mode);
   const put = (to: string, description: Description | undefined): void => {

@@ -26,6 +26,7 @@ import { type Run } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { type Deployment } from './deployment';
 import { findImages, type ServiceImage, withImage } from './images';
+import { logLimiter } from './log-limit';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
 import { observeStack } from './observe';
@@ -48,14 +49,15 @@ export async function deploy(
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
   warnAboutUnchangeable(deployment, context);
   const objects = swarmObjects(model, name, contents, nameKey);
-  const [{ logins, images }, before, ids] = await Promise.all([
+  const [{ logins, images }, before, ids, limitLogs] = await Promise.all([
     imagesFor(deployment, onManager, context),
     onManager(({ api }) => viewStack(api, name, signal)),
     onManager((manager) => provideObjects(manager, deployment, objects, context)),
+    logLimiter(model, run, onManager, context),
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
   const resolved = declared.map(([service, spec]) =>
-    withImage(runningOnce(run.allowsKeepalive ? withKeepalive(spec) : spec), images.get(service)),
+    withImage(runningOnce(limitLogs(run.allowsKeepalive ? withKeepalive(spec) : spec, before)), images.get(service)),
   );
   const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs: pinned, placements } = await pinServices(toPin, run, onManager, context);

@@ -73,8 +73,9 @@ const SCRIPTS: Script[] = [
   {
     name: 'usage',
     matches: (_, stdin) => stdin.includes('/proc/loadavg'),
-    run: ({ clockAheadSeconds }) =>
-      `clock=${Math.floor(Date.now() / 1000) + clockAheadSeconds}\ndisk=4000000 20480000 5% /\n`,
+    run: ({ clockAheadSeconds, daemonFile }) =>
+      `clock=${Math.floor(Date.now() / 1000) + clockAheadSeconds}\ndisk=4000000 20480000 5% /\n` +
+      `logs=${daemonFile?.match(/log-driver[" :]+[^"]+|"max-size/g)?.join(' ') ?? ''}\n`,
   },
   {
     name: 'running engine',

@@ -18,6 +18,10 @@ describe('the usage of a machine', () => {
     expect(parseUsage(`clock=${clock}\n`, ASKED).clockAheadSeconds).toBe(ahead);
   });
 
+  it('has no default for logs if the engine’s settings can’t be read', () => {
+    expect(parseUsage('logs=Permission denied \n', ASKED).logDefault).toBeUndefined();
+  });
+
   it('has no figure that isn’t a number, whatever the machine prints', () => {
     const keys = ['clock=', 'load=', 'processors=', 'MemTotal:', 'MemAvailable:', 'disk='];
     const words = fc.string({ unit: fc.constantFrom('0', '7 ', '0 ', '1.5 ', '9% ', '- ', '/', 'x', '9'.repeat(400)) });

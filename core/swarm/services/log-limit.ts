@@ -1,0 +1,56 @@
+/** Limits the logs of services on engines that would let them grow without end. */
+import type { LogDriver, ServiceSpec } from '../../docker/types';
+import { JSON_FILE, LOG_LIMIT } from '../../engine/daemon-file';
+
+/** How an engine logs the containers that have no settings of their own. */
+export interface LogDefault {
+  driver: string;
+  hasMaxSize: boolean;
+}
+
+/** The size is spelled as nobody would write it, so that it can be told from a user's own. */
+const OPTIONS = { 'max-size': `${LOG_LIMIT.megabytes}.00m`, 'max-file': String(LOG_LIMIT.files) };
+
+export function isUnlimited({ driver, hasMaxSize }: LogDefault): boolean {
+  return driver === JSON_FILE && !hasMaxSize;
+}
+
+/**
+ * True if the logs of a service grow without end on an engine. The engine adds its options if the drivers are the same
+ * (moby, mergeAndVerifyLogConfig).
+ */
+export function hasUnlimitedLog({ TaskTemplate: { LogDriver: own } }: ServiceSpec, engineDefault: LogDefault): boolean {
+  const driver = own?.Name ?? engineDefault.driver;
+  const inheritsSize = driver === engineDefault.driver && engineDefault.hasMaxSize;
+  return isUnlimited({ driver, hasMaxSize: inheritsSize || own?.Options?.['max-size'] !== undefined });
+}
+
+/** True if a service has `logging` in its compose file, or has been given log settings by hand. */
+export function hasOwnLogging(spec: ServiceSpec): boolean {
+  const { Name, Options } = withoutLogLimit(spec).TaskTemplate.LogDriver ?? {};
+  return Name !== undefined || Object.keys(Options ?? {}).length > 0;
+}
+
+/** Fingerprints leave the limit out, so a running service only gets or loses it when its tasks are replaced anyway. */
+export function withLogLimit(spec: ServiceSpec): ServiceSpec {
+  return hasOwnLogging(spec) ? spec : withLogDriver(spec, { Name: JSON_FILE, Options: OPTIONS });
+}
+
+export function withoutLogLimit(spec: ServiceSpec): ServiceSpec {
+  return hasLogLimit(spec) ? withLogDriver(spec, undefined) : spec;
+}
+
+/** Gives a new spec the limit only if the running service has it, for callers that don't know the engines' defaults. */
+export function withLogLimitOf(running: ServiceSpec | undefined, spec: ServiceSpec): ServiceSpec {
+  return running && hasLogLimit(running) ? withLogLimit(spec) : withoutLogLimit(spec);
+}
+
+function hasLogLimit({ TaskTemplate: { LogDriver: driver } }: ServiceSpec): boolean {
+  const options = Object.entries(driver?.Options ?? {});
+  const isAdded = ([key, value]: [string, string]): boolean => OPTIONS[key as keyof typeof OPTIONS] === value;
+  return driver?.Name === JSON_FILE && options.length === Object.keys(OPTIONS).length && options.every(isAdded);
+}
+
+function withLogDriver(spec: ServiceSpec, driver: LogDriver | undefined): ServiceSpec {
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, LogDriver: driver } };
+}

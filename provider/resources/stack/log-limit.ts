@@ -1,0 +1,65 @@
+/** Asks the engines of a swarm whether services need a limit for their logs. */
+import { type StackModel } from '../../../core/compose/model';
+import { type ApiNode, type ServiceSpec } from '../../../core/docker/types';
+import { isReady, isStaleJoin } from '../../../core/swarm/membership/nodes';
+import { isUnlimited, withLogLimit, withLogLimitOf } from '../../../core/swarm/services/log-limit';
+import { within } from '../../../core/time-limit';
+import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
+import { type StackView } from '../../../operations/access/services';
+import { readUsage } from '../../../operations/health/usage';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+import { machineOf } from './pins';
+
+/** Time for a node's answer. A node that has just failed still counts as Ready for about 15 s. */
+const NODE_SECONDS = 5;
+
+/** Returns the spec to deploy. @param before the stack before the deployment */
+type LimitLogs = (spec: ServiceSpec, before: StackView) => ServiceSpec;
+
+/**
+ * Returns the function that adds the limit, if services need it. A service's settings replace the default of every engine,
+ * so the limit is only added if no engine has a default of the user's. While that is unknown, services keep what they have.
+ */
+export async function logLimiter(
+  { services }: StackModel,
+  run: Run,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<LimitLogs> {
+  if (Object.values(services).every(({ logging }) => logging?.driver !== undefined)) return (spec) => spec;
+  run.areLogsUnlimited ??= areLogsUnlimited(run, onManager, context).catch(() => undefined);
+  const isNeeded = await run.areLogsUnlimited;
+  if (isNeeded === undefined)
+    return (spec, before) => withLogLimitOf(before.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec, spec);
+  return isNeeded ? withLogLimit : (spec) => spec;
+}
+
+async function areLogsUnlimited(
+  run: Run,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<boolean | undefined> {
+  const ask = (connect: (signal: AbortSignal) => Promise<ConnectedMachine | undefined>): Promise<boolean | undefined> =>
+    within({ signal: context.signal, seconds: NODE_SECONDS }, async (signal) => {
+      const machine = await connect(signal);
+      const found = machine && (await readUsage(machine.ssh, signal)).logDefault;
+      return found && isUnlimited(found);
+    }).catch(() => undefined);
+  // The manager is connected already. Where its engine has a limit, its answer saves the logins to all other nodes.
+  const first = await onManager((manager) => ask(() => Promise.resolve(manager)));
+  if (first !== true) return first;
+  const { signal } = context;
+  const [listed, swarm] = await onManager(({ api }) =>
+    Promise.all([api.nodes({}, { signal }), api.swarmInspect({ signal })]),
+  );
+  if (swarm.Spec.TaskDefaults?.LogDriver) return false;
+  const nodes = listed.filter((node) => !isStaleJoin(node));
+  if (!nodes.every(isReady)) return undefined;
+  if (nodes.length === 1) return true;
+  const askNode = (node: ApiNode): Promise<boolean | undefined> =>
+    ask((limited) => machineOf(run, node, { ...context, signal: limited }));
+  const answers = await Promise.all(nodes.map(askNode));
+  if (answers.includes(false)) return false;
+  return answers.includes(undefined) ? undefined : true;
+}
