@@ -168,9 +168,18 @@ jobs:
 ${gitHubConnected(settings, variables, ['[ "$AGREE" != true ] || set -- --yes', `${DEPLOY} "$@"`])}`;
 }
 
+/** The job fails if either command does, with the exit status of the first failure. */
+const NIGHTLY = [
+  'failure=',
+  `npx ${PACKAGE} drift "$ENVIRONMENT" || failure=$?`,
+  `npx ${PACKAGE} status "$ENVIRONMENT" || failure=\${failure:-$?}`,
+  'exit "${failure:-0}"',
+];
+
 function gitHubDrift(settings: WorkflowSettings): string {
   const variables = ['ENVIRONMENT: ${{ matrix.environment }}', 'GITHUB_TOKEN: ${{ github.token }}'];
-  return `# Looks for manual changes every night, and reports them in one issue: ${page('teams.md#pull-requests-and-ci')}
+  return `# Every night, reports manual changes in one issue, and fails if an environment is not healthy:
+# ${page('teams.md#pull-requests-and-ci')}
 name: swarm drift
 on:
   schedule:
@@ -189,7 +198,7 @@ jobs:
         environment: ${listOf(settings.environments)}
     concurrency: swarm-\${{ matrix.environment }}
     timeout-minutes: 30
-${gitHubConnected(settings, variables, [`npx ${PACKAGE} drift "$ENVIRONMENT"`])}`;
+${gitHubConnected(settings, variables, NIGHTLY)}`;
 }
 
 /** An exit status that no command of the job has. */
@@ -266,12 +275,12 @@ swarm deploy --yes:
   script:
 ${script([INSTALL_KEY, `${DEPLOY} --yes`])}
 
-# Runs in a scheduled pipeline, and reports manual changes in one issue.
+# Runs in a scheduled pipeline. Reports manual changes in one issue, and fails if an environment is not healthy.
 swarm drift:
   extends: .swarm machines
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-${script([INSTALL_KEY, `npx ${PACKAGE} drift "$ENVIRONMENT"`])}
+${script([INSTALL_KEY, ...NIGHTLY])}
 `;
 }

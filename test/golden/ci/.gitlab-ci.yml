@@ -61,7 +61,7 @@ swarm deploy --yes:
       [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
       SWARM_CONFIRM=1 npx pulumi-swarm up "$ENVIRONMENT" --yes
 
-# Runs in a scheduled pipeline, and reports manual changes in one issue.
+# Runs in a scheduled pipeline. Reports manual changes in one issue, and fails if an environment is not healthy.
 swarm drift:
   extends: .swarm machines
   rules:
@@ -69,4 +69,7 @@ swarm drift:
   script:
     - |
       [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
-      npx pulumi-swarm drift "$ENVIRONMENT"
+      failure=
+      npx pulumi-swarm drift "$ENVIRONMENT" || failure=$?
+      npx pulumi-swarm status "$ENVIRONMENT" || failure=${failure:-$?}
+      exit "${failure:-0}"

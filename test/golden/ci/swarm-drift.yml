@@ -1,4 +1,5 @@
-# Looks for manual changes every night, and reports them in one issue: docs/teams.md#pull-requests-and-ci
+# Every night, reports manual changes in one issue, and fails if an environment is not healthy:
+# docs/teams.md#pull-requests-and-ci
 name: swarm drift
 on:
   schedule:
@@ -42,4 +43,8 @@ jobs:
           PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
           AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
           AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
-        run: npx pulumi-swarm drift "$ENVIRONMENT"
+        run: |
+          failure=
+          npx pulumi-swarm drift "$ENVIRONMENT" || failure=$?
+          npx pulumi-swarm status "$ENVIRONMENT" || failure=${failure:-$?}
+          exit "${failure:-0}"

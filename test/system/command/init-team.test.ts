@@ -165,6 +165,26 @@ it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the lin
   }
 });
 
+describe.each(CI_SYSTEMS)('the nightly job for %s', (system) => {
+  it.each([
+    ['', 0],
+    ['drift', 1],
+    ['status', 1],
+  ])('runs drift and status, and with a failure of "%s" ends with %i', (FAILING, status) => {
+    const settings = { folder: '.', backend: 's3://states', environments: ['production'], usesAws: false };
+    const file = Object.values(workflowFiles(system, settings)).at(-1) ?? '';
+    const { jobs, 'swarm drift': gitLab } = parse(file) as {
+      jobs?: { drift: { steps: { run?: string }[] } };
+      'swarm drift'?: { script: string[] };
+    };
+    const job = jobs?.drift.steps.at(-1)?.run ?? gitLab?.script.join('\n') ?? '';
+    const script = `npx() { echo "$2 $3"; [ "$2" != "$FAILING" ]; }\n${job}`;
+    const env = { PATH: '/usr/bin:/bin', ENVIRONMENT: 'production', FAILING };
+    const ended = spawnSync('bash', ['-ec', script], { env, encoding: 'utf8' });
+    expect(ended).toMatchObject({ status, stdout: 'drift production\nstatus production\n' });
+  });
+});
+
 it.each([
   ['writes its comment', { GITLAB_TOKEN: 't' }, 0, 'ran comment'],
   ['warns without a token, as with a protected variable', {}, 78, 'without "Protect variable"'],
