@@ -7,9 +7,10 @@ import { isScheduled, jobStateOf, withRunStopped } from '../../core/swarm/schedu
 import { nodeNameOf } from '../../core/swarm/services/tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
 import { tasksOfLastRun } from '../../operations/health/jobs';
+import { describeFailedRun } from '../../operations/schedules/failed-run';
 import { runJob } from '../../operations/schedules/jobs';
 import { stopServices } from '../../operations/services/stop';
-import { withEnvironment } from '../open';
+import { type RunningEnvironment, withEnvironment } from '../open';
 import { UsageError } from '../project/project';
 import { targetOf } from '../target';
 import { prefixLines } from '../terminal/node-lines';
@@ -25,17 +26,19 @@ export function addJob(program: Command): void {
   serviceCommand(program, 'job', 'run a scheduled job now, wait for its end, and print its log')
     .option('--stop', 'end its current run instead')
     .action(async (environment: string, name: string, { stop }: { stop?: true }) => {
-      await withEnvironment(targetOf(environment), { signal: interruption() }, async ({ onManager, signal }) => {
+      await withEnvironment(targetOf(environment), { signal: interruption() }, async (running) => {
+        const { onManager, signal } = running;
         const job = await onManager((manager) => serviceNamed(manager, name));
         if (!isScheduled(job.Spec)) {
           throw new UsageError(withFix(`${name} has no schedule`, `give it one, see ${page('schedules.md')}`));
         }
-        await (stop ? stopRun(onManager, job, signal) : run(environment, onManager, job, signal));
+        await (stop ? stopRun(onManager, job, signal) : run(running, job));
       });
     });
 }
 
-async function run(environment: string, onManager: RunOnManager, job: ApiService, signal: AbortSignal): Promise<void> {
+async function run(running: RunningEnvironment, job: ApiService): Promise<void> {
+  const { environment, onManager, signal } = running;
   const { Name: name, Mode } = job.Spec;
   const { isSuspended, isRunning } = jobStateOf(job.Spec);
   if (isSuspended) {
@@ -49,8 +52,7 @@ async function run(environment: string, onManager: RunOnManager, job: ApiService
     throw new Error(withFix(`interrupted, but ${name} goes on`, `to end its run: ${stop}`), { cause: error });
   });
   for (const log of await onManager((manager) => logsOf(manager, ended))) console.log(log);
-  const { result, reason = 'the reason is unknown' } = jobStateOf(ended.Spec);
-  if (result !== 'complete') throw new Error(`${name} failed: ${reason}`);
+  if (jobStateOf(ended.Spec).result !== 'complete') throw new Error(await describeFailedRun(ended, running));
   console.error(`${name} is complete`);
 }
 

@@ -1,0 +1,29 @@
+/** Says why the last run of a scheduled job has failed. */
+import { type ApiService } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { explainPullFailure, isBuiltOnNodes, NO_REGISTRY } from '../../core/registries';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { jobStateOf } from '../../core/swarm/schedules/marks';
+import { failedPullOf } from '../../core/swarm/services/failure-signs';
+import { tasksOfLastRun } from '../health/jobs';
+import { diagnose, type Investigation } from '../services/diagnose';
+
+/** Returns the message, with a cause and a fix if a node couldn't get the image. A job that has started has its log. */
+export async function describeFailedRun(job: ApiService, investigation: Investigation): Promise<string> {
+  const { onManager, signal } = investigation;
+  const { Name: name } = job.Spec;
+  const { reason = 'the reason is unknown' } = jobStateOf(job.Spec);
+  const failure = `${name} failed: ${reason}`;
+  const image = imageOf(job.Spec);
+  // Needs no task, which swarm may have removed by now. Every error of such a pull names the image or its registry.
+  if (isBuiltOnNodes(image) && reason.includes(NO_REGISTRY)) {
+    const { cause, fix } = explainPullFailure(image, reason, false);
+    return withFix([failure, cause], fix);
+  }
+  const tasks = tasksOfLastRun(job, await onManager(({ api }) => api.tasks({ service: [job.ID] }, { signal })));
+  const suspect = tasks.find((task) => failedPullOf([task]));
+  if (!suspect) return failure;
+  const failedPull = failedPullOf([suspect]);
+  const { cause, fix } = await diagnose({ name, errors: [reason], suspect, failedPull }, investigation);
+  return withFix(cause === undefined ? failure : [failure, cause], fix);
+}
