@@ -37,16 +37,25 @@ export function nodesWithBackups({ environment, resources }: RunningEnvironment)
   );
 }
 
-/** Asks the first node that answers; all of them if the repository is a folder, which may be on each node's own disk. */
-export async function readSnapshots(nodes: readonly BackupNode[], { logIn, signal }: SwarmAccess): Promise<Snapshot[]> {
+/**
+ * Asks the first node that answers; all of them if the repository is a folder, which may be on each node's own disk.
+ * @param onIncomplete is called if the list may lack snapshots
+ */
+export async function readSnapshots(
+  nodes: readonly BackupNode[],
+  { logIn, signal }: SwarmAccess,
+  onIncomplete?: () => void,
+): Promise<Snapshot[]> {
   const lists: Snapshot[][] = [];
   for (const node of nodes) {
+    const isFolder = node.backup.repository.startsWith('/');
     try {
       lists.push(await listSnapshots(await logIn(node), signal));
-      if (!node.backup.repository.startsWith('/')) break;
+      if (!isFolder) break;
     } catch (error) {
       if (!isConnectionFailure(error)) throw error;
       console.error(`warning: ${error.message}`);
+      if (isFolder) onIncomplete?.();
     }
   }
   if (lists.length === 0) throw new Error("the backups can't be listed, as no node answers");

@@ -5,7 +5,7 @@ import { align } from '../../core/columns';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { declaredMounts } from '../../core/swarm/volumes/local';
 import { sizeText } from '../../core/sizes';
-import { type VolumeList } from '../../operations/volumes/list';
+import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '../../operations/volumes/remove';
 import { type VolumeSwarm } from '../../operations/volumes/swarm';
 import { type RunningEnvironment } from '../open';
@@ -66,10 +66,12 @@ function declaredUsers(resources: readonly StoredResource[], volume: string): st
 export function consequences(volume: string, removals: readonly Removal[], list: VolumeList): string {
   const size = (bytes: number | null): string => (bytes === null ? 'size unknown' : sizeText(bytes));
   const goes = ({ node }: { node: string }): boolean => removals.some((one) => one.node === node && one.includesVolume);
-  const rowOf = ({ node, bytes, lastBackup, services }: VolumeList['copies'][number]): string[] => [
+  const rowOf = ({ node, bytes, services, ...copy }: VolumeList['copies'][number]): string[] => [
     `  ${volume} on ${node}`,
     size(bytes),
-    [`last backup: ${lastBackup}`, ...(services.length > 0 ? [`used by ${services.join(', ')}`] : [])].join('; '),
+    [`last backup: ${lastBackupText(copy)}`, ...(services.length > 0 ? [`used by ${services.join(', ')}`] : [])].join(
+      '; ',
+    ),
   ];
   const kept = list.kept
     .filter(({ node, path }) => removals.some((one) => one.node === node && one.folders.includes(path)))

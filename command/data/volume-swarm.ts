@@ -1,5 +1,6 @@
 /** Opens an environment for a command on its volumes. */
 import { withFix } from '../../core/errors';
+import { type Snapshot } from '../../operations/backup/snapshots';
 import { loggingContext } from '../../operations/context';
 import { listVolumes, type VolumeList } from '../../operations/volumes/list';
 import { VolumeSwarm } from '../../operations/volumes/swarm';
@@ -40,7 +41,16 @@ export async function withVolumes<T>(
 }
 
 /** @param only a volume's name. Default: all volumes */
-export function listWithBackups(swarm: VolumeSwarm, running: RunningEnvironment, only?: string): Promise<VolumeList> {
+export async function listWithBackups(
+  swarm: VolumeSwarm,
+  running: RunningEnvironment,
+  only?: string,
+): Promise<VolumeList> {
   const backingUp = backupNodesAmong(running.resources);
-  return listVolumes(swarm, async () => (backingUp.length > 0 ? readSnapshots(backingUp, running) : []), only);
+  let withoutBackup = 'never';
+  const read = async (): Promise<Snapshot[]> =>
+    backingUp.length > 0 ? readSnapshots(backingUp, running, () => (withoutBackup = 'unknown')) : [];
+  const list = await listVolumes(swarm, read, only);
+  for (const copy of list.copies) if (copy.lastBackup === 'never') copy.lastBackup = withoutBackup;
+  return list;
 }

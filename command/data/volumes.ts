@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { align } from '../../core/columns';
 import { grouped } from '../../core/records';
 import { sizeText } from '../../core/sizes';
-import { type VolumeList } from '../../operations/volumes/list';
+import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { type Move, moveVolume } from '../../operations/volumes/move';
 import { environmentCommand, targetOf } from '../target';
 import { addRemove } from './remove-volume';
@@ -40,10 +40,10 @@ function volumesTable({ copies, kept }: VolumeList): string {
     ({ volume }) => volume,
   );
   const rows = copies.map((copy) => {
-    const { volume, node, bytes, services, lastBackup, state } = copy;
+    const { volume, node, bytes, services, state } = copy;
     const same = local.get(volume) ?? [];
     const mark = same.length > 1 && same.includes(copy) ? `; on ${same.length} nodes` : '';
-    return [volume, node, size(bytes), services.join(' ') || '-', lastBackup, state + mark];
+    return [volume, node, size(bytes), services.join(' ') || '-', lastBackupText(copy), state + mark];
   });
   const keptRows = kept.map(({ volume, node, bytes, path }) => [
     volume,

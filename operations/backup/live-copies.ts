@@ -41,6 +41,15 @@ export function liveBackupsOf(snapshots: readonly Snapshot[], volume: string, be
   return oldestFirst(live).flatMap((snapshot) => restorationOf(snapshot) ?? []);
 }
 
+/**
+ * Returns the backup that a restore on a node takes. Of several live copies, a node gets its own.
+ * @param backups see {@link liveBackupsOf}
+ * @returns undefined if the user has to choose
+ */
+export function backupFor(node: string | undefined, backups: readonly Restoration[]): Restoration | undefined {
+  return backups.find(({ machine, usage }) => backups.length === 1 || (machine === node && usage !== 'unknown'));
+}
+
 /** Prefers a machine with a container, as only that one has paused it and run the hooks. */
 function sharedBackup(history: readonly Snapshot[], newest: Snapshot): Snapshot {
   const live = history.findLast(isLive);

@@ -6,6 +6,7 @@ import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { isLocal, mounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/volumes/location';
 import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
+import { backupFor, liveBackupsOf } from '../backup/live-copies';
 import { restorationsOf } from '../backup/snapshots';
 import { formatTime, type Snapshot } from '../backup/volume';
 import { keptFolders, sizesOf } from './files';
@@ -19,8 +20,10 @@ export interface VolumeCopy {
   bytes: number | null;
   /** The services that use this copy. */
   services: string[];
-  /** Time of the last backup of this copy, `never` or `unknown`. */
+  /** Time of the last backup, `never` or `unknown`. For a copy in use, that is the backup that a restore takes. */
   lastBackup: string;
+  /** The node that made the last backup, if that is another one, as after a move. */
+  lastBackupFrom?: string;
   /** `old copy`: another copy is the live one. `lost`: its node has left the swarm. */
   state: 'pinned' | 'not pinned' | 'disposable' | 'not local' | 'old copy' | 'unused' | 'lost';
 }
@@ -37,7 +40,8 @@ export interface VolumeList {
   problems: string[];
 }
 
-type Unsaved = Omit<VolumeCopy, 'lastBackup'>;
+type LastBackup = Pick<VolumeCopy, 'lastBackup' | 'lastBackupFrom'>;
+type Unsaved = Omit<VolumeCopy, keyof LastBackup>;
 
 /** Docker's name for a volume that belongs to one container, and is removed with it. */
 const ANONYMOUS = /^[0-9a-f]{64}$/;
@@ -63,7 +67,7 @@ export async function listVolumes(
   ]);
   const all = [...copies.flat(), ...lostCopies(look)].filter(({ volume }) => isListed(volume)).sort(byName);
   return {
-    copies: all.map((copy) => ({ ...copy, lastBackup: lastBackupOf(copy, snapshots) })),
+    copies: all.map((copy) => ({ ...copy, ...lastBackupOf(copy, all, snapshots) })),
     kept: kept.flat().sort(byName),
     problems,
   };
@@ -143,8 +147,23 @@ function lostCopies(look: SwarmSnapshot): Unsaved[] {
   });
 }
 
-function lastBackupOf({ volume, node }: Unsaved, snapshots: readonly Snapshot[] | undefined): string {
-  if (!snapshots) return 'unknown';
-  const last = restorationsOf(node, snapshots).find(({ kind, name }) => kind === 'volume' && name === volume);
-  return last ? formatTime(last.time) : 'never';
+function lastBackupOf(copy: Unsaved, all: readonly Unsaved[], snapshots: readonly Snapshot[] | undefined): LastBackup {
+  if (!snapshots) return { lastBackup: 'unknown' };
+  const { volume, node, services, state } = copy;
+  const own = restorationsOf(node, snapshots).find(({ kind, name }) => kind === 'volume' && name === volume);
+  // The backups of the live copy don't have the data of an old one.
+  const live = state === 'old copy' ? [] : liveBackupsOf(snapshots, volume);
+  const restored = backupFor(node, live);
+  const last = services.length > 0 ? (restored ?? own) : (own ?? restored);
+  if (last)
+    return { lastBackup: formatTime(last.time), ...(last.machine !== node && { lastBackupFrom: last.machine }) };
+  // Of several copies that were backed up, one that is no longer in use on its node may have moved here.
+  const isInUseOn = (machine: string): boolean =>
+    all.some((other) => other.volume === volume && other.node === machine && other.services.length > 0);
+  return { lastBackup: live.every(({ machine }) => isInUseOn(machine)) ? 'never' : 'unknown' };
+}
+
+/** Returns `2026-12-20T03:00:04Z from node2`, with the node only if it is another one. */
+export function lastBackupText({ lastBackup, lastBackupFrom }: LastBackup): string {
+  return lastBackupFrom === undefined ? lastBackup : `${lastBackup} from ${lastBackupFrom}`;
 }

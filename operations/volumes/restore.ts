@@ -8,6 +8,7 @@ import { policyLine, removeCommand } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
 import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
+import { backupFor } from '../backup/live-copies';
 import { tagValues } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
 import { startUsers, stopUsers, switchCopies } from './handover';
@@ -137,12 +138,9 @@ function backupsOf(snapshots: readonly Snapshot[], request: VolumeRestore, volum
   throw refusal(volume, `it ${none}${hint}`, `see which there are (backup ${isPackaged() ? '--list' : 'LIST=1'})`);
 }
 
-/** Of several live copies, a node gets its own. */
 function chooseBackup(snapshots: readonly Snapshot[], request: VolumeRestore, volume: string): Restoration {
   const backups = backupsOf(snapshots, request, volume);
-  const chosen = backups.find(
-    ({ machine, usage }) => backups.length === 1 || (machine === request.node && usage !== 'unknown'),
-  );
+  const chosen = backupFor(request.node, backups);
   if (chosen) return chosen;
   const cause = `${backups.map(({ machine }) => machine).join(', ')} have each backed up a copy that may be the right one`;
   throw refusal(volume, cause, `name the node whose backup you want (${optionName('from')})`);
