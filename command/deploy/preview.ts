@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn } from '../project/environment-file';
+import { describeUnfinished } from '../project/state/unfinished';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { prepareState } from './up';
@@ -17,11 +18,8 @@ export function addPreview(program: Command): void {
       const { project, environment } = target;
       const settings = readEnvironment(project, environment, settingsIn);
       await project.setUp();
-      if (project.needsRefresh(environment)) {
-        console.error(
-          `warning: ${environment} is off or its last run is unfinished, so up may change more than the state shows`,
-        );
-      }
+      const unfinished = project.needsRefresh(environment) && describeUnfinished(target);
+      if (unfinished) console.error(`warning: ${unfinished}, so up may change more than the state shows`);
       // For large swarms: Pulumi checks the next resource while the provider compares one.
       if (!settings.checkpoints) process.env.PULUMI_PARALLEL_DIFF ??= 'true';
       const state = await prepareState(target, settings);

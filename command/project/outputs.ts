@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
 import { requireState } from './state/presence';
+import { describeUnfinished } from './state/unfinished';
 
 export function addOutputs(program: Command): void {
   const description = 'print the outputs of an environment, such as nodes, endpoints and dockerHost';
@@ -10,9 +11,8 @@ export function addOutputs(program: Command): void {
     .action(async (name: string | undefined, more: string[], { json, showSecrets }: OutputsOptions) => {
       const { project, environment, options } = targetOf(name, more);
       requireState({ project, environment });
-      if (project.isUnfinished(environment)) {
-        console.error(`warning: ${environment} is off or its last run is unfinished, so its outputs may be outdated`);
-      }
+      const unfinished = describeUnfinished({ project, environment });
+      if (unfinished) console.error(`warning: ${unfinished}, so the outputs may be outdated`);
       const chosen = [...(json ? ['--json'] : []), ...(showSecrets ? ['--show-secrets'] : [])];
       const args = ['stack', 'output', ...chosen, '--stack', environment, ...options];
       process.exitCode = await project.showPulumi(args);

@@ -18,7 +18,7 @@ export const LIST_HARDWARE_ADDRESSES = 'cat $(ls -d /sys/class/net/*/device | se
 
 /** @param folder of the project */
 export function writeRecord(folder: string, environment: string, record: PowerRecord): void {
-  const file = fileOf(folder, environment);
+  const file = recordFile(folder, environment);
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, JSON.stringify(record, undefined, 2));
 }
@@ -26,12 +26,12 @@ export function writeRecord(folder: string, environment: string, record: PowerRe
 /** Returns an empty record if the environment was never switched off by `off`. */
 export function readRecord(folder: string, environment: string): PowerRecord {
   try {
-    return JSON.parse(readFileSync(fileOf(folder, environment), 'utf8')) as PowerRecord;
+    return JSON.parse(readFileSync(recordFile(folder, environment), 'utf8')) as PowerRecord;
   } catch {
     return { hardwareAddresses: {} };
   }
 }
 
-function fileOf(folder: string, environment: string): string {
+export function recordFile(folder: string, environment: string): string {
   return path.join(folder, '.state', 'off', `${environment}.json`);
 }

@@ -58,7 +58,7 @@ it.each(['outputs', 'preview'])('%s warns that the environment is off', async (t
     ['--eval', `both: ; @$(MAKE) ${target} 2>&1`, 'both', `ENV=${NAME}`],
     shop.environment.variables,
   );
-  expect(text).toContain(`warning: ${NAME} is off`);
+  expect(text).toContain(`warning: this checkout has run \`off\` for ${NAME}`);
 });
 
 it('on asks before it removes a node, and brings the services back', async () => {

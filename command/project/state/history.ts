@@ -53,6 +53,24 @@ export function deploymentsAmong(updates: readonly Update[]): Deployment[] {
   return [partial, complete].flatMap((update) => (update?.kind === 'update' ? deploymentIn(update) : []));
 }
 
+/**
+ * True if the history shows a successful run of the whole environment that began after a time. False if it can't be read.
+ * @param time milliseconds since 1970
+ */
+export function hasSucceededSince(stack: NamedEnvironment, time: number, { withChanges = false } = {}): boolean {
+  const counts = (update: Update): boolean =>
+    isComplete(update) && 1000 * secondsOf(update.startTime) > time && (!withChanges || hasDeployedPart(update));
+  try {
+    return readUpdates(stack, MOST_UPDATES).some(counts);
+  } catch {
+    return false;
+  }
+}
+
+function secondsOf(time: Update['startTime']): number {
+  return typeof time === 'number' ? time : Date.parse(time) / 1000;
+}
+
 /** True if nothing of earlier updates is left after this one. */
 function isComplete({ kind, result, environment }: Update): boolean {
   const isLimited = LIMITING_FLAGS.some((flag) => environment?.[flag] !== undefined);
@@ -66,8 +84,7 @@ function hasDeployedPart({ kind, resourceChanges }: Update): boolean {
 function deploymentIn({ startTime, message = '', environment }: Update): Deployment[] {
   const { 'git.head': commit = '', 'git.author': author = '', 'git.dirty': dirty } = environment ?? {};
   if (!/^[\da-f]{40,64}$/.test(commit)) return [];
-  const seconds = typeof startTime === 'number' ? startTime : Date.parse(startTime) / 1000;
-  return [{ commit, subject: message, author, startTime: seconds, isDirty: dirty === 'true' }];
+  return [{ commit, subject: message, author, startTime: secondsOf(startTime), isDirty: dirty === 'true' }];
 }
 
 /** Returns the last updates, newest first. */
