@@ -35,6 +35,7 @@ export interface StoredNode {
   address: string;
   connection: Connection;
   labels?: Record<string, string>;
+  availability?: string;
   /** True if the environment has created its machine. */
   isMade?: boolean;
   /** Longest waits, as the environment file has them. */
@@ -59,8 +60,8 @@ export interface StoredResource {
 }
 
 /** Reads the resources of an environment's swarm out of its state. @throws Error if it isn't clear which swarm is meant */
-export function resourcesOf(target: NamedEnvironment): StoredResource[] {
-  const resources = ofOneSwarm(allResourcesOf(target), target.environment);
+export function resourcesOf(target: NamedEnvironment, exported = exportState(target)): StoredResource[] {
+  const resources = ofOneSwarm(resourcesIn(exported), target.environment);
   if (resources) return resources;
   throw new Error(
     withFix(
@@ -70,10 +71,21 @@ export function resourcesOf(target: NamedEnvironment): StoredResource[] {
   );
 }
 
-export function allResourcesOf({ project, environment }: NamedEnvironment): StoredResource[] {
+export function allResourcesOf(target: NamedEnvironment): StoredResource[] {
+  return resourcesIn(exportState(target));
+}
+
+/** True if a run had begun a step when the state was written: it is still running, or was killed. */
+export function hasPendingOperations(exported: string): boolean {
+  const { deployment } = JSON.parse(exported) as { deployment?: { pending_operations?: unknown[] } };
+  return (deployment?.pending_operations?.length ?? 0) > 0;
+}
+
+/** Returns the state as JSON, with its secrets. @throws Error if the environment has none */
+export function exportState({ project, environment }: NamedEnvironment): string {
   requireState({ project, environment });
   try {
-    return resourcesIn(project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]));
+    return project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
   } catch (error) {
     if (!messageOf(error).startsWith('no stack named')) throw error;
     readEnvironment(project, environment, String);
@@ -83,22 +95,22 @@ export function allResourcesOf({ project, environment }: NamedEnvironment): Stor
 
 /** Returns the resources with their secrets encrypted, and those that are still to be deleted; none if that fails. */
 export function encryptedResourcesOf(target: NamedEnvironment): StoredResource[] {
-  const resources = resourcesInFile(target);
+  const resources = deploymentInFile(target)?.resources;
   if (resources) return resources;
   const { status, stdout } = target.project.tryPulumi(['stack', 'export', '--stack', target.environment]);
   if (status !== 0) return [];
   return (JSON.parse(stdout) as { deployment?: { resources?: StoredResource[] } }).deployment?.resources ?? [];
 }
 
-/** Reads them from a state in a folder, which saves a start of Pulumi. Undefined for other backends and unknown formats. */
-export function resourcesInFile(target: NamedEnvironment): StoredResource[] | undefined {
+/** Reads a state from its folder, which saves a start of Pulumi. Undefined for other backends and unknown formats. */
+export function deploymentInFile(target: NamedEnvironment): { resources?: StoredResource[] } | undefined {
   const files = stateFiles(target);
   try {
     const { version, checkpoint } = JSON.parse(files ? readFileSync(files.state, 'utf8') : '{}') as {
       version?: number;
       checkpoint?: { latest?: { resources?: StoredResource[] } };
     };
-    return version === STATE_VERSION ? checkpoint?.latest?.resources : undefined;
+    return version === STATE_VERSION ? checkpoint?.latest : undefined;
   } catch {
     // Pulumi may know better, or says what is wrong.
     return undefined;

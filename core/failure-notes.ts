@@ -33,3 +33,6 @@ export function readNotes(file: string): FailureNote[] {
 
 /** Set by the command to the name of the environment if the state may lack the work of a killed run. */
 export const CONTINUED = 'SWARM_CONTINUED';
+
+/** The cause of a failed image on every node but the first, as all of them wait for the same build. */
+export const SEE_OTHER_NODE = 'see the error of another node’s image';

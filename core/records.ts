@@ -25,8 +25,8 @@ export function mapValues<Key extends string, From, To>(
 }
 
 /** Groups values by a key, keeping their order. */
-export function grouped<T>(values: readonly T[], key: (value: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
+export function grouped<T>(values: readonly T[], key: (value: T) => string): Map<string, [T, ...T[]]> {
+  const groups = new Map<string, [T, ...T[]]>();
   for (const value of values) {
     const group = groups.get(key(value));
     if (group) group.push(value);

@@ -5,6 +5,7 @@ import { commandLine, isPackaged, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { restoreVariables, type RestoreRequest } from '../../core/restore-request';
 import { restoreCommand } from '../../core/swarm/volumes/advice';
+import { mounts } from '../../core/swarm/volumes/local';
 import { withoutMachines, type StateResource } from '../../operations/backup/forget';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
 import { showSummary } from '../deploy/show-summary';
@@ -15,6 +16,7 @@ import { UsageError } from '../project/project';
 import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { environmentCommand, targetOf, type Target } from '../target';
+import { requireServices } from '../verdict';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
 import { changeVolume } from './volume-swarm';
 
@@ -48,6 +50,10 @@ export function addRestore(program: Command): void {
 async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
   await changeVolume(target, request.volume, async (swarm, running) => {
     await restoreVolume(swarm, await readSnapshots(nodesWithBackups(running), running), request);
+    const { services } = await swarm.look();
+    await requireServices(running, (name) =>
+      services.some(({ Spec }) => Spec.Name === name && mounts(Spec, request.volume)),
+    );
   });
 }
 
@@ -65,15 +71,15 @@ async function restoreEnvironment(target: Target, before: Date | undefined): Pro
   const isNew = !isContinued || (before && before.getTime() !== readRequest(record).before?.getTime());
   if (isNew) writeRequest(record, { id: new Date().toISOString(), before });
   Object.assign(process.env, restoreVariables(environment, readRequest(record)));
-  const status = await up({ ...target, options: ['--refresh'] });
-  if (status === 0) {
+  const run = await up({ ...target, options: ['--refresh'] });
+  if (run.status === 0) {
     project.noteFinished(environment);
-    await showSummary(target);
+    await showSummary(target, run);
     return;
   }
   const again = commandLine('restore', environment);
   console.error(withFix('error: not everything is restored, see above', `correct that, then continue with: ${again}`));
-  process.exitCode = status;
+  process.exitCode = run.status;
 }
 
 function timeOf(text: string): Date {

@@ -41,7 +41,7 @@ function volumesTable({ copies, kept }: VolumeList): string {
   );
   const rows = copies.map((copy) => {
     const { volume, node, bytes, services, state } = copy;
-    const same = local.get(volume) ?? [];
+    const same: readonly (typeof copy)[] = local.get(volume) ?? [];
     const mark = same.length > 1 && same.includes(copy) ? `; on ${same.length} nodes` : '';
     return [volume, node, size(bytes), services.join(' ') || '-', lastBackupText(copy), state + mark];
   });

@@ -1,38 +1,35 @@
 /** The part of the summary after `up` that is about HTTPS: URLs, certificates, and the DNS records to set. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { align } from '../../core/columns';
 import type { HttpsAccess } from '../../core/https/sites';
-import { type SwarmAccess } from '../../operations/access/access';
-import { type CertificateHealth, certificateProblems } from '../../operations/health/certificates';
-import { type DeployedHttps, readCertificates } from '../../operations/health/read-certificates';
+import { type CertificateHealth } from '../../operations/health/certificates';
+import { type DeployedHttps } from '../../operations/health/read-certificates';
 import { type RouteHealth, routeState } from '../../operations/health/routes';
+import { type Health } from '../../operations/health/verdict';
 import { type RunningEnvironment } from '../open';
 import { hostNamesOf } from '../project/local-ssh';
 import { httpsAmong, type StoredResource } from '../stored';
 import { type NamedEnvironment } from '../target';
 import { checkDns, type DnsFinding, resolveHere, type Resolver } from './dns';
 
-/** Time for proxies that have just started to get their certificates. */
-const ORDER_MS = 30_000;
-const INTERVAL_MS = 1000;
-
 export interface HttpsSummary {
   text: string;
   warnings: string[];
 }
 
-/**
- * Returns undefined if the environment has no sites. Saves the certificate of the internal authority.
- * @param down names of the nodes that are Down, whose logins would only wait for their timeout
- */
-export async function summarizeHttps(
+/** The sites of an environment, and what DNS says about them. */
+export interface CheckedSites extends DeployedHttps {
+  dns: DnsFinding[];
+  /** Returns true for a certificate that may still come by itself. */
+  isComing: (certificate: CertificateHealth) => boolean;
+}
+
+/** Returns undefined if the environment has no sites. */
+export async function checkSites(
   running: RunningEnvironment,
-  routes: readonly RouteHealth[],
-  down: readonly string[] = [],
   resolve: Resolver = resolveHere,
-): Promise<HttpsSummary | undefined> {
+): Promise<CheckedSites | undefined> {
   const { resources } = running;
   const https = httpsAmong(resources);
   if (!https) return undefined;
@@ -46,17 +43,22 @@ export async function summarizeHttps(
     resolve,
     https.sites.flatMap(({ name, issuer }) => (issuer === 'acme' && access?.usesLetsEncrypt ? name : [])),
   );
-  const { onManager, signal } = running;
-  const logIn: SwarmAccess['logIn'] = (node) =>
-    down.includes(node.name) ? Promise.reject(new Error('its node is down')) : running.logIn(node);
-  const certificates = await awaitCertificates({ onManager, signal, logIn }, https, dns);
-  const nodes = https.proxies.map(({ name }) => name);
-  return renderHttps(
-    { sites: https.sites, nodes, routes },
-    certificates,
-    dns,
-    saveRoot(running, access?.rootCertificate),
-  );
+  const isComing = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
+    const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
+    return state === 'missing' && reason === undefined && isReachable;
+  };
+  return { ...https, dns, isComing };
+}
+
+/** Saves the certificate of the internal authority. @param health undefined if it is unknown */
+export function summarizeHttps(
+  running: RunningEnvironment,
+  { sites, proxies, dns }: CheckedSites,
+  health: Health | undefined,
+): HttpsSummary {
+  const { routes = [], certificates = [] } = health ?? {};
+  const rootFile = saveRoot(running, accessAmong(running.resources)?.rootCertificate);
+  return renderHttps({ sites, nodes: proxies.map(({ name }) => name), routes }, certificates, dns, rootFile);
 }
 
 /** Returns undefined if the program doesn't export `access`. */
@@ -64,24 +66,6 @@ function accessAmong(resources: readonly StoredResource[]): HttpsAccess | undefi
   const outputs: { access?: { https?: HttpsAccess } } =
     resources.find(({ type }) => type === 'pulumi:pulumi:Stack')?.outputs ?? {};
   return outputs.access?.https;
-}
-
-/** Waits while a certificate may still come by itself. */
-async function awaitCertificates(
-  access: SwarmAccess,
-  https: DeployedHttps,
-  dns: readonly DnsFinding[],
-): Promise<CertificateHealth[]> {
-  const isComing = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
-    const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
-    return state === 'missing' && reason === undefined && isReachable;
-  };
-  const end = Date.now() + ORDER_MS;
-  for (;;) {
-    const certificates = await readCertificates(https, access);
-    if (!certificates.some(isComing) || Date.now() > end) return certificates;
-    await sleep(INTERVAL_MS);
-  }
 }
 
 /** @returns the path of the file, from the current folder */
@@ -111,9 +95,7 @@ export function renderHttps(
   const records = dns.flatMap((finding) => (finding.warning ? finding.records : []));
   if (records.length > 0) sections.push(`DNS records to set:\n${table(records)}`);
   if (rootFile !== undefined) sections.push(`Clients have to trust the internal authority: ${rootFile}`);
-  // An order that still runs, or one that waits for DNS, is in the table already.
-  const explained = certificates.filter(({ state, reason }) => state !== 'missing' || reason !== undefined);
-  const warnings = [...dns.flatMap(({ warning }) => warning ?? []), ...certificateProblems(explained)];
+  const warnings = dns.flatMap(({ warning }) => warning ?? []);
   return { text: `${sections.join('\n\n')}\n`, warnings };
 }
 

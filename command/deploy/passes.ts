@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { MEMBERS_SUFFIX, NOTES_VARIABLE, readNotes } from '../../core/failure-notes';
 import { nameOf, typeOf } from '../../core/state/urn';
+import { type UndoneStep } from '../../core/swarm/releases/unfinished';
 import { wasKilled, type Exit } from '../terminal/process';
 import { exclusionsForSites, isProxiesStep, isStack } from './sites-after-failure';
 import type { PreviewStep } from './removals';
@@ -16,12 +17,21 @@ import type { PreviewStep } from './removals';
 export interface Pass extends Exit {
   /** URNs of the resources whose creation, update or deletion has failed. */
   failed: readonly string[];
+  /** The causes of failures, by URN. Default: unknown. */
+  errors?: ReadonlyMap<string, string>;
+  /** True if it has begun to change a resource. Default: unknown. */
+  hasBegun?: boolean;
 }
 
 /** The end of all passes. */
 export interface Outcome extends Exit {
   /** True if the run has failed, but only in releases that have left a true state: the next run needs no refresh. */
   isContained: boolean;
+  /** The resources that have failed, and the nodes and stacks that were left out because of them. */
+  undone: UndoneStep[];
+  /** True if everything else was done. */
+  isThrough: boolean;
+  hasBegun: boolean;
 }
 
 /** Runs Pulumi on one environment. */
@@ -47,17 +57,21 @@ export async function upInPasses(runner: PassRunner, options: readonly string[])
   try {
     const hasFailed = await passes.up(options);
     if (hasFailed && !options.some((option) => ONE_PASS_ONLY.test(option))) await passes.goOn(forLaterPasses(options));
-    return { ...passes.exit, isContained: passes.isContained };
+    return passes.outcome;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 class Passes {
-  exit: Exit = { status: 0, isInterrupted: false };
+  private exit: Exit = { status: 0, isInterrupted: false };
   /** URNs of the resources that later passes exclude. */
   private readonly failed = new Set<string>();
+  private readonly errors = new Map<string, string>();
+  /** The changes that depend on a failure; undefined while they are unknown. */
+  private left?: PreviewStep[];
   private isStopped = false;
+  private hasBegun = false;
 
   /** @param notes file in which the providers note failures */
   constructor(
@@ -65,7 +79,19 @@ class Passes {
     private readonly notes: string,
   ) {}
 
-  get isContained(): boolean {
+  get outcome(): Outcome {
+    const failed = [...this.failed].map((urn) => ({ urn, error: this.errors.get(urn) ?? 'its change has failed' }));
+    const left = new Set(this.left?.map(({ urn }) => urn).filter((urn) => isStack(urn) || isNode(urn)));
+    return {
+      ...this.exit,
+      isContained: this.isContained,
+      undone: [...failed, ...[...left].filter((urn) => !this.failed.has(urn)).map((urn) => ({ urn }))],
+      isThrough: this.left !== undefined && !this.isStopped,
+      hasBegun: this.hasBegun,
+    };
+  }
+
+  private get isContained(): boolean {
     const contained = readNotes(this.notes).filter(({ kind }) => kind === 'contained');
     const isContained = (urn: string): boolean => contained.some(({ name }) => name === urn);
     return !this.isStopped && this.failed.size > 0 && [...this.failed].every(isContained);
@@ -74,7 +100,10 @@ class Passes {
   /** Runs one pass. @returns true if further resources have failed, and the next pass can do without them */
   async up(options: readonly string[]): Promise<boolean> {
     const [notesBefore, failedBefore] = [readNotes(this.notes).length, this.failed.size];
-    const { status, isInterrupted, failed } = await this.runner.up(options, { [NOTES_VARIABLE]: this.notes });
+    const pass = await this.runner.up(options, { [NOTES_VARIABLE]: this.notes });
+    const { status, isInterrupted, failed, errors = [], hasBegun = false } = pass;
+    for (const [urn, error] of errors) this.errors.set(urn, error);
+    this.hasBegun ||= hasBegun;
     this.exit = { status: status === 0 ? this.exit.status : status, isInterrupted };
     const notes = readNotes(this.notes).slice(notesBefore);
     const waited = new Set(notes.filter(({ kind }) => kind === 'wait').map(({ name }) => name));
@@ -101,12 +130,16 @@ class Passes {
     }
     if (this.isStopped) return;
     // With --exclude-dependents, Pulumi keeps all that is connected to a failed resource, so deletions need another pass.
-    const rest = (await this.runner.preview(excluding())) ?? [];
+    const previewed = await this.runner.preview(excluding());
+    this.left = previewed?.filter((step) => isChange(step) || isDeletion(step));
+    const rest = previewed ?? [];
     const areSitesLeft = rest.some((step) => isChange(step) && isProxiesStep(step));
     if (areSitesLeft && [...this.failed].every(isStack)) await this.updateSites(options);
     if (!rest.some(isDeletion)) return;
-    if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isChange)) await this.up(excluding());
-    else this.runner.say('some resources failed, so what has left the environment is not deleted yet');
+    if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isChange)) {
+      await this.up(excluding());
+      this.left = [];
+    } else this.runner.say('some resources failed, so what has left the environment is not deleted yet');
   }
 
   /** The proxies depend on all stacks with sites, but the sites of a released stack can't wait for a failed one. */
@@ -119,6 +152,7 @@ class Passes {
     }
     this.runner.say('updating the sites of the stacks that were released');
     await this.up([...options, ...excluded.flatMap((urn) => ['--exclude', urn])]);
+    this.left = this.left?.filter((step) => !isProxiesStep(step));
   }
 }
 
@@ -127,6 +161,10 @@ function forLaterPasses(options: readonly string[]): string[] {
   const isDone = (option: string, index: number): boolean =>
     /^(-r$|--(refresh|replace)(=|$))/.test(option) || options[index - 1] === '--replace';
   return [...options.filter((option, index) => !isDone(option, index)), '--refresh=false'];
+}
+
+function isNode(urn: string): boolean {
+  return typeOf(urn) === 'swarm:index:Node';
 }
 
 function isDeletion({ op }: PreviewStep): boolean {

@@ -1,27 +1,24 @@
 /** Lists the last releases of a stack, and returns to one of them. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import * as path from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { align } from '../../core/columns';
 import { commandLine, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { readText } from '../../core/read-text';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
-import { DEFAULT_CONVERGE_SECONDS, withDefaultLimits } from '../../operations/access/limits';
-import { loggingContext } from '../../operations/context';
 import { readHistory } from '../../operations/stacks/history';
-import { provideBuiltImages, readRunningStack, rollBackStack } from '../../operations/stacks/rollback';
+import { readRunningStack } from '../../operations/stacks/rollback';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { environmentFile, readEnvironment, settingsIn } from '../project/environment-file';
+import { readEnvironment, settingsIn } from '../project/environment-file';
 import { UsageError } from '../project/project';
 import { exclusively } from '../project/state/exclusive';
-import { builtImagesAmong, stacksAmong, type StoredStack } from '../stored';
+import { stacksAmong, type StoredStack } from '../stored';
 import { type NamedEnvironment, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
+import { requireServices } from '../verdict';
+import { returnToRelease } from './return-to-release';
+import { recordStep } from './undone';
 
 interface Options {
   to?: number;
@@ -67,8 +64,8 @@ function historyOf(running: RunningEnvironment, stack: string): Promise<History>
 }
 
 async function rollBack(running: RunningEnvironment, stored: StoredStack, options: Options): Promise<void> {
-  const { environment, onManager, machineOf, signal } = running;
-  const { name: stack, registries = {}, convergeTimeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = stored;
+  const { environment, onManager, signal } = running;
+  const { name: stack } = stored;
   const [history, now, nodes] = await Promise.all([
     historyOf(running, stack),
     onManager((manager) => readRunningStack(manager, stack, signal)),
@@ -87,25 +84,18 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
     return;
   }
   await approve(running, stack, to, plan, options);
-  const context = loggingContext(stack, signal, (_, message) => {
-    console.log(`${stack}  ${message}`);
-  });
   const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) console.error(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
-  const { installSeconds } = withDefaultLimits(running.nodes[0]?.limits);
-  const images = builtImagesAmong(running.resources);
-  const machines = running.nodes.map((node) => ({ ...node, images: images.get(node.name) }));
-  await provideBuiltImages({ ...plan, time: to.time }, machines, running, installSeconds, context);
-  await refreshingAfter(running, stored, async () => {
-    await rollBackStack({ environment, stack, history, to, registries, limitSeconds, machineOf }, onManager, context);
-    console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
-  }).catch((error: unknown) => {
+  await returnToRelease(running, stored, { history, to, plan }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
     const fix = `run it again, and name release ${to.number} with ${optionName('to')}`;
     throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
       cause: error,
     });
   });
+  console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
+  await recordStep(running, stored.urn, undefined);
+  await requireServices(running, (_, other) => other === stack);
 }
 
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {
@@ -134,48 +124,6 @@ async function approve(
   const risk = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
   if (!yes && readEnvironment(project, environment, settingsIn).confirm) await confirm(environment, risk);
   else console.error(`warning: ${risk}`);
-}
-
-/**
- * Lets Pulumi's state know of the rollback, also of a failed one: without a refresh, `up` compares the files only with
- * the state. If that fails, the next `up` on this computer refreshes.
- */
-async function refreshingAfter(
-  running: RunningEnvironment,
-  { urn }: StoredStack,
-  work: () => Promise<void>,
-): Promise<void> {
-  const { project, environment, signal } = running;
-  const [wasUnfinished, neededRefresh] = [project.isUnfinished(environment), project.needsRefresh(environment)];
-  project.noteUnfinished(environment);
-  try {
-    await work();
-  } finally {
-    if (!signal.aborted && refresh(running, urn) && !neededRefresh) {
-      if (wasUnfinished) project.noteFailedRelease(environment);
-      else project.noteFinished(environment);
-    }
-  }
-}
-
-/** Refreshes one resource. @returns false, after a warning, if that fails */
-function refresh({ project, environment }: NamedEnvironment, urn: string): boolean {
-  // Pulumi would write a new salt into the file of a commit from before the first `up`.
-  const folder = mkdtempSync(path.join(tmpdir(), 'swarm-refresh-'));
-  const copy = path.join(folder, 'Pulumi.yaml');
-  try {
-    const read = readText(environmentFile(project, environment));
-    writeFileSync(copy, 'text' in read ? read.text : '');
-    const options = ['--stack', environment, '--config-file', copy, '--target', urn, '--yes', '--skip-preview'];
-    const { status, stdout, stderr } = project.tryPulumi(['refresh', ...options]);
-    if (status === 0) return true;
-    const reason = /error: (.*)/.exec(stderr + stdout)?.[1] ?? `exit status ${String(status)}`;
-    const fix = `on another computer, deploy with ${commandLine('up', environment, '--refresh')}`;
-    console.error(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
-    return false;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
 }
 
 function releasesText(stack: string, history: History): string {

@@ -1,43 +1,28 @@
-import { commandLine } from '../../core/command-line';
-import { messageOf, withFix } from '../../core/errors';
+import { messageOf } from '../../core/errors';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { usesOpenSsh } from '../../core/ssh/connection';
-import { isAt } from '../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { withDefaultLimits } from '../../operations/access/limits';
-import { ForeignSwarm } from '../../operations/access/ownership';
-import { readSwarm } from '../../operations/access/services';
-import { pollUntilDone } from '../../operations/access/wait';
-import { pendingText } from '../../operations/health/pending';
-import { type PortStatus, portStatuses } from '../../operations/health/ports';
-import { withDiagnoses } from '../../operations/health/read';
-import { readRoutes, type RouteHealth, routeProblems } from '../../operations/health/routes';
-import { healthOf } from '../../operations/health/swarm';
-import { diagnosisLines } from '../../operations/services/diagnose';
+import { declaredServices } from '../../operations/health/declared';
+import { tasksCell } from '../../operations/health/service-findings';
+import { type Scope } from '../../operations/health/settle';
+import { type Health } from '../../operations/health/verdict';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { exposuresOf, stacksAmong, ofOneSwarm, outputsIn, pendingAmong, resourcesIn, type StoredNode } from '../stored';
+import { stacksAmong, ofOneSwarm, outputsIn, resourcesIn, type StoredNode } from '../stored';
 import type { Target } from '../target';
-import { summarizeHttps } from './https-summary';
-import { nodeProblems, serviceOutcomes, type ServiceOutcome } from './outcome';
-import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs } from './summary';
-import { exportForSummary } from './summary-state';
+import { reportVerdict, settle } from '../verdict';
+import { exportForVerdict } from '../verdict-state';
+import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
+import { undoCrashingReleases } from './late-crash';
+import { takeNewAdvice } from './new-advice';
+import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs, type ServiceRow } from './summary';
 
-/** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
-const RECOVERY_SECONDS = 120;
-
-/** Time for a server that listens on some port to open that of its site, and for nodes to learn of a new task. */
-const ROUTE_SECONDS = 30;
-
-interface Findings {
-  services: ServiceOutcome[];
-  /** A line for each node that isn't ready. */
-  nodes: string[];
-  /** The nodes that the swarm reports as Down. */
-  down: StoredNode[];
-  ports: PortStatus[];
-  routes: RouteHealth[];
-  /** Why the swarm couldn't be asked. */
-  failure?: string;
+/** A run of Pulumi that has ended. */
+export interface Run {
+  /** Pulumi's exit status. */
+  status: number;
+  /** Milliseconds since 1970. */
+  begin: number;
+  /** The options that Pulumi has got. */
+  options: readonly string[];
 }
 
 interface SummaryOptions {
@@ -47,51 +32,84 @@ interface SummaryOptions {
   only?: readonly string[];
 }
 
-/** Prints the summary that is shown after `up`, and fails unless the services run. */
-export async function showSummary(target: Target, options: SummaryOptions = {}): Promise<void> {
-  const exported = exportForSummary(target);
+/** Prints the summary that is shown after a successful run of Pulumi, and fails unless the services work. */
+export async function showSummary(target: Target, run: Run, options: SummaryOptions = {}): Promise<void> {
+  const exported = exportForVerdict(target);
   const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
   await withEnvironment(target, { resources }, (running) =>
-    summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, options),
+    summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
   );
 }
 
-async function summarize(running: RunningEnvironment, all: Outputs, options: SummaryOptions): Promise<void> {
+async function summarize(running: RunningEnvironment, all: Outputs, run: Run, options: SummaryOptions): Promise<void> {
   const { environment, storedNodes: nodes } = running;
   const { allNodes = false, only } = options;
-  const stored = only ? outputsOf(only, all, nodes) : all;
+  const outputs = only ? outputsOf(only, all, nodes) : all;
+  const sites = await checkSites(running);
+  // A program may deploy stacks to a swarm that it doesn't manage.
+  if (nodes.length === 0) return printTables(running, outputs, undefined, sites, only);
+  const scope: Scope = {
+    hasService: (_, stack) => only?.includes(stack) ?? true,
+    ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
+  };
+  const settled = await settle(running, scope, { isComing: sites?.isComing, finished: run.options }).catch(
+    async (error: unknown) => {
+      await printTables(running, outputs, undefined, undefined, only);
+      throw error;
+    },
+  );
+  const undone = await undoCrashingReleases(running, settled.crashing, run.begin);
+  // The tables would show the release that was taken back.
+  if (undone.length === 0) await printTables(running, outputs, settled.health, sites, only);
+  try {
+    reportVerdict(environment, settled, takeNewAdvice(running, settled.health.findings));
+  } catch (error) {
+    throw new Error([messageOf(error), ...undone].join('\n'), { cause: error });
+  }
+}
+
+/** @param health undefined if it is unknown */
+async function printTables(
+  running: RunningEnvironment,
+  stored: Outputs,
+  health: Health | undefined,
+  sites: CheckedSites | undefined,
+  only: readonly string[] | undefined,
+): Promise<void> {
+  const { environment, storedNodes: nodes } = running;
   const connections = nodes.map(({ connection }) => connection);
-  const [findings, managers, endpoints] = await Promise.all([
-    askSwarm(running, options),
+  const down = nodes.filter(({ name }) => health?.nodes.some((node) => node.name === name && node.state === 'down'));
+  const downHosts = down.flatMap(({ address, connection }) => [address, connection.host]);
+  const outputs = { ...stored, endpoints: await withoutAliases(stored.endpoints, connections) };
+  const [managers, answers] = await Promise.all([
     // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
     askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
-    withoutAliases(stored.endpoints, connections),
-  ]);
-  const outputs = { ...stored, endpoints };
-  const { down, routes } = findings;
-  const [answers, https] = await Promise.all([
-    askEndpoints(
-      outputs,
-      undefined,
-      down.flatMap(({ address, connection }) => [address, connection.host]),
-    ),
-    summarizeHttps(
-      running,
-      routes,
-      down.map(({ name }) => name),
-    ),
+    askEndpoints(outputs, undefined, downHosts),
   ]);
   // The proxies have a section of their own.
-  const details = {
-    services: findings.services.filter(({ stack }) => !https || stack !== HTTPS_STACK),
-    ports: findings.ports,
-  };
+  const isShown = (stack: string): boolean => (only?.includes(stack) ?? true) && !(sites && stack === HTTPS_STACK);
+  const details = { services: serviceRows(running, health, isShown), ports: health?.ports };
   console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
-  if (https) console.log(https.text);
-  for (const line of https?.warnings ?? []) console.error(`warning: ${line}`);
-  const pending = pendingAmong(running.resources);
-  if (pending.length > 0) console.error(`warning: ${pendingText(environment, pending)}`);
-  assertRunning(environment, findings, allNodes);
+  if (!sites) return;
+  const https = summarizeHttps(running, sites, health);
+  console.log(https.text);
+  for (const line of https.warnings) console.error(`warning: ${line}`);
+}
+
+function serviceRows(
+  { resources }: RunningEnvironment,
+  health: Health | undefined,
+  isShown: (stack: string) => boolean,
+): ServiceRow[] {
+  const stacks = stacksAmong(resources).filter(({ name }) => isShown(name));
+  return stacks
+    .flatMap((stack) => declaredServices(stack))
+    .map(({ name }) => {
+      const job = health?.jobs?.find((one) => one.name === name);
+      if (job) return { name, tasks: job.state === 'suspended' ? 'suspended' : 'scheduled' };
+      const service = health?.services.find((one) => one.name === name);
+      return { name, tasks: service ? tasksCell(service) : 'unknown' };
+    });
 }
 
 /** The outputs are those of the whole program, with labels that a run for some stacks hasn't set. */
@@ -102,97 +120,4 @@ function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly Sto
     nodes: all.nodes.map((node) => ({ ...node, labels: labels.get(node.name) })),
     endpoints: Object.fromEntries(Object.entries(all.endpoints).filter(([stack]) => stacks.includes(stack))),
   };
-}
-
-function assertRunning(environment: string, { services, nodes, routes, failure }: Findings, allNodes: boolean): void {
-  if (failure !== undefined) throw new Error(`it is unknown whether ${environment} is running: ${failure}`);
-  const warnings = [
-    ...(allNodes ? [] : nodes),
-    ...services.flatMap(({ warning }) => warning ?? []),
-    ...routeProblems(routes, 'unknown'),
-  ];
-  for (const line of warnings) console.error(`warning: ${line}`);
-  const problems = [...(allNodes ? nodes : []), ...services.flatMap(({ problem }) => problem ?? [])];
-  const fixes = new Set(services.flatMap(({ fix }) => fix ?? []));
-  const again = `${fixes.size > 0 ? 'then' : 'correct the cause, then'} run: ${commandLine('up', environment, '--refresh')}`;
-  const errors = [
-    ...(problems.length > 0
-      ? [withFix([`not everything in ${environment} is running`, ...problems], [...fixes, again].join('; '))]
-      : []),
-    ...routeProblems(routes, 'broken'),
-  ];
-  if (errors.length > 0) throw new Error(errors.join('\n'));
-}
-
-/** Asks a manager what runs, and waits for services that may still be starting. */
-async function askSwarm(running: RunningEnvironment, { allNodes, only }: SummaryOptions): Promise<Findings> {
-  const { access, storedNodes: nodes, signal } = running;
-  const deployed = stacksAmong(running.resources);
-  const stacks = deployed.filter(({ name }) => only?.includes(name) ?? true);
-  const unknown: Findings = {
-    services: serviceOutcomes(stacks, undefined),
-    nodes: [],
-    down: [],
-    ports: [],
-    routes: [],
-  };
-  // A program may deploy stacks to a swarm that it doesn't manage.
-  if (nodes.length === 0) return unknown;
-  const swarm = { managers: running.managers, limits: nodes[0]?.limits };
-  const context = { waitsForElectionsOnly: true, signal, status: console.error };
-  const limits = new Map(stacks.map(({ name, convergeTimeoutSeconds }) => [name, convergeTimeoutSeconds]));
-  const stackOf = new Map(unknown.services.map(({ stack, service }) => [`${stack}_${service}`, stack]));
-  const begin = Date.now();
-  const isWithin = (seconds = RECOVERY_SECONDS): boolean => Date.now() - begin < seconds * 1000;
-  try {
-    return await pollUntilDone<Findings>({ step: 'the swarm', intervalMs: 1000 }, context, async () => {
-      const view = await readSwarm((work) => access.onManager(swarm, context, work));
-      const found: Findings = {
-        services: serviceOutcomes(stacks, view),
-        nodes: nodeProblems(nodes, view),
-        down: nodes.filter((node) => isDown(node, view)),
-        routes: [],
-        ports: portStatuses(view, exposuresOf(deployed)),
-      };
-      const service = found.services.find(
-        ({ stack, mayRecover, waitsForNode }) =>
-          mayRecover && (allNodes === true || !waitsForNode) && isWithin(limits.get(stack)),
-      );
-      const waitsForNodes = allNodes && isWithin(withDefaultLimits(swarm.limits).downSeconds);
-      const pending = service?.problem ?? (waitsForNodes ? found.nodes[0] : undefined);
-      if (pending !== undefined) return { pending };
-      const routes = await readRoutes(view, running, (name) => stackOf.has(name));
-      const awaited = routes.find(({ state, target, mayBeStarting }) => {
-        const limit = limits.get(stackOf.get(target.split(':')[0] ?? '') ?? '');
-        return state === 'broken' && isWithin(limit ?? (mayBeStarting ? RECOVERY_SECONDS : ROUTE_SECONDS));
-      });
-      if (awaited) return { pending: `${awaited.target}: ${awaited.cause ?? ''}` };
-      return { done: { ...found, routes, services: await withCauses(found.services, view, running) } };
-    });
-  } catch (error) {
-    if (error instanceof ForeignSwarm) throw error;
-    return { ...unknown, failure: messageOf(error) };
-  }
-}
-
-function isDown(node: StoredNode, { nodes }: SwarmSnapshot): boolean {
-  const entries = nodes.filter((entry) => isAt(entry, node));
-  return entries.length > 0 && entries.every(({ Status }) => Status.State === 'down');
-}
-
-/** Adds to each problem what can be found out about it. */
-async function withCauses(
-  outcomes: ServiceOutcome[],
-  view: SwarmSnapshot,
-  running: RunningEnvironment,
-): Promise<ServiceOutcome[]> {
-  const failing = outcomes.flatMap(({ stack, service, problem }) => (problem ? `${stack}_${service}` : []));
-  if (failing.length === 0) return outcomes;
-  const services = healthOf(view).services.filter(({ name }) => failing.includes(name));
-  const diagnosed = await withDiagnoses(services, view, running);
-  return outcomes.map((outcome) => {
-    const diagnosis = diagnosed.find(({ name }) => name === `${outcome.stack}_${outcome.service}`)?.diagnosis;
-    if (!diagnosis) return outcome;
-    return { ...outcome, problem: [outcome.problem, ...diagnosisLines(diagnosis)].join('\n    '), fix: diagnosis.fix };
-  });
 }

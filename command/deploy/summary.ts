@@ -13,7 +13,6 @@ import { mapValues } from '../../core/records';
 import { type Connection } from '../../core/ssh/connection';
 import { type PortStatus, portsText } from '../../operations/health/ports';
 import { hostNamesOf } from '../project/local-ssh';
-import type { ServiceOutcome } from './outcome';
 
 /** The outputs of an environment that the summary uses; see environment/environment.ts. */
 export interface Outputs {
@@ -40,10 +39,16 @@ const RETRY_INTERVAL_MS = 500;
 
 const NO_ANSWER = 'no answer';
 
+export interface ServiceRow {
+  name: string;
+  /** Running and declared tasks, as in `1/2`; or `complete`, `scheduled`, `suspended`, `missing` or `unknown`. */
+  tasks: string;
+}
+
 /** What the swarm and the state add to the outputs. */
 export interface SummaryDetails {
   /** All services of the stacks. The outputs only have those with a published port. */
-  services?: readonly ServiceOutcome[];
+  services?: readonly ServiceRow[];
   /** All published ports. Default: unknown. */
   ports?: readonly PortStatus[];
 }
@@ -87,14 +92,12 @@ export function renderSummary(
   return `${sections.join('\n\n')}\n`;
 }
 
-interface Service {
-  name: string;
-  tasks: string;
+interface Service extends ServiceRow {
   urls: string[];
 }
 
-function listServices({ endpoints }: Outputs, outcomes: readonly ServiceOutcome[] = []): Service[] {
-  const tasks = new Map(outcomes.map((one) => [`${one.stack}_${one.service}`, one.tasks]));
+function listServices({ endpoints }: Outputs, rows: readonly ServiceRow[] = []): Service[] {
+  const tasks = new Map(rows.map((row) => [row.name, row.tasks]));
   const urls = new Map<string, string[]>(
     Object.entries(endpoints).flatMap(([stack, services]) =>
       Object.entries(services).map(([name, own]) => [`${stack}_${name}`, own] as const),

@@ -17,7 +17,8 @@ import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { previewSteps } from './preview-steps';
-import { showSummary } from './show-summary';
+import { type Run, showSummary } from './show-summary';
+import { causeIn, recordFailure } from './undone';
 
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
 const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
@@ -38,20 +39,21 @@ export function addUp(program: Command): void {
       checkOptions(target, only);
       const wasUnfinished = target.project.isUnfinished(target.environment);
       const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
-      process.exitCode = await up({ ...target, options }, only);
-      if (process.exitCode !== 0) return;
+      const run = await up({ ...target, options }, only);
+      process.exitCode = run.status;
+      if (run.status !== 0) return;
       // What an earlier run has left undone may be in the parts that --only leaves out.
       if (!only || !wasUnfinished) target.project.noteFinished(target.environment);
-      await showSummary(target, { only });
+      await showSummary(target, run, { only });
     });
 }
 
 /**
  * Creates or updates an environment, which stays marked as unfinished.
  * @param only names of the stacks to change. Default: everything
- * @returns Pulumi's exit status
  */
-export async function up(target: Target, only?: readonly string[]): Promise<number> {
+export async function up(target: Target, only?: readonly string[]): Promise<Run> {
+  const begin = Date.now();
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
   requireUnclaimed(target);
@@ -74,6 +76,7 @@ export async function up(target: Target, only?: readonly string[]): Promise<numb
     await confirmUp({ ...target, options: previewed }, checkout, limit?.steps);
   }
   project.noteUnfinished(environment);
+  let last: Outcome | undefined;
   const run = async (chosen: readonly string[]): Promise<Outcome> => {
     const outcome = await upInPasses(
       {
@@ -86,19 +89,28 @@ export async function up(target: Target, only?: readonly string[]): Promise<numb
       chosen,
     );
     if (outcome.isContained && !wasInterrupted) project.noteFailedRelease(environment);
-    return outcome;
+    return (last = outcome);
   };
-  if (settings.checkpoints && !isContinued) return (await run(options)).status;
-  return upWithJournal({ ...target, options }, settings, run);
+  const needsJournal = !settings.checkpoints || isContinued;
+  const status = needsJournal
+    ? await upWithJournal({ ...target, options }, settings, run)
+    : (await run(options)).status;
+  if (status !== 0 && last) await recordFailure({ ...target, options }, last);
+  return { status, begin, options };
 }
 
 /** Runs `pulumi up` once. */
 async function pulumiUp(target: Target, options: readonly string[], env: Record<string, string>): Promise<Pass> {
   const failed: string[] = [];
-  const onEvent: EventListener = ({ resOpFailedEvent: failure }) => {
+  const errors = new Map<string, string>();
+  let hasBegun = false;
+  const onEvent: EventListener = ({ resourcePreEvent: step, resOpFailedEvent: failure, diagnosticEvent: note }) => {
+    if (step && !['same', 'refresh', 'read'].includes(step.metadata.op)) hasBegun = true;
     if (failure && failure.metadata.op !== 'refresh') failed.push(failure.metadata.urn);
+    if (note?.severity === 'error' && note.urn && !errors.has(note.urn)) errors.set(note.urn, causeIn(note.message));
   };
-  return { ...(await runOperation(target, 'up', [...UP_OPTIONS, ...options], { onEvent, env })), failed };
+  const exit = await runOperation(target, 'up', [...UP_OPTIONS, ...options], { onEvent, env });
+  return { ...exit, failed, errors, hasBegun };
 }
 
 /** Readies plugins and state for `pulumi up` or `preview`. */

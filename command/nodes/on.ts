@@ -33,19 +33,19 @@ export function addOn(program: Command): void {
       const record = readRecord(project.folder, environment);
       await withEnvironment(target, { signal: interruption() }, (running) => switchOn(running, record));
       endInterruption();
-      const status = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
-      if (status === 0) {
+      const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
+      if (run.status === 0) {
         await withEnvironment(target, { signal: interruption() }, releaseOtherServices);
         writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
         project.noteFinished(environment);
-        await showSummary(target, { allNodes: true });
+        await showSummary(target, run, { allNodes: true });
         return;
       }
       const again = commandLine('on', environment);
       console.error(
         withFix('error: the swarm is not complete, see above', `correct that, then continue with: ${again}`),
       );
-      process.exitCode = status;
+      process.exitCode = run.status;
     });
 }
 

@@ -100,7 +100,7 @@ function placeOf(
   names: ReadonlyMap<string, string>,
   slots: ReadonlyMap<string, number | undefined>,
 ): string {
-  return [names.get(node) ?? node, slots.get(task)].filter(Boolean).join(' ');
+  return [names.get(node) ?? (node && 'removed-node'), slots.get(task)].filter(Boolean).join(' ');
 }
 
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 } as const;

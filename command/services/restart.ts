@@ -16,6 +16,7 @@ import { exclusively } from '../project/state/exclusive';
 import { stacksAmong } from '../stored';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
+import { requireServices } from '../verdict';
 import { serviceCommand, serviceNamed } from './services';
 
 export function addRestart(program: Command): void {
@@ -35,7 +36,7 @@ export function addRestart(program: Command): void {
       assertRestartable(environment, service);
       const stack = stacksAmong(resources).find((one) => one.name === service.Spec.Labels?.[STACK_LABEL]);
       const limitSeconds = stack?.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
-      const outcome = await restartService(service, limitSeconds, onManager, context);
+      const outcome = await restartService(service, limitSeconds, onManager, context, running);
       if (!outcome) throw new Error(`${name} was removed during its restart`);
       if (outcome.failed) {
         const diagnosis = await diagnose(outcome, running);
@@ -43,6 +44,7 @@ export function addRestart(program: Command): void {
         throw new Error(withFix(lines, diagnosis.fix));
       }
       console.log(`${name}  restarted: ${outcome.running}/${outcome.desired} running on ${outcome.nodes.join(', ')}`);
+      await requireServices(running, (other) => other === service.Spec.Name);
     };
     await withEnvironment(target, { signal }, (running) => exclusively(target, () => restart(running))).catch(
       (error: unknown) => {

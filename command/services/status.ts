@@ -1,22 +1,23 @@
-/** Shows nodes, quorum, services, ports, schedules and backups of a running swarm, with reasons for problems. */
+/** Shows the verdict on an environment: nodes, quorum, services, ports, schedules and backups, with reasons for problems. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { messageOf } from '../../core/errors';
-import { readHealth, describeHealth } from '../../operations/health';
-import { backupNodesAmong } from '../data/backup-nodes';
+import { commandLine } from '../../core/command-line';
+import { messageOf, withFix } from '../../core/errors';
+import { isSwarmUnreachable } from '../../operations/access/no-manager';
+import { readHealth } from '../../operations/health';
+import { healthText } from '../../operations/health/text';
+import { type Health } from '../../operations/health/verdict';
+import { declaredIn } from '../declared';
 import { withEnvironment } from '../open';
-import {
-  encryptedResourcesOf,
-  httpsAmong,
-  exposuresOf,
-  stacksAmong,
-  filteringNodesAmong,
-  pendingAmong,
-} from '../stored';
-import { environmentCommand, targetOf } from '../target';
+import { hasJournal } from '../project/state/journal';
+import { hasPendingOperations, resourcesOf } from '../stored';
+import { environmentCommand, type Target, targetOf } from '../target';
 import { interruption } from '../terminal/process';
+import { exportForVerdict } from '../verdict-state';
 
 const WATCH_MILLISECONDS = 2000;
+/** A deployment may change what is declared, but reading the state takes a second. */
+const STATE_MILLISECONDS = 20_000;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 export function addStatus(program: Command): void {
@@ -27,38 +28,63 @@ export function addStatus(program: Command): void {
   )
     .option('--json', 'print the status as JSON')
     .option('--watch', 'refresh every two seconds')
-    .action((name: string | undefined, { json, watch }: { json?: true; watch?: true }) =>
-      withEnvironment(targetOf(name), { signal: interruption() }, async (running) => {
-        const { environment, resources, nodes, signal } = running;
-        const stacks = stacksAmong(resources);
-        const declared = {
-          nodes,
-          exposures: exposuresOf(stacks),
-          failedStacks: stacks.filter(({ hasFailed }) => hasFailed).map((stack) => stack.name),
-          pending: pendingAmong(resources),
-          backupNodes: backupNodesAmong(resources),
-          filteringNodes: filteringNodesAmong(resources),
-          isReplacingFilters: () =>
-            encryptedResourcesOf(running).some(({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld),
-          https: httpsAmong(resources),
-        };
-        const show = async (): Promise<boolean> => {
-          const health = await readHealth(declared, running);
-          console.log(json ? JSON.stringify(health, undefined, 2) : await describeHealth(environment, health, running));
-          return health.isHealthy;
-        };
-        if (watch) await repeat(show, signal);
-        else if (!(await show())) process.exitCode = 1;
-      }),
-    );
+    .action(async (name: string | undefined, { json, watch }: { json?: true; watch?: true }) => {
+      const show = async (environment: string, read: () => Promise<Health>): Promise<boolean> => {
+        const health = await read();
+        if (watch && !json) process.stdout.write(CLEAR_SCREEN);
+        console.log(json ? JSON.stringify(health, undefined, 2) : healthText(environment, health));
+        return health.isHealthy;
+      };
+      try {
+        const [target, signal] = [targetOf(name), interruption()];
+        const showOnce = (read: () => Promise<Health>): Promise<boolean> => show(target.environment, read);
+        if (!watch && !(await withHealth(target, signal, showOnce))) process.exitCode = 1;
+        while (watch && !signal.aborted) {
+          await withHealth(target, signal, (read) =>
+            repeat(signal, () =>
+              showOnce(read).catch((error: unknown) => {
+                console.log(json ? failureJson(error) : CLEAR_SCREEN + messageOf(error));
+              }),
+            ),
+          );
+        }
+      } catch (error) {
+        if (json) console.log(failureJson(error));
+        throw error;
+      }
+    });
 }
 
-async function repeat(show: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
-    process.stdout.write(CLEAR_SCREEN);
-    await show().catch((error: unknown) => {
-      console.log(messageOf(error));
-    });
+/** Reads the state, and runs `work` with a function that asks the swarm. */
+function withHealth<T>(
+  target: Target,
+  signal: AbortSignal,
+  work: (read: () => Promise<Health>) => Promise<T>,
+): Promise<T> {
+  const exported = exportForVerdict(target, { withLogins: true });
+  return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, (running) => {
+    const declared = declaredIn(running, hasPendingOperations(exported) || hasJournal(target));
+    return work(() =>
+      readHealth(declared, running).catch((error: unknown) => {
+        if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
+        const fix = `to switch it on: ${commandLine('on', target.environment)}`;
+        throw new Error(withFix(`${target.environment} is off on purpose: off has shut it down`, fix), {
+          cause: error,
+        });
+      }),
+    );
+  });
+}
+
+/** Leaves out the parts that are unknown. */
+function failureJson(error: unknown): string {
+  return JSON.stringify({ isHealthy: false, error: messageOf(error) }, undefined, 2);
+}
+
+/** Ends when the state has to be read again. */
+async function repeat(signal: AbortSignal, show: () => Promise<unknown>): Promise<void> {
+  for (const end = Date.now() + STATE_MILLISECONDS; !signal.aborted && Date.now() < end;) {
+    await show();
     await sleep(WATCH_MILLISECONDS, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -1,14 +1,15 @@
 /** Shows current and earlier tasks of a service. */
 import type { Command } from 'commander';
 import { align } from '../../core/columns';
+import { inspectCommand } from '../../core/command-line';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
-import { withFix } from '../../core/errors';
 import { compareNames, isReady } from '../../core/swarm/membership/nodes';
 import { isPlaceholder } from '../../core/swarm/schedules/marks';
 import { isEnded, isWanted, nodeNameOf, reasonOf } from '../../core/swarm/services/tasks';
+import { judgeSnapshot } from '../../operations/health';
+import { findingText } from '../../operations/health/findings';
 import { withDiagnoses } from '../../operations/health/read';
-import { healthOf } from '../../operations/health/swarm';
-import { diagnosisLines } from '../../operations/services/diagnose';
+import { serviceFindings } from '../../operations/health/service-findings';
 import { markUnhealthy } from '../../operations/services/unhealthy';
 import { withEnvironment } from '../open';
 import { targetOf } from '../target';
@@ -27,11 +28,13 @@ export function addTasks(program: Command): void {
         const [tasks, nodes] = await Promise.all([manager.api.tasks({ service: [found.ID] }), manager.api.nodes()]);
         return { services: [found], tasks, nodes };
       });
-      console.log(taskTable(await markUnhealthy(look.tasks, running), look.nodes, Date.now()));
-      for (const { name, problems, diagnosis } of await withDiagnoses(healthOf(look).services, look, running)) {
-        if (diagnosis)
-          console.log(`\n${withFix([`${name}: ${problems[0]}`, ...diagnosisLines(diagnosis)], diagnosis.fix)}`);
-      }
+      const marked = { ...look, tasks: await markUnhealthy(look.tasks, running) };
+      console.log(taskTable(marked.tasks, look.nodes, Date.now()));
+      const { services } = judgeSnapshot(marked, { nodes: running.nodes, services: [] });
+      const diagnosed = (await withDiagnoses(services, marked, running)).filter(({ diagnosis }) => diagnosis);
+      const thisCommand = inspectCommand('tasks', environment, service);
+      for (const { fix, ...finding } of serviceFindings({ name: environment, isOff: false }, diagnosed, Date.now()))
+        console.log(`\n${findingText({ ...finding, fix: fix?.endsWith(thisCommand) ? undefined : fix })}`);
     });
   });
 }

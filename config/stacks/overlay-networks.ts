@@ -51,7 +51,7 @@ export function sharedNameWarnings(stacks: readonly ParsedStack[]): ComposeProbl
   return [...grouped(all, ({ name }) => name).values()].flatMap((own) => {
     const [client] = own;
     const seen = own.flatMap(({ network }) => byNetwork.get(network) ?? []);
-    if (!client || seen.every(({ stack }) => stack === client.stack)) return [];
+    if (seen.every(({ stack }) => stack === client.stack)) return [];
     const names = seen.flatMap((server) =>
       [server.key, ...(server.service.networks[server.networkKey]?.aliases ?? [])].map((alias) => ({ alias, server })),
     );

@@ -109,7 +109,7 @@ function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
 function reportLines(at: Cursor, path: string, lines: readonly ReadLine[]): void {
   const textsOf = (messageOf: (line: ReadLine) => string | undefined): string[] =>
     [...grouped(lines, (line) => messageOf(line) ?? '')].flatMap(([message, [first, ...others]]) =>
-      message === '' ? [] : `${path}:${first?.line}: ${message}${alsoAt(others.map(({ line }) => `${path}:${line}`))}`,
+      message === '' ? [] : `${path}:${first.line}: ${message}${alsoAt(others.map(({ line }) => `${path}:${line}`))}`,
     );
   for (const text of textsOf((line) => ('problem' in line ? line.problem : undefined))) at.report(text);
   for (const text of textsOf(({ warning }) => warning)) at.warn(text);

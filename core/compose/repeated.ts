@@ -8,11 +8,10 @@ const MOST_PLACES = 5;
 export function joinRepeated(problems: readonly ComposeProblem[]): ComposeProblem[] {
   // Without a file, only the path tells where a problem is.
   const groups = grouped(problems, ({ file, path, message }) => JSON.stringify([file === '' && path, message]));
-  return [...groups.values()].flatMap(([first, ...others]) => {
-    if (!first) return [];
+  return [...groups.values()].map(([first, ...others]) => {
     const elsewhere = others.filter(({ file, line }) => file !== first.file || line !== first.line);
     const places = elsewhere.map(({ file, line }) => (file === first.file ? `line ${line}` : `${file}:${line}`));
-    return [{ ...first, message: first.message + alsoAt(places) }];
+    return { ...first, message: first.message + alsoAt(places) };
   });
 }
 

@@ -72,7 +72,7 @@ function shortageOf(spec: ServiceSpec, { services, nodes, networkNames }: Runnin
 }
 
 /** Returns the nodes that a service may run on, whatever their state. */
-function fittingNodes(spec: ServiceSpec, nodes: readonly ApiNode[]): ApiNode[] {
+export function fittingNodes(spec: ServiceSpec, nodes: readonly ApiNode[]): ApiNode[] {
   const constraints = [...ownConstraints(spec), ...pinConstraints(spec)];
   return nodes.filter((node) => !isStaleJoin(node) && matchesConstraints(node, constraints) && hasPlatform(node, spec));
 }

@@ -1,9 +1,9 @@
 /** Judges the last backup of each machine, for `status`. */
 import { align } from '../../core/columns';
 import { commandLine } from '../../core/command-line';
-import { withFix } from '../../core/errors';
 import { type BackupResult, parseResult } from '../backup/result';
 import { formatTime } from '../backup/snapshots';
+import { type Finding } from './findings';
 
 export interface BackupHealth {
   node: string;
@@ -67,8 +67,7 @@ function failuresOf({ lines }: BackupResult): string[] {
   return failures.length > 0 ? failures : ['`journalctl -u swarm-backup` has the reason'];
 }
 
-/** Formats a table, followed by each problem with its fix. */
-export function backupHealthText(environment: string, backups: readonly BackupHealth[]): string {
+export function backupsTable(backups: readonly BackupHealth[]): string {
   const rows = backups.map(({ node, state, ageSeconds, isRunning }) => {
     const withoutAge = state === 'unknown' ? 'unknown' : 'none yet';
     return [
@@ -77,16 +76,22 @@ export function backupHealthText(environment: string, backups: readonly BackupHe
       isRunning ? `${state}, running now` : state,
     ];
   });
-  const problems = backups
-    .filter((backup) => backup.problems.length > 0)
-    .map(({ node, state, problems: lines }) => {
-      const fix =
+  return align([['NODE', 'LAST BACKUP', 'RESULT'], ...rows]);
+}
+
+export function backupFindings(environment: string, backups: readonly BackupHealth[]): Finding[] {
+  return backups
+    .filter(({ problems }) => problems.length > 0)
+    .map(({ node, state, problems }) => ({
+      severity: 'problem',
+      kind: 'backup',
+      message: `${node}: backup ${state}`,
+      details: problems,
+      fix:
         state === 'stopped' || state === 'outdated'
           ? commandLine('up', environment, '--refresh')
-          : `correct that, then run: ${commandLine('backup', environment)}`;
-      return withFix([`${node}: backup ${state}`, ...lines], fix);
-    });
-  return [align([['NODE', 'LAST BACKUP', 'RESULT'], ...rows]), ...problems].join('\n\n');
+          : `correct that, then run: ${commandLine('backup', environment)}`,
+    }));
 }
 
 export function formatAge(seconds: number): string {

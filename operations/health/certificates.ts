@@ -2,6 +2,7 @@
 import { align } from '../../core/columns';
 import type { Issuer } from '../../core/https/sites';
 import { grouped, isRecord } from '../../core/records';
+import { type Finding } from './findings';
 
 /** What a proxy does when a client asks for a name. Times are Unix times in ms. */
 export type Served = { begin: number; end: number } | { missing: true } | { unknown: string };
@@ -56,19 +57,19 @@ function parseEntry(line: string): Record<string, unknown> {
   }
 }
 
-/** Returns a table with a row for each name and proxy, and below it the problems. */
-export function certificatesText(certificates: readonly CertificateHealth[]): string {
+/** Returns a table with a row for each name and proxy. */
+export function certificatesTable(certificates: readonly CertificateHealth[]): string {
   const rows = certificates.map(({ name, node, issuer, state, end = '-' }) => [name, node, issuer, state, end]);
-  const table = align([['CERTIFICATE', 'PROXY', 'ISSUER', 'STATE', 'ENDS'], ...rows]);
-  return [table, ...certificateProblems(certificates)].join('\n');
+  return align([['CERTIFICATE', 'PROXY', 'ISSUER', 'STATE', 'ENDS'], ...rows]);
 }
 
-/** Returns a line for each problem, with all proxies that have it. */
-export function certificateProblems(certificates: readonly CertificateHealth[]): string[] {
+/** Returns each problem once, with all names and proxies that have it. */
+export function certificateFindings(certificates: readonly CertificateHealth[]): Finding[] {
   const bad = certificates.filter(({ state }) => state !== 'valid');
   return [...grouped(bad, problemOf)].map(([problem, all]) => {
     const [names, nodes] = [new Set(all.map(({ name }) => name)), new Set(all.map(({ node }) => node))];
-    return `${[...names].join(', ')} on ${[...nodes].join(', ')}: ${problem}`;
+    const message = `${[...names].join(', ')} on ${[...nodes].join(', ')}: ${problem}`;
+    return { severity: 'problem', kind: 'certificate', message };
   });
 }
 

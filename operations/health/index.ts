@@ -1,120 +1,113 @@
-/** Everything that `status` checks. Each file beside this one judges one part and formats it. */
+/** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
-import { type Exposure } from '../../core/hosts/published-ports';
-import { type NodeEndpoint, type MachineEndpoint } from '../../core/swarm/endpoints';
+import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type SwarmAccess } from '../access/access';
-import { readSwarm } from '../access/services';
 import { type Investigation } from '../services/diagnose';
-import { type BackupHealth, backupHealthText } from './backups';
-import { type CertificateHealth, certificatesText } from './certificates';
-import { type JobHealth, jobHealthText } from './jobs';
+import { readUnfinishedDeployment } from '../stacks/unfinished';
+import { adviceOn } from './advice';
+import { type DeclaredEnvironment, type DeclaredService, declaredServices } from './declared';
+import { historiesAmong, type ReleaseNotice, releaseNotices } from './deployments';
+import { readMissingImages } from './images';
 import { withMachines } from './machines';
-import { type PendingChange, pendingChanges, pendingText } from './pending';
-import { type PortStatus, portStatuses, portsText, type FilterProblem, filterProblemsText } from './ports';
-import { readJobHealth, readBackupHealth, jobLogs, readFilterProblems, withDiagnoses } from './read';
-import { type DeployedHttps, readCertificates } from './read-certificates';
-import { type ReleaseNotice, releaseNotices, releaseNoticesText } from './releases';
-import { readRoutes, type RouteHealth, routeProblems } from './routes';
-import { type SwarmHealth, withEnvironmentNames, healthOf, healthText } from './swarm';
+import { judgeNodes, quorumAmong } from './nodes';
+import { readPausedTasks } from './paused';
+import { pendingChanges } from './pending';
+import { portStatuses } from './ports';
+import { readReachability } from './reachability';
+import { readJobHealth, readBackupHealth, readFilterProblems, readSnapshot, withDiagnoses } from './read';
+import { readCertificates } from './read-certificates';
+import { readRoutes } from './routes';
+import { judgeServices } from './services';
+import { type Health, type Observations, verdictOn } from './verdict';
 
-/** What an environment declares, and a swarm doesn't know. */
-export interface DeclaredParts {
-  nodes: readonly NodeEndpoint[];
-  exposures: readonly Exposure[];
-  /** The nodes that make backups. */
-  backupNodes: readonly MachineEndpoint[];
-  /** The nodes that have rules for published ports. */
-  filteringNodes: readonly MachineEndpoint[];
-  /** Returns true if old port filters are still to be deleted, as after a failed release. Default: unknown. */
-  isReplacingFilters?: () => boolean;
-  https?: DeployedHttps;
-  /** Names of the stacks whose last deployment has failed. Default: none. */
-  failedStacks?: readonly string[];
-  /** The changes that wait for nodes. Default: none. */
-  pending?: readonly PendingChange[];
+export type HealthAccess = SwarmAccess & Investigation;
+
+/** What the swarm's own records say about the deployments. */
+export interface Deployments {
+  /** The services that should be there. */
+  services: DeclaredService[];
+  releases: ReleaseNotice[];
+  unfinished?: UnfinishedDeployment;
 }
 
-/** As `status --json` prints it. Parts that an environment doesn't have are left out. */
-export interface Health extends SwarmHealth {
-  releases?: ReleaseNotice[];
-  pending?: PendingChange[];
-  ports?: PortStatus[];
-  filterProblems?: FilterProblem[];
-  jobs?: JobHealth[];
-  backups?: BackupHealth[];
-  certificates?: CertificateHealth[];
-  routes?: RouteHealth[];
+/** @throws NoManager */
+export async function readHealth(declared: DeclaredEnvironment, access: HealthAccess): Promise<Health> {
+  const [look, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
+  return examine(declared, deployments, look, access);
 }
 
-/** @throws NoManager; what other machines don't answer is unknown, and so not healthy */
-export async function readHealth(declared: DeclaredParts, access: SwarmAccess & Investigation): Promise<Health> {
-  const reading = readSwarm(access.onManager);
-  const [swarm, jobs, routes, configs, backups, certificates] = await Promise.all([
-    reading.then((look) => readSwarmHealth(look, declared.nodes, access)),
-    reading.then((look) => access.onManager((manager) => readJobHealth(manager, look, access.signal))),
-    reading.then((look) => readRoutes(look, access)),
+export async function readDeployments(declared: DeclaredEnvironment, access: SwarmAccess): Promise<Deployments> {
+  const [configs, recorded] = await Promise.all([
     access.onManager(({ api }) => api.configs({ label: [STACK_LABEL] })),
-    Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, access))),
-    readCertificates(declared.https, access),
+    readUnfinishedDeployment(access),
   ]);
-  const releases = releaseNotices(configs, declared.failedStacks ?? []);
-  const ports = portStatuses(await reading, declared.exposures);
-  const pending = pendingChanges(await reading, declared.nodes, declared.pending ?? []);
-  // A node that is down is reported as that, and a login there would only wait for its timeout.
-  const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
-  const asked = declared.filteringNodes.filter(({ name }) => !isDown(name));
-  const filterProblems = (
-    await Promise.all(asked.map((node) => readFilterProblems(node, access, declared.isReplacingFilters)))
-  ).flat();
+  // Plain `pulumi up` doesn't remove the record.
+  const unfinished = recorded && !declared.wasDeployedSince(recorded.time) ? recorded : undefined;
+  const histories = historiesAmong(configs);
   return {
-    ...swarm,
-    isHealthy:
-      swarm.isHealthy &&
-      pending.length === 0 &&
-      filterProblems.length === 0 &&
-      [...jobs, ...backups].every(({ problems }) => problems.length === 0) &&
-      routes.every(({ state }) => state !== 'broken') &&
-      certificates.every(({ state }) => state === 'valid'),
-    ...(releases.length > 0 && { releases }),
-    ...(pending.length > 0 && { pending }),
-    ...(ports.length > 0 && { ports }),
-    ...(filterProblems.length > 0 && { filterProblems }),
-    ...(jobs.length > 0 && { jobs }),
-    ...(backups.length > 0 && { backups }),
-    ...(certificates.length > 0 && { certificates }),
-    ...(routes.length > 0 && { routes }),
+    services: declared.stacks.flatMap((stack) => declaredServices(stack, histories.get(stack.name))),
+    releases: releaseNotices(declared.stacks, histories, unfinished?.steps),
+    unfinished,
   };
 }
 
-async function readSwarmHealth(
+/** Judges nodes and services by a snapshot alone, which asks no machine. @param now milliseconds since 1970 */
+export function judgeSnapshot(
   look: SwarmSnapshot,
-  machines: readonly NodeEndpoint[],
-  access: SwarmAccess & Investigation,
-): Promise<SwarmHealth> {
-  const swarm = withEnvironmentNames(healthOf(look), machines);
-  const [nodes, services] = await Promise.all([
-    withMachines(swarm.nodes, machines, access),
-    withDiagnoses(swarm.services, look, access),
-  ]);
-  return { ...swarm, nodes, services, isHealthy: swarm.isHealthy && nodes.every(({ problem }) => !problem) };
+  declared: { nodes: Parameters<typeof judgeNodes>[1]; services: readonly DeclaredService[] },
+  now = Date.now(),
+): Observations {
+  const nodes = judgeNodes(look.nodes, declared.nodes);
+  return { managers: quorumAmong(look.nodes), nodes, services: judgeServices(declared.services, { look, nodes, now }) };
 }
 
-/** Returns the tables of `status`, with the problems. */
-export async function describeHealth(environment: string, health: Health, access: SwarmAccess): Promise<string> {
-  const { releases, pending, ports, filterProblems, jobs, backups, certificates, routes = [] } = health;
-  const rolledBack = (releases ?? []).filter(({ state }) => state === 'rolled back').map(({ stack }) => stack);
-  const sections = [
-    healthText(environment, health),
-    releases && releaseNoticesText(environment, releases),
-    pending && pendingText(environment, pending, rolledBack),
-    ports && portsText(ports),
-    filterProblems && filterProblemsText(environment, filterProblems),
-    jobs && jobHealthText(environment, jobs, await jobLogs(jobs, access)),
-    backups && backupHealthText(environment, backups),
-    certificates && certificatesText(certificates),
-    ...routeProblems(routes, 'broken'),
-    ...routeProblems(routes, 'unknown').map((problem) => `warning: ${problem}`),
-  ];
-  return sections.filter(Boolean).join('\n\n');
+/** Asks all machines at the same time for what a snapshot of the swarm doesn't show, and returns the verdict. */
+export async function examine(
+  declared: DeclaredEnvironment,
+  { services: wanted, releases, unfinished }: Deployments,
+  look: SwarmSnapshot,
+  access: HealthAccess,
+): Promise<Health> {
+  const swarm = judgeSnapshot(look, { nodes: declared.nodes, services: wanted });
+  const names = new Set(wanted.map(({ name }) => name));
+  const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
+  // A login on a node that is down would only wait for its timeout.
+  const quick: SwarmAccess = {
+    onManager: access.onManager,
+    signal: access.signal,
+    logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
+  };
+  const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
+  const [nodes, services, missingImages, paused, reachability, filters, jobs, backups, certificates, routes] =
+    await Promise.all([
+      withMachines(swarm.nodes, declared.nodes, access),
+      withDiagnoses(swarm.services, look, access),
+      readMissingImages(look, access, (name) => names.has(name)),
+      readPausedTasks(look, access),
+      readReachability(look, declared.exposures, access),
+      Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
+      readJobHealth(look, access),
+      Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
+      readCertificates(declared.https, quick),
+      readRoutes(look, access),
+    ]);
+  const parts = {
+    releases,
+    pending: pendingChanges(look, declared.nodes, declared.pending),
+    missingImages,
+    paused,
+    ports: portStatuses(look, declared.exposures),
+    reachability,
+    filterProblems: filters.flat(),
+    jobs,
+    backups,
+    certificates,
+    routes,
+  } satisfies Partial<Observations>;
+  const present = Object.fromEntries(Object.entries(parts).filter(([, list]) => list.length > 0));
+  const specs = look.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
+  const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
+  const advice = adviceOn(declared, specs, logDefaults);
+  return verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, advice);
 }

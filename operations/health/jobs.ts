@@ -2,11 +2,11 @@
 import { align } from '../../core/columns';
 import { commandLine, jobCommand } from '../../core/command-line';
 import type { ApiService, ApiTask } from '../../core/docker/types';
-import { withFix } from '../../core/errors';
 import { isPlaceholder, jobStateOf } from '../../core/swarm/schedules/marks';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import { isFailed, lastOf } from '../../core/swarm/services/tasks';
 import { diagnosisLines } from '../services/diagnose';
+import { type Finding } from './findings';
 
 export interface JobHealth {
   name: string;
@@ -24,6 +24,8 @@ export interface JobHealth {
   problems: string[];
   /** Id of a failed task of the last run, whose log may contain the cause. */
   failedTask?: string;
+  /** The last lines of that task's log. */
+  log?: string[];
 }
 
 /** How late a run may start, as in operations/schedules/program/runs.sh. */
@@ -91,12 +93,7 @@ function rfc3339(seconds: number | undefined): string | undefined {
   return seconds === undefined ? undefined : new Date(seconds * 1000).toISOString().replace('.000', '');
 }
 
-/** Formats a table, followed by each problem with its fix. @param logs by name of a job, the last lines of its failed task */
-export function jobHealthText(
-  environment: string,
-  jobs: readonly JobHealth[],
-  logs: ReadonlyMap<string, string[]> = new Map(),
-): string {
+export function jobsTable(jobs: readonly JobHealth[]): string {
   const rows = jobs.map(({ name, schedule, timeZone, state, last, next, runningSince }) => [
     name,
     `${schedule} ${timeZone}`,
@@ -104,13 +101,21 @@ export function jobHealthText(
     runningSince === undefined ? state : `${state}, running since ${wallTime(runningSince, timeZone)}`,
     wallTime(next, timeZone) ?? (state === 'suspended' ? 'none' : 'unknown'),
   ]);
-  const problems = jobs
-    .filter((job) => job.problems.length > 0)
-    .map((job) => {
-      const shown = diagnosisLines({ log: logs.get(job.name) ?? [] });
-      return withFix([`${job.name}: ${job.state}`, ...job.problems, ...shown], fixOf(environment, job));
-    });
-  return [align([['JOB', 'SCHEDULE', 'LAST', 'RESULT', 'NEXT'], ...rows]), ...problems].join('\n\n');
+  return align([['JOB', 'SCHEDULE', 'LAST', 'RESULT', 'NEXT'], ...rows]);
+}
+
+export function jobFindings(environment: string, jobs: readonly JobHealth[]): Finding[] {
+  return jobs
+    .filter(({ problems }) => problems.length > 0)
+    .map((job) => ({
+      severity: 'problem',
+      kind: 'job',
+      // A run that has failed is no reason for a deployment to fail.
+      ...(job.state === 'suspended' && { services: [job.name] }),
+      message: `${job.name}: ${job.state}`,
+      details: [...job.problems, ...diagnosisLines({ log: job.log ?? [] })],
+      fix: fixOf(environment, job),
+    }));
 }
 
 function fixOf(environment: string, { name, state, runningSince }: JobHealth): string {

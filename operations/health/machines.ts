@@ -9,7 +9,7 @@ import { type NodeEndpoint } from '../../core/swarm/endpoints';
 import { clockFindings } from '../../core/swarm/preflight/together';
 import { within } from '../../core/time-limit';
 import { type SwarmAccess } from '../access/access';
-import { type NodeHealth } from './swarm';
+import { type NodeHealth } from './nodes';
 import { readUsage } from './usage';
 
 /** A node that is down is usually off, and a login would only wait for its timeout. */
@@ -23,7 +23,7 @@ export async function withMachines(
 ): Promise<NodeHealth[]> {
   const asked = nodes.map(async (node): Promise<NodeHealth> => {
     const machine = machines.find(({ address }) => canonicalAddress(address) === node.address);
-    if (!machine) return node;
+    if (!machine || node.isMissing) return node;
     if (node.state !== 'ready') return withEngineProblem(node, machine, access).catch(() => node);
     try {
       return { ...node, usage: await readUsage(await access.logIn(machine), access.signal) };
@@ -42,6 +42,8 @@ async function withEngineProblem(node: NodeHealth, machine: NodeEndpoint, access
   if (usage.isDockerStopped) return { ...node, usage };
   const { LocalNodeState: state, Error: error } = (await new EngineApi(ssh).info({ signal })).Swarm;
   if (state === 'locked') return withCauses({ ...node, usage }, [LOCKED]);
+  if (state === 'inactive' && !node.isUndeclared)
+    return { ...node, usage, isMissing: true, problem: 'has left the swarm' };
   if (!error) return { ...node, usage };
   const fix = 'correct that, and restart Docker there; `journalctl -u docker` has more';
   const cause = invalidCertificate(error, node.role) ?? { cause: `its engine says: ${error}`, fix };

@@ -1,6 +1,5 @@
 /** Names what nodes have missed while they were down. */
 import { commandLine } from '../../core/command-line';
-import { withFix } from '../../core/errors';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { grouped } from '../../core/records';
 import { type NodeEndpoint } from '../../core/swarm/endpoints';
@@ -8,6 +7,7 @@ import { addressOf, compareNames, nameOf } from '../../core/swarm/membership/nod
 import { lacksImageOf, shortImage } from '../../core/swarm/missing-images';
 import { imageOf } from '../../core/swarm/releases/undo';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type Finding } from './findings';
 
 /** A change that waits for a node. */
 export interface PendingChange {
@@ -35,16 +35,11 @@ export function describeImage(image: string): string {
   return `the image ${shortImage(image)}`;
 }
 
-/** Returns a line for each node, and the fix. @param rolledBack names of stacks whose rollback that `up` would end */
-export function pendingText(
-  environment: string,
-  changes: readonly PendingChange[],
-  rolledBack: readonly string[] = [],
-): string {
-  const lines = [...grouped(changes, ({ node }) => node)].map(
-    ([node, own]) => `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
-  );
-  const first =
-    rolledBack.length === 0 ? '' : `revert or fix the files of ${rolledBack.join(', ')}, as up ends a rollback; then, `;
-  return withFix(lines.join('\n'), `${first}with the machine running: ${commandLine('up', environment)}`);
+export function pendingFindings(environment: string, changes: readonly PendingChange[]): Finding[] {
+  return [...grouped(changes, ({ node }) => node)].map(([node, own]) => ({
+    severity: 'problem',
+    kind: 'deployment',
+    message: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
+    fix: `with the machine running: ${commandLine('up', environment)}`,
+  }));
 }

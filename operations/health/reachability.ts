@@ -3,14 +3,11 @@
  * the ports that fail there are tried again, and their causes are looked up.
  */
 import { type ApiNode } from '../../core/docker/types';
-import { withFix } from '../../core/errors';
 import { type Exposure, portName } from '../../core/hosts/published-ports';
-import { grouped } from '../../core/records';
 import { type RemoteScript, scriptCall } from '../../core/ssh/script';
 import {
   brokenFromOutside,
   brokenOnNode,
-  NODE_IN_FIX,
   type PacketRise,
   type PortResult,
   type PortVerdict,
@@ -55,7 +52,11 @@ type Results = (target: string) => PortResult | undefined;
 
 type Verdicts = [Port, PortVerdict][];
 
-/** Linux sends a SYN again after 1 and 3 s (RFC 6298), so the patient try survives two lost packets. */
+/**
+ * The first try shares a slow node with the other checks of the verdict; a port that works ends it at once. Linux sends a SYN
+ * again after 1 and 3 s (RFC 6298), so the patient try survives two lost packets.
+ */
+const FIRST_SECONDS = 3;
 const QUICK_SECONDS = 1;
 const PATIENT_SECONDS = 5;
 
@@ -82,7 +83,7 @@ export async function readReachability(
         ...direct.map(({ port, task }) => taskTarget(port, task)),
         ...(other?.tried.flatMap((port) => outsideTarget(other, port) ?? []) ?? []),
       ];
-      return [node, connect(node, targets, QUICK_SECONDS, ways).catch(firstLine)];
+      return [node, connect(node, targets, FIRST_SECONDS, ways).catch(firstLine)];
     }),
   );
   const byNode = plans.map(async (plan) => {
@@ -248,34 +249,4 @@ async function runScript(
 
 function allUnknown(ports: readonly Port[], cause: string): Verdicts {
   return ports.map((port) => [port, { state: 'unknown', cause }]);
-}
-
-/** Returns each cause once, with all ports and nodes that have it. Leaves out the ports that can never be tried. */
-export function reachabilityProblems(results: readonly PortReach[], state: 'broken' | 'unknown'): string[] {
-  const bad = results.filter((result) => result.state === state && result.cause !== undefined);
-  return [...grouped(bad, ({ cause, fix }) => `${cause} ${fix}`).values()].map((all) => {
-    const [{ cause, fix } = {}] = all;
-    const nodes = [...new Set(all.map(({ node }) => node))];
-    const place = `on ${nodes.join(', ')}: ${cause}`;
-    return fix === undefined
-      ? `it is unknown whether ${portsText(all)} can be reached ${place}`
-      : withFix(`${portsText(all)} can’t be reached ${place}`, fix.replace(NODE_IN_FIX, nodes[0] ?? ''));
-  });
-}
-
-/** Returns a line for each service that publishes unused ports. */
-export function reachabilityWarnings(results: readonly PortReach[]): string[] {
-  const warned = results.filter(({ warning }) => warning !== undefined);
-  return [...grouped(warned, ({ service, warning }) => `${service} ${warning}`).values()].map(
-    (all) => `nothing answers at ${portsText(all)}: ${all[0]?.warning}`,
-  );
-}
-
-/** Returns `80/tcp, 81/tcp of shop_web and 5000/tcp of registry_registry`. */
-function portsText(results: readonly PortReach[]): string {
-  const byService = [...grouped(results, ({ service }) => service)];
-  const texts = byService.map(
-    ([service, all]) => `${[...new Set(all.map(({ port }) => port))].join(', ')} of ${service}`,
-  );
-  return `port ${texts.join(' and ')}`;
 }

@@ -1,31 +1,53 @@
 /** Asks the machines for what the other files here judge. The certificates have read-certificates.ts. */
-import { type ApiService } from '../../core/docker/types';
+import { type ApiService, type ApiTask } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { EARLIER_RULES_FILE } from '../../core/hosts/published-ports';
 import { scriptCall } from '../../core/ssh/script';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { compareNames } from '../../core/swarm/membership/nodes';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
+import { isAnyJob } from '../../core/swarm/services/mode';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type ConnectedMachine, type SwarmAccess } from '../access/access';
+import { readSwarm } from '../access/services';
 import { runScheduler } from '../schedules/program';
 import { diagnose, type Investigation, lastLogLines } from '../services/diagnose';
+import { markUnhealthy } from '../services/unhealthy';
 import stateScript from './backup-state.sh';
 import { type BackupHealth, backupHealthOf, unknownBackup } from './backups';
 import { type JobHealth, jobHealthOf } from './jobs';
 import { type FilterProblem } from './ports';
-import { failingService, type ServiceHealth } from './swarm';
+import { isRecent } from './restarts';
+import { failingService, type ServiceHealth } from './services';
 
-export function readJobHealth(
-  manager: ConnectedMachine,
-  look: SwarmSnapshot,
-  signal: AbortSignal,
-): Promise<JobHealth[]> {
+/**
+ * Reads the swarm, and finds out which tasks of its services were stopped as unhealthy.
+ * @param cache for callers that poll
+ */
+export async function readSnapshot(
+  investigation: Investigation,
+  cache?: Map<string, ApiTask['Status']>,
+): Promise<SwarmSnapshot> {
+  const look = await readSwarm(investigation.onManager, investigation);
+  const lasting = new Set(look.services.filter(({ Spec }) => !isAnyJob(Spec)).map(({ ID }) => ID));
+  const matters = (task: ApiTask): boolean => lasting.has(task.ServiceID) && isRecent(task, Date.now());
+  const marked = await markUnhealthy(look.tasks.filter(matters), investigation, cache);
+  const byId = new Map(marked.map((task) => [task.ID, task]));
+  return { ...look, tasks: look.tasks.map((task) => byId.get(task.ID) ?? task) };
+}
+
+export async function readJobHealth(look: SwarmSnapshot, access: SwarmAccess): Promise<JobHealth[]> {
   const jobs = look.services
     .filter(({ Spec }) => isScheduled(Spec))
     .sort((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
   return Promise.all(
-    jobs.map(async (job) => jobHealthOf(job, look.tasks, await dueOf(manager, job, signal), Date.now() / 1000)),
+    jobs.map(async (job) => {
+      const due = await access.onManager((manager) => dueOf(manager, job, access.signal));
+      const health = jobHealthOf(job, look.tasks, due, Date.now() / 1000);
+      return health.failedTask === undefined
+        ? health
+        : { ...health, log: await lastLogLines(health.failedTask, access) };
+    }),
   );
 }
 
@@ -58,7 +80,7 @@ export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }:
   }
 }
 
-/** Looks for the causes of the services' problems. @returns the services, with a diagnosis where their tasks allow one */
+/** Looks for the causes of the services' problems and restarts. @returns the services, with a diagnosis where their tasks allow one */
 export function withDiagnoses(
   services: readonly ServiceHealth[],
   look: SwarmSnapshot,
@@ -66,19 +88,10 @@ export function withDiagnoses(
 ): Promise<ServiceHealth[]> {
   return Promise.all(
     services.map(async (service): Promise<ServiceHealth> => {
-      const failing = service.problems.length > 0 ? failingService(service, look) : undefined;
+      const failing = failingService(service, look);
       return failing ? { ...service, diagnosis: await diagnose(failing, investigation) } : service;
     }),
   );
-}
-
-/** Returns the last log lines of the failed runs, by the names of their jobs. */
-export async function jobLogs(jobs: readonly JobHealth[], access: SwarmAccess): Promise<Map<string, string[]>> {
-  const logs = jobs.map(
-    async ({ name, failedTask }) =>
-      [name, failedTask === undefined ? [] : await lastLogLines(failedTask, access)] as const,
-  );
-  return new Map(await Promise.all(logs));
 }
 
 /**
@@ -89,7 +102,7 @@ export async function jobLogs(jobs: readonly JobHealth[], access: SwarmAccess): 
 export async function readFilterProblems(
   node: MachineEndpoint,
   { logIn, signal }: SwarmAccess,
-  isReplacing: () => boolean = () => true,
+  isReplacing: () => boolean,
 ): Promise<FilterProblem[]> {
   const options = { step: 'checking its rules for published ports', timeoutSeconds: STATE_SECONDS, signal };
   try {
@@ -99,6 +112,6 @@ export async function readFilterProblems(
     const isLeftOver = stdout.trim() === 'earlier' && !isReplacing();
     return isLeftOver ? [{ node: node.name, problem: 'the node was down when old rules were removed' }] : [];
   } catch (error) {
-    return [{ node: node.name, problem: messageOf(error).split('\n')[0] ?? '' }];
+    return [{ node: node.name, problem: messageOf(error).split('\n')[0] ?? '', isUnknown: true }];
   }
 }

@@ -1,6 +1,6 @@
 /** Finds out whether each proxy gets an answer from each service behind a site. */
 import { type ApiNode, type ApiTask } from '../../core/docker/types';
-import { messageOf, withFix } from '../../core/errors';
+import { messageOf } from '../../core/errors';
 import { type LabelledRoute, routesIn, targetOf } from '../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { grouped } from '../../core/records';
@@ -13,6 +13,7 @@ import { within } from '../../core/time-limit';
 import { type ConnectedMachine } from '../access/access';
 import { type Investigation } from '../services/diagnose';
 import { listenersOf, networkOf } from '../tunnel/container-port';
+import { type Finding } from './findings';
 import routesScript from './routes.sh';
 
 /** The way from one proxy to one port of a service. */
@@ -157,16 +158,26 @@ export function onNode<T>(
   });
 }
 
-/** Returns each problem once, with all proxies that have it. */
-export function routeProblems(routes: readonly RouteHealth[], state: 'broken' | 'unknown'): string[] {
-  const bad = routes.filter((route) => route.state === state);
+/** Returns each cause once, with all proxies that have it. */
+export function routeFindings(routes: readonly RouteHealth[]): Finding[] {
+  const bad = routes.filter(({ state }) => state === 'broken' || state === 'unknown');
   return [...grouped(bad, ({ target, cause }) => `${target}: ${cause}`)].map(([problem, all]) => {
+    const { state, target, fix } = all[0];
     const proxies = `${all.length > 1 ? 'proxies' : 'proxy'} on ${all.map(({ node }) => node).join(', ')}`;
-    const fix = all[0]?.fix;
-    return fix === undefined
-      ? `it is unknown whether the ${proxies} can reach ${problem}`
-      : withFix(`the ${proxies} can’t reach ${problem}`, fix);
+    if (state === 'unknown')
+      return {
+        severity: 'warning',
+        kind: 'site',
+        message: `it is unknown whether the ${proxies} can reach ${problem}`,
+      };
+    const message = `the ${proxies} can’t reach ${problem}`;
+    return { severity: 'problem', kind: 'site', services: [serviceOf(target)], message, fix };
   });
+}
+
+/** Returns `shop_web` for `shop_web:8080`. */
+export function serviceOf(target: string): string {
+  return target.replace(/:.*/, '');
 }
 
 /** Returns what the routes to one target have in common; undefined if all proxies reach it. */

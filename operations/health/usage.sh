@@ -2,7 +2,7 @@
 # Prints the time, load, memory and disks of a machine, whether Docker is stopped, and how it logs, for
 # core/hosts/usage.ts.
 echo "clock=$(date +%s)"
-echo "load=$(cat /proc/loadavg)"
+read -r load </proc/loadavg && echo "load=$load"
 echo "processors=$(nproc)"
 grep -E '^Mem(Total|Available):' /proc/meminfo
 # Not by its socket, for which systemd would start it.

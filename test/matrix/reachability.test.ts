@@ -3,12 +3,8 @@ import { readFileSync } from 'node:fs';
 import { type Exposure, type PortRules, runningPorts } from '../../core/hosts/published-ports';
 import { nameOf } from '../../core/swarm/membership/nodes';
 import { Access, type ConnectedMachine } from '../../operations/access/access';
-import {
-  type PortReach,
-  reachabilityProblems,
-  reachabilityWarnings,
-  readReachability,
-} from '../../operations/health/reachability';
+import { type PortReach, readReachability } from '../../operations/health/reachability';
+import { portProblems, portWarnings } from '../support/health';
 import { LabMachines } from '../support/existing';
 import { labKeyFile } from '../support/lab';
 import { lasting } from '../support/reliability';
@@ -41,13 +37,8 @@ async function prober(rules?: PortRules): Promise<() => Promise<PortReach[]>> {
     });
 }
 
-const problemsOf = (results: PortReach[]): string[] => [
-  ...reachabilityProblems(results, 'broken'),
-  ...reachabilityProblems(results, 'unknown'),
-];
-
 async function problems(rules?: PortRules): Promise<string[]> {
-  return problemsOf(await (await prober(rules))());
+  return portProblems(await (await prober(rules))());
 }
 
 /** Waits until all tasks run, and all their ports of TCP have been tried with success. */
@@ -55,7 +46,7 @@ async function expectHealthy(): Promise<void> {
   const amiss = async (): Promise<string[]> => {
     const results = await (await prober())();
     const working = results.filter(({ state }) => state === 'ok');
-    return [...problemsOf(results), ...(working.length === 6 ? [] : [JSON.stringify(results)])];
+    return [...portProblems(results), ...(working.length === 6 ? [] : [JSON.stringify(results)])];
   };
   expect(await lasting(amiss, 90)).toEqual([]);
 }
@@ -106,7 +97,7 @@ it('a healthy swarm is green in a hundred calls, while its nodes are busy with r
   const probe = await prober();
   const timed = async (calls: number): Promise<number> => {
     const start = performance.now();
-    for (let call = 0; call < calls; call++) expect(problemsOf(await probe())).toEqual([]);
+    for (let call = 0; call < calls; call++) expect(portProblems(await probe())).toEqual([]);
     return Math.round((performance.now() - start) / calls);
   };
   const idle = await timed(5);
@@ -162,10 +153,8 @@ it('a wrong port is broken, and an unused one beside a working one gets a warnin
   await Promise.all([create('shop_wrong', '-p 9000:3000'), create('shop_debug', '-p 9100:80 -p 9229:9229')]);
   const results = await (await prober())();
   await machines.run(1, 'docker service rm shop_wrong shop_debug');
-  expect(problemsOf(results)).toEqual([
+  expect(portProblems(results)).toEqual([
     expect.stringMatching(/^port 9000\/tcp of shop_wrong can’t be reached on node1, node2: .* port 80, not on 3000/),
   ]);
-  expect(reachabilityWarnings(results)).toEqual([
-    expect.stringMatching(/^nothing answers at port 9229\/tcp of shop_debug/),
-  ]);
+  expect(portWarnings(results)).toEqual([expect.stringMatching(/^nothing answers at port 9229\/tcp of shop_debug/)]);
 });

@@ -201,7 +201,7 @@ it('a rollback, from an older checkout', async () => {
 }, 900_000);
 
 it('`status` and `drift` tell of the rollback, and the next `up` deploys what the files say', async () => {
-  expect(await command('status')).toMatch(/^stack shop is rolled back to release 2 /m);
+  expect(await command('status')).toMatch(/^on purpose: stack shop is rolled back to release 2 /m);
   const drift = await installation.command(['drift']);
   expect([drift.status, drift.text]).toEqual([1, expect.stringContaining('is rolled back to release 2')]);
   await command('up');

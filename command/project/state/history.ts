@@ -54,12 +54,15 @@ export function deploymentsAmong(updates: readonly Update[]): Deployment[] {
 }
 
 /**
- * True if the history shows a successful run of the whole environment that began after a time. False if it can't be read.
+ * True if the history shows a successful run of the whole environment that began at or after a time, to the second. False if it
+ * can't be read.
  * @param time milliseconds since 1970
  */
 export function hasSucceededSince(stack: NamedEnvironment, time: number, { withChanges = false } = {}): boolean {
   const counts = (update: Update): boolean =>
-    isComplete(update) && 1000 * secondsOf(update.startTime) > time && (!withChanges || hasDeployedPart(update));
+    isComplete(update) &&
+    secondsOf(update.startTime) >= Math.floor(time / 1000) &&
+    (!withChanges || hasDeployedPart(update));
   try {
     return readUpdates(stack, MOST_UPDATES).some(counts);
   } catch {

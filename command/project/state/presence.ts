@@ -78,12 +78,21 @@ export function requireState(stack: NamedEnvironment): void {
   const isSalted = hasSalt(file);
   const isInCloud = isPulumiCloud(backendOf(project.folder));
   // Everybody has their own machines of the lab or of VirtualBox, and so their own state.
-  if ((isSalted || isInCloud) && !hasLocalMachines(project, environment)) {
+  if ((isSalted || isInCloud) && !isKnownAsLocal(stack)) {
     if (hasOwnBackend(project.folder)) requireOwnState(stack);
     else requireMovedState(stack);
     if (isInCloud) requireCloudStack(stack, isSalted);
   }
   requirePassphrase(stack);
+}
+
+/** False for a file that is being edited and isn't valid: commands that only need the state have to work meanwhile. */
+function isKnownAsLocal({ project, environment }: NamedEnvironment): boolean {
+  try {
+    return hasLocalMachines(project, environment);
+  } catch {
+    return false;
+  }
 }
 
 /** @throws Error if the environment has encrypted values, in its file or its state, and there is no passphrase */

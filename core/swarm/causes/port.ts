@@ -131,7 +131,7 @@ export function brokenFromOutside(
   if (result !== undefined && translated > 0 && entered === 0) {
     return {
       state: 'broken',
-      cause: 'the node’s packet filter drops connections from other machines',
+      cause: 'the node’s packet filter drops connections from other machines, or net.ipv4.ip_forward is 0',
       fix:
         'remove your own rule that drops them, as in the chain DOCKER-USER, or name the sources in hosts.firewall.allow; ' +
         `if there is none, ${restartFix(environment)}`,

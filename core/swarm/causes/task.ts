@@ -6,6 +6,11 @@ const FIXES: readonly [RegExp, string][] = [
   [/max replicas per node/, 'lower the replicas, raise max_replicas_per_node, or add a node'],
   [/host-mode port already in use/, 'run at most one task with this port on each node, and update it with stop-first'],
   [/when swarm is not active/, 'restart Docker on that node, which has lost its overlay networks'],
+  // It can follow a restart of Docker (moby/libnetwork issue 1765).
+  [
+    /error creating vxlan interface: file exists/,
+    'reboot that node, on which Docker has left a network interface behind',
+  ],
   [/unsupported platform/, 'push the image for the platform of these nodes too'],
   [
     /no node of the swarm matches|scheduling constraints not satisfied/,

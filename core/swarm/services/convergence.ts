@@ -105,17 +105,25 @@ export function judgeConvergence(
   deployed: Deployed = {},
 ): Convergence {
   const judged = services
-    .map((service) => {
-      if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
-      const own = tasks.filter((task) => task.ServiceID === service.ID);
-      return (isHalted(service.Spec) ? judgeHalted : judge)(service, own, nodes, deployed);
-    })
+    .map((service) => judgeService(service, tasks, nodes, deployed))
     .sort((one, other) => (one.name < other.name ? -1 : 1));
   return {
     services: judged,
     converged: judged.every(({ converged }) => converged),
     failed: judged.some(({ failed }) => failed),
   };
+}
+
+/** Determines how far one service has converged. @param tasks may include those of other services */
+export function judgeService(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+  deployed: Deployed = {},
+): ServiceConvergence {
+  if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
+  const own = tasks.filter((task) => task.ServiceID === service.ID);
+  return (isHalted(service.Spec) ? judgeHalted : judge)(service, own, nodes, deployed);
 }
 
 /** Nothing waits for the runs of a scheduled job, whose report tells how they went. */

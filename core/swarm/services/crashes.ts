@@ -82,8 +82,8 @@ function judgePlace(
 /** True if a task of another service, or a job such as a migration, may not have been ready. Goes by the leader's clock. */
 function wasStartingAt(crash: ApiTask, other: ApiTask): boolean {
   if (other.ServiceID === crash.ServiceID) return false;
-  // A task that waits for its restart delay may do so for a day.
+  // A task may wait a day for its restart delay, or for a node, as that of a scheduled job does between its runs.
   if (other.Status.State !== (other.JobIteration ? 'complete' : 'running'))
-    return isWanted(other) && other.DesiredState !== 'ready';
+    return isWanted(other) && other.DesiredState !== 'ready' && !other.Status.Err;
   return Date.parse(crash.UpdatedAt) - Date.parse(other.UpdatedAt) < WARM_UP_MS;
 }

@@ -115,7 +115,7 @@ export type NodesById = ReadonlyMap<string, ApiNode>;
 export function nodeNameOf({ NodeID }: ApiTask, nodes: NodesById): string | undefined {
   if (!NodeID) return undefined;
   const node = nodes.get(NodeID);
-  return node === undefined ? NodeID : nameOf(node);
+  return node === undefined ? 'a removed node' : nameOf(node);
 }
 
 /**

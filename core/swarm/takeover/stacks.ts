@@ -9,6 +9,7 @@ import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
 import { isOfHistory } from '../releases/history';
+import { isUnfinishedConfig } from '../releases/unfinished';
 import { changeOf } from '../services/change';
 import { matchesConstraints } from '../services/constraints';
 import { fingerprintService } from '../services/fingerprint';
@@ -194,7 +195,7 @@ function asExternal(kind: Kind, { name: stack, model }: DeclaredStack, now: Serv
 
 /**
  * Lists what would end with the swarm and isn't the environment's, such as `service notes`. Configs and secrets of
- * other stacks aren't listed beside their services, nor are the records of releases.
+ * other stacks aren't listed beside their services, nor are the records of deployments.
  * @param ownStacks names of the environment's stacks
  */
 export function foreignContents(
@@ -214,7 +215,7 @@ export function foreignContents(
     ...loose('secret', secrets).sort(),
     ...loose(
       'config',
-      configs.filter((config) => !isOfHistory(config)),
+      configs.filter((config) => !isOfHistory(config) && !isUnfinishedConfig(config)),
     ).sort(),
   ];
 }

@@ -2,6 +2,7 @@
 import { isImageReference } from '../../../core/compose/image';
 import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/image-source';
 import { messageOf, StepError } from '../../../core/errors';
+import { SEE_OTHER_NODE } from '../../../core/failure-notes';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { nodeImage } from '../../../core/settings/node-image';
 import { type NodeImageInputs } from '../../../core/settings/values';
@@ -139,7 +140,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       this.run.failures.recordContained(context.urn, error);
       // All machines of a platform wait for the same build.
       if (!(error instanceof StepError) || this.run.isFirstTime(error.message)) throw error;
-      throw new StepError({ ...error.parts, cause: 'see the error of another node’s image', fix: undefined });
+      throw new StepError({ ...error.parts, cause: SEE_OTHER_NODE, fix: undefined });
     }
     // Only earlier runs can have set the label, so any list of this run will do.
     const node = await this.run.downNodes.nodeOf(name, context, Infinity);

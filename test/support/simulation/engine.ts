@@ -63,7 +63,7 @@ type Handler = (call: Call) => unknown;
 function routeOf(route: string): { handle: Handler; id: string } | undefined {
   const exact = ROUTES[route];
   if (exact) return { handle: exact, id: '' };
-  const pattern = /^(GET \/distribution|DELETE \/images)\//.test(route)
+  const pattern = /^(GET \/distribution|(GET|DELETE) \/images)\//.test(route)
     ? /^(\w+ \/\w+\/)(.*)()$/
     : /^(\w+ \/\w+\/)([^/]+)(.*)$/;
   const [, before = '', id = '', after = ''] = pattern.exec(route) ?? [];
@@ -82,6 +82,11 @@ const ROUTES: Partial<Record<string, Handler>> = {
   'POST /build/prune': () => ({}),
   'GET /containers/json': () => [],
   'GET /images/json': ({ machine }) => [...machine.images].map((name) => ({ Id: `sha256:${name}`, RepoTags: [name] })),
+  'GET /images/*': ({ machine, id }) => {
+    const name = id.replace(/\/json$/, '');
+    if (!machine.images.has(name)) throw new Refusal(404, `No such image: ${name}`);
+    return { Id: `sha256:${name}`, RepoTags: [name] };
+  },
   'DELETE /images/*': ({ machine, id }) => {
     machine.images.delete(id);
   },

@@ -5,7 +5,8 @@ import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type RunOnManager } from '../../../operations/access/access';
 import { readSwarm } from '../../../operations/access/services';
-import { healthOf, healthText } from '../../../operations/health/swarm';
+import { healthText } from '../../../operations/health/text';
+import { healthOf } from '../health';
 import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
 import { StackRun } from './stack-run';
@@ -59,7 +60,7 @@ export class VolumeScene {
   }
 
   async status(): Promise<string> {
-    return healthText('test', healthOf(await this.look()));
+    return healthText('test', healthOf(await this.look(), { name: 'test' }));
   }
 
   /** Returns the running tasks of a service. */

@@ -1,7 +1,14 @@
 import fc from 'fast-check';
 import { unmentionedVolumes } from '../../../operations/backup/result';
 import stateScript from '../../../operations/health/backup-state.sh';
-import { type BackupHealth, backupHealthOf, backupHealthText, unknownBackup } from '../../../operations/health/backups';
+import {
+  type BackupHealth,
+  backupHealthOf,
+  backupFindings,
+  backupsTable,
+  unknownBackup,
+} from '../../../operations/health/backups';
+import { findingText } from '../../../operations/health/findings';
 import { BackupRoot } from '../../support/backup-root';
 
 const NOW = Date.parse('2026-12-20T12:00:00Z') / 1000;
@@ -9,6 +16,9 @@ const GOOD = '2026-12-20T03:00:00Z\n0\nvolume a: saved in 1 s\n';
 const BAD = '2026-12-20T03:00:00Z\n1\nvolume a: saved in 1 s\nvolume b: failed: no node has it\n';
 const output = (dueInHours: number, result: string, activity = 'idle', timer = 'active'): string =>
   [NOW, NOW + dueInHours * 3600, timer, activity, 'current', result].join('\n');
+
+const backupHealthText = (environment: string, backups: BackupHealth[]): string =>
+  [backupsTable(backups), ...backupFindings(environment, backups).map(findingText)].join('\n');
 
 describe('the backups of a node', () => {
   it.each([

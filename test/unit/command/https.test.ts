@@ -7,7 +7,8 @@ import { checkDns } from '../../../command/deploy/dns';
 import { renderHttps } from '../../../command/deploy/https-summary';
 import {
   type CertificateHealth,
-  certificatesText,
+  certificateFindings,
+  certificatesTable,
   judgeCertificate,
   lastOrderError,
   type Served,
@@ -151,9 +152,10 @@ describe('DNS', () => {
       '  new.org  A  11.0.0.2',
       '',
     ]);
-    expect(warnings).toEqual(['new.org is not in DNS yet', 'new.org on node1, node2: no certificate: NXDOMAIN']);
-    expect(certificatesText(certificates)).toMatch(
-      /^here\.org +node2 +acme +valid +2027-03-26T00:00:00Z$[^]*NXDOMAIN$/m,
+    expect(warnings).toEqual(['new.org is not in DNS yet']);
+    expect(certificatesTable(certificates)).toMatch(/^here\.org +node2 +acme +valid +2027-03-26T00:00:00Z$/m);
+    expect(certificateFindings(certificates).map(({ message }) => message)).toContain(
+      'new.org on node1, node2: no certificate: NXDOMAIN',
     );
   });
 });

@@ -25,8 +25,8 @@ const outputs: Outputs = {
 describe('the summary', () => {
   const text = renderSummary('dev', outputs, new Map([['http://127.77.0.14/', 'ok']]), [], {
     services: [
-      { stack: 'home', service: 'httpd', tasks: '2/2' },
-      { stack: 'home', service: 'idle', tasks: '1/1' },
+      { name: 'home_httpd', tasks: '2/2' },
+      { name: 'home_idle', tasks: '1/1' },
     ],
   });
   const lines = text.split('\n');

@@ -3,12 +3,8 @@ import type { ApiPort, ApiService, ApiTask } from '../../../core/docker/types';
 import { type PortRules, runningPorts } from '../../../core/hosts/published-ports';
 import { nameOf } from '../../../core/swarm/membership/nodes';
 import type { ConnectedMachine } from '../../../operations/access/access';
-import {
-  type PortReach,
-  reachabilityProblems,
-  reachabilityWarnings,
-  readReachability,
-} from '../../../operations/health/reachability';
+import { type PortReach, readReachability } from '../../../operations/health/reachability';
+import { portProblems, portWarnings } from '../../support/health';
 import { scriptOf } from '../../support/simulation/shell';
 import { SimulatedMachine } from '../../support/simulation/machine';
 import { aNode, aService, aTask } from '../core/swarm/builders';
@@ -87,7 +83,7 @@ async function probe(situation: Situation): Promise<{ found: PortReach[]; proble
   return {
     found,
     calls,
-    problems: [...reachabilityProblems(found, 'broken'), ...reachabilityProblems(found, 'unknown')],
+    problems: portProblems(found),
   };
 }
 
@@ -195,7 +191,7 @@ it.each<[string, Situation]>([
 it('an unused port beside a working one gets one warning', async () => {
   const results = { 'node1 own/9229': 'refused', 'node2 own/9229': 'refused' };
   const { found, problems } = await probe({ ports: [tcp(8080), tcp(9229, 9229)], results });
-  expect([problems, reachabilityWarnings(found)]).toEqual([
+  expect([problems, portWarnings(found)]).toEqual([
     [],
     ['nothing answers at port 9229/tcp of shop_web: the service doesn’t listen there'],
   ]);

@@ -3,7 +3,8 @@ import { serviceSpecs } from '../../../core/compose/swarm-spec';
 import type { ApiService, ApiTask } from '../../../core/docker/types';
 import { mapValues } from '../../../core/records';
 import type { ConnectedMachine } from '../../../operations/access/access';
-import { readRoutes, routeProblems, routeState } from '../../../operations/health/routes';
+import { findingText } from '../../../operations/health/findings';
+import { readRoutes, routeFindings, routeState } from '../../../operations/health/routes';
 import { modelOf, read } from '../../support/https/settings';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
@@ -49,7 +50,7 @@ async function routesWith(
         Promise.resolve(results[Hostname] ? (machine(Hostname) as ConnectedMachine) : undefined),
     },
   );
-  return [routeState(routes), ...routeProblems(routes, 'broken'), ...routeProblems(routes, 'unknown')];
+  return [routeState(routes), ...routeFindings(routes).map(findingText)];
 }
 
 it('a site is well if all proxies reach its service', async () => {
@@ -78,7 +79,7 @@ it('a service that takes connections and never answers is not well', async () =>
 it('a proxy that can’t be asked is not taken for one that works', async () => {
   expect(await routesWith({ node2: 'ok' })).toEqual([
     'the service was not tried',
-    'it is unknown whether the proxy on node1 can reach shop_web:8080: there is no login for node1',
+    'warning: it is unknown whether the proxy on node1 can reach shop_web:8080: there is no login for node1',
   ]);
 });
 

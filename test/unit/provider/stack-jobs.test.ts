@@ -1,7 +1,7 @@
 /** Services that come to an end by themselves, deployed on a simulated swarm. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readSwarm } from '../../../operations/access/services';
-import { healthOf } from '../../../operations/health/swarm';
+import { healthOf } from '../../support/health';
 import type * as simulatedTime from '../../support/simulated-time';
 import { refusalOf, Scene } from '../../support/simulation/scene';
 import { changeByHand } from '../../support/simulation/stack-run';

@@ -4,7 +4,8 @@ import { type ServiceSpec } from '../../../../core/docker/types';
 import { quote } from '../../../../core/ssh/shell';
 import { jobStateOf, suspended, withoutRuns, withSchedule } from '../../../../core/swarm/schedules/marks';
 import { withPlacement } from '../../../../core/swarm/volumes/marks';
-import { jobHealthOf, jobHealthText } from '../../../../operations/health/jobs';
+import { findingText } from '../../../../operations/health/findings';
+import { jobFindings, jobHealthOf, jobsTable } from '../../../../operations/health/jobs';
 import calendar from '../../../../operations/schedules/program/calendar.sh';
 import runs from '../../../../operations/schedules/program/runs.sh';
 import service from '../../../../operations/schedules/program/service.sh';
@@ -141,7 +142,8 @@ describe('during a run, a manager', () => {
 describe('status', () => {
   const textOf = (Spec: ServiceSpec, now: number): string => {
     const found = { ID: 'job', Version: { Index: 9 }, CreatedAt: '', UpdatedAt: '', Spec };
-    return jobHealthText('prod', [jobHealthOf(found, [], jobStateOf(Spec).due, NOON + now)]);
+    const jobs = [jobHealthOf(found, [], jobStateOf(Spec).due, NOON + now)];
+    return [jobsTable(jobs), ...jobFindings('prod', jobs).map(findingText)].join('\n\n');
   };
 
   it.each<[string, ServiceSpec, number, RegExp]>([

@@ -105,3 +105,13 @@ describe('a second crash', () => {
     fc.assert(property, { seed: 1 });
   });
 });
+
+it('a task that waits for a node, as that of a scheduled job does, is no service that is starting', () => {
+  const waiting = timed(
+    0,
+    1,
+    { state: 'pending', error: 'no suitable node (scheduling constraints not satisfied)' },
+    db,
+  );
+  expect(judge([crashed(0, 20), crashed(25, 45), timed(45, 50)], 50, { tasks: [waiting] }).kind).toBe('repeated');
+});

@@ -1,5 +1,8 @@
 import { taskTable } from '../../../../command/services/tasks';
-import { failingService, withEnvironmentNames, healthOf, healthText } from '../../../../operations/health/swarm';
+import { failingService } from '../../../../operations/health/services';
+import { healthText } from '../../../../operations/health/text';
+import { verdictOn } from '../../../../operations/health/verdict';
+import { healthOf } from '../../../support/health';
 import { aNode, aService, aTask } from './builders';
 import { running } from './judge';
 
@@ -12,13 +15,13 @@ const web = aService();
 describe('a swarm', () => {
   it('lists a node that has lost its host name by its name in the environment, and warns', () => {
     const nodes = [...managers, aNode({ name: 'm11', address: '10.0.0.4' })];
-    const health = healthOf({ nodes, services: [web], tasks: running(web, 'node1', 'node2', 'm11') });
     const machines = [
-      { name: 'Node1', address: '10.0.0.1' },
-      { name: 'node4', address: '10.0.0.4' },
+      { name: 'Node1', address: '10.0.0.1', role: 'manager' },
+      { name: 'node4', address: '10.0.0.4', role: 'worker' },
     ];
-    const text = healthText('home', withEnvironmentNames(health, machines));
-    expect(text).toMatch(/^node2 .*\nnode4 +worker +ready[^]*^home_web +3\/3 +node4 node1 node2$/m);
+    const look = { nodes, services: [web], tasks: running(web, 'node1', 'node2', 'm11') };
+    const text = healthText('home', healthOf(look, { nodes: machines }));
+    expect(text).toMatch(/^node2 .*\nnode4 +worker +ready[^]*^home_web +3\/3 +node1 node2 node4$/m);
     expect(text.match(/^warning: .*/gm)).toEqual([expect.stringContaining('node4 has the host name m11')]);
   });
 
@@ -68,7 +71,8 @@ describe('a swarm', () => {
     expect(health.services).toMatchObject([{ running: 2, desired: 3, failedTask: failed.ID }]);
     const diagnosis = { log: ['no database', 'ending'], fix: 'start it' };
     const services = health.services.map((service) => ({ ...service, diagnosis }));
-    expect(healthText('home', { ...health, services })).toContain(
+    const declared = { name: 'home', stacks: [], isOff: false, hasOpenRun: false };
+    expect(healthText('home', verdictOn(declared, { ...health, services }))).toContain(
       [
         'home_web: 2/3 running',
         '  replica 3 has ended, and its restart policy does not restart it',

@@ -1,0 +1,40 @@
+/** Collects from an environment's state what its deployments have declared, for the verdict on its health. */
+import { type DeclaredEnvironment } from '../operations/health/declared';
+import { backupNodesAmong } from './data/backup-nodes';
+import { type RunningEnvironment } from './open';
+import { hasSucceededSince } from './project/state/history';
+import { isSwitchedOff } from './project/state/unfinished';
+import {
+  encryptedResourcesOf,
+  exposuresOf,
+  filteringNodesAmong,
+  httpsAmong,
+  pendingAmong,
+  stacksAmong,
+} from './stored';
+
+/** @param hasOpenRun true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
+export function declaredIn(running: RunningEnvironment, hasOpenRun = false): DeclaredEnvironment {
+  const { environment, resources, nodes } = running;
+  const stacks = stacksAmong(resources);
+  const backupNodes = backupNodesAmong(resources);
+  let hasOldFilters: boolean | undefined;
+  return {
+    name: environment,
+    nodes,
+    stacks,
+    exposures: exposuresOf(stacks),
+    backupNodes,
+    backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {})),
+    filteringNodes: filteringNodesAmong(resources),
+    https: httpsAmong(resources),
+    pending: pendingAmong(resources),
+    isOff: isSwitchedOff(running),
+    hasOpenRun,
+    isReplacingFilters: () =>
+      (hasOldFilters ??= encryptedResourcesOf(running).some(
+        ({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld,
+      )),
+    wasDeployedSince: (time) => hasSucceededSince(running, Date.parse(time)),
+  };
+}

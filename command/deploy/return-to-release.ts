@@ -1,0 +1,78 @@
+/** Carries out a rollback, and lets Pulumi's state know of it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { commandLine } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { readText } from '../../core/read-text';
+import { type History, type Release } from '../../core/swarm/releases/history';
+import { type RollbackPlan } from '../../core/swarm/releases/rollback';
+import { DEFAULT_CONVERGE_SECONDS, withDefaultLimits } from '../../operations/access/limits';
+import { loggingContext } from '../../operations/context';
+import { provideBuiltImages, rollBackStack } from '../../operations/stacks/rollback';
+import { type RunningEnvironment } from '../open';
+import { environmentFile } from '../project/environment-file';
+import { builtImagesAmong, type StoredStack } from '../stored';
+import { type NamedEnvironment } from '../target';
+
+/** @throws StepError if a service fails; the stack then runs what it ran before */
+export async function returnToRelease(
+  running: RunningEnvironment,
+  stored: StoredStack,
+  { history, to, plan }: { history: History; to: Release; plan: RollbackPlan },
+): Promise<void> {
+  const { environment, onManager, machineOf, signal } = running;
+  const { name: stack, registries = {}, convergeTimeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = stored;
+  const context = loggingContext(stack, signal, (_, message) => {
+    console.log(`${stack}  ${message}`);
+  });
+  const { installSeconds } = withDefaultLimits(running.nodes[0]?.limits);
+  const images = builtImagesAmong(running.resources);
+  const machines = running.nodes.map((node) => ({ ...node, images: images.get(node.name) }));
+  await provideBuiltImages({ ...plan, time: to.time }, machines, running, installSeconds, context);
+  await refreshingAfter(running, stored, () =>
+    rollBackStack({ environment, stack, history, to, registries, limitSeconds, machineOf }, onManager, context),
+  );
+}
+
+/**
+ * Lets Pulumi's state know of the rollback, also of a failed one: without a refresh, `up` compares the files only with
+ * the state. If that fails, the next `up` on this computer refreshes.
+ */
+async function refreshingAfter(
+  running: RunningEnvironment,
+  { urn }: StoredStack,
+  work: () => Promise<void>,
+): Promise<void> {
+  const { project, environment, signal } = running;
+  const [wasUnfinished, neededRefresh] = [project.isUnfinished(environment), project.needsRefresh(environment)];
+  project.noteUnfinished(environment);
+  try {
+    await work();
+  } finally {
+    if (!signal.aborted && refresh(running, urn) && !neededRefresh) {
+      if (wasUnfinished) project.noteFailedRelease(environment);
+      else project.noteFinished(environment);
+    }
+  }
+}
+
+/** Refreshes one resource. @returns false, after a warning, if that fails */
+function refresh({ project, environment }: NamedEnvironment, urn: string): boolean {
+  // Pulumi would write a new salt into the file of a commit from before the first `up`.
+  const folder = mkdtempSync(path.join(tmpdir(), 'swarm-refresh-'));
+  const copy = path.join(folder, 'Pulumi.yaml');
+  try {
+    const read = readText(environmentFile(project, environment));
+    writeFileSync(copy, 'text' in read ? read.text : '');
+    const options = ['--stack', environment, '--config-file', copy, '--target', urn, '--yes', '--skip-preview'];
+    const { status, stdout, stderr } = project.tryPulumi(['refresh', ...options]);
+    if (status === 0) return true;
+    const reason = /error: (.*)/.exec(stderr + stdout)?.[1] ?? `exit status ${String(status)}`;
+    const fix = `on another computer, deploy with ${commandLine('up', environment, '--refresh')}`;
+    console.error(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
+    return false;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,45 @@
+/** Reads the state for a verdict. To decrypt it, Pulumi derives a key, which takes longer than all the rest. */
+import { isRecord } from '../core/records';
+import { SIGNATURE_KEY } from '../core/state/values';
+import { requireState } from './project/state/presence';
+import { deploymentInFile, exportState, type StoredResource } from './stored';
+import type { NamedEnvironment } from './target';
+
+/**
+ * Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none.
+ * @param options `withLogins` also counts the logins for registries, which explain why a pull fails
+ */
+export function exportForVerdict(target: NamedEnvironment, { withLogins = false } = {}): string {
+  requireState(target);
+  const deployment = deploymentInFile(target);
+  const isEnough = deployment?.resources?.every((resource) => !hasNeededSecret(resource, withLogins));
+  return isEnough ? JSON.stringify({ deployment }) : exportState(target);
+}
+
+function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: boolean): boolean {
+  const { name, model, portRules, convergeTimeoutSeconds, registries, volumes }: Record<string, unknown> = {
+    ...inputs,
+  };
+  const read: Record<string, unknown> = {
+    'pulumi:providers:swarm': inputs,
+    'swarm:index:Node': inputs,
+    'swarm:index:Stack': { name, model, portRules, convergeTimeoutSeconds, ...(withLogins && { registries }) },
+    // Only the names of the volumes are read.
+    'swarm:index:Backup': isRecord(volumes) && SIGNATURE_KEY in volumes ? volumes : undefined,
+    'pulumi:pulumi:Stack': accessOf(outputs),
+  };
+  // The variables of services are of no interest.
+  return JSON.stringify([read[type]], (key, value: unknown) =>
+    key === 'environment' && !isService(value) ? undefined : value,
+  ).includes(SIGNATURE_KEY);
+}
+
+/** A service may have the name `environment` too. */
+function isService(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && 'deploy' in value;
+}
+
+/** Returns the output `access.https`, or all of `access` if that is one secret. */
+function accessOf({ access }: { access?: { https?: unknown } } = {}): unknown {
+  return typeof access === 'object' && SIGNATURE_KEY in access ? access : access?.https;
+}

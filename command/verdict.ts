@@ -1,0 +1,52 @@
+/** Ends a command that has changed an environment, with the verdict that `status` would give. */
+import { messageOf } from '../core/errors';
+import { withDefaultLimits } from '../operations/access/limits';
+import { ForeignSwarm } from '../operations/access/ownership';
+import { type Finding, findingText, isProblem } from '../operations/health/findings';
+import { awaitHealth, type Patience, type Scope, type Settled } from '../operations/health/settle';
+import { declaredIn } from './declared';
+import { recordSuccess } from './deploy/undone';
+import { type RunningEnvironment } from './open';
+
+interface Occasion extends Pick<Patience, 'isComing'> {
+  /** The options for Pulumi of a run that has just succeeded, and so has done what earlier runs left undone. */
+  finished?: readonly string[];
+}
+
+/** Waits for services and ports that may still be starting. @throws Error if no manager answers */
+export async function settle(running: RunningEnvironment, scope: Scope, occasion: Occasion = {}): Promise<Settled> {
+  const { isComing, finished } = occasion;
+  const { downSeconds: nodeSeconds } = withDefaultLimits(running.nodes[0]?.limits);
+  try {
+    if (finished) await recordSuccess(running, finished);
+    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isComing, status: console.error });
+  } catch (error) {
+    if (error instanceof ForeignSwarm || running.signal.aborted) throw error;
+    throw new Error(`it is unknown whether ${running.environment} is running: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/**
+ * Prints the findings. A problem outside the command's scope is a warning, as it mustn't fail a release during an outage.
+ * @param advice to print too. Default: none
+ * @throws Error with the problems within the scope
+ */
+export function reportVerdict(
+  environment: string,
+  { health, failures }: Settled,
+  advice: readonly Finding[] = [],
+): void {
+  const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
+  for (const finding of [...others, ...advice])
+    console.error(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
+  if (failures.length > 0) {
+    const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));
+    throw new Error([`not everything in ${environment} is running`, ...lines].join('\n'));
+  }
+  console.log(`${environment}: ${health.isHealthy ? 'healthy' : 'unhealthy, see the warnings above'}`);
+}
+
+/** Fails unless some services work. */
+export async function requireServices(running: RunningEnvironment, hasService: Scope['hasService']): Promise<void> {
+  reportVerdict(running.environment, await settle(running, { hasService }));
+}

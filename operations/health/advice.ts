@@ -1,0 +1,53 @@
+/** Names what is no problem today, and will hurt later. */
+import { page, subcommandLine } from '../../core/command-line';
+import { type ServiceSpec } from '../../core/docker/types';
+import { hasUnlimitedLog, type LogDefault } from '../../core/swarm/services/log-limit';
+import { isAnyJob } from '../../core/swarm/services/mode';
+import { dataVolumes } from '../../core/swarm/volumes/location';
+import { type DeclaredEnvironment } from './declared';
+import { type Finding } from './findings';
+
+/** The variables that give the visualizer a receiver: stacks/visualizer/alarms. */
+const RECEIVER = /^VISUALIZER_(NTFY_URL|WEBHOOK_URL|MAIL_TO)(_FILE)?=./;
+
+/** @param specs of the declared services, as they run @param logDefaults of the engines that have answered */
+export function adviceOn(
+  { name: environment, backedUpVolumes }: Pick<DeclaredEnvironment, 'name' | 'backedUpVolumes'>,
+  specs: readonly ServiceSpec[],
+  logDefaults: readonly LogDefault[],
+): Finding[] {
+  const findings: Finding[] = [];
+  const volumes = [...new Set(specs.flatMap((spec) => dataVolumes(spec, specs)))].sort();
+  const unsaved = volumes.filter((volume) => !backedUpVolumes.includes(volume));
+  if (unsaved.length > 0) {
+    const fix = `list each under backup.volumes, or mark it as disposable; see ${page('backups.md')}`;
+    findings.push({
+      severity: 'advice',
+      kind: 'backup',
+      message: `volumes without a backup: ${unsaved.join(', ')}`,
+      fix,
+    });
+  }
+  // The log of a job ends with its run.
+  const growing = specs.filter((spec) => !isAnyJob(spec) && logDefaults.some((one) => hasUnlimitedLog(spec, one)));
+  if (growing.length > 0) {
+    const message = `logs without a limit: ${growing
+      .map(({ Name }) => Name)
+      .sort()
+      .join(', ')}`;
+    const fix = `set logging.options.max-size for each, or a limit for the engines; see ${page('docker.md#logs-on-engines-without-a-limit')}`;
+    findings.push({ severity: 'advice', kind: 'logs', message, fix });
+  }
+  const sendsAlarms = ({ TaskTemplate }: ServiceSpec): boolean =>
+    TaskTemplate.ContainerSpec?.Env?.some((variable) => RECEIVER.test(variable)) ?? false;
+  if (specs.length > 0 && !specs.some(sendsAlarms)) {
+    const fix = subcommandLine('add visualizer', environment, '--alarms ntfy');
+    findings.push({
+      severity: 'advice',
+      kind: 'alarms',
+      message: 'no alarms are set up, so nobody is told of a failure',
+      fix,
+    });
+  }
+  return findings;
+}

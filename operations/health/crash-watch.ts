@@ -1,0 +1,43 @@
+/** Follows the crashes that a command sees while it waits for its verdict. */
+import { type ApiTask } from '../../core/docker/types';
+import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { type CrashVerdict, isCrash, judgeCrashes } from '../../core/swarm/services/crashes';
+import { isAnyJob } from '../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { TaskHistory } from '../../core/swarm/services/task-history';
+import { lastOf } from '../../core/swarm/services/tasks';
+
+export class CrashWatch {
+  private readonly history = new TaskHistory();
+  /** Ids of the crashed tasks that no successor had outlasted when they were first seen. Earlier crashes are history. */
+  private readonly counted = new Set<string>();
+  /** When each task that has started during the watch was first seen running, by id. The nodes' clocks may differ. */
+  private readonly runningSince = new Map<string, number>();
+  /** Ids of the tasks that were running at the first look. */
+  private older?: Set<string>;
+
+  /** @param isWanted by the name of a service */
+  constructor(private readonly isWanted: (service: string) => boolean) {}
+
+  /** @param now milliseconds since 1970 @returns the verdict for each service, by its name */
+  judge(look: SwarmSnapshot, now: number): Map<string, CrashVerdict> {
+    const tasks = this.history.add(look.tasks);
+    const running = look.tasks.filter(({ Status }) => Status.State === 'running').map(({ ID }) => ID);
+    const { runningSince } = this;
+    this.older ??= new Set(running);
+    for (const id of running) if (!this.older.has(id) && !runningSince.has(id)) runningSince.set(id, now);
+    const watched = look.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
+    const verdicts = judgeConvergence(watched, tasks, look.nodes).services.map(({ name, places }) => {
+      const counted = [...places].map(([place, own]) => [place, this.withoutOldCrashes(place, own, now)] as const);
+      return [name, judgeCrashes(new Map(counted), now, { tasks: look.tasks, runningSince })] as const;
+    });
+    return new Map(verdicts);
+  }
+
+  private withoutOldCrashes(place: string, tasks: readonly ApiTask[], now: number): ApiTask[] {
+    const last = lastOf(tasks.filter(isCrash));
+    const others = tasks.filter((task) => !isCrash(task));
+    if (last && judgeCrashes(new Map([[place, [last, ...others]]]), now).kind === 'waiting') this.counted.add(last.ID);
+    return [...others, ...tasks.filter(({ ID }) => this.counted.has(ID))];
+  }
+}

@@ -1,0 +1,81 @@
+/** What an environment has declared in its deployments. A swarm doesn't know that, and the files may have changed since. */
+import { type PortModel, type StackModel } from '../../core/compose/model';
+import { type ServiceSpec } from '../../core/docker/types';
+import { type Exposure } from '../../core/hosts/published-ports';
+import { type MachineEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
+import { currentRelease, type History } from '../../core/swarm/releases/history';
+import { isJob } from '../../core/swarm/services/mode';
+import { type PendingChange } from './pending';
+import { type DeployedHttps } from './read-certificates';
+
+export interface DeclaredNode extends NodeEndpoint {
+  role: string;
+  /** Default: active. */
+  availability?: string;
+}
+
+export interface DeclaredStack {
+  urn: string;
+  name: string;
+  model?: StackModel;
+  /** True if its last deployment has failed. */
+  hasFailed: boolean;
+  convergeTimeoutSeconds?: number;
+}
+
+export interface DeclaredEnvironment {
+  name: string;
+  nodes: readonly DeclaredNode[];
+  stacks: readonly DeclaredStack[];
+  exposures: readonly Exposure[];
+  /** The nodes that make backups. */
+  backupNodes: readonly MachineEndpoint[];
+  /** Names of the volumes that have backups. */
+  backedUpVolumes: readonly string[];
+  /** The nodes that have rules for published ports. */
+  filteringNodes: readonly MachineEndpoint[];
+  https?: DeployedHttps;
+  /** The changes that wait for nodes. */
+  pending: readonly PendingChange[];
+  /** True if `off` has stopped the services, and no `on` has followed. */
+  isOff: boolean;
+  /** True if a deployment is running now, or was killed. */
+  hasOpenRun: boolean;
+  /** Returns true if old port filters are still to be deleted, as after a failed release. */
+  isReplacingFilters: () => boolean;
+  /** Returns true if a complete deployment has succeeded since this time, in the format of RFC 3339. */
+  wasDeployedSince: (time: string) => boolean;
+}
+
+export interface DeclaredService {
+  /** Its name in the swarm. */
+  name: string;
+  stack: string;
+  /** Undefined for a global service. */
+  replicas?: number;
+  /** Default: unknown. */
+  ports?: readonly PortModel[];
+  /** Its spec in the release that should run. Default: unknown. */
+  released?: ServiceSpec;
+}
+
+/** Lists the services that a stack should have: after a rollback or a failed deployment, those of the release that runs. */
+export function declaredServices(
+  { name: stack, model, hasFailed }: Omit<DeclaredStack, 'urn'>,
+  history: History = { releases: [] },
+): DeclaredService[] {
+  // Neither a rollback nor the undoing of a deployment brings a job back.
+  const specs = currentRelease(history)?.services.filter(({ Mode }) => !isJob(Mode));
+  // After a failure, some services may have kept their new version.
+  const releasedAs = (name: string): ServiceSpec | undefined =>
+    hasFailed ? undefined : specs?.find(({ Name }) => Name === name);
+  if (specs && (hasFailed || history.rolledBackTo !== undefined)) {
+    return specs.map(({ Name: name, Mode }) => {
+      return { name, stack, replicas: Mode.Replicated?.Replicas, released: releasedAs(name) };
+    });
+  }
+  return Object.entries(model?.services ?? {}).map(([service, { deploy, ports }]) => {
+    const name = `${stack}_${service}`;
+    return { name, stack, replicas: deploy.replicas, ports: hasFailed ? undefined : ports, released: releasedAs(name) };
+  });
+}

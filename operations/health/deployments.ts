@@ -1,0 +1,92 @@
+/** Finds stacks that don't run what their files say, and whatever else the last deployment has left undone. */
+import { commandLine } from '../../core/command-line';
+import { STACK_LABEL } from '../../core/compose/objects';
+import type { ApiSwarmFile } from '../../core/docker/types';
+import { SEE_OTHER_NODE } from '../../core/failure-notes';
+import { grouped } from '../../core/records';
+import { nameOf, typeOf } from '../../core/state/urn';
+import { currentRelease, type History, historyOf, isOfHistory } from '../../core/swarm/releases/history';
+import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { type DeclaredEnvironment, type DeclaredStack } from './declared';
+import { type Finding } from './findings';
+
+export interface ReleaseNotice {
+  stack: string;
+  /** `failed`: its last deployment has failed. */
+  state: 'rolled back' | 'failed';
+  /** Number of its current release; absent if it has none that is known to be good. */
+  release?: number;
+  commit?: string;
+  /** Why the deployment has failed. Absent after a run of plain `pulumi`. */
+  error?: string;
+}
+
+/** More would hide the other findings. */
+const MOST_NAMED = 8;
+
+/** Returns the history of each stack, by its name. */
+export function historiesAmong(configs: readonly ApiSwarmFile[]): Map<string, History> {
+  const byStack = grouped(configs.filter(isOfHistory), ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '');
+  return new Map([...byStack].map(([stack, own]) => [stack, historyOf(own)]));
+}
+
+export function releaseNotices(
+  stacks: readonly DeclaredStack[],
+  histories: ReadonlyMap<string, History>,
+  undone: readonly UndoneStep[] = [],
+): ReleaseNotice[] {
+  const notices = stacks.flatMap(({ name: stack, urn, hasFailed }): ReleaseNotice[] => {
+    const history = histories.get(stack) ?? { releases: [] };
+    const isRolledBack = history.rolledBackTo !== undefined;
+    const { error } = undone.find((step) => step.urn === urn) ?? {};
+    // The state still has the failure that a rollback has answered.
+    const isFailed = error !== undefined || (hasFailed && !isRolledBack);
+    if (!isFailed && !isRolledBack) return [];
+    // Otherwise the current release may be the one that has failed.
+    const { number: release, commit } = (hasFailed || isRolledBack ? currentRelease(history) : undefined) ?? {};
+    return [{ stack, state: isFailed ? 'failed' : 'rolled back', release, commit, error }];
+  });
+  return notices.sort((one, other) => (one.stack < other.stack ? -1 : 1));
+}
+
+export function deploymentFindings(
+  { name: environment, stacks, hasOpenRun }: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'hasOpenRun'>,
+  notices: readonly ReleaseNotice[],
+  unfinished: UnfinishedDeployment | undefined,
+): Finding[] {
+  const up = commandLine('up', environment);
+  const fix = `correct the cause or take the change back, then run: ${up}`;
+  const findings = notices.map(({ stack, state, release, commit, error }): Finding => {
+    const name = `release ${release}${commit === undefined ? '' : ` (${commit})`}`;
+    if (state === 'rolled back') {
+      const message = `stack ${stack} is rolled back to ${name}; ${up} deploys what the files say`;
+      return { severity: 'intended', kind: 'deployment', message };
+    }
+    const good = release === undefined ? '' : `; the last good one is ${name}`;
+    return problem(`stack ${stack}: its last deployment has failed${good}`, fix, error === undefined ? [] : [error]);
+  });
+  const failedUrns = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
+  const others = unfinished?.steps.filter(({ urn }) => !failedUrns.some((stack) => stack.urn === urn)) ?? [];
+  const errors = others.flatMap(({ error }) => error ?? []).filter((error) => !error.endsWith(SEE_OTHER_NODE));
+  if (others.length > 0) findings.push(problem(`the last deployment has left undone: ${listOf(others)}`, fix, errors));
+  if (unfinished?.steps.length === 0) findings.push(problem('the last deployment was interrupted', up));
+  if (hasOpenRun) findings.push(problem('a deployment is running now, or was killed', `unless it is running: ${up}`));
+  return findings;
+}
+
+function problem(message: string, fix: string, details: readonly string[] = []): Finding {
+  return { severity: 'problem', kind: 'deployment', message, details: [...new Set(details)].slice(0, MOST_NAMED), fix };
+}
+
+function listOf(steps: readonly UndoneStep[]): string {
+  const names = [...new Set(steps.map(({ urn }) => describeResource(urn)))];
+  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
+  return names.slice(0, MOST_NAMED).join(', ') + more;
+}
+
+/** Returns `stack shop`, `image shop-web` or `port filter node2`. */
+function describeResource(urn: string): string {
+  const kind = typeOf(urn).replace(/.*:/, '');
+  if (kind === 'NodeImage') return `image ${nameOf(urn).replace(/^[^/]*\//, '')}`;
+  return `${kind.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase()} ${nameOf(urn)}`;
+}

@@ -1,0 +1,49 @@
+/** Finds the changes by hand that keep a service from working as declared. `drift` finds all changes. */
+import { type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { portName } from '../../core/hosts/published-ports';
+import { fingerprintService } from '../../core/swarm/services/fingerprint';
+import { canonical } from '../../core/swarm/services/tasks';
+import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
+import { NOWHERE } from '../services/stop';
+import { type DeclaredService } from './declared';
+import { type ServiceHealth } from './services';
+
+/** The settings that decide which program runs, by their keys in a compose file. */
+const PROGRAM_KEYS = ['image', 'entrypoint', 'command', 'environment'];
+
+/** Adds to the health of a service's tasks how the service differs from its declaration. */
+export function comparedWith(declared: DeclaredService, { Spec }: ApiService, tasks: ServiceHealth): ServiceHealth {
+  const health = { ...tasks, stack: declared.stack };
+  // Its tasks have that as their problem.
+  if (replicasBeforeStop(Spec) !== undefined) return health;
+  const { replicas, ports = [], released } = declared;
+  const scaled = Spec.Mode.Replicated?.Replicas;
+  const isScaled = replicas !== undefined && scaled !== undefined && scaled !== replicas;
+  const isScaledDown = isScaled && scaled < replicas;
+  const isStopped = Spec.TaskTemplate.Placement?.Constraints?.includes(NOWHERE) ?? false;
+  const unpublished = ports.filter(
+    ({ target, published, protocol }) =>
+      !Spec.EndpointSpec?.Ports?.some(
+        ({ TargetPort, PublishedPort, Protocol = 'tcp' }) =>
+          TargetPort === target && Protocol === protocol && (!published || PublishedPort === published),
+      ),
+  );
+  const problems = [
+    ...(isScaledDown ? [`was scaled to ${scaled}, but is declared with ${replicas}`] : []),
+    ...(isStopped ? ['was stopped'] : []),
+    ...(unpublished.length > 0 ? [`no longer publishes port ${unpublished.map(portName).join(', ')}`] : []),
+  ];
+  const changed = released ? changedKeys(released, Spec) : [];
+  return {
+    ...health,
+    ...(isScaled && { declared: replicas }),
+    ...(changed.length > 0 && { changed }),
+    ...(problems.length > 0 && { state: isScaledDown || isStopped ? 'stopped' : 'unpublished' }),
+    problems: [...problems, ...health.problems],
+  };
+}
+
+function changedKeys(released: ServiceSpec, running: ServiceSpec): string[] {
+  const [before, now] = [fingerprintService(released, {}), fingerprintService(running, {})];
+  return PROGRAM_KEYS.filter((key) => canonical(before[key]) !== canonical(now[key]));
+}

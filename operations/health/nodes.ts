@@ -1,0 +1,177 @@
+/** Judges the nodes of a swarm, and compares them with the declared ones. */
+import { align } from '../../core/columns';
+import { commandLine, dockerCommand } from '../../core/command-line';
+import type { ApiNode } from '../../core/docker/types';
+import { type Usage, usageCells } from '../../core/hosts/usage';
+import { canonicalAddress } from '../../core/ip-addresses';
+import { addressOf, compareNames, isAt, isManager, isNamed, isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { quorumOf } from '../../core/swarm/membership/quorum';
+import { isDrainedByProvider } from '../update/drain';
+import { type DeclaredNode } from './declared';
+import { type Finding } from './findings';
+
+type Declared = Omit<DeclaredNode, 'connection'>;
+
+export interface NodeHealth {
+  /** Absent if the swarm has no entry for the node. */
+  id?: string;
+  name: string;
+  /** Its host name, if that is not its name in the environment. */
+  hostname?: string;
+  role: 'manager' | 'worker';
+  isLeader: boolean;
+  /** The state in Docker: ready, down, disconnected or unknown. `missing` if the swarm has no entry for it. */
+  state: string;
+  availability: string;
+  /** Who has drained or paused it; absent for an active node. */
+  inactiveBy?: 'file' | 'update' | 'hand';
+  address: string;
+  /** Version of Docker. */
+  engine: string;
+  /** True for an entry that stands for no node of the environment, such as that of an earlier machine. */
+  isUndeclared?: true;
+  /** True if its machine isn't in the swarm. */
+  isMissing?: true;
+  /** Undefined if the node is healthy. */
+  problem?: string;
+  /** Default: start the machine. */
+  fix?: string;
+  /** Something that isn't right, and doesn't make the swarm unhealthy. */
+  warning?: string;
+  /** Absent if the machine wasn't asked, or didn't answer. */
+  usage?: Usage;
+}
+
+export interface Quorum {
+  total: number;
+  reachable: number;
+  /** How many more managers can fail before the swarm loses quorum. */
+  spare: number;
+}
+
+export function quorumAmong(nodes: readonly ApiNode[]): Quorum {
+  const members = nodes.filter(isManager);
+  const reachable = members.filter(({ ManagerStatus }) => ManagerStatus?.Reachability === 'reachable').length;
+  return { total: members.length, reachable, spare: Math.max(0, reachable - quorumOf(members.length)) };
+}
+
+/** Returns a row for each entry of the swarm, and for each declared node that has none. */
+export function judgeNodes(entries: readonly ApiNode[], declared: readonly Declared[]): NodeHealth[] {
+  const found = new Map(declared.map((node) => [node, entryOf(node, entries)]));
+  const owners = new Map([...found].map(([node, entry]) => [entry, node]));
+  return [
+    ...entries.map((entry) => nodeHealth(entry, owners.get(entry))),
+    ...declared.filter((node) => !found.get(node)).map(missingNode),
+  ].sort((one, other) => compareNames(one.name, other.name));
+}
+
+/** A machine may have lost its host name, or have a stale entry besides its own. */
+function entryOf(node: Declared, entries: readonly ApiNode[]): ApiNode | undefined {
+  const own = [...entries.filter((entry) => isAt(entry, node)), ...entries.filter((entry) => isNamed(entry, node))];
+  return own.find(isReady) ?? own.find((entry) => isNamed(entry, node)) ?? own[0];
+}
+
+function nodeHealth(node: ApiNode, declared: Declared | undefined): NodeHealth {
+  const { ID, ManagerStatus, Spec, Status, Description } = node;
+  const problem = problemOf(node);
+  // Swarm knows host names, which a boot may have reset. An entry that is down may be that of an earlier machine.
+  const isRenamed = declared !== undefined && isReady(node) && !isNamed(node, declared);
+  return {
+    id: ID,
+    name: isRenamed ? declared.name : nameOf(node),
+    ...(isRenamed && { hostname: nameOf(node) }),
+    role: isManager(node) ? 'manager' : 'worker',
+    isLeader: ManagerStatus?.Leader ?? false,
+    state: Status.State,
+    availability: Spec.Availability,
+    ...(Spec.Availability !== 'active' && { inactiveBy: whoDeactivated(node, declared) }),
+    address: addressOf(node),
+    engine: Description.Engine.EngineVersion,
+    ...(!declared && { isUndeclared: true }),
+    ...(problem !== undefined && { problem }),
+  };
+}
+
+function whoDeactivated(node: ApiNode, declared: Declared | undefined): NodeHealth['inactiveBy'] {
+  if (node.Spec.Availability === declared?.availability) return 'file';
+  return isDrainedByProvider(node) ? 'update' : 'hand';
+}
+
+function problemOf(node: ApiNode): string | undefined {
+  if (!isReady(node)) return [node.Status.State, node.Status.Message].filter(Boolean).join(': ');
+  if (isManager(node) && node.ManagerStatus?.Reachability !== 'reachable') return 'unreachable for the other managers';
+  return undefined;
+}
+
+function missingNode({ name, role, address }: Declared): NodeHealth {
+  return {
+    name,
+    role: role === 'manager' ? 'manager' : 'worker',
+    isLeader: false,
+    state: 'missing',
+    availability: '-',
+    address: canonicalAddress(address),
+    engine: '-',
+    isMissing: true,
+    problem: 'is not in the swarm',
+  };
+}
+
+export function nodeFindings(environment: string, nodes: readonly NodeHealth[]): Finding[] {
+  const refresh = commandLine('up', environment, '--refresh');
+  return nodes.flatMap((node) => {
+    const { name, problem, warning, hostname, inactiveBy } = node;
+    const findings: Finding[] = [];
+    if (problem !== undefined) {
+      const fix = node.fix ?? (node.isMissing ? `let it join again: ${refresh}` : startFix(node));
+      findings.push({ severity: 'problem', kind: kindOf(node), message: `${name}: ${problem}`, fix });
+    }
+    if (warning !== undefined) findings.push({ severity: 'warning', kind: 'machine', message: `${name}: ${warning}` });
+    if (hostname !== undefined) {
+      const message = `${name} has the host name ${hostname}, which constraints on node.hostname go by`;
+      findings.push({ severity: 'warning', kind: 'machine', message, fix: `set it again: ${refresh}` });
+    }
+    if (inactiveBy === 'hand' || inactiveBy === 'update') findings.push(maintenanceFinding(environment, node));
+    return findings;
+  });
+}
+
+function kindOf({ isMissing, isUndeclared, state, problem }: NodeHealth): Finding['kind'] {
+  if (isMissing) return 'membership';
+  return !isUndeclared && (state !== 'ready' || problem?.startsWith('unreachable')) ? 'node' : 'machine';
+}
+
+function startFix({ role }: NodeHealth): string {
+  return role === 'manager'
+    ? 'start the machine; if it is lost for good, remove it from the environment file and make another node a manager'
+    : 'start the machine; its tasks run on other nodes in the meantime, unless they are pinned to it';
+}
+
+function maintenanceFinding(
+  environment: string,
+  { name, hostname = name, availability, inactiveBy }: NodeHealth,
+): Finding {
+  const state = availability === 'drain' ? 'drained' : 'paused';
+  const message =
+    inactiveBy === 'update'
+      ? `${name} is ${state} for an update of its machine; if that was interrupted, run it again`
+      : `${name} was ${state} by hand; to end that: ${activateCommand(environment, hostname)}`;
+  return { severity: 'intended', kind: 'node', message };
+}
+
+export function activateCommand(environment: string, hostname: string): string {
+  return dockerCommand(environment, `node update --availability active ${hostname}`);
+}
+
+export function quorumText({ total, reachable, spare }: Quorum): string {
+  const margin = spare === 0 ? 'if one more fails, the swarm loses quorum' : `${spare} more can fail`;
+  return `${reachable} of ${total} managers reachable, ${margin}`;
+}
+
+export function nodesTable(nodes: readonly NodeHealth[]): string {
+  const rows = nodes.map(({ name, role, isLeader, state, availability, address, engine, usage }) => [
+    ...[name, isLeader ? 'leader' : role, state, availability, address, engine],
+    ...usageCells(usage),
+  ]);
+  return align([['NODE', 'ROLE', 'STATE', 'AVAILABILITY', 'ADDRESS', 'DOCKER', 'MEMORY', 'DISK', 'LOAD'], ...rows]);
+}

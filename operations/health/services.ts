@@ -1,0 +1,203 @@
+/** Judges the services of a swarm, and compares them with the declared ones. */
+import type { ApiService, ApiTask } from '../../core/docker/types';
+import { compareNames, isReady } from '../../core/swarm/membership/nodes';
+import { needsDownNode } from '../../core/swarm/outage';
+import { isScheduled } from '../../core/swarm/schedules/marks';
+import { matchesConstraints } from '../../core/swarm/services/constraints';
+import { judgeService, type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { recentCrashLoops } from '../../core/swarm/services/failure-signs';
+import { isStoppedJob } from '../../core/swarm/services/jobs';
+import { isJob } from '../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { groupTasks, hasContainer, isComplete, isFailed, lastOf, reasonOf } from '../../core/swarm/services/tasks';
+import { reasonToWait, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
+import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
+import { type Diagnosis, type FailingService } from '../services/diagnose';
+import { type DeclaredService } from './declared';
+import { comparedWith } from './hand-changes';
+import { type NodeHealth } from './nodes';
+import { recentRestarts, type Restarts } from './restarts';
+
+export interface ServiceHealth {
+  name: string;
+  /** Absent for a service that the environment doesn't declare. */
+  stack?: string;
+  /** For a job, the number of tasks that have completed. */
+  running: number;
+  desired: number;
+  /** Number of replicas in the environment, if somebody has set another one in the swarm. */
+  declared?: number;
+  /** Which of `image`, `entrypoint`, `command` and `environment` differ from its release. */
+  changed?: string[];
+  /**
+   * Absent while swarm tries to keep the declared tasks running. `complete`: its work is done. `stopped`: it has fewer
+   * replicas than declared. `unpublished`: it lacks a declared port. `drained`: all its nodes are drained or paused.
+   */
+  state?: 'complete' | 'missing' | 'stopped' | 'unpublished' | 'drained';
+  /** Names of the nodes that it runs on. */
+  nodes: string[];
+  /** One problem per line; empty if the service is as declared. */
+  problems: string[];
+  /** What would end its problems without a command: new tasks, or the return of a node that is down. */
+  waitsFor?: 'tasks' | 'node';
+  /** Names of the drained or paused nodes that it waits for. */
+  drainedNodes?: string[];
+  restarts?: Restarts;
+  /** Id of a failed task, whose log may contain the cause. */
+  failedTask?: string;
+  /** What was found out about its problems, or else about its last restart. */
+  diagnosis?: Diagnosis;
+  /** A volume that it waits for, whose node is down or has left the swarm. */
+  missingVolume?: string;
+}
+
+export const PAUSED = 'its update is paused';
+
+const STOPPED_FOR_VOLUMES = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
+
+interface Surroundings {
+  look: SwarmSnapshot;
+  nodes: readonly NodeHealth[];
+  /** Milliseconds since 1970. */
+  now: number;
+}
+
+/** Returns a row for each service of the swarm and each declared one, except for scheduled jobs that are as declared. */
+export function judgeServices(declared: readonly DeclaredService[], surroundings: Surroundings): ServiceHealth[] {
+  const { look } = surroundings;
+  const byName = new Map(declared.map((service) => [service.name, service]));
+  const stateful = new Map(statefulServices(look).map((one) => [one.service, one]));
+  const tasks = groupTasks(look.tasks, ({ ServiceID }) => ServiceID);
+  const found = look.services.flatMap((service) => {
+    const own = byName.get(service.Spec.Name);
+    if (isScheduled(service.Spec)) return stoppedSchedule(service, own);
+    const health = judgeTasks(service, tasks.get(service.ID) ?? [], stateful.get(service), surroundings);
+    return own ? comparedWith(own, service, health) : health;
+  });
+  const present = new Set(look.services.map(({ Spec }) => Spec.Name));
+  const missing = declared.filter(({ name }) => !present.has(name)).map(missingService);
+  return [...found, ...missing].sort((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+function missingService({ name, stack, replicas = 0 }: DeclaredService): ServiceHealth {
+  return { name, stack, running: 0, desired: replicas, state: 'missing', nodes: [], problems: ['is not in the swarm'] };
+}
+
+function stoppedSchedule(service: ApiService, declared: DeclaredService | undefined): ServiceHealth[] {
+  if (!declared || service.Spec.Mode.Replicated?.Replicas !== 0 || declared.replicas === 0) return [];
+  return [comparedWith(declared, service, { name: declared.name, running: 0, desired: 0, nodes: [], problems: [] })];
+}
+
+function judgeTasks(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  stateful: StatefulService | undefined,
+  { look, nodes, now }: Surroundings,
+): ServiceHealth {
+  const { Spec, UpdateStatus } = service;
+  const judged = convergenceOf(service, tasks, look);
+  const { name, running, desired, line, errors, suspect, places } = judged;
+  const restarts = recentRestarts(places, now);
+  const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
+  if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [STOPPED_FOR_VOLUMES] };
+  if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
+  if (hasDoneItsWork(service, judged)) return { ...base, state: 'complete', problems: [] };
+  const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
+  const failing = (problems: string[]): ServiceHealth => ({
+    ...base,
+    problems: [...problems, ...paused],
+    ...(!judged.ended && { waitsFor: 'tasks' }),
+    ...(hasContainer(suspect) && { failedTask: suspect?.ID }),
+  });
+  if (running >= desired) {
+    const loops = recentCrashLoops(places, now);
+    if (loops.length === 0) return { ...base, problems: paused };
+    return failing([...loops, ...errors.filter((error) => !/ failed \d+ times$/.test(error))]);
+  }
+  const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
+  return needsDownNode(Spec, look.nodes)
+    ? { ...health, waitsFor: 'node' }
+    : inMaintenance(health, service, look, nodes);
+}
+
+/** The run of a global job on a node that has left the swarm counts no more. */
+function convergenceOf(service: ApiService, tasks: readonly ApiTask[], { nodes }: SwarmSnapshot): ServiceConvergence {
+  const isOnMember = ({ NodeID }: ApiTask): boolean => !NodeID || nodes.some(({ ID }) => ID === NodeID);
+  const onMembers = tasks.filter(isOnMember);
+  const counted = service.Spec.Mode.GlobalJob && onMembers.length > 0 ? onMembers : tasks;
+  return judgeService(service, counted, nodes);
+}
+
+/** Shows nodes by their names in the environment, and leaves out those that have left the swarm. */
+function nodeNames(judged: ServiceConvergence, nodes: readonly NodeHealth[]): string[] {
+  const names = judged.nodes.flatMap((hostname) => {
+    const named = nodes.filter((node) => (node.hostname ?? node.name) === hostname);
+    // Machines from one image may all have the same host name.
+    return named.length > 1 ? hostname : (named[0]?.name ?? []);
+  });
+  return names.sort(compareNames);
+}
+
+/** True for a job that has completed, and for a service that has ended successfully and isn't meant to be restarted. */
+function hasDoneItsWork({ Spec }: ApiService, { running, desired, places }: ServiceConvergence): boolean {
+  if (isJob(Spec.Mode)) return desired > 0 && running >= desired;
+  const mayEnd = (Spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any';
+  const ended = [...places.values()].flatMap((tasks) => lastOf(tasks) ?? []).filter(isComplete).length;
+  return mayEnd && running < desired && running + ended >= desired;
+}
+
+/** Marks a service all of whose nodes the user has drained or paused. That is no problem if the file says so. */
+function inMaintenance(
+  health: ServiceHealth,
+  { Spec }: ApiService,
+  look: SwarmSnapshot,
+  nodes: readonly NodeHealth[],
+): ServiceHealth {
+  const constraints = Spec.TaskTemplate.Placement?.Constraints ?? [];
+  const ids = look.nodes.filter((node) => matchesConstraints(node, constraints)).map(({ ID }) => ID);
+  const fitting = nodes.filter(({ id = '' }) => ids.includes(id));
+  const reasons = fitting.map(({ inactiveBy }) => inactiveBy);
+  if (fitting.length === 0 || !reasons.every((by) => by === 'file' || by === 'hand')) return health;
+  return {
+    ...health,
+    state: 'drained',
+    problems: reasons.includes('hand') ? health.problems : [],
+    waitsFor: undefined,
+    drainedNodes: fitting.map(({ name }) => name),
+  };
+}
+
+/** Returns what a diagnosis begins with; undefined if the problem isn't one of its tasks, or has its own explanation. */
+export function failingService(health: ServiceHealth, look: SwarmSnapshot): FailingService | undefined {
+  const { name, failedTask, restarts, problems, state } = health;
+  if (state !== undefined || (problems.length === 0 && !restarts)) return undefined;
+  const service = look.services.find(({ Spec }) => Spec.Name === name);
+  if (!service || replicasBeforeStop(service.Spec) !== undefined) return undefined;
+  const startingAt = (id?: string): FailingService => {
+    return { name, errors: [], suspect: look.tasks.find(({ ID }) => ID === id) };
+  };
+  if (problems.length === 0) return startingAt(restarts?.task);
+  if (isStoppedJob(service.Spec)) return startingAt(failedTask);
+  const judged = judgeService(service, look.tasks, look.nodes);
+  const stateful = statefulServices(look).find((one) => one.service === service);
+  return judged.suspect && !volumeProblem(judged, stateful).problems ? judged : undefined;
+}
+
+/** Explains a job that a failed deployment has stopped: swarm only says that no node meets its constraints. */
+function stoppedJobProblem(tasks: readonly ApiTask[]): Pick<ServiceHealth, 'problems' | 'failedTask'> {
+  const last = lastOf(tasks.filter((task) => isFailed(task) || isComplete(task)));
+  const failed = last && isFailed(last) ? last : undefined;
+  const reason = failed && reasonOf(failed);
+  return {
+    problems: ['stopped after its deployment failed; the next one runs it again', ...(reason ? [reason] : [])],
+    failedTask: hasContainer(failed) ? failed?.ID : undefined,
+  };
+}
+
+/** Explains a service that waits for its data: swarm only says that no node meets its constraints. */
+function volumeProblem({ running, desired }: ServiceConvergence, stateful?: StatefulService): Partial<ServiceHealth> {
+  const reason = stateful && running < desired ? reasonToWait(stateful.service.Spec, stateful) : undefined;
+  if (!stateful || reason === undefined) return {};
+  const isMissing = !stateful.nodes.some(isReady);
+  return { problems: [reason], failedTask: undefined, ...(isMissing && { missingVolume: stateful.volumes[0] }) };
+}

@@ -1,0 +1,146 @@
+/** Waits for the verdict after a change: tasks, ports and certificates take a while to come. */
+import { type ApiTask } from '../../core/docker/types';
+import { type CrashVerdict, describeTrial } from '../../core/swarm/services/crashes';
+import { reasonOf } from '../../core/swarm/services/tasks';
+import { type Observation, pollUntilDone } from '../access/wait';
+import { diagnose, diagnosisLines } from '../services/diagnose';
+import { examine, type HealthAccess, judgeSnapshot, readDeployments } from '.';
+import { type CertificateHealth } from './certificates';
+import { CrashWatch } from './crash-watch';
+import { type DeclaredEnvironment } from './declared';
+import { bySeverity, type Finding, isProblem } from './findings';
+import { readSnapshot } from './read';
+import { serviceOf } from './routes';
+import { type Health, type Observations } from './verdict';
+
+/** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
+const RECOVERY_SECONDS = 120;
+
+/** Time for a server that listens on some port to open the wanted one, and for nodes to learn of a new task. */
+const CONNECTION_SECONDS = 30;
+
+/** Time for proxies that have just started to get their certificates. */
+const CERTIFICATE_SECONDS = 30;
+
+/** Ends the watch of crashes in any case: three tasks in a row take less. */
+const TRIAL_SECONDS = 600;
+
+/** The part of an environment that a command answers for. It reports the other problems, but doesn't fail for them. */
+export interface Scope {
+  /** Returns true for the name and stack of a declared service that has to work. */
+  hasService: (name: string, stack: string) => boolean;
+  /** `members`: each declared node has to be in the swarm, and may be down. `ready`: none may be down. Default: neither. */
+  nodes?: 'members' | 'ready';
+}
+
+export interface Patience {
+  /** Seconds to wait for nodes that have to be ready. */
+  nodeSeconds: number;
+  /** Returns true for a certificate that is worth waiting for. Default: none is. */
+  isComing?: (certificate: CertificateHealth) => boolean;
+  /** Gets a line whenever the reason to wait changes. */
+  status: (line: string) => void;
+}
+
+export interface Settled {
+  health: Health;
+  /** The problems within the scope. */
+  failures: Finding[];
+  /** The stacks with a service that has crashed again during the wait, with the finding. */
+  crashing: Map<string, Finding>;
+}
+
+/** @throws NoManager */
+export async function awaitHealth(
+  declared: DeclaredEnvironment,
+  access: HealthAccess,
+  scope: Scope,
+  { nodeSeconds, isComing, status }: Patience,
+): Promise<Settled> {
+  const deployments = await readDeployments(declared, access);
+  const wanted = deployments.services.filter(({ name, stack }) => scope.hasService(name, stack));
+  const stackOf = new Map(wanted.map(({ name, stack }) => [name, stack]));
+  const watch = new CrashWatch((name) => stackOf.has(name));
+  const begin = Date.now();
+  const isWithin = (seconds: number): boolean => Date.now() - begin < seconds * 1000;
+  const mayWaitFor = (service: string, seconds: number): boolean => {
+    const stack = declared.stacks.find(({ name }) => name === stackOf.get(service));
+    return stack !== undefined && isWithin(stack.convergeTimeoutSeconds ?? seconds);
+  };
+
+  const awaitedInSwarm = (
+    { nodes, services }: Observations,
+    crashes: Map<string, CrashVerdict>,
+  ): string | undefined => {
+    const service = services.find(
+      ({ name, waitsFor }) =>
+        (waitsFor === 'tasks' || (waitsFor === 'node' && scope.nodes === 'ready')) &&
+        mayWaitFor(name, RECOVERY_SECONDS),
+    );
+    if (service) return `${service.name}: ${service.problems.join('; ')}`;
+    for (const { name, waitsFor } of services) {
+      const verdict = crashes.get(name);
+      if (!waitsFor && verdict?.kind === 'waiting' && isWithin(TRIAL_SECONDS)) return describeTrial(name, verdict);
+    }
+    const node = nodes.find(({ problem, isUndeclared }) => problem !== undefined && !isUndeclared);
+    return node && scope.nodes === 'ready' && isWithin(nodeSeconds) ? `${node.name}: ${node.problem}` : undefined;
+  };
+
+  const awaitedOnMachines = ({ routes = [], reachability = [], certificates = [] }: Health): string | undefined => {
+    const connections = [
+      ...routes.map((route) => ({ ...route, service: serviceOf(route.target) })),
+      ...reachability.map((port) => ({ ...port, target: `port ${port.port} of ${port.service}` })),
+    ];
+    const broken = connections.find(
+      ({ state, service, mayBeStarting }) =>
+        state === 'broken' && mayWaitFor(service, mayBeStarting ? RECOVERY_SECONDS : CONNECTION_SECONDS),
+    );
+    if (broken) return `${broken.target}: ${broken.cause ?? ''}`;
+    const certificate = isComing && isWithin(CERTIFICATE_SECONDS) ? certificates.find(isComing) : undefined;
+    return certificate && `the certificate of ${certificate.name}`;
+  };
+
+  const statuses = new Map<string, ApiTask['Status']>();
+  const context = { signal: access.signal, status };
+  return pollUntilDone({ step: 'the swarm', intervalMs: 1000 }, context, async (): Promise<Observation<Settled>> => {
+    const look = await readSnapshot(access, statuses);
+    const crashes = watch.judge(look, Date.now());
+    const repeated = [...crashes].flatMap(([name, one]) => (one.kind === 'repeated' ? { name, ...one } : []));
+    const swarm = judgeSnapshot(look, { nodes: declared.nodes, services: deployments.services });
+    const early = repeated.length > 0 ? undefined : awaitedInSwarm(swarm, crashes);
+    if (early !== undefined) return { pending: early };
+    const examined = await examine(declared, deployments, look, access);
+    const late = repeated.length > 0 ? undefined : awaitedOnMachines(examined);
+    if (late !== undefined) return { pending: late };
+    const found = await Promise.all(repeated.map((one) => crashFinding(one, access)));
+    const health = withCrashes(examined, found);
+    const failures = health.findings.filter((finding) => isInScope(finding, scope, (name) => stackOf.has(name)));
+    const crashing = new Map(found.map((finding) => [stackOf.get(finding.services?.[0] ?? '') ?? '', finding]));
+    return { done: { health, failures, crashing } };
+  });
+}
+
+function isInScope(finding: Finding, { nodes }: Scope, hasService: (name: string) => boolean): boolean {
+  if (!isProblem(finding)) return false;
+  if (finding.kind === 'membership') return nodes !== undefined;
+  return finding.kind === 'node' ? nodes === 'ready' : (finding.services?.some(hasService) ?? false);
+}
+
+async function crashFinding(
+  { name, crash, count }: { name: string } & Extract<CrashVerdict, { kind: 'repeated' }>,
+  access: HealthAccess,
+): Promise<Finding> {
+  const { cause, log, fix } = await diagnose({ name, errors: [], suspect: crash }, access);
+  const message = `${name}: has crashed ${count} times in a row: ${cause ?? reasonOf(crash) ?? 'unknown cause'}`;
+  return { severity: 'problem', kind: 'service', services: [name], message, details: diagnosisLines({ log }), fix };
+}
+
+/** These findings replace the others about the tasks of their services. */
+function withCrashes(health: Health, crashes: readonly Finding[]): Health {
+  if (crashes.length === 0) return health;
+  const names = crashes.flatMap(({ services = [] }) => services);
+  const isReplaced = ({ kind, services = [] }: Finding): boolean =>
+    kind === 'service' && services.some((name) => names.includes(name));
+  const findings = bySeverity([...crashes, ...health.findings.filter((finding) => !isReplaced(finding))]);
+  return { ...health, isHealthy: false, findings };
+}

@@ -1,0 +1,26 @@
+/** Formats a verdict as `status` prints it. */
+import { backupsTable } from './backups';
+import { certificatesTable } from './certificates';
+import { findingText } from './findings';
+import { jobsTable } from './jobs';
+import { nodesTable, quorumText } from './nodes';
+import { portsText } from './ports';
+import { servicesTable } from './service-findings';
+import { type Health } from './verdict';
+
+/** Returns the tables, and below them the findings. */
+export function healthText(environment: string, health: Health): string {
+  const { isHealthy, managers, nodes, services, ports, reachability, jobs, backups, certificates, findings } = health;
+  const sections = [
+    `${environment}: ${isHealthy ? 'healthy' : 'unhealthy, see below'}; ${quorumText(managers)}`,
+    nodesTable(nodes),
+    services.length > 0 && servicesTable(services),
+    ports && portsText(ports, reachability),
+    jobs && jobsTable(jobs),
+    backups && backupsTable(backups),
+    certificates && certificatesTable(certificates),
+    ...findings.filter(({ severity }) => severity !== 'advice').map(findingText),
+    findings.flatMap((finding) => (finding.severity === 'advice' ? findingText(finding) : [])).join('\n'),
+  ];
+  return sections.filter(Boolean).join('\n\n');
+}

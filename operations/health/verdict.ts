@@ -1,0 +1,85 @@
+/** The one verdict on an environment: compares what was read from its swarm and machines with what was declared. */
+import { commandLine } from '../../core/command-line';
+import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { backupFindings, type BackupHealth } from './backups';
+import { certificateFindings, type CertificateHealth } from './certificates';
+import { type DeclaredEnvironment } from './declared';
+import { deploymentFindings, type ReleaseNotice } from './deployments';
+import { bySeverity, type Finding, isProblem } from './findings';
+import { imageFindings, type MissingImage } from './images';
+import { jobFindings, type JobHealth } from './jobs';
+import { nodeFindings, type NodeHealth, type Quorum } from './nodes';
+import { pausedFindings, type PausedTask } from './paused';
+import { type PendingChange, pendingFindings } from './pending';
+import { filterFindings, type FilterProblem, type PortStatus, reachabilityFindings } from './ports';
+import { type PortReach } from './reachability';
+import { routeFindings, type RouteHealth } from './routes';
+import { serviceFindings } from './service-findings';
+import { type ServiceHealth } from './services';
+
+/** Parts that an environment doesn't have are left out. */
+export interface Observations {
+  managers: Quorum;
+  nodes: NodeHealth[];
+  /** Without scheduled jobs. */
+  services: ServiceHealth[];
+  releases?: ReleaseNotice[];
+  unfinished?: UnfinishedDeployment;
+  pending?: PendingChange[];
+  missingImages?: MissingImage[];
+  paused?: PausedTask[];
+  ports?: PortStatus[];
+  reachability?: PortReach[];
+  filterProblems?: FilterProblem[];
+  jobs?: JobHealth[];
+  backups?: BackupHealth[];
+  certificates?: CertificateHealth[];
+  routes?: RouteHealth[];
+}
+
+/** As `status --json` prints it. */
+export interface Health extends Observations {
+  /** True if no finding is a problem. */
+  isHealthy: boolean;
+  /** The problems first. */
+  findings: Finding[];
+}
+
+/** @param more findings from elsewhere, such as advice @param now milliseconds since 1970 */
+export function verdictOn(
+  declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasOpenRun'>,
+  observed: Observations,
+  more: readonly Finding[] = [],
+  now = Date.now(),
+): Health {
+  const { name } = declared;
+  const { nodes, services, releases = [], unfinished, pending = [], missingImages = [], reachability = [] } = observed;
+  const { paused = [], filterProblems = [], jobs = [], backups = [], certificates = [], routes = [] } = observed;
+  const rolledBack = releases.filter(({ state }) => state === 'rolled back').map(({ stack }) => stack);
+  // The finding of a node that is down explains why its backup and its certificates are unknown.
+  const down = new Set(nodes.filter(({ state }) => state !== 'ready').map((node) => node.name));
+  const isUp = ({ node }: { node: string }): boolean => !down.has(node);
+  const findings = bySeverity([
+    ...nodeFindings(name, nodes),
+    ...deploymentFindings(declared, releases, unfinished),
+    ...serviceFindings(declared, services, now),
+    ...pausedFindings(name, paused, backups),
+    ...pendingFindings(name, pending),
+    ...imageFindings(name, missingImages),
+    ...reachabilityFindings(reachability),
+    ...filterFindings(name, filterProblems),
+    ...routeFindings(routes),
+    ...certificateFindings(certificates.filter(isUp)),
+    ...jobFindings(name, jobs),
+    ...backupFindings(name, backups.filter(isUp)),
+    ...more,
+  ]).map((finding) => mindingRollbacks(finding, commandLine('up', name), rolledBack));
+  return { isHealthy: !findings.some(isProblem), ...observed, findings };
+}
+
+/** A fix by `up` would bring back the releases that the user has taken back. @param rolledBack names of stacks */
+function mindingRollbacks(finding: Finding, up: string, rolledBack: readonly string[]): Finding {
+  if (rolledBack.length === 0 || !finding.fix?.includes(up)) return finding;
+  const first = `revert or fix the files of ${rolledBack.join(', ')}, as up ends a rollback`;
+  return { ...finding, fix: `${first}; then, ${finding.fix}` };
+}

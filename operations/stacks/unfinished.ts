@@ -1,0 +1,36 @@
+/** Reads and writes the record of a deployment that has left something undone (core/swarm/releases/unfinished.ts). */
+import {
+  UNFINISHED_LABEL,
+  unfinishedAmong,
+  unfinishedConfig,
+  type UnfinishedDeployment,
+} from '../../core/swarm/releases/unfinished';
+import { type SwarmAccess } from '../access/access';
+import { ignoreNotFound } from '../access/services';
+
+type Access = Pick<SwarmAccess, 'onManager' | 'signal'>;
+
+export async function readUnfinishedDeployment({
+  onManager,
+  signal,
+}: Access): Promise<UnfinishedDeployment | undefined> {
+  return unfinishedAmong(await onManager(({ api }) => api.configs({ label: [UNFINISHED_LABEL] }, { signal })));
+}
+
+/** @param change gets the stored record, and returns the new one; undefined stands for no record */
+export function changeUnfinishedDeployment(
+  { onManager, signal }: Access,
+  change: (stored: UnfinishedDeployment | undefined) => UnfinishedDeployment | undefined,
+): Promise<void> {
+  return onManager(async ({ api }) => {
+    const configs = await api.configs({ label: [UNFINISHED_LABEL] }, { signal });
+    const stored = unfinishedAmong(configs);
+    const changed = change(stored);
+    if (changed === stored) return;
+    if (changed) {
+      const { name, data, labels } = unfinishedConfig(changed);
+      await api.configCreate(name, data, labels, { signal });
+    }
+    await Promise.all(configs.map(({ ID }) => api.configRemove(ID, { signal }).catch(ignoreNotFound)));
+  });
+}
