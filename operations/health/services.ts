@@ -101,7 +101,7 @@ function judgeTasks(
   const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
   if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [STOPPED_FOR_VOLUMES] };
   if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
-  if (hasDoneItsWork(service, judged)) return { ...base, state: 'complete', problems: [] };
+  if (hasDoneItsWork(service, judged, tasks)) return { ...base, state: 'complete', problems: [] };
   const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
   const failing = (problems: string[]): ServiceHealth => ({
     ...base,
@@ -115,9 +115,8 @@ function judgeTasks(
     return failing([...loops, ...errors.filter((error) => !/ failed \d+ times$/.test(error))]);
   }
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
-  return needsDownNode(Spec, look.nodes)
-    ? { ...health, waitsFor: 'node' }
-    : inMaintenance(health, service, look, nodes);
+  const drained = inMaintenance(health, service, look, nodes);
+  return drained ?? (needsDownNode(Spec, look.nodes) ? { ...health, waitsFor: 'node' } : health);
 }
 
 /** The run of a global job on a node that has left the swarm counts no more. */
@@ -139,25 +138,34 @@ function nodeNames(judged: ServiceConvergence, nodes: readonly NodeHealth[]): st
 }
 
 /** True for a job that has completed, and for a service that has ended successfully and isn't meant to be restarted. */
-function hasDoneItsWork({ Spec }: ApiService, { running, desired, places }: ServiceConvergence): boolean {
+function hasDoneItsWork(
+  { Spec }: ApiService,
+  { running, desired }: ServiceConvergence,
+  tasks: readonly ApiTask[],
+): boolean {
   if (isJob(Spec.Mode)) return desired > 0 && running >= desired;
   const mayEnd = (Spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any';
-  const ended = [...places.values()].flatMap((tasks) => lastOf(tasks) ?? []).filter(isComplete).length;
+  // Also on a node that has gone down since.
+  const replicas = groupTasks(tasks, ({ Slot, NodeID }) => String(Slot ?? NodeID));
+  const ended = [...replicas.values()].flatMap((history) => lastOf(history) ?? []).filter(isComplete).length;
   return mayEnd && running < desired && running + ended >= desired;
 }
 
-/** Marks a service all of whose nodes the user has drained or paused. That is no problem if the file says so. */
+/**
+ * Marks a service all of whose nodes the user has drained or paused. That is no problem if the file says so.
+ * @returns undefined for any other service
+ */
 function inMaintenance(
   health: ServiceHealth,
   { Spec }: ApiService,
   look: SwarmSnapshot,
   nodes: readonly NodeHealth[],
-): ServiceHealth {
+): ServiceHealth | undefined {
   const constraints = Spec.TaskTemplate.Placement?.Constraints ?? [];
   const ids = look.nodes.filter((node) => matchesConstraints(node, constraints)).map(({ ID }) => ID);
   const fitting = nodes.filter(({ id = '' }) => ids.includes(id));
   const reasons = fitting.map(({ inactiveBy }) => inactiveBy);
-  if (fitting.length === 0 || !reasons.every((by) => by === 'file' || by === 'hand')) return health;
+  if (fitting.length === 0 || !reasons.every((by) => by === 'file' || by === 'hand')) return undefined;
   return {
     ...health,
     state: 'drained',

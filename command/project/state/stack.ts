@@ -6,7 +6,7 @@ import { type NamedEnvironment } from '../../target';
 import { ProgramFailure, runProgram } from '../../terminal/process';
 import { editFile } from '../edit-file';
 import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
-import type { Project } from '../project';
+import { type Project, removeRecord } from '../project';
 import { backendOf, createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
 import { isPulumiCloud } from './backend-url';
 import { missingPassphrase, requireState, stackExists } from './presence';
@@ -130,6 +130,7 @@ function emptyState({ project, environment }: NamedEnvironment): void {
  */
 export function forgetState({ project, environment }: NamedEnvironment): void {
   project.noteFinished(environment);
+  removeRecord(project.statePath('advice', environment));
   editFile(environmentFile(project, environment), withoutSalt);
   if (!hasOwnBackend(project.folder)) return;
   const stacks = project.statePath('.pulumi/stacks');

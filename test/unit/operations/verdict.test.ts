@@ -59,6 +59,11 @@ describe('a declared service', () => {
     expect(texts(health)[0]).toContain(text);
   });
 
+  it('stays complete if the node on which it has done its work goes down', () => {
+    const look = { ...web(['complete'], once), nodes: [aNode({ name: 'n1', state: 'down' })] };
+    expect(healthOf(look, { services: [declare('home_web', 1)] }).services).toMatchObject([{ state: 'complete' }]);
+  });
+
   it('that was scaled up is a warning', () => {
     const health = healthOf(web(['running', 'running']), { services: [declare('home_web', 1)] });
     expect([health.isHealthy, texts(health)]).toEqual([true, [expect.stringMatching(/^warning: .*scaled to 2/)]]);
@@ -128,6 +133,11 @@ describe('a drained node', () => {
       true,
       ['on purpose: home_web doesn’t run, as the environment file drains or pauses n1'],
     ]);
+  });
+
+  it('may be switched off without failing a deployment', () => {
+    const off = [aNode({ name: 'n1', availability: 'drain', state: 'down' })];
+    expect(healthOf({ ...look, nodes: off }, { services }).services).toMatchObject([{ state: 'drained' }]);
   });
 
   it('is reported as drained by hand, and the service that waits for it fails no deployment', () => {
