@@ -6,7 +6,7 @@ import { canonical } from '../../core/swarm/services/tasks';
 import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
 import { NOWHERE } from '../services/stop';
 import { type DeclaredService } from './declared';
-import { type ServiceHealth } from './services';
+import type { ServiceHealth } from './services';
 
 /** The settings that decide which program runs, by their keys in a compose file. */
 const PROGRAM_KEYS = ['image', 'entrypoint', 'command', 'environment'];
