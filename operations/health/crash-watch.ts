@@ -9,8 +9,8 @@ import { lastOf } from '../../core/swarm/services/tasks';
 
 export class CrashWatch {
   private readonly history = new TaskHistory();
-  /** Ids of the crashed tasks that no successor had outlasted when they were first seen. Earlier crashes are history. */
-  private readonly counted = new Set<string>();
+  /** Ids of the tasks that had crashed at the first look. */
+  private earlierCrashes?: Set<string>;
   /** When each task that has started during the watch was first seen running, by id. The nodes' clocks may differ. */
   private readonly runningSince = new Map<string, number>();
   /** Ids of the tasks that were running at the first look. */
@@ -26,18 +26,21 @@ export class CrashWatch {
     const { runningSince } = this;
     this.older ??= new Set(running);
     for (const id of running) if (!this.older.has(id) && !runningSince.has(id)) runningSince.set(id, now);
+    const earlier = (this.earlierCrashes ??= new Set(tasks.filter(isCrash).map(({ ID }) => ID)));
     const watched = look.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
     const verdicts = judgeConvergence(watched, tasks, look.nodes).services.map(({ name, places }) => {
-      const counted = [...places].map(([place, own]) => [place, this.withoutOldCrashes(place, own, now)] as const);
+      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, earlier)] as const);
       return [name, judgeCrashes(new Map(counted), now, { tasks: look.tasks, runningSince })] as const;
     });
     return new Map(verdicts);
   }
+}
 
-  private withoutOldCrashes(place: string, tasks: readonly ApiTask[], now: number): ApiTask[] {
-    const last = lastOf(tasks.filter(isCrash));
-    const others = tasks.filter((task) => !isCrash(task));
-    if (last && judgeCrashes(new Map([[place, [last, ...others]]]), now).kind === 'waiting') this.counted.add(last.ID);
-    return [...others, ...tasks.filter(({ ID }) => this.counted.has(ID))];
-  }
+/**
+ * The last crash from before the watch has to be outlasted too, but doesn't add up with later ones: the user may just have
+ * removed its cause, while its successor was already running.
+ */
+function withoutOldCrashes(tasks: readonly ApiTask[], earlier: ReadonlySet<string>): ApiTask[] {
+  const last = lastOf(tasks.filter(isCrash));
+  return tasks.filter((task) => task === last || !earlier.has(task.ID));
 }

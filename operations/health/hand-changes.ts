@@ -6,16 +6,21 @@ import { canonical } from '../../core/swarm/services/tasks';
 import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
 import { NOWHERE } from '../services/stop';
 import { type DeclaredService } from './declared';
-import type { ServiceHealth } from './services';
 
 /** The settings that decide which program runs, by their keys in a compose file. */
 const PROGRAM_KEYS = ['image', 'entrypoint', 'command', 'environment'];
 
-/** Adds to the health of a service's tasks how the service differs from its declaration. */
-export function comparedWith(declared: DeclaredService, { Spec }: ApiService, tasks: ServiceHealth): ServiceHealth {
-  const health = { ...tasks, stack: declared.stack };
-  // Its tasks have that as their problem.
-  if (replicasBeforeStop(Spec) !== undefined) return health;
+/** These fields become part of the service's health. */
+interface HandChanges {
+  problems: string[];
+  state?: 'stopped' | 'unpublished';
+  declared?: number;
+  changed?: string[];
+}
+
+export function handChanges(declared: DeclaredService, { Spec }: ApiService): HandChanges {
+  // A service that a command has stopped for its volumes has that as its problem.
+  if (replicasBeforeStop(Spec) !== undefined) return { problems: [] };
   const { replicas, ports = [], released } = declared;
   const scaled = Spec.Mode.Replicated?.Replicas;
   const isScaled = replicas !== undefined && scaled !== undefined && scaled !== replicas;
@@ -24,7 +29,7 @@ export function comparedWith(declared: DeclaredService, { Spec }: ApiService, ta
   const unpublished = ports.filter(
     ({ target, published, protocol }) =>
       !Spec.EndpointSpec?.Ports?.some(
-        ({ TargetPort, PublishedPort, Protocol = 'tcp' }) =>
+        ({ TargetPort, PublishedPort, Protocol }) =>
           TargetPort === target && Protocol === protocol && (!published || PublishedPort === published),
       ),
   );
@@ -35,11 +40,10 @@ export function comparedWith(declared: DeclaredService, { Spec }: ApiService, ta
   ];
   const changed = released ? changedKeys(released, Spec) : [];
   return {
-    ...health,
     ...(isScaled && { declared: replicas }),
     ...(changed.length > 0 && { changed }),
     ...(problems.length > 0 && { state: isScaledDown || isStopped ? 'stopped' : 'unpublished' }),
-    problems: [...problems, ...health.problems],
+    problems,
   };
 }
 

@@ -14,7 +14,7 @@ import { reasonToWait, type StatefulService, statefulServices } from '../../core
 import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
 import { type Diagnosis, type FailingService } from '../services/diagnose';
 import { type DeclaredService } from './declared';
-import { comparedWith } from './hand-changes';
+import { handChanges } from './hand-changes';
 import { type NodeHealth } from './nodes';
 import { recentRestarts, type Restarts } from './restarts';
 
@@ -86,6 +86,11 @@ function missingService({ name, stack, replicas = 0 }: DeclaredService): Service
 function stoppedSchedule(service: ApiService, declared: DeclaredService | undefined): ServiceHealth[] {
   if (!declared || service.Spec.Mode.Replicated?.Replicas !== 0 || declared.replicas === 0) return [];
   return [comparedWith(declared, service, { name: declared.name, running: 0, desired: 0, nodes: [], problems: [] })];
+}
+
+function comparedWith(declared: DeclaredService, service: ApiService, health: ServiceHealth): ServiceHealth {
+  const changes = handChanges(declared, service);
+  return { ...health, stack: declared.stack, ...changes, problems: [...changes.problems, ...health.problems] };
 }
 
 function judgeTasks(

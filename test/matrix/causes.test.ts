@@ -113,7 +113,9 @@ it('a crash loop fails status and up, also while its task runs, until the task l
   const loop = /^failed\n[^]*^loop_app +1\/1[^]*replica 1 has just failed 3 times[^]*cannot reach the database/m;
   const end = Date.now() + 300_000;
   while (!loop.test(await make('status'))) expect(Date.now()).toBeLessThan(end);
-  expect(await make('up')).toMatch(/^failed\n[^]*failed \d times[^]*cannot reach the database[^]*no further cause/);
+  expect(await make('up')).toMatch(
+    /^failed\n[^]*(failed|crashed) \d times[^]*cannot reach the database[^]*no further cause/,
+  );
   await machines.run(2, 'touch /srv/database');
   declare('loop', { command: ['sh', '-c', script], volumes: ['/srv:/host:ro'] });
   await expectSuccess('up');

@@ -84,10 +84,10 @@ it('only SSH, 80 and 443 answer, also during the first `up`, which says so', asy
     await expectPorts(number, PUBLIC, 6);
   }
   for (const table of [text, await command('status')]) {
-    expect(table).toMatch(/^443\/tcp +https_\S+ +nodes with a task +anybody$/m);
-    expect(table).toMatch(/^5000\/tcp +registry_registry +all nodes +members$/m);
-    expect(table).toMatch(/^6379\/tcp +shop_db +all nodes +no other machine \(127\.0\.0\.1 only\)$/m);
-    expect(table).toMatch(/^7002\/udp +shop_web +nodes with a task +no other machine$/m);
+    expect(table).toMatch(/^443\/tcp +https_\S+ +nodes with a task +anybody(  |$)/m);
+    expect(table).toMatch(/^5000\/tcp +registry_registry +all nodes +members(  |$)/m);
+    expect(table).toMatch(/^6379\/tcp +shop_db +all nodes +no other machine \(127\.0\.0\.1 only\)(  |$)/m);
+    expect(table).toMatch(/^7002\/udp +shop_web +nodes with a task +no other machine(  |$)/m);
   }
 });
 
@@ -148,7 +148,7 @@ it('an added node is closed from its first moment, and pulls from the registry',
 
 it('a port of a service that was made by hand is closed too, and `status` lists it', async () => {
   await machines.run(1, `docker service create --quiet --name by-hand --publish 80 ${labImage('httpd:1')}`);
-  expect(await command('status')).toMatch(/^30000\/tcp +by-hand +all nodes +no other machine$/m);
+  expect(await command('status')).toMatch(/^30000\/tcp +by-hand +all nodes +no other machine(  |$)/m);
   expect(await stranger.scan(1)).toEqual(PUBLIC);
   await machines.run(1, 'docker service rm by-hand');
 });

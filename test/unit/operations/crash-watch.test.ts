@@ -25,18 +25,20 @@ function watch(...looks: [number, ApiTask[]][]): (string | undefined)[] {
 }
 
 it('crashes that a task has long outlasted cost no wait', () => {
-  expect(watch([0, [crashed(-900, -880), crashed(-875, -855), runningSince(-850)]])).toEqual(['none']);
+  expect(watch([0, [crashed(-900, -880), crashed(-875, -855), runningSince(-850)]])).toEqual(['outlasted']);
 });
 
 it('a crash that was seen counts, and the end of its successor is the second', () => {
-  const first = crashed(-20, 0);
+  const first = crashed(-19, 1);
   expect(
-    watch(
-      [6, [first, runningSince(5)]],
-      [24, [first, runningSince(5)]],
-      [31, [first, crashed(5, 25), runningSince(30)]],
-    ),
-  ).toEqual(['waiting', 'waiting', 'repeated']);
+    watch([0, [runningSince(-19)]], [6, [first, runningSince(5)]], [31, [first, crashed(5, 25), runningSince(30)]]),
+  ).toEqual(['none', 'waiting', 'repeated']);
+});
+
+it('a crash just before the watch has to be outlasted, but makes the next one no second one', () => {
+  const first = crashed(-20, 0);
+  const later = [first, crashed(5, 25), runningSince(30)];
+  expect(watch([6, [first, runningSince(5)]], [31, later], [72, later])).toEqual(['waiting', 'waiting', 'outlasted']);
 });
 
 it('a crash of last week does not make today’s a second one', () => {
