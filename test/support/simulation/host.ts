@@ -35,11 +35,17 @@ export function isHostLook(stdin: string): boolean {
 }
 
 /** Returns the output of the check, in the format of provider/resources/host/inspect/begin.sh. */
-export function lookAtHost({ hostname, settings }: SimulatedMachine, stdin: string): string {
+export function lookAtHost({ hostname, settings, portFilters, timers }: SimulatedMachine, stdin: string): string {
   const { parts, wanted } = wantedBy(stdin);
-  const found = { hostname, ...settings };
+  const filter = variableIn(stdin, 'FILTER_ID');
+  const stack = variableIn(stdin, 'STACK');
+  if (stack !== undefined) return `schedules\t${timers.has(stack) ? 'timer' : ''}\ttimer\n`;
+  // A machine from a recorded state only has the digest.
+  const loaded = filter !== undefined &&
+    portFilters.size > 0 && { publishedPorts: digest(portFilters.get(filter) ?? '') };
+  const found = { hostname, ...settings, ...loaded };
   const places = [...new Set([...Object.keys(found), ...Object.keys(wanted)])].filter((place) =>
-    parts.has(partOf(place)),
+    isConcerned(place, parts, wanted),
   );
   return places
     .map((place) => `${place}\t${(found as SettingsByPath)[place] ?? ''}\t${wanted[place] ?? ''}\n`)
@@ -50,11 +56,34 @@ export function setUpHost(machine: SimulatedMachine, stdin: string): string {
   const { parts, wanted } = wantedBy(stdin);
   const { hostname = machine.hostname, ...others } = wanted;
   machine.hostname = hostname;
-  machine.portFilter = /^NFTABLES_FILTER='([^']*)'/m.exec(stdin)?.[1] ?? machine.portFilter;
+  changeFilters(machine, stdin);
+  const stack = variableIn(stdin, 'STACK');
+  if (stack !== undefined) machine.timers[variableIn(stdin, 'TIMER') === undefined ? 'delete' : 'add'](stack);
   machine.partsSetUp.push(...parts);
-  const kept = Object.entries(machine.settings).filter(([place]) => !parts.has(partOf(place)));
+  const kept = Object.entries(machine.settings).filter(([place]) => !isConcerned(place, parts, wanted));
   machine.settings = { ...Object.fromEntries(kept), ...others };
   return '';
+}
+
+/** The scripts neither list nor remove the packages that they don't name. */
+function isConcerned(place: string, parts: ReadonlySet<string>, wanted: SettingsByPath): boolean {
+  return partOf(place) === 'packages' ? place in wanted : parts.has(partOf(place));
+}
+
+function changeFilters({ portFilters }: SimulatedMachine, stdin: string): void {
+  const [added, rules] = [variableIn(stdin, 'FILTER_ID'), variableIn(stdin, 'NFTABLES_FILTER')];
+  if (added !== undefined && rules !== undefined) {
+    portFilters.delete(added);
+    portFilters.set(added, rules);
+  }
+  const [, which, named] = /^remove_(own|other)_filters? (\w+)$/m.exec(stdin) ?? [];
+  if (which === undefined) return;
+  for (const id of portFilters.keys()) if ((id === named) === (which === 'own')) portFilters.delete(id);
+}
+
+/** Returns the value of a script's variable, up to its first quote. */
+export function variableIn(script: string, name: string): string | undefined {
+  return new RegExp(`^${name}='([^']*)'`, 'm').exec(script)?.[1];
 }
 
 function wantedBy(stdin: string): { parts: Set<string>; wanted: SettingsByPath } {

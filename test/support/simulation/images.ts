@@ -1,4 +1,6 @@
 /** Simulates building and copying images, which have no layers here. test/matrix/node-images does it on real engines. */
+import { gunzipSync } from 'node:zlib';
+import { variableIn } from './host';
 import { type SimulatedMachine } from './machine';
 import { type Script } from './shell';
 
@@ -24,14 +26,36 @@ export const IMAGE_SCRIPTS: Script[] = [
   {
     name: 'list context',
     matches: (_command, stdin) => stdin.includes('/pulumi-swarm/contexts\n'),
-    run: () => '/copy\0',
+    run: (_machine, stdin) => `/copy/${variableIn(stdin, 'NAME') ?? ''}\0`,
   },
-  { name: 'send context', matches: (command) => command.startsWith("cd '/copy' "), run: () => '' },
+  {
+    name: 'send context',
+    matches: (command) => command.startsWith("cd '/copy/"),
+    run: ({ contexts }, _stdin, command, bytes) => {
+      // The list of a copy is always empty, so each archive has the whole context.
+      if (bytes) contexts.set(command.split("'")[1] ?? '', gunzipSync(bytes).toString());
+      return '';
+    },
+  },
   {
     name: 'build',
     matches: (command, stdin) => command.startsWith('docker build ') || stdin.includes('\n  docker build '),
-    run: ({ images }, stdin, command) => {
-      images.add(/--tag=([^\s']+)/.exec(command + stdin)?.[1] ?? '');
+    run: ({ images, contexts, builds }, stdin, command) => {
+      const image = /--tag=([^\s']+)/.exec(command + stdin)?.[1] ?? '';
+      const context = contexts.get(variableIn(stdin, 'FOLDER') ?? '') ?? '';
+      if (context.includes('\nRUN exit 1\n'))
+        throw new Error('process "/bin/sh -c exit 1" did not complete successfully');
+      images.add(image);
+      builds.set(image, context);
+      return '';
+    },
+  },
+  {
+    name: 'remove images',
+    matches: (_command, stdin) => stdin.includes('\ndocker image rm "$@"\n'),
+    run: ({ images, tasks }, stdin) => {
+      for (const image of images)
+        if (stdin.includes(` '${image}'`) && !tasks.some((task) => task.image === image)) images.delete(image);
       return '';
     },
   },

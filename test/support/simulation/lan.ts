@@ -24,6 +24,8 @@ export class Lan {
   readonly machines: ReachableMachine[] = [];
   /** Set to true before {@link connect} to give all machines the port of the first. */
   hasOnePort = false;
+  /** Returns the loopback address for an advertise address. May be replaced before {@link connect}. */
+  hostOf = (address: string): string => address.replace(/^\d+/, '127');
   private readonly servers = new Map<string, MachineSshServer>();
 
   /** @param clientKey for logging in to all machines. Default: a new one */
@@ -74,7 +76,7 @@ export class Lan {
     const engine = this.simulation.engine(machine);
     const server = new MachineSshServer(machine, engine, this.simulation.faults, key, allowed);
     this.servers.set(machine.name, server);
-    const host = machine.address.replace(/^\d+/, '127');
+    const host = this.hostOf(machine.address);
     const port = await server.start(host, wanted);
     return { name: machine.name, address: machine.address, host, port, hostKey: key.public.trim() };
   }

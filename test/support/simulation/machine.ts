@@ -4,6 +4,7 @@ import { type ApiInfo, type ApiNetwork, type ApiSwarmInfo, type ApiVolume } from
 import { type Snapshot } from '../../../operations/backup/snapshots';
 import { type Member } from './member';
 import { LEADERLESS, type SimulatedSwarm } from './swarm';
+import { type Task } from './task';
 
 export interface Membership {
   swarm: SimulatedSwarm;
@@ -38,8 +39,10 @@ export class SimulatedMachine {
   engine: EngineState = 'up';
   /** Settings of the operating system, by their place; see host.ts. */
   settings: Record<string, string> = {};
-  /** The rules for published ports that it has loaded last, for nftables. */
-  portFilter = '';
+  /** The filters for published ports that are in force, as text for nftables by their ids; the one loaded last at the end. */
+  readonly portFilters = new Map<string, string>();
+  /** Names of the stacks for whose schedules it has a timer. */
+  readonly timers = new Set<string>();
   /** Text of the file with the earlier settings of that filter. */
   earlierRules = '';
   areBackupsEnded = false;
@@ -69,6 +72,10 @@ export class SimulatedMachine {
   readonly emptyVolumes = new Set<string>();
   /** Images that it has built, with their tags. */
   readonly images = new Set<string>();
+  /** The archive that it has got last for each copy of a build context, as text. */
+  readonly contexts = new Map<string, string>();
+  /** The context from which it has built each image, in the same form. */
+  readonly builds = new Map<string, string>();
   /** What the engine builds images for. */
   engineArchitecture = 'amd64';
   /** Number of running containers that are no tasks. */
@@ -95,6 +102,19 @@ export class SimulatedMachine {
   /** True if the other nodes of the swarm can reach it. */
   get isHeard(): boolean {
     return this.isOnline && this.engine !== 'deaf';
+  }
+
+  /** The filter for published ports that it has loaded last. */
+  get portFilter(): string {
+    return [...this.portFilters.values()].at(-1) ?? '';
+  }
+
+  /** The tasks whose containers run here. */
+  get tasks(): Task[] {
+    const { membership, power } = this;
+    return membership && power !== 'off'
+      ? membership.swarm.workload.tasksOn(membership.member).filter(({ isLost }) => !isLost)
+      : [];
   }
 
   get engineVersion(): string {
@@ -131,6 +151,8 @@ export class SimulatedMachine {
     this.daemonFile = undefined;
     this.hostname = 'localhost';
     this.settings = {};
+    this.portFilters.clear();
+    this.timers.clear();
     this.volumes.clear();
     this.images.clear();
   }

@@ -35,6 +35,7 @@ export function init(simulation: Simulation, machine: SimulatedMachine, request:
     DataPathPort: request.DataPathPort ?? 4789,
   };
   const swarm = new SimulatedSwarm(simulation.pace, fixed, request.Spec ?? {});
+  swarm.workload.programs = simulation.programs;
   const member = swarm.begin(machine, request.Availability ?? 'active');
   machine.membership = { swarm, member };
   simulation.swarms.push(swarm);

@@ -16,7 +16,8 @@ export interface Script {
   /** Name for faults, such as `facts` in `exec facts`. */
   name: string;
   matches: (command: string, stdin: string) => boolean;
-  run: (machine: SimulatedMachine, stdin: string, command: string) => string;
+  /** @param bytes the input without decoding, if it came over SSH */
+  run: (machine: SimulatedMachine, stdin: string, command: string, bytes?: Buffer) => string;
 }
 
 /**
@@ -173,6 +174,12 @@ const SCRIPTS: Script[] = [
         .join(''),
   },
   { name: 'port counters', matches: (_, stdin) => stdin.includes('iptables-save -c -t nat'), run: () => '' },
+  {
+    name: 'next time of a job',
+    matches: (_, stdin) => /^set -- 'next' /m.test(stdin),
+    // A day from now, as no simulated timer starts a job.
+    run: () => `${Math.floor(Date.now() / 1000) + 86_400}\n`,
+  },
   ...IMAGE_SCRIPTS,
   {
     name: 'set-up',

@@ -6,6 +6,7 @@ import { SimulatedMachine } from './machine';
 import { type Pace, QUICK } from './pace';
 import { StepRecord } from './record';
 import { type SimulatedSwarm } from './swarm';
+import { type Programs } from './workload';
 
 /** Machines and their swarms, with a record of the requested changes. */
 export class Simulation {
@@ -15,6 +16,8 @@ export class Simulation {
   readonly faults = new Faults();
   /** Digests in the registry, by image. For other images, the registry doesn't answer. */
   readonly digests = new Map<string, string>();
+  /** For the swarms that are formed from now on. */
+  programs: Programs | undefined;
   private readonly engines = new Map<SimulatedMachine, Server>();
 
   constructor(readonly pace: Pace = QUICK) {}

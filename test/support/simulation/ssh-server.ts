@@ -4,9 +4,12 @@ import { type Server as HttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server as TcpServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { type Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import { type AuthContext, type Connection as Client, type ParsedKey, Server, type ServerChannel } from 'ssh2';
 import { messageOf } from '../../../core/errors';
+import { HTTPS_PORT } from '../../../core/https/sites';
 import { type KeyPair } from '../../unit/ssh/server';
+import { recordedCertificate } from '../https/recorded-certificates';
 import { type Faults } from './faults';
 import { type SimulatedMachine } from './machine';
 import { isDialStdio, isReach, reachAnswer, scriptOf, unwrapped } from './shell';
@@ -71,8 +74,14 @@ export class MachineSshServer {
     // As a jump host. Simulated machines listen at loopback addresses, so nothing else is forwarded.
     client.on('tcpip', (accept, reject, { destIP, destPort }) => {
       if (/^127(\.\d+){3}$/.test(destIP)) forward(accept(), destIP, destPort);
+      else if (destIP === this.machine.address && this.hasProxyAt(destPort)) serveCertificate(accept());
       else reject();
     });
+  }
+
+  private hasProxyAt(port: number): boolean {
+    const ports = this.machine.tasks.flatMap(({ service }) => service.Spec.EndpointSpec?.Ports ?? []);
+    return port === HTTPS_PORT && ports.some(({ PublishedPort }) => PublishedPort === port);
   }
 
   private authenticate(context: AuthContext): void {
@@ -126,12 +135,12 @@ export class MachineSshServer {
     const chunks: Buffer[] = [];
     channel.on('data', (chunk: Buffer) => chunks.push(chunk));
     channel.once('end', () => {
-      void this.answer(channel, command, Buffer.concat(chunks).toString());
+      void this.answer(channel, command, Buffer.concat(chunks));
     });
   }
 
-  private async answer(channel: ServerChannel, command: string, stdin: string): Promise<void> {
-    const status = await this.simulate(channel, command, stdin).catch((error: unknown) => {
+  private async answer(channel: ServerChannel, command: string, input: Buffer): Promise<void> {
+    const status = await this.simulate(channel, command, input).catch((error: unknown) => {
       channel.stderr.write(`${messageOf(error)}\n`);
       return 1;
     });
@@ -140,17 +149,23 @@ export class MachineSshServer {
   }
 
   /** @returns the exit status @throws Refusal if an injected fault makes the command fail */
-  private async simulate(channel: ServerChannel, command: string, stdin: string): Promise<number> {
+  private async simulate(channel: ServerChannel, command: string, input: Buffer): Promise<number> {
+    const stdin = input.toString();
     const script = scriptOf(command, stdin);
     if (!script) {
       channel.stderr.write(`a simulated machine does not know this command: ${command.slice(0, 200)}\n`);
       return 127;
     }
     await this.faults.before(this.machine, `exec ${script.name}`);
-    channel.write(script.run(this.machine, stdin, command));
+    channel.write(script.run(this.machine, stdin, command, input));
     await this.faults.after(this.machine, `exec ${script.name}`);
     return 0;
   }
+}
+
+function serveCertificate(channel: Duplex): void {
+  const { certificate: cert, privateKey: key } = recordedCertificate('own');
+  new TLSSocket(channel, { isServer: true, cert, key }).on('error', () => channel.destroy());
 }
 
 function forward(channel: Duplex, host: string, port: number): void {

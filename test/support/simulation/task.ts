@@ -15,6 +15,9 @@ export interface Ending {
   status?: number;
 }
 
+/** The exit status that Docker records for a container that ran when the power went. */
+const POWER_CUT_STATUS = 255;
+
 export class Task {
   state: 'pending' | 'running' | 'complete' | 'failed' | 'rejected' | 'shutdown' = 'pending';
   member: Member | undefined;
@@ -26,6 +29,10 @@ export class Task {
   isScaledAway = false;
   /** True if the service was updated after it was scaled down. Swarm then no longer lists the task, even if it runs. */
   isForgotten = false;
+  /** True if its machine has lost power. The managers list it as running until its node reports again. */
+  isLost = false;
+  /** True if a rolling update is creating its successor. */
+  isBeingReplaced = false;
   /** Time at which the task was told to stop, in milliseconds since the epoch. */
   stoppingSince = 0;
   /** Why the task can't be assigned to a node. */
@@ -59,6 +66,10 @@ export class Task {
     return !['pending', 'running'].includes(this.state);
   }
 
+  get hasFailed(): boolean {
+    return ['failed', 'rejected'].includes(this.state);
+  }
+
   get isRunning(): boolean {
     return this.state === 'running';
   }
@@ -72,7 +83,7 @@ export class Task {
   /** True if it has failed, and its restart policy prevents a replacement until the service is changed. */
   get isGivenUp(): boolean {
     const { Condition } = (this.spec.RestartPolicy ?? {}) as { Condition?: string };
-    return Condition === 'none' && ['failed', 'rejected'].includes(this.state) && !this.isStale;
+    return Condition === 'none' && this.hasFailed && !this.isStale;
   }
 
   /** Starts the task on a node. @param refusal why the node can't run it */
@@ -103,6 +114,10 @@ export class Task {
   /** @param crash milliseconds after which the process fails; undefined: never */
   settle({ job }: Pick<Pace, 'job'>, crash: number | undefined): void {
     const now = Date.now();
+    if (this.isLost && this.isRunning) {
+      if (!this.member?.isConnected) return;
+      this.ending = { after: 0, status: POWER_CUT_STATUS };
+    }
     if (this.endsAt !== undefined && this.endsAt <= now && !this.hasEnded) {
       this.state = 'shutdown';
     }
@@ -130,7 +145,7 @@ export class Task {
 
   private error(): Partial<ApiTask['Status']> {
     if (this.state === 'pending') return { Err: this.obstacle };
-    if (this.state === 'rejected') return { Err: this.refusal };
+    if (this.state === 'rejected') return { Err: this.refusal, ContainerStatus: { ContainerID: '', ExitCode: 0 } };
     if (this.state !== 'failed') return {};
     const ExitCode = this.ending?.status ?? 1;
     return { Err: `task: non-zero exit (${ExitCode})`, ContainerStatus: { ContainerID: 'container', ExitCode } };

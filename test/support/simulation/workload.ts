@@ -6,6 +6,7 @@ import { graceSecondsOf } from '../../../core/swarm/services/slow-stop';
 import { type Member, randomId } from './member';
 import { type Pace } from './pace';
 import { precondition, Refusal } from './refusal';
+import { RollingUpdate } from './rolling-update';
 import { type Ending, type Place, Task } from './task';
 
 /** Memory in bytes that tasks can reserve on a node. */
@@ -14,7 +15,20 @@ const MEMORY = 1e9;
 /** Milliseconds that swarm waits for an old task before it starts the new one (swarmkit restart.go, defaultOldTaskTimeout). */
 const OLD_TASK_TIMEOUT = 60_000;
 
+/** After this number of failed tasks of a service on a node, swarm prefers the others (swarmkit scheduler.go, maxFailures). */
+const MOST_FAILURES = 5;
+
+/** The programs in the containers of a test. With them, updates replace one task at a time, and restarts take a while. */
+export interface Programs {
+  /** Milliseconds from the failure of a task until its successor starts. Real: 5,000. */
+  restartDelay: number;
+  /** Returns why the node rejects a task, or how its process ends. */
+  start: (task: Task, member: Member) => { refusal?: string; ending?: Ending };
+}
+
 export class Workload {
+  /** Default: none, so that an update replaces all tasks at once, and the fields below say which tasks fail. */
+  programs: Programs | undefined;
   readonly services = new Map<string, ApiService>();
   /** Images that no node can start. */
   readonly brokenImages = new Set<string>();
@@ -33,6 +47,7 @@ export class Workload {
   /** A line for each task that has started while another one of its slot was running. */
   readonly overlaps: string[] = [];
   private tasks: Task[] = [];
+  private readonly updates = new Map<ApiService, RollingUpdate>();
 
   constructor(private readonly pace: Pick<Pace, 'stop' | 'job'>) {}
 
@@ -54,24 +69,29 @@ export class Workload {
   }
 
   /** Changes a service. Tasks with an older spec are stopped; a job is run again. */
-  update(id: string, spec: ServiceSpec, version: number): void {
+  update(id: string, spec: ServiceSpec, version: number, isRollback = false): void {
     const service = this.find(id);
     this.assertPortsFree(spec, id);
     const Endpoint = { Ports: spec.EndpointSpec?.Ports };
     const change = { PreviousSpec: service.Spec, Spec: spec, Version: { Index: version }, Endpoint };
     Object.assign(service, { ...change, UpdateStatus: undefined });
     if (service.JobStatus) service.JobStatus = { JobIteration: { Index: runsOf(service) + 1 } };
+    if (this.programs && !service.JobStatus)
+      this.updates.set(service, new RollingUpdate(service, isRollback, this.stop.bind(this)));
     for (const task of this.tasksOf(service)) {
       task.isForgotten = task.isScaledAway;
-      if (task.isStale) this.stop(task);
+      task.isBeingReplaced = false;
+      if (task.isStale && !this.updates.has(service)) this.stop(task);
     }
   }
 
   rollBack(id: string, version: number): void {
     const { PreviousSpec } = this.find(id);
     if (!PreviousSpec) throw precondition(`service ${id} does not have a previous spec`);
-    this.update(id, PreviousSpec, version);
-    this.find(id).UpdateStatus = { State: 'rollback_completed', Message: 'rollback completed' };
+    this.update(id, PreviousSpec, version, true);
+    const service = this.find(id);
+    const state = this.updates.has(service) ? 'started' : 'completed';
+    service.UpdateStatus = { State: `rollback_${state}`, Message: `rollback ${state}` };
   }
 
   /** @throws Refusal with status 404 if there is no such service */
@@ -87,7 +107,12 @@ export class Workload {
 
   /** Returns the number of running tasks on a node, including those that are being stopped. */
   runningOn(member: Member): number {
-    return this.tasks.filter((task) => task.isRunning && task.member === member).length;
+    return this.tasksOn(member).length;
+  }
+
+  /** Returns the running tasks of a node, including those that are being stopped. */
+  tasksOn(member: Member): Task[] {
+    return this.tasks.filter((task) => task.isRunning && task.member === member);
   }
 
   /** Returns true if a running task uses the network. */
@@ -105,7 +130,9 @@ export class Workload {
     const isKept = ({ service, isScaledAway }: Task): boolean => this.services.has(service.ID) && !isScaledAway;
     this.tasks = this.tasks.filter((task) => isKept(task) || !task.hasEnded);
     for (const service of this.services.values()) {
-      for (const place of this.placesOf(service, members)) this.fill(service, place, members);
+      const places = this.placesOf(service, members);
+      this.advanceUpdate(service, places);
+      for (const place of places) this.fill(service, place, members);
     }
   }
 
@@ -113,6 +140,14 @@ export class Workload {
     return this.tasks
       .filter(({ isForgotten }) => !isForgotten)
       .map((task) => ({ ...task.entry(), labels: task.service.Spec.Labels }));
+  }
+
+  private advanceUpdate(service: ApiService, places: readonly Place[]): void {
+    const result = this.updates.get(service)?.advance(this.tasksOf(service), places);
+    if (result === 'over') this.updates.delete(service);
+    if (result !== 'rollback') return;
+    this.rollBack(service.ID, service.Version.Index);
+    service.PreviousSpec = undefined;
   }
 
   private assertPortsFree({ EndpointSpec }: ServiceSpec, id?: string): void {
@@ -173,36 +208,50 @@ export class Workload {
   private fill(service: ApiService, place: Place, members: readonly Member[]): void {
     const here = this.tasksOf(service).filter((task) => task.place === place);
     if (here.at(-1)?.isGivenUp) return;
-    let task = here.find(({ endsAt }) => endsAt === undefined);
+    let task = here.find(({ endsAt, isBeingReplaced }) => endsAt === undefined && !isBeingReplaced);
     if (!task) {
       task = new Task(service, place);
       this.tasks.push(task);
     }
-    if (task.member || waitsFor(here.filter((other) => other !== task).at(-1))) return;
+    const predecessor = here.filter((other) => other !== task).at(-1);
+    if (task.member || waitsFor(predecessor) || this.isRestartDelayed(predecessor)) return;
     const fitting = members.filter((one) => matchesConstraints(one.entry(false), constraintsOf(service)));
     const lack = fitting.length === 0 ? 'scheduling constraints not satisfied' : 'insufficient resources';
-    task.obstacle = `no suitable node (${lack} on ${members.length} nodes)`;
+    task.obstacle = members.some((one) => one.takesTasks)
+      ? `no suitable node (${lack} on ${members.length} nodes)`
+      : `no suitable node (${members.length} nodes not available for new tasks)`;
     const limit = service.Spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
     const replicasOn = (one: Member): number =>
       this.tasksOf(service).filter((other) => other.member === one && other.endsAt === undefined).length;
+    const isFaulty = (one: Member): boolean =>
+      this.tasksOf(service).filter((other) => other.member === one && other.hasFailed && !other.isStale).length >=
+      MOST_FAILURES;
     const [member] = fitting
       .filter((one) => limit === 0 || replicasOn(one) < limit)
       .filter((one) => (typeof place === 'number' || one.id === place) && canTake(one, service))
-      .sort((one, other) => this.runningOn(one) - this.runningOn(other));
+      .sort(
+        (one, other) => Number(isFaulty(one)) - Number(isFaulty(other)) || this.runningOn(one) - this.runningOn(other),
+      );
     if (!member) return;
     const { Name } = service.Spec;
     const old = this.tasks.find(
       (other) => other.isRunning && other.service.Spec.Name === Name && other.place === place,
     );
-    task.ending = this.endings.get(task.image)?.shift();
-    task.start(member, this.refusalOf(task));
+    const { refusal = this.refusalOf(task), ending } = this.programs?.start(task, member) ?? {};
+    task.ending = ending ?? this.endings.get(task.image)?.shift();
+    task.start(member, refusal);
     if (old && task.isRunning) this.overlaps.push(`${Name}: ${task.image} beside ${old.image}`);
+  }
+
+  private isRestartDelayed(predecessor: Task | undefined): boolean {
+    if (!this.programs || !predecessor?.hasFailed || predecessor.isStale) return false;
+    return Date.now() - (predecessor.endsAt ?? 0) < this.programs.restartDelay;
   }
 }
 
 /** True if swarm holds a task back for its predecessor in the slot. Earlier ones don't count. */
 function waitsFor(predecessor: Task | undefined): boolean {
-  if (!predecessor?.isRunning || predecessor.isScaledAway) return false;
+  if (!predecessor?.isRunning || predecessor.isScaledAway || predecessor.isLost) return false;
   const startsFirst = predecessor.isStale && predecessor.service.Spec.UpdateConfig?.Order === 'start-first';
   return !startsFirst && Date.now() - predecessor.stoppingSince < OLD_TASK_TIMEOUT;
 }
