@@ -1,11 +1,8 @@
 /** Finds stacks that don't run what their files say, and whatever else the last deployment has left undone. */
 import { commandLine } from '../../core/command-line';
-import { STACK_LABEL } from '../../core/compose/objects';
-import type { ApiSwarmFile } from '../../core/docker/types';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
-import { grouped } from '../../core/records';
 import { nameOf, typeOf } from '../../core/state/urn';
-import { currentRelease, type History, historyOf, isOfHistory } from '../../core/swarm/releases/history';
+import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { type DeclaredEnvironment, type DeclaredStack } from './declared';
 import { type Finding } from './findings';
@@ -23,12 +20,6 @@ export interface ReleaseNotice {
 
 /** More would hide the other findings. */
 const MOST_NAMED = 8;
-
-/** Returns the history of each stack, by its name. */
-export function historiesAmong(configs: readonly ApiSwarmFile[]): Map<string, History> {
-  const byStack = grouped(configs.filter(isOfHistory), ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '');
-  return new Map([...byStack].map(([stack, own]) => [stack, historyOf(own)]));
-}
 
 export function releaseNotices(
   stacks: readonly DeclaredStack[],

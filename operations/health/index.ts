@@ -1,5 +1,6 @@
 /** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
+import { historiesAmong } from '../../core/swarm/releases/history';
 import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type SwarmAccess } from '../access/access';
@@ -7,7 +8,7 @@ import { type Investigation } from '../services/diagnose';
 import { readUnfinishedDeployment } from '../stacks/unfinished';
 import { adviceOn } from './advice';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices } from './declared';
-import { historiesAmong, type ReleaseNotice, releaseNotices } from './deployments';
+import { type ReleaseNotice, releaseNotices } from './deployments';
 import { readMissingImages } from './images';
 import { withMachines } from './machines';
 import { judgeNodes, quorumAmong } from './nodes';

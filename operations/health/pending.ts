@@ -24,6 +24,8 @@ export function pendingChanges(
 ): PendingChange[] {
   const images = nodes.flatMap((node) => {
     const name = machines.find(({ address }) => canonicalAddress(address) === addressOf(node))?.name ?? nameOf(node);
+    // No run brings an image to a node outside the environment.
+    if (!machines.some((machine) => machine.name === name)) return [];
     const missed = services.filter(({ Spec }) => lacksImageOf(node, Spec));
     return missed.map(({ Spec }) => ({ node: name, lacks: describeImage(imageOf(Spec)) }));
   });

@@ -9,6 +9,7 @@ import { nodesText } from '../../core/swarm/volumes/location';
 import { type RunOnManager } from '../access/access';
 import { changeService, readSwarm } from '../access/services';
 import { type StepContext } from '../context';
+import { restockImages } from '../images/restock';
 import { hold, release, type Selection, servicesToHold } from '../volumes/holds';
 import { type Investigation } from './diagnose';
 import { forgetHalt, haltBeforeUpdate, resume } from './halt';
@@ -17,7 +18,7 @@ import { waitForServices } from './wait';
 /**
  * Raises the service's ForceUpdate, which is neither drift nor a change in a preview. Swarm then follows its update_config.
  * @param limitSeconds longest time without another running task
- * @param investigation the ways to the cause of a crash
+ * @param investigation the ways to the nodes, for lost images and the cause of a crash
  * @returns the final state, in which it has converged or failed; undefined if it was removed meanwhile
  */
 export async function restartService(
@@ -36,6 +37,7 @@ export async function restartService(
   if (stateful.length > 0) await hold(onManager, stateful, context);
   const read = (): Promise<ApiService> => onManager(({ api }) => api.service(id, context));
   const found = await read();
+  if (investigation) await restockImages([found.Spec], look.nodes, investigation.machineOf, context);
   const ForceUpdate = forceUpdateOf(found) + 1;
   const restarted = (spec: ServiceSpec): ServiceSpec =>
     unhalted({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } });

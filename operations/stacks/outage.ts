@@ -20,6 +20,8 @@ interface ToPlace {
   specs: readonly ServiceSpec[];
   /** All nodes, as they were read before. */
   nodes: readonly ApiNode[];
+  /** Ids of the nodes that the run removes, which no service waits for. Default: none. */
+  leaving?: readonly string[];
 }
 
 interface Placed {
@@ -34,15 +36,15 @@ export class OutageRefusal extends StepError {}
 
 /** @throws OutageRefusal */
 export async function placeDuringOutage(
-  { environment, stack, specs, nodes: earlier }: ToPlace,
+  { environment, stack, specs, nodes: earlier, leaving = [] }: ToPlace,
   onManager: RunOnManager,
   { signal }: Pick<StepContext, 'signal'>,
 ): Promise<Placed> {
-  if (!isOutage(specs, earlier)) return { specs: [...specs], waiting: [] };
+  if (leaving.length === 0 && !isOutage(specs, earlier)) return { specs: [...specs], waiting: [] };
   const [view, nodes] = await onManager(({ api }) =>
     Promise.all([viewServices(api, stack, signal), api.nodes({}, { signal })]),
   );
-  const shortages = shortagesOf(specs, { ...view, nodes });
+  const shortages = shortagesOf(specs, { ...view, nodes: nodes.filter(({ ID }) => !leaving.includes(ID)) });
   const refused = shortages.filter(({ isRefused }) => isRefused);
   if (refused.length > 0) {
     throw new OutageRefusal({

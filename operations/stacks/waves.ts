@@ -8,6 +8,7 @@ import { TaskHistory } from '../../core/swarm/services/task-history';
 import { type RunOnManager } from '../access/access';
 import { type StackView, viewStack } from '../access/services';
 import { type StepContext } from '../context';
+import { restockImages } from '../images/restock';
 import { type Investigation } from '../services/diagnose';
 import { forgetHalt } from '../services/halt';
 import { waitForServices } from '../services/wait';
@@ -50,6 +51,9 @@ export async function deployWaves(
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<void> {
+  // The running versions too, as a failed deployment returns to them.
+  const running = found.services.map(({ Spec }) => Spec);
+  await restockImages([...plan.specs, ...running], found.nodes, plan.machineOf, context);
   await deployOrUndo(plan, found, onManager, context).catch(async (error: unknown) => {
     if (!(error instanceof EarlyTasksError)) throw error;
     context.info('retrying: tasks started on a node before their network was ready there');

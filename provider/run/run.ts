@@ -165,6 +165,8 @@ export class Run {
 
   /** Returns true if Pulumi deploys a stack only after it has removed another one. */
   waitsForRemovalOf(stack: string, removed: string): boolean {
+    // A stack that is put back after a failed replacement is removed once more, and is its own successor.
+    if (this.dependsOn(stack, removed)) return true;
     const successors = this.successors.get(removed) ?? [];
     return successors.some((successor) => successor === stack || this.dependsOn(stack, successor));
   }
@@ -213,7 +215,7 @@ export class Run {
       .some((failed) => failed === holder || this.dependsOn(holder, failed));
     if (isPassedOver || !this.openStacks.has(holder)) return false;
     for (let at: string | undefined = holder; at !== undefined; at = this.openStacks.get(at)) {
-      if (at === stack || this.dependsOn(at, stack) || this.waitsForRemovalOf(at, stack)) return false;
+      if (at === stack || this.waitsForRemovalOf(at, stack)) return false;
     }
     this.openStacks.set(stack, holder);
     return true;

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { STACK_LABEL, type SwarmObject } from '../../compose/objects';
 import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
+import { grouped } from '../../records';
 import { type Fingerprint, fingerprintService, isSame } from '../services/fingerprint';
 import { runningOnce } from '../services/jobs';
 import { withoutMarks } from '../volumes/marks';
@@ -78,6 +79,12 @@ function configName(stack: string, suffix: string): string {
 /** True for the configs that hold a history. */
 export function isOfHistory({ Spec: { Labels = {} } }: Pick<ApiSwarmFile, 'Spec'>): boolean {
   return RELEASE_LABEL in Labels || ROLLBACK_LABEL in Labels;
+}
+
+/** Returns the history of each stack, by its name. */
+export function historiesAmong(configs: readonly ApiSwarmFile[]): Map<string, History> {
+  const byStack = grouped(configs.filter(isOfHistory), ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '');
+  return new Map([...byStack].map(([stack, own]) => [stack, historyOf(own)]));
 }
 
 /** @param configs those of one stack */

@@ -8,6 +8,7 @@ import { serviceSpecs } from '../../compose/swarm-spec';
 import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
+import { handedOverIn } from '../releases/data-images';
 import { isOfHistory } from '../releases/history';
 import { isUnfinishedConfig } from '../releases/unfinished';
 import { changeOf } from '../services/change';
@@ -215,7 +216,9 @@ export function foreignContents(
     ...loose('secret', secrets).sort(),
     ...loose(
       'config',
-      configs.filter((config) => !isOfHistory(config) && !isUnfinishedConfig(config)),
+      configs.filter(
+        (config) => !isOfHistory(config) && !isUnfinishedConfig(config) && handedOverIn(config).length === 0,
+      ),
     ).sort(),
   ];
 }

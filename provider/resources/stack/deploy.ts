@@ -16,6 +16,7 @@ import { waitingServices } from '../../../core/swarm/services/refusals';
 import { type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
 import { type Logins, loginsFor } from '../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../operations/access/services';
+import { endHandovers } from '../../../operations/stacks/data-images';
 import { beginHistory, recordRelease } from '../../../operations/stacks/history';
 import { placeDuringOutage } from '../../../operations/stacks/outage';
 import { pruneServices } from '../../../operations/stacks/services';
@@ -26,6 +27,7 @@ import { type Run } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { type Deployment } from './deployment';
 import { findImages, type ServiceImage, withImage } from './images';
+import { labelLeavingNodes } from './leaving-nodes';
 import { logLimiter } from './log-limit';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
@@ -62,7 +64,8 @@ export async function deploy(
   const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs: pinned, placements } = await pinServices(toPin, run, onManager, context);
   const environment = environmentOf(context.urn);
-  const toPlace = { environment, stack: name, specs: pinned, nodes: before.nodes };
+  const leaving = await labelLeavingNodes(pinned, before, run, onManager, context);
+  const toPlace = { environment, stack: name, specs: pinned, nodes: before.nodes, leaving };
   const { specs, waiting: short } = await placeDuringOutage(toPlace, onManager, context);
   const waiting = new Map([...short, ...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
   for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);
@@ -94,6 +97,7 @@ export async function deploy(
   const { deployed, kept, dropped } = await onManager(async (manager) => {
     await pruneServices(manager, name, isUnwanted, context);
     const history = await recordRelease(manager, name, release, context);
+    await endHandovers(manager.api, specs, signal);
     await removeUnused(manager, deployment, [...objects.values(), ...history.kept.flatMap(filesOf)], context);
     return { ...history, deployed: await observeStack(manager.api, deployment, signal) };
   });

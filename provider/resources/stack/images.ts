@@ -4,13 +4,15 @@ import { type EngineApi } from '../../../core/docker/engine-api';
 import { type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { DOCKER_HUB, explainPullFailure, isBuiltOnNodes, registryOf } from '../../../core/registries';
+import { type DataImage, lastImageOn } from '../../../core/swarm/releases/data-images';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { askRegistry, type Logins } from '../../../operations/access/registry-logins';
 import { stackFilter } from '../../../operations/access/services';
+import { readDataImages } from '../../../operations/stacks/data-images';
 import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { type Deployment } from './deployment';
-import { deployedImage, keptImages } from './tags';
+import { deployedImage, keptImages, storageIn } from './tags';
 
 /** The image of a service, with its digest if it is known, and the platforms that it supports. */
 export type ServiceImage = { image: string } & Pick<ResolvedImage, 'platforms'>;
@@ -38,7 +40,19 @@ export async function findImages(
 ): Promise<Map<string, ServiceImage>> {
   const services = await api.services(stackFilter(name), { signal: context.signal });
   const running = new Map(services.map(({ Spec }) => [nameInStack(name, Spec), imageOf(Spec.TaskTemplate)]));
-  const kept = keptImages(model, (service) => deployedImage(deployed, service) ?? running.get(service)?.image);
+  const ownImage = (service: string): string | undefined =>
+    deployedImage(deployed, service) ?? running.get(service)?.image;
+  const inherited = await inheritedImages(
+    api,
+    { name, model },
+    (service) => ownImage(service) === undefined,
+    context.signal,
+  );
+  for (const service of isPull ? [] : inherited.keys())
+    context.info(
+      `${name}_${service} gets the image that has last written its data; to get a newer one, change \`pull\``,
+    );
+  const kept = keptImages(model, (service) => ownImage(service) ?? inherited.get(service));
   const asked = new Map<string, Promise<LookUp>>();
   const failedTags = new Map<string, string>();
   const handMadeTags = new Map<string, string>();
@@ -68,6 +82,25 @@ export async function findImages(
   for (const [tag, failure] of handMadeTags)
     context.warn(`\`pull\` leaves out ${tag}, for which no registry has ever given a digest: ${failure}`);
   return images;
+}
+
+/** Returns the images that the data of new services has had under their tags, by the services' names in the compose file. */
+async function inheritedImages(
+  api: EngineApi,
+  { name, model }: Pick<Deployment, 'name' | 'model'>,
+  isNew: (service: string) => boolean,
+  signal: AbortSignal,
+): Promise<Map<string, string>> {
+  const inherited = new Map<string, string>();
+  let known: DataImage[] | undefined;
+  for (const [service, declared] of Object.entries(model.services)) {
+    const storage = storageIn(name, model, declared);
+    if (storage.length === 0 || !isNew(service)) continue;
+    known ??= await readDataImages(api, signal);
+    const image = lastImageOn(storage, normalImage(declared.image), known);
+    if (image !== undefined) inherited.set(service, image);
+  }
+  return inherited;
 }
 
 /**

@@ -107,10 +107,14 @@ function hasFailed({ services }: TagUsers, { outputs: { failedServices = [] } }:
   return services.some((service) => failedServices.includes(service));
 }
 
-function usersOfTags({ services, volumes }: StackModel): TagUsers[] {
-  const hasData = (service: ServiceModel): boolean =>
-    storageOf({ ContainerSpec: { Image: service.image, Mounts: mountsOf(service.volumes, { stack: 'any', volumes }) } })
-      .length > 0;
+/** Lists the volumes and folders that a service of a stack writes to. */
+export function storageIn(stack: string, { volumes }: StackModel, service: ServiceModel): string[] {
+  return storageOf({ ContainerSpec: { Image: service.image, Mounts: mountsOf(service.volumes, { stack, volumes }) } });
+}
+
+function usersOfTags(model: StackModel): TagUsers[] {
+  const { services } = model;
+  const hasData = (service: ServiceModel): boolean => storageIn('any', model, service).length > 0;
   const sorted = Object.entries(services).sort(([one], [other]) => (one < other ? -1 : 1));
   return [...grouped(sorted, ([, { image }]) => normalImage(image))].map(([tag, users]) => ({
     tag,

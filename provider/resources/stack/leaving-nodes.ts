@@ -1,0 +1,35 @@
+/**
+ * Keeps new built images off the nodes that have left the environment file. Such a node gets no image any more, but takes
+ * tasks until the end of the run, as Pulumi deletes last.
+ */
+import { type ServiceSpec } from '../../../core/docker/types';
+import { addressOf, hostnameOf, isStaleJoin } from '../../../core/swarm/membership/nodes';
+import { imageOf } from '../../../core/swarm/releases/undo';
+import { type RunOnManager } from '../../../operations/access/access';
+import { type StackView } from '../../../operations/access/services';
+import { markImageMissing } from '../../../operations/images/labels';
+import { type OperationContext } from '../../protocol/resource';
+import { type Run } from '../../run/run';
+
+/** Labels these nodes as lacking the images. @returns the ids of the nodes; none if the stack has no built image */
+export async function labelLeavingNodes(
+  specs: readonly ServiceSpec[],
+  { nodes, tasks }: StackView,
+  run: Run,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<string[]> {
+  const declared = new Set(run.endpoints.map(({ name }) => name.toLowerCase()));
+  const running = tasks
+    .filter(({ Status }) => Status.State === 'running')
+    .map(({ Spec }) => imageOf({ TaskTemplate: Spec }));
+  const images = new Set(specs.map(imageOf).filter((image) => run.declaredImages.has(image)));
+  // A program without Preflight doesn't say which machines it has.
+  if (declared.size === 0 || images.size === 0) return [];
+  const leaving = nodes.filter(
+    (node) => !isStaleJoin(node) && !declared.has((run.machineAt(addressOf(node)) ?? hostnameOf(node)).toLowerCase()),
+  );
+  for (const image of running) images.delete(image);
+  for (const node of leaving) for (const image of images) await markImageMissing(onManager, node, image, context);
+  return leaving.map(({ ID }) => ID);
+}
