@@ -244,6 +244,8 @@ export function builtImagesAmong(resources: readonly StoredResource[]): Map<stri
 export function pendingAmong(resources: readonly StoredResource[]): PendingChange[] {
   return resources.flatMap(({ type, inputs, outputs }) => {
     if (!outputs || !('isPending' in outputs)) return [];
+    // A refresh marks a filter that has the current rules beside earlier ones. The verdict asks the node about those.
+    if (type === 'swarm:index:PortFilter' && !('applied' in outputs)) return [];
     const { image = '', stack = '' } = inputs as { image?: string; stack?: string };
     const lacks = {
       'swarm:index:NodeImage': describeImage(image),

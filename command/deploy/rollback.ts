@@ -39,8 +39,14 @@ export function addRollback(program: Command): void {
       const target = targetOf(environment);
       await withEnvironment(target, { signal: interruption() }, async (running) => {
         const stack = stackNamed(running, name);
-        if (options.list) console.log(releasesText(name, await historyOf(running, name)));
-        else await exclusively(target, () => rollBack(running, stack, options));
+        if (options.list) {
+          console.log(releasesText(name, await historyOf(running, name)));
+          return;
+        }
+        await exclusively(target, async () => {
+          await rollBack(running, stack, options);
+          await requireServices(running, (_, other) => other === name);
+        });
       });
     });
 }
@@ -95,7 +101,6 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
   });
   console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
   await recordStep(running, stored.urn, undefined);
-  await requireServices(running, (_, other) => other === stack);
 }
 
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {

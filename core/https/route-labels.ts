@@ -1,6 +1,7 @@
 /** The routes as labels of the proxies' service, from which a preview names each one that changes, and `status` the sites. */
+import type { ApiService } from '../docker/types';
 import { grouped, isRecord } from '../records';
-import type { Issuer, Route, Site } from './sites';
+import { HTTPS_STACK, type Issuer, PROXY_SERVICE, type Route, type Site } from './sites';
 
 const PREFIX = 'pulumi-swarm.route.';
 
@@ -87,6 +88,12 @@ export function routesIn(labels: Readonly<Record<string, string>>): LabelledRout
     const [service = '', port] = description.split(/[: ]/);
     return [{ name, path: `/${path.join('/')}`, service, port: Number(port), hasLogin, description }];
   });
+}
+
+/** Returns the routes of the proxies among a swarm's services. */
+export function routesAmong(services: readonly ApiService[]): LabelledRoute[] {
+  const proxy = services.find(({ Spec }) => Spec.Name === `${HTTPS_STACK}_${PROXY_SERVICE}`);
+  return routesIn(proxy?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {});
 }
 
 /** Returns the line for a change of a stack's model if it is the change of a route. */

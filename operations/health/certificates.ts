@@ -24,6 +24,8 @@ const ENDING = { share: 1 / 6, mostMs: 14 * 24 * 3600 * 1000 };
 
 const LONGEST_REASON = 300;
 
+const NO_PROXY = 'no proxy answers there, as the environment file drains or pauses the node';
+
 export function judgeCertificate(served: Served, now: number): Pick<CertificateHealth, 'state' | 'end' | 'reason'> {
   if ('unknown' in served) return { state: 'unknown', reason: served.unknown };
   if ('missing' in served) return { state: 'missing' };
@@ -63,13 +65,21 @@ export function certificatesTable(certificates: readonly CertificateHealth[]): s
   return align([['CERTIFICATE', 'PROXY', 'ISSUER', 'STATE', 'ENDS'], ...rows]);
 }
 
-/** Returns each problem once, with all names and proxies that have it. */
-export function certificateFindings(certificates: readonly CertificateHealth[]): Finding[] {
+/**
+ * Returns each problem once, with all names and proxies that have it.
+ * @param drained names of the nodes that the environment file drains or pauses
+ */
+export function certificateFindings(
+  certificates: readonly CertificateHealth[],
+  drained: readonly string[] = [],
+): Finding[] {
   const bad = certificates.filter(({ state }) => state !== 'valid');
-  return [...grouped(bad, problemOf)].map(([problem, all]) => {
+  const describe = (one: CertificateHealth): string =>
+    one.state === 'unknown' && drained.includes(one.node) ? NO_PROXY : problemOf(one);
+  return [...grouped(bad, describe)].map(([problem, all]) => {
     const [names, nodes] = [new Set(all.map(({ name }) => name)), new Set(all.map(({ node }) => node))];
     const message = `${[...names].join(', ')} on ${[...nodes].join(', ')}: ${problem}`;
-    return { severity: 'problem', kind: 'certificate', message };
+    return { severity: problem === NO_PROXY ? 'intended' : 'problem', kind: 'certificate', message };
   });
 }
 

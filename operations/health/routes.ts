@@ -1,7 +1,8 @@
 /** Finds out whether each proxy gets an answer from each service behind a site. */
+import { commandLine } from '../../core/command-line';
 import { type ApiNode, type ApiTask } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
-import { type LabelledRoute, routesIn, targetOf } from '../../core/https/route-labels';
+import { type LabelledRoute, routesAmong, targetOf } from '../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { scriptCall } from '../../core/ssh/script';
@@ -52,9 +53,7 @@ export async function readRoutes(
     return runningTasks(own, look.nodes);
   };
   const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
-  const routes = routesIn(serviceNamed(proxy)?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {}).filter(({ service }) =>
-    isWanted(service),
-  );
+  const routes = routesAmong(look.services).filter(({ service }) => isWanted(service));
   const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
   const proxies = tasksOf(proxy).sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)));
   const sockets = new Map<string, Promise<TaskSockets | undefined>>();
@@ -173,6 +172,26 @@ export function routeFindings(routes: readonly RouteHealth[]): Finding[] {
     const message = `the ${proxies} can’t reach ${problem}`;
     return { severity: 'problem', kind: 'site', services: [serviceOf(target)], message, fix };
   });
+}
+
+/**
+ * Finds sites that lead to no service at all, as after a rollback, or a rename that was interrupted.
+ * @param services names of those that are declared or in the swarm, which have findings of their own
+ */
+export function deadEndFindings(
+  environment: string,
+  routes: readonly RouteHealth[],
+  services: readonly string[],
+): Finding[] {
+  const stopped = new Set(routes.filter(({ state }) => state === 'stopped').map(({ target }) => serviceOf(target)));
+  return [...stopped]
+    .filter((service) => !services.includes(service))
+    .map((service) => ({
+      severity: 'problem',
+      kind: 'site',
+      message: `a site leads to ${service}, which is not in the swarm`,
+      fix: commandLine('up', environment),
+    }));
 }
 
 /** Returns `shop_web` for `shop_web:8080`. */

@@ -13,7 +13,7 @@ import { pausedFindings, type PausedTask } from './paused';
 import { type PendingChange, pendingFindings } from './pending';
 import { filterFindings, type FilterProblem, type PortStatus, reachabilityFindings } from './ports';
 import { type PortReach } from './reachability';
-import { routeFindings, type RouteHealth } from './routes';
+import { deadEndFindings, routeFindings, type RouteHealth } from './routes';
 import { serviceFindings } from './service-findings';
 import { type ServiceHealth } from './services';
 
@@ -59,6 +59,7 @@ export function verdictOn(
   // The finding of a node that is down explains why its backup and its certificates are unknown.
   const down = new Set(nodes.filter(({ state }) => state !== 'ready').map((node) => node.name));
   const isUp = ({ node }: { node: string }): boolean => !down.has(node);
+  const drained = nodes.filter(({ inactiveBy }) => inactiveBy === 'file').map((node) => node.name);
   const findings = bySeverity([
     ...nodeFindings(name, nodes),
     ...deploymentFindings(declared, releases, unfinished),
@@ -69,7 +70,12 @@ export function verdictOn(
     ...reachabilityFindings(reachability),
     ...filterFindings(name, filterProblems),
     ...routeFindings(routes),
-    ...certificateFindings(certificates.filter(isUp)),
+    ...deadEndFindings(
+      name,
+      routes,
+      services.map((service) => service.name),
+    ),
+    ...certificateFindings(certificates.filter(isUp), drained),
     ...jobFindings(name, jobs),
     ...backupFindings(name, backups.filter(isUp)),
     ...more,

@@ -1,17 +1,19 @@
 /** Returns a stack to one of its releases. */
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { routesAmong } from '../../core/https/route-labels';
+import { HTTPS_STACK } from '../../core/https/sites';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type NodeEndpoint } from '../../core/swarm/endpoints';
 import { isAt, isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { lacksImageOf, shortImage, withoutMissingImageConstraint } from '../../core/swarm/missing-images';
-import { type History, type Release } from '../../core/swarm/releases/history';
+import { historiesAmong, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, type RollbackPlan, type RunningStack } from '../../core/swarm/releases/rollback';
 import { imageOf } from '../../core/swarm/releases/undo';
 import { reasonToWait, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine, type RunOnManager, type SwarmAccess } from '../access/access';
 import { type Logins, loginsFor } from '../access/registry-logins';
-import { readSwarm, viewStack } from '../access/services';
+import { readSwarm, stackFilter, viewStack } from '../access/services';
 import { type StepContext } from '../context';
 import { Original } from '../images/copy';
 import { markImageMissing, markImagePresent } from '../images/labels';
@@ -29,14 +31,16 @@ export async function readRunningStack(
   stack: string,
   signal: AbortSignal,
 ): Promise<RunningStack> {
-  const [view, configs, secrets] = await Promise.all([
+  const [view, configs, secrets, proxies] = await Promise.all([
     viewServices(api, stack, signal),
     api.configs({}, { signal }),
     api.secrets({}, { signal }),
+    api.services(stackFilter(HTTPS_STACK), { signal }),
   ]);
   // That constraint is no difference between releases.
   const services = view.services.map((service) => ({ ...service, Spec: withoutMissingImageConstraint(service.Spec) }));
-  return { ...view, services, configs, secrets };
+  const released = historiesAmong(configs).get(stack)?.releases[0]?.services ?? [];
+  return { ...view, services, configs, secrets, released, routes: routesAmong(proxies) };
 }
 
 export interface Rollback extends Pick<Investigation, 'machineOf'> {

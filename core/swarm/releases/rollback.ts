@@ -3,6 +3,7 @@ import { diffTrees } from '../../compose/diff';
 import { isUserDefined } from '../../compose/swarm-spec';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
+import { type LabelledRoute } from '../../https/route-labels';
 import { changeOf, storageOf } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
@@ -38,6 +39,10 @@ export interface RunningStack {
   networkNames: Readonly<Record<string, string>>;
   configs: readonly ApiSwarmFile[];
   secrets: readonly ApiSwarmFile[];
+  /** The services of its newest release. */
+  released: readonly ServiceSpec[];
+  /** The routes of the proxies, to the services of all stacks. */
+  routes: readonly LabelledRoute[];
 }
 
 export interface RollbackPlan {
@@ -60,8 +65,19 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
   const { services, networkNames } = stack;
   const running = new Map(services.map((service) => [service.Spec.Name, service]));
   const all = services.map(({ Spec }) => Spec);
-  const recorded = release.services.filter(({ Mode }) => !isJob(Mode));
-  const isOpen = openPorts(all);
+  // The rules are still those for the ports of a service that was removed by hand.
+  const ruled = [...all, ...stack.released.filter(({ Name }) => !running.has(Name))];
+  const isOpen = openPorts(ruled);
+  const recorded = release.services
+    .filter(({ Mode }) => !isJob(Mode))
+    .map((spec) =>
+      withMovedPorts(
+        spec,
+        ruled.find(({ Name }) => Name === spec.Name),
+        release,
+        isOpen,
+      ),
+    );
   const wanted = recorded.map((spec) => {
     const now = running.get(spec.Name)?.Spec;
     // The engines' defaults may have changed since the release.
@@ -83,6 +99,11 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
           `${spec.Name} doesn’t get port ${port.PublishedPort ?? port.TargetPort} back, as only up sets the rules of ports`,
       ),
   );
+  const orphaned = stack.routes
+    .filter(({ service }) => removed.includes(service))
+    .map(({ name, path, service }) => `https://${name}${path} leads to ${service}, which the release doesn’t have`);
+  // A site that came with its service may go with it. After a rename, the site is older, and only `up` can change its route.
+  const isRenamed = recorded.some(({ Name }) => !running.has(Name));
   return {
     specs,
     removed,
@@ -90,11 +111,15 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
       ...specs.map((spec) => `${spec.Name}: ${describeChange(running.get(spec.Name)?.Spec, spec, networkNames)}`),
       ...removed.map((name) => `${name}: removed`),
     ].sort(),
-    warnings: [...withData.map(({ Name }) => `${Name} came later, but keeps running, as it has data`), ...closed],
+    warnings: [
+      ...withData.map(({ Name }) => `${Name} came later, but keeps running, as it has data`),
+      ...closed,
+      ...orphaned,
+    ],
     downgraded: specs
       .filter((spec) => isUpgradeOfData(running.get(spec.Name)?.Spec ?? spec, spec))
       .map(({ Name }) => Name),
-    refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack)))],
+    refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...(isRenamed ? orphaned : [])],
   };
 }
 
@@ -131,6 +156,24 @@ function openPorts(specs: readonly ServiceSpec[]): (spec: ServiceSpec, port: Api
     `${PublishedPort ?? Name}/${Protocol} ${PublishMode}`;
   const open = new Set(specs.flatMap((spec) => (spec.EndpointSpec?.Ports ?? []).map((port) => keyOf(spec, port))));
   return (spec, port) => open.has(keyOf(spec, port));
+}
+
+/**
+ * Keeps a service on a port that has got another number since the release: the rules are for the new number, and without
+ * either port, the service would be cut off.
+ */
+function withMovedPorts(
+  spec: ServiceSpec,
+  now: ServiceSpec | undefined,
+  release: Release,
+  isOpen: ReturnType<typeof openPorts>,
+): ServiceSpec {
+  const wasPublished = openPorts(release.services);
+  const added = (now?.EndpointSpec?.Ports ?? []).filter((port) => !wasPublished(spec, port));
+  const successorOf = ({ TargetPort, Protocol }: ApiPort): ApiPort | undefined =>
+    added.find((port) => port.TargetPort === TargetPort && port.Protocol === Protocol);
+  const ports = spec.EndpointSpec?.Ports?.map((port) => (isOpen(spec, port) ? port : (successorOf(port) ?? port)));
+  return ports ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: [...new Set(ports)] } } : spec;
 }
 
 function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {

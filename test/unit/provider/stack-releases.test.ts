@@ -205,6 +205,14 @@ describe('a rollback', () => {
     expect(scene.service('app_web').Spec.UpdateConfig?.Order).toBe('start-first');
   });
 
+  it('keeps a service on the new number of its port, but gives it no port for another purpose', async () => {
+    await deploy({ web: { image: 'app:1', ports: ['8000:80', '9000:90'] } });
+    await deploy({ web: { image: 'app:2', ports: ['8001:80', '9001:91'] } });
+    expect((await planFor(1)).warnings).toEqual([expect.stringContaining('app_web doesn’t get port 9000 back')]);
+    await rollBack();
+    expect(scene.service('app_web').Spec.EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 8001, TargetPort: 80 }]);
+  });
+
   it('opens no port that has been closed since', async () => {
     await deploy({ db: { image: 'db:1', ports: ['3306:3306'] } });
     await deploy({ db: { image: 'db:1', environment: { A: 'b' } } });
