@@ -3,7 +3,7 @@ import { type DeclaredEnvironment } from '../operations/health/declared';
 import { backupNodesAmong } from './data/backup-nodes';
 import { type RunningEnvironment } from './open';
 import { hasSucceededSince } from './project/state/history';
-import { isSwitchedOff } from './project/state/unfinished';
+import { hasOpenRun, isSwitchedOff } from './project/state/unfinished';
 import {
   encryptedResourcesOf,
   exposuresOf,
@@ -13,8 +13,8 @@ import {
   stacksAmong,
 } from './stored';
 
-/** @param hasOpenRun true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
-export function declaredIn(running: RunningEnvironment, hasOpenRun = false): DeclaredEnvironment {
+/** @param isStateOpen true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
+export function declaredIn(running: RunningEnvironment, isStateOpen = false): DeclaredEnvironment {
   const { environment, resources, nodes } = running;
   const stacks = stacksAmong(resources);
   const backupNodes = backupNodesAmong(resources);
@@ -30,7 +30,7 @@ export function declaredIn(running: RunningEnvironment, hasOpenRun = false): Dec
     https: httpsAmong(resources),
     pending: pendingAmong(resources),
     isOff: isSwitchedOff(running),
-    hasOpenRun,
+    hasOpenRun: isStateOpen || hasOpenRun(running),
     isReplacingFilters: () =>
       (hasOldFilters ??= encryptedResourcesOf(running).some(
         ({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld,

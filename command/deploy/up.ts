@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { BEGUN_STACKS_VARIABLE } from '../../core/begun-stacks';
 import { withFix } from '../../core/errors';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
@@ -11,6 +12,7 @@ import { requireUnclaimed } from '../project/state/exclusive';
 import { hasJournal, upWithJournal } from '../project/state/journal';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
+import { withOpenRun } from '../project/state/unfinished';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAskBeforeUp } from './confirm-removals';
@@ -92,11 +94,14 @@ export async function up(target: Target, only?: readonly string[]): Promise<Run>
     return (last = outcome);
   };
   const needsJournal = !settings.checkpoints || isContinued;
-  const status = needsJournal
-    ? await upWithJournal({ ...target, options }, settings, run)
-    : (await run(options)).status;
-  if (status !== 0 && last) await recordFailure({ ...target, options }, last);
-  return { status, begin, options };
+  return withOpenRun(target, async (record) => {
+    process.env[BEGUN_STACKS_VARIABLE] = record;
+    const status = needsJournal
+      ? await upWithJournal({ ...target, options }, settings, run)
+      : (await run(options)).status;
+    if (status !== 0 && last) await recordFailure({ ...target, options }, last);
+    return { status, begin, options };
+  });
 }
 
 /** Runs `pulumi up` once. */

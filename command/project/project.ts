@@ -125,6 +125,7 @@ export class Project {
 
   /** Records that `up` has succeeded, or the environment is gone. An interrupted restore is over as well. */
   noteFinished(environment: string): void {
+    removeRecord(this.statePath('open', environment));
     for (const folder of ['unfinished', 'restoring']) removeRecord(this.statePath(folder, environment));
   }
 

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import * as path from 'node:path';
+import { readBegunStacks } from '../../../core/begun-stacks';
 import { withFix } from '../../../core/errors';
 import type { Target } from '../../target';
 import { describeProcess } from '../../terminal/process';
@@ -14,8 +15,15 @@ interface Lock {
   hostname: string;
 }
 
+interface ExportedResource {
+  urn: string;
+  type: string;
+  inputs?: Record<string, unknown>;
+}
+
 interface ExportedDeployment {
-  pending_operations?: { resource: { type: string } }[];
+  resources?: ExportedResource[];
+  pending_operations?: { resource: ExportedResource }[];
 }
 
 /** Removes the locks of this computer's dead processes, and interrupted creates. @throws Error if Pulumi still runs */
@@ -102,12 +110,24 @@ export function busyError(environment: string, program: string, pid: number): Er
 function clearPendingCreates({ project, environment }: Target): void {
   const { status, stdout } = project.tryPulumi(['stack', 'export', '--stack', environment]);
   if (status !== 0) return;
-  const pending = (JSON.parse(stdout) as { deployment?: ExportedDeployment }).deployment?.pending_operations ?? [];
+  const state = JSON.parse(stdout) as { deployment?: ExportedDeployment };
+  const { resources = [], pending_operations: pending = [] } = state.deployment ?? {};
   if (pending.length === 0 || !pending.every(({ resource }) => /^(swarm|command):/.test(resource.type))) return;
   console.error(`environment ${environment}: clearing interrupted create operations; they will be repeated`);
+  const begun = readBegunStacks(project.statePath('open', environment));
+  for (const { resource } of pending) {
+    const isUnrecorded = begun.includes(resource.urn) && !resources.some(({ urn }) => urn === resource.urn);
+    if (isUnrecorded && typeof resource.inputs?.name === 'string') resources.push(asFailedStack(resource));
+  }
   // An import drops pending operations.
-  if (project.tryPulumi(['stack', 'import', '--stack', environment], stdout).status === 0) return;
+  if (project.tryPulumi(['stack', 'import', '--stack', environment], JSON.stringify(state)).status === 0) return;
   console.error('they could not be cleared; Pulumi will only print a warning');
+}
+
+/** Returns a stack as the state has it after a failed first deployment: the next run deploys it again, or removes it. */
+function asFailedStack(resource: ExportedResource): ExportedResource & { id: unknown; outputs: object } {
+  const { name, clusterId, file } = resource.inputs ?? {};
+  return { ...resource, id: name, outputs: { name, clusterId, file, services: {}, deployed: {} } };
 }
 
 /** A lock that can't be read, such as one that is just being removed, counts as that of another computer. */

@@ -1,7 +1,8 @@
 /** Tells what this checkout knows of a run that has left an environment off, or its state incomplete. */
-import { statSync } from 'node:fs';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { readRecord, recordFile } from '../../../operations/power/record';
 import type { NamedEnvironment } from '../../target';
+import { removeRecord } from '../project';
 import { hasSucceededSince } from './history';
 
 /**
@@ -21,6 +22,31 @@ export function describeUnfinished(target: NamedEnvironment): string | undefined
 export function isSwitchedOff(target: NamedEnvironment): boolean {
   const { notedAt, isOff } = lastRunOf(target);
   return notedAt !== undefined && isOff && !isOvertaken(target, notedAt, isOff);
+}
+
+/**
+ * Runs a deployment, with a record that stays if the command is killed. Pulumi's state only shows a run that was killed within
+ * a step, and only until the next command cleans up.
+ * @param deploy gets the record's path, for the provider's notes of new stacks
+ */
+export async function withOpenRun<T>(
+  { project, environment }: NamedEnvironment,
+  deploy: (record: string) => Promise<T>,
+): Promise<T> {
+  const record = project.statePath('open', environment);
+  // Only a complete deployment ends the record of an earlier run.
+  if (hasOpenRun({ project, environment })) return deploy(record);
+  mkdirSync(project.statePath('open'), { recursive: true });
+  writeFileSync(record, '');
+  return deploy(record).finally(() => {
+    removeRecord(record);
+  });
+}
+
+/** True if a deployment of this checkout is running, or was killed, and no complete one has succeeded since. */
+export function hasOpenRun(target: NamedEnvironment): boolean {
+  const begin = changeTime(target.project.statePath('open', target.environment));
+  return begin !== undefined && !hasSucceededSince(target, begin);
 }
 
 /** `notedAt` is undefined if the last run of this checkout has succeeded. */

@@ -35,6 +35,6 @@ export interface StackOutputs extends Checked {
   rolledBackTo?: number;
   /** Triggers for rebalancing that were already applied. */
   rebalanced?: Triggers;
-  /** Key of the hashes in the names of secrets. */
-  nameKey: string;
+  /** Key of the hashes in the names of secrets. Absent if the stack's first deployment was killed. */
+  nameKey?: string;
 }

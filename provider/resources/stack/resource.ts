@@ -1,6 +1,7 @@
 /** `swarm:index:Stack`: a compose application on the swarm. */
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { noteBegunStack } from '../../../core/begun-stacks';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { type Contents, missingContents } from '../../../core/compose/objects';
 import { contentsWithProblems } from '../../../core/compose/objects/sizes';
@@ -163,6 +164,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
     const outputs = await this.run.changeStack(inputs.name, async () => {
       if (!(await takeOverStack(this.run, inputs, context))) await context.describe?.();
+      noteBegunStack(context.urn);
       return this.converge(inputs, newNameKey(), context);
     });
     return { id: inputs.name, outputs };
@@ -173,7 +175,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     inputs: StackInputs,
     context: OperationContext,
   ): Promise<StackOutputs> {
-    return this.run.changeStack(inputs.name, () => this.converge(inputs, old.outputs.nameKey, context, old));
+    return this.run.changeStack(inputs.name, () =>
+      this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old),
+    );
   }
 
   async read(
@@ -188,7 +192,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       readHistory(manager, id, context),
     ]);
     if (Object.keys(observed).length === 0) return undefined;
-    const isImported = outputs.nameKey === undefined;
+    const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
     const before = isImported
       ? { ...asFound(found.inputs, observed), nameKey: newNameKey() }
       : (outputs as StackOutputs);
