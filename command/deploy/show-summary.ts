@@ -11,7 +11,7 @@ import type { Target } from '../target';
 import { reportVerdict, settle } from '../verdict';
 import { exportForVerdict } from '../verdict-state';
 import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
-import { undoCrashingReleases } from './late-crash';
+import { undoLateFailures } from './late-failure';
 import { takeNewAdvice } from './new-advice';
 import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs, type ServiceRow } from './summary';
 
@@ -58,7 +58,7 @@ async function summarize(running: RunningEnvironment, all: Outputs, run: Run, op
       throw error;
     },
   );
-  const undone = await undoCrashingReleases(running, settled.crashing, run.begin);
+  const undone = await undoLateFailures(running, settled, run.begin);
   // The tables would show the release that was taken back.
   if (undone.length === 0) await printTables(running, outputs, settled.health, sites, only);
   try {

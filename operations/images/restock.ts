@@ -17,24 +17,26 @@ import { Original } from './copy';
 /** A node that the swarm reaches, but this computer doesn't, mustn't block a release. */
 const ANSWER_SECONDS = 10;
 
-/** Only warns of a copy that fails: the tasks may not need that node, and report a missing image themselves. */
+/**
+ * Only warns of a copy that fails: the tasks may not need that node, and report a missing image themselves.
+ * @returns the images that none of the Ready nodes has
+ */
 export async function restockImages(
   specs: readonly ServiceSpec[],
   nodes: readonly ApiNode[],
   machineOf: Investigation['machineOf'],
   context: StepContext,
-): Promise<void> {
+): Promise<string[]> {
   const images = [...new Set(specs.map(imageOf).filter(isBuiltOnNodes))];
   const platforms = [
     ...grouped(nodes.filter(isReady), ({ Description }) => Description.Platform.Architecture).values(),
   ];
+  const lost = new Set(images);
   const restock = async (image: string, alike: readonly ApiNode[]): Promise<void> => {
-    const stocks = (
-      await Promise.all(
-        alike.filter((node) => !hasMissed(node, image)).map((node) => ask(() => machineOf(node), image, context)),
-      )
-    ).flat();
+    const asked = alike.filter((node) => !hasMissed(node, image));
+    const stocks = (await Promise.all(asked.map((node) => ask(() => machineOf(node), image, context)))).flat();
     const holder = stocks.find(({ hasImage }) => hasImage);
+    if (holder || stocks.length < asked.length) lost.delete(image);
     if (!holder) return;
     const original = new Original(holder.ssh, image, withDefaultLimits(undefined).installSeconds);
     const copies = stocks
@@ -49,6 +51,7 @@ export async function restockImages(
   };
   await Promise.all(images.flatMap((image) => platforms.map((alike) => restock(image, alike))));
   context.signal.throwIfAborted();
+  return [...lost];
 }
 
 /** True if the node was down when the image was built. A label keeps the image's tasks off it. */

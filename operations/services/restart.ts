@@ -1,6 +1,9 @@
 /** Replaces the tasks of a service in a rolling update. */
+import { commandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
-import { type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { shortImage } from '../../core/swarm/missing-images';
 import { type ServiceConvergence } from '../../core/swarm/services/convergence';
 import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
@@ -22,13 +25,15 @@ import { waitForServices } from './wait';
  * @returns the final state, in which it has converged or failed; undefined if it was removed meanwhile
  */
 export async function restartService(
-  { ID: id, Spec: { Name: name, Labels } }: ApiService,
+  { ID: id, Spec }: ApiService,
   limitSeconds: number,
   onManager: RunOnManager,
   context: StepContext,
   investigation?: Investigation,
 ): Promise<ServiceConvergence | undefined> {
+  const { Name: name, Labels } = Spec;
   const look = await readSwarm(onManager, context);
+  if (investigation) await provideImage(Spec, look.nodes, investigation, context);
   const isThisOne: Selection = ({ service }) => service.ID === id;
   // Swarm chooses a node for each new task, and would leave local volumes behind.
   const stateful = servicesToHold(look).filter(isThisOne);
@@ -37,7 +42,6 @@ export async function restartService(
   if (stateful.length > 0) await hold(onManager, stateful, context);
   const read = (): Promise<ApiService> => onManager(({ api }) => api.service(id, context));
   const found = await read();
-  if (investigation) await restockImages([found.Spec], look.nodes, investigation.machineOf, context);
   const ForceUpdate = forceUpdateOf(found) + 1;
   const restarted = (spec: ServiceSpec): ServiceSpec =>
     unhalted({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } });
@@ -68,4 +72,21 @@ export async function restartService(
   // After a failure the hold stays, as the next tasks would start elsewhere.
   if ((stateful.length > 0 || wasHalted) && services[0]?.failed === false) await release(onManager, isThisOne, context);
   return services[0];
+}
+
+/** @throws StepError if no node has the service's built image, as no new task could start */
+async function provideImage(
+  spec: ServiceSpec,
+  nodes: readonly ApiNode[],
+  { environment, machineOf }: Investigation,
+  context: StepContext,
+): Promise<void> {
+  const [lost] = await restockImages([spec], nodes, machineOf, context);
+  if (lost === undefined) return;
+  throw new StepError({
+    machine: spec.Name,
+    step: 'restarting it (nothing was changed)',
+    cause: `no node has the built image ${shortImage(lost)}`,
+    fix: `build it again first: ${commandLine('up', environment, '--refresh')}`,
+  });
 }

@@ -1,7 +1,6 @@
 /** Reads the images that have had data, and passes them from a removed stack to its successor (core/swarm/releases/data-images.ts). */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { type EngineApi } from '../../core/docker/engine-api';
-import { type ServiceSpec } from '../../core/docker/types';
 import {
   type DataImage,
   dataImagesAmong,
@@ -9,7 +8,6 @@ import {
   HANDOVER_LABEL,
   handoverConfig,
 } from '../../core/swarm/releases/data-images';
-import { storageOf } from '../../core/swarm/services/change';
 import { ignoreNotFound, stackFilter } from '../access/services';
 
 export async function readDataImages(api: EngineApi, signal: AbortSignal): Promise<DataImage[]> {
@@ -23,16 +21,8 @@ export async function readDataImages(api: EngineApi, signal: AbortSignal): Promi
   );
 }
 
-/**
- * To be called before a stack is removed with its releases. The records outlast a run that ends before the successor exists.
- * @param isWanted returns true for a volume or folder that another stack may get
- */
-export async function handOverDataImages(
-  api: EngineApi,
-  stack: string,
-  isWanted: (place: string) => boolean,
-  signal: AbortSignal,
-): Promise<void> {
+/** To be called before a stack is removed with its releases. Like its volumes, the records stay for a later stack. */
+export async function handOverDataImages(api: EngineApi, stack: string, signal: AbortSignal): Promise<void> {
   const filter = stackFilter(stack);
   const [services, configs] = await Promise.all([api.services(filter, { signal }), api.configs(filter, { signal })]);
   const all = dataImagesAmong(
@@ -40,16 +30,15 @@ export async function handOverDataImages(
     configs,
   );
   // A config for each volume or folder, as they may go to several stacks.
-  for (const place of new Set(all.flatMap(({ storage }) => storage).filter(isWanted))) {
+  for (const place of new Set(all.flatMap(({ storage }) => storage))) {
     const images = new Set(all.filter(({ storage }) => storage.includes(place)).map(({ image }) => image));
     const { name, data, labels } = handoverConfig([...images].map((image) => ({ image, storage: [place] })));
     await api.configCreate(name, data, labels, { signal });
   }
 }
 
-/** Removes the records that a release with these services has made needless. */
-export async function endHandovers(api: EngineApi, specs: readonly ServiceSpec[], signal: AbortSignal): Promise<void> {
-  const taken = specs.flatMap(({ TaskTemplate }) => storageOf(TaskTemplate));
+/** @param taken volumes and folders that a release has now, or that are gone, such as `volume shop_data` */
+export async function endHandovers(api: EngineApi, taken: readonly string[], signal: AbortSignal): Promise<void> {
   if (taken.length === 0) return;
   const configs = await api.configs({ label: [HANDOVER_LABEL] }, { signal });
   const ended = configs.filter((config) =>

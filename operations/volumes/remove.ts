@@ -3,9 +3,11 @@ import { type ApiNode } from '../../core/docker/types';
 import { nearest } from '../../core/suggest';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
+import { liveNodes } from '../../core/swarm/volumes/location';
 import { isLabelOfVolume } from '../../core/swarm/volumes/marks';
 import { assertSettled, assertUnused, isEndedTask } from '../../core/swarm/volumes/removal';
 import { changeNode } from '../access/nodes';
+import { endHandovers } from '../stacks/data-images';
 import { keptFolders, runOnFiles } from './files';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
@@ -97,6 +99,9 @@ export async function removeCopies(swarm: VolumeSwarm, volume: string, removals:
     await api.volumeRemove(volume, { signal, timeoutSeconds: Infinity });
     context.info(`removed on ${name}`);
   }
+  // If only an old copy is gone, the live one still needs its image.
+  if (removals.some(({ includesVolume }) => includesVolume) && liveNodes(volume, await swarm.look()).length === 0)
+    await swarm.onManager(({ api }) => endHandovers(api, [`volume ${volume}`], signal));
 }
 
 async function removeLabels({ onManager, context }: VolumeSwarm, node: ApiNode, volume: string): Promise<void> {

@@ -9,7 +9,7 @@ import { fingerprintService } from '../services/fingerprint';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
 import { isPaused } from '../services/pause';
-import { localNames, volumeMounts, volumesText } from '../volumes/local';
+import { localNames, mounts, volumeMounts, volumesText } from '../volumes/local';
 import { dataVolumes } from '../volumes/location';
 import { disposableOf, placedLike, replicasBeforeStop, withDisposable, withoutMarks } from '../volumes/marks';
 import { currentRelease, filesOf, type History, type Release } from './history';
@@ -131,12 +131,15 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
   const networks = (spec.TaskTemplate.Networks ?? []).filter(
     ({ Target }) => isUserDefined(Target) && !Object.values(stack.networkNames).includes(Target),
   );
+  const heir = stack.services.find(({ Spec }) => volumes.some((volume) => mounts(Spec, volume)))?.Spec.Name;
+  const lostVolumes =
+    heir === undefined
+      ? `no longer has the ${volumesText(volumes)}, and could start without its data`
+      : `has passed its ${volumesText(volumes)} on to ${heir}, and only up can take that back`;
   const isStopped = now !== undefined && (isPaused(now) || replicasBeforeStop(now) !== undefined);
   return [
     ...(isStopped ? [`${spec.Name} is stopped for a change of its volumes or networks`] : []),
-    ...(volumes.length > 0
-      ? [`${spec.Name} no longer has the ${volumesText(volumes)}, and could start without its data`]
-      : []),
+    ...(volumes.length > 0 ? [`${spec.Name} ${lostVolumes}`] : []),
     ...files.map(({ kind, name }) => `the ${kind} ${name} has been removed`),
     ...networks.map(({ Target }) => `the network ${Target} has been removed`),
   ];
@@ -170,10 +173,17 @@ function withMovedPorts(
 ): ServiceSpec {
   const wasPublished = openPorts(release.services);
   const added = (now?.EndpointSpec?.Ports ?? []).filter((port) => !wasPublished(spec, port));
-  const successorOf = ({ TargetPort, Protocol }: ApiPort): ApiPort | undefined =>
-    added.find((port) => port.TargetPort === TargetPort && port.Protocol === Protocol);
+  // Among several ports, only the container's port tells which is which. A wrong guess could open a private one.
+  const hasOnePort = [spec, now].every((one) => one?.EndpointSpec?.Ports?.length === 1);
+  const successorOf = ({ TargetPort, Protocol }: ApiPort): ApiPort | undefined => {
+    const index = added.findIndex(
+      (port) => port.Protocol === Protocol && (hasOnePort || port.TargetPort === TargetPort),
+    );
+    const [successor] = index < 0 ? [] : added.splice(index, 1);
+    return successor && { ...successor, TargetPort };
+  };
   const ports = spec.EndpointSpec?.Ports?.map((port) => (isOpen(spec, port) ? port : (successorOf(port) ?? port)));
-  return ports ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: [...new Set(ports)] } } : spec;
+  return ports ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: ports } } : spec;
 }
 
 function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {

@@ -6,6 +6,7 @@ import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
 import { type ApiService } from '../../../core/docker/types';
 import { environmentOf } from '../../../core/state/urn';
 import { filesOf } from '../../../core/swarm/releases/history';
+import { storageOf } from '../../../core/swarm/services/change';
 import { judgeConvergence } from '../../../core/swarm/services/convergence';
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
@@ -93,11 +94,12 @@ export async function deploy(
     onManager,
     context,
   );
+  const storage = specs.flatMap(({ TaskTemplate }) => storageOf(TaskTemplate));
   const release = { commit: await deployment.commit, waves, services: specs };
   const { deployed, kept, dropped } = await onManager(async (manager) => {
     await pruneServices(manager, name, isUnwanted, context);
     const history = await recordRelease(manager, name, release, context);
-    await endHandovers(manager.api, specs, signal);
+    await endHandovers(manager.api, storage, signal);
     await removeUnused(manager, deployment, [...objects.values(), ...history.kept.flatMap(filesOf)], context);
     return { ...history, deployed: await observeStack(manager.api, deployment, signal) };
   });

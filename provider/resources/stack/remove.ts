@@ -6,7 +6,6 @@ import { nameOf } from '../../../core/swarm/membership/nodes';
 import { FRESH_LABEL } from '../../../core/swarm/services/fresh';
 import { stackOf } from '../../../core/swarm/services/refusals';
 import { unfinished } from '../../../core/swarm/services/tasks';
-import { volumesIn } from '../../../core/swarm/volumes/outline';
 import { type ConnectedMachine, type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { changeService, stackFilter, viewStack } from '../../../operations/access/services';
@@ -37,11 +36,9 @@ export async function removeStack(
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
-  const volumes = [...run.outlines.values()].flatMap(volumesIn).map((name) => `volume ${name}`);
-  // A successor claims its folders, but those claims may be still to come.
-  const isWanted = (place: string): boolean => place.startsWith('bind ') || volumes.includes(place);
   const dropped = await onManager(async (manager) => {
-    if (run.hasSuccessor(stack)) await handOverDataImages(manager.api, stack, isWanted, context.signal);
+    // A destroy leaves nothing behind, and any version of the proxies can read their certificates.
+    if (run.isUpdate && stack !== HTTPS_STACK) await handOverDataImages(manager.api, stack, context.signal);
     await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, { name: stack, model: swarm.model }, [], context);

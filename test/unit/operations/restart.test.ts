@@ -1,4 +1,5 @@
 /** Restarts on a simulated swarm. Real ones: test/matrix/daily.test.ts. */
+import { type ApiNode } from '../../../core/docker/types';
 import { assertRestartable } from '../../../command/services/restart';
 import { withSchedule } from '../../../core/swarm/schedules/marks';
 import { restartService } from '../../../operations/services/restart';
@@ -26,6 +27,23 @@ describe('a restart', () => {
     expect(app.tasks('web').filter(({ ID }) => before.includes(ID))).toEqual([]);
     await app.run.refresh();
     expect(await app.up()).toEqual([]);
+  });
+
+  it('is refused before any change if no node has the built image', async () => {
+    const { scene, onManager } = app;
+    app.services = { web: { image: 'localhost:0/app-web:1' } };
+    await app.up();
+    const before = scene.everything;
+    const machineOf = ({ Description: { Hostname: name } }: ApiNode) =>
+      scene.run.access.connect(
+        { name, connection: { host: name, hostKey: 'a key', privateKey: 'a key' } },
+        scene.context,
+      );
+    const ways = { environment: 'test', onManager, machineOf, logins: {}, signal: scene.context.signal };
+    await expect(restartService(scene.service('app_web'), 60, onManager, scene.context, ways)).rejects.toThrow(
+      /no node has the built image app-web:1\n.*--refresh/,
+    );
+    expect(scene.everything).toEqual(before);
   });
 
   it('keeps an unpinned service with its volume on a crowded node, and frees it afterwards', async () => {

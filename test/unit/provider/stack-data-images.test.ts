@@ -31,14 +31,14 @@ it('a service with another tag or another folder gets the newest image', async (
 });
 
 it('the successor of a stack gets its image also in a later run, and removes the record', async () => {
-  scene.run.handOver('app', 'store');
+  scene.run.isUpdate = true;
   await scene.remove();
   scene.beginRun();
   await scene.deploy(file('db'), { name: 'store' });
   expect([images(), scene.configs]).toEqual([['db:1@sha256:old'], []]);
 });
 
-it('a stack without a successor leaves no record', async () => {
+it('a destroy leaves no record', async () => {
   await scene.remove();
   expect(scene.configs).toEqual([]);
 });

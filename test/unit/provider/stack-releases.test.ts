@@ -213,6 +213,21 @@ describe('a rollback', () => {
     expect(scene.service('app_web').Spec.EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 8001, TargetPort: 80 }]);
   });
 
+  it('keeps the number of a service’s only port, also if the container’s port has changed', async () => {
+    await deploy({ web: { image: 'app:1', ports: ['8002:80'] } });
+    await deploy({ web: { image: 'app:2', ports: ['8000:8080'] } });
+    await rollBack();
+    expect(scene.service('app_web').Spec.EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 8000, TargetPort: 80 }]);
+  });
+
+  it('is refused after the rename of a database, and names both services', async () => {
+    await deploy({ db: database('db:1') }, {}, DATA);
+    await deploy({ redis: database('db:1') }, {}, DATA);
+    expect((await planFor(1)).refusals).toEqual([
+      'app_db has passed its volume app_data on to app_redis, and only up can take that back',
+    ]);
+  });
+
   it('opens no port that has been closed since', async () => {
     await deploy({ db: { image: 'db:1', ports: ['3306:3306'] } });
     await deploy({ db: { image: 'db:1', environment: { A: 'b' } } });

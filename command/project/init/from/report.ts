@@ -6,6 +6,7 @@ import type { ApiSwarmFile } from '../../../../core/docker/types';
 import { printable } from '../../../../core/printable';
 import { blobOf, fingerprint } from '../../../../core/ssh/host-key';
 import { markOf, type Owner, ownerName } from '../../../../core/swarm/owner';
+import { handedOverIn } from '../../../../core/swarm/releases/data-images';
 import { isOfHistory } from '../../../../core/swarm/releases/history';
 import { checkNodes } from '../../../../core/swarm/rules';
 import { stackOf } from '../../../../core/swarm/services/refusals';
@@ -70,7 +71,9 @@ function unwritten({ found, plan }: Findings): string[] {
     ...listed(plan.otherStacks, 'stacks whose names have more than small letters, digits, - and _'),
     ...listed(namesOf(secrets), 'contents of secrets, which a swarm doesn’t reveal'),
     ...listed(
-      namesOf(configs.filter((config) => !isOfHistory(config))).filter((name) => !usedConfigs.includes(name)),
+      namesOf(configs.filter((config) => !isOfHistory(config) && handedOverIn(config).length === 0)).filter(
+        (name) => !usedConfigs.includes(name),
+      ),
       'configs that no stack uses',
     ),
     ...listed(
