@@ -1,4 +1,4 @@
-# Every end-to-end test, once a week. All of them would take longer than a job may, so each job runs a part.
+# Every end-to-end test and new random histories, once a week. The tests would take longer than a job may, so each job runs a part.
 name: test-all
 on:
   schedule:
@@ -38,3 +38,28 @@ jobs:
       - name: Show the ends of the logs
         if: failure()
         run: tail -n 100 ~/.cache/pulumi-swarm/test-all/*.log
+
+  histories:
+    runs-on: ubuntu-latest
+    # Leaves time to shrink a history that fails.
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        options: ['--minutes 120', '--minutes 120 --lab']
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: '20.19'
+          cache: npm
+      - name: Play histories from new seeds
+        run: tools/histories ${{ matrix.options }}
+      - name: Show the logs of those that have failed
+        if: failure()
+        run: grep -l '^== rule' ~/.cache/pulumi-swarm/histories/*.log | xargs -r tail -n 200

@@ -101,16 +101,6 @@ it('the logs of services have a limit, although the engines have none', async ()
   expect((await status()).text).not.toContain('logs without a limit');
 });
 
-it('a removed service, a service that was scaled down, and a pruned image', async () => {
-  await machines.run(1, 'docker service rm shop_worker; docker service scale --detach shop_web=1');
-  await Promise.all([1, 2, 3].map((node) => machines.run(node, 'docker system prune -af')));
-  await expectRedUntilFixed(
-    /shop_worker: is not in the swarm/,
-    /shop_web: was scaled to 1, but is declared with 2/,
-    /shop_report: the built image shop-report:\w+ is missing on node1, node2, node3/,
-  );
-});
-
 it('a paused container', async () => {
   const pause = 'docker ps -q -f name=shop_worker | xargs -r docker pause';
   await Promise.all([1, 2, 3].map((node) => machines.run(node, pause)));

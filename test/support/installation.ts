@@ -139,7 +139,7 @@ export class Installation {
    * The variables of this process without those that `make env` has set for the clone, except for the cache with
    * Pulumi.
    */
-  private get variables(): NodeJS.ProcessEnv {
+  get variables(): NodeJS.ProcessEnv {
     const isOfClone = /^(PULUMI_|SWARM_(?!CACHE)|npm_)/;
     return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfClone.test(name)));
   }

@@ -11,8 +11,7 @@ needs('linux');
  * @returns id of the killed process
  */
 export function endProviderOf(ancestor: number): number {
-  const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-  const provider = processes.find(
+  const provider = processIds().find(
     (id) => read(`/proc/${id}/cmdline`).includes('provider-swarm') && descendsFrom(id, ancestor),
   );
   if (provider === undefined) throw new Error('no provider is running');
@@ -22,12 +21,20 @@ export function endProviderOf(ancestor: number): number {
 
 /** Kills Pulumi with its program and plugins, as a power cut of this computer would. */
 export function endPulumiOf(ancestor: number): void {
-  const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-  const pulumi = processes.find((id) => read(`/proc/${id}/comm`) === 'pulumi\n' && descendsFrom(id, ancestor));
+  const pulumi = processIds().find((id) => read(`/proc/${id}/comm`) === 'pulumi\n' && descendsFrom(id, ancestor));
   if (pulumi === undefined) throw new Error('no pulumi is running');
-  const others = processes.filter((id) => id !== pulumi && descendsFrom(id, Number(pulumi)));
+  killWithDescendants(Number(pulumi));
+}
+
+/** A signal to the process group wouldn't do, as Pulumi starts its plugins in groups of their own. */
+export function killWithDescendants(root: number): void {
+  const others = processIds().filter((id) => Number(id) !== root && descendsFrom(id, root));
   // Unlike process.kill, the shell goes on after a process that has ended by itself meanwhile.
-  spawnSync('sh', ['-c', 'kill -KILL "$@"', 'kill', pulumi, ...others]);
+  spawnSync('sh', ['-c', 'kill -KILL "$@"', 'kill', String(root), ...others]);
+}
+
+function processIds(): string[] {
+  return readdirSync('/proc').filter((name) => /^\d+$/.test(name));
 }
 
 function descendsFrom(id: string, ancestor: number): boolean {

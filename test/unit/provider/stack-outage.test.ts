@@ -82,9 +82,11 @@ describe('a node that has missed an image', () => {
 
   it('is named by status until it has the image, and then gets its tasks without a restart of others', async () => {
     const pending = async (): Promise<object> =>
-      pendingChanges({ nodes: await nodes(), services: scene.services }, [], []);
+      pendingChanges({ nodes: await nodes(), services: scene.services }, scene.simulation.machines, []);
     const before = await tasksOf('web');
     expect(await pending()).toEqual([{ node: 'n5', lacks: 'the image app:2' }]);
+    // A node outside the environment gets no images, so it waits for none.
+    expect(pendingChanges({ nodes: await nodes(), services: scene.services }, [], [])).toEqual([]);
     await markImagePresent(onManager, await node('n5'), built(2), scene.context);
     await settle();
     expect([await pending(), await placesOf('agent')]).toEqual([[], ['n1', 'n2', 'n3', 'n4', 'n5']]);

@@ -1,0 +1,11 @@
+/** The six rules in histories from fixed seeds, with the packed package and the real Pulumi engine on simulated machines. */
+import { historyPlayer } from '../support/histories/for-jest';
+import { historyOf } from '../support/histories/history';
+import { SimulatedWorld } from '../support/histories/simulated-world';
+
+const violationOf = historyPlayer(() => new SimulatedWorld());
+
+// Short ones, with a node that is off, failed releases, moved ports and tags, changes by hand and a rollback.
+it.each([108, 156, 202])('the history of seed %i breaks no rule', async (seed) => {
+  expect(await violationOf(historyOf(seed))).toBe('');
+});

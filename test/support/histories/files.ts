@@ -1,0 +1,94 @@
+/** What the files of a history's project say, as plain data. */
+
+/** The purpose of a service, which outlasts a change of its name. */
+export type Role = 'web' | 'worker' | 'db' | 'migrate' | 'report' | 'cache' | 'blog';
+
+/** Two computers outside the swarm. Rules can name the address of the friend. */
+export const CLIENTS = ['stranger', 'friend'] as const;
+export type Client = (typeof CLIENTS)[number];
+export type Audience = 'anybody' | 'friend' | 'nobody';
+
+export interface Service {
+  role: Role;
+  name: string;
+  replicas: number;
+  /** The value of its variable. With `failing`, its process fails. */
+  variable: string;
+  port?: { number: number; audience: Audience };
+}
+
+export interface Stack {
+  /** Its first name. */
+  id: string;
+  name: string;
+  services: Service[];
+  /** The version of the built image, such as `good-3`, `crashing-4` or `unbuildable-5`. */
+  source: string;
+  secret: string;
+  pull?: string;
+  /** The name of the database's volume. */
+  volume: string;
+}
+
+export interface Node {
+  name: string;
+  role: 'manager' | 'worker';
+  availability: 'active' | 'drain';
+}
+
+export interface Files {
+  nodes: Node[];
+  stacks: Stack[];
+}
+
+/** The web services of both stacks move among these ports, so that one can get the former port of the other. */
+export const WEB_PORTS = [8000, 8001, 8002];
+export const CACHE_PORT = 6379;
+const DATABASE_PORT = 5432;
+export const PORTS = [...WEB_PORTS, CACHE_PORT, DATABASE_PORT];
+
+/** `up` looks the name up, which takes no DNS server for this one. */
+export const SITE = 'localhost';
+export const VOLUME = 'shop_data';
+
+export const isJob = (role: Role): boolean => role === 'migrate' || role === 'report';
+export const isBuilt = (role: Role): boolean => role === 'web' || isJob(role);
+
+export function newService(role: Role, more: Partial<Service> = {}): Service {
+  return { role, name: role, replicas: 1, variable: 'value-0', ...more };
+}
+
+export function newStack(id: string, services: Service[]): Stack {
+  return { id, name: id, services, source: 'good-0', secret: 'secret-0', volume: VOLUME };
+}
+
+export function firstFiles(managers: number, workers: number): Files {
+  const nodes = Array.from({ length: managers + workers }, (_, index): Node => {
+    return { name: `node${index + 1}`, role: index < managers ? 'manager' : 'worker', availability: 'active' };
+  });
+  const services = [
+    newService('web', { replicas: 2, port: { number: 8000, audience: 'anybody' } }),
+    newService('db', { port: { number: DATABASE_PORT, audience: 'nobody' } }),
+    ...(['worker', 'migrate', 'report'] as const).map((role) => newService(role)),
+  ];
+  return { nodes, stacks: [newStack('shop', services)] };
+}
+
+export function servicesOf({ stacks }: Pick<Files, 'stacks'>): Service[] {
+  return stacks.flatMap(({ services }) => services);
+}
+
+export function admits({ port }: Service, client: Client): boolean {
+  return port?.audience === 'anybody' || port?.audience === client;
+}
+
+/** True if the stack's image can't be built, or one of its processes fails. */
+export function isBroken({ source, services }: Stack): boolean {
+  return !source.startsWith('good') || services.some(({ variable }) => variable === 'failing');
+}
+
+/** Returns the element that a step has named. */
+export function required<T>(found: T | undefined): T {
+  if (found === undefined) throw new Error('the history names something that doesn’t exist');
+  return found;
+}

@@ -1,0 +1,189 @@
+/** Plays one history: a first `up`, its steps, and in the end the repair of rule 6. */
+import { type Installation } from '../installation';
+import { nameOf, nodesOf } from './differences';
+import { arePortsSwapped } from './exceptions';
+import { type History } from './history';
+import { type CommandResult, ENVIRONMENT, Project } from './project';
+import { Rules, Violation } from './rules';
+import { KINDS, Situation, type Step } from './steps';
+import { serviceWithRole, type World } from './world';
+
+/** One fix may uncover the next problem, but a user shouldn't need more commands than this. */
+const MOST_FIXES = 2;
+
+export interface Outcome {
+  /** Number of the history's steps that were begun. */
+  steps: number;
+  violation?: Violation;
+  /** The exceptions that were used, once for each run. */
+  exceptions: string[];
+}
+
+/** @param log gets each step, and all that the commands print */
+export async function play(
+  history: History,
+  installation: Installation,
+  world: World,
+  log: (text: string) => void,
+): Promise<Outcome> {
+  const outcome: Outcome = { steps: 0, exceptions: [] };
+  const project = new Project(installation, world);
+  const now = new Situation(history.managers, history.workers);
+  const rules = new Rules(now, (exception) => {
+    outcome.exceptions.push(exception);
+    log(`-- excused: ${exception}`);
+  });
+  const player = new Player(now, rules, project, world, log);
+  try {
+    await player.begin();
+    for (const step of history.steps) {
+      log(`== ${++outcome.steps}. ${step}`);
+      await player.take(step);
+    }
+    log('== repair');
+    await player.repair();
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error;
+    log(`== ${error.message}`);
+    outcome.violation = error;
+  } finally {
+    project.remove();
+    await world.end();
+  }
+  return outcome;
+}
+
+class Player {
+  private pushes = 0;
+
+  constructor(
+    private readonly now: Situation,
+    private readonly rules: Rules,
+    private readonly project: Project,
+    private readonly world: World,
+    private readonly log: (text: string) => void,
+  ) {}
+
+  async begin(): Promise<void> {
+    await this.world.switchOn(this.now.files.nodes.map(({ name }) => name));
+    await this.world.push('push-0');
+    await this.up([]);
+  }
+
+  async take(step: Step): Promise<void> {
+    const [kind = '', ...words] = step.split(' ');
+    this.now.take(step);
+    if (kind === 'add-node') await this.world.switchOn([`node${this.now.machines}`]);
+    // Only a command reads the files.
+    if (KINDS[kind]?.group === 'edit') return;
+    await (KINDS[kind]?.group === 'world' ? this.changeWorld(kind, words) : this.command(kind, words));
+    await this.status();
+  }
+
+  /** Ends all faults of the world and the files, and follows the fixes that the product prints. */
+  async repair(): Promise<void> {
+    const { now, world, rules } = this;
+    const { dataNode } = rules.view;
+    now.take('correct');
+    if (arePortsSwapped(now.files, rules.view)) now.take('move-port web');
+    if (now.take('registry-back')) await world.setRegistry('back');
+    if (dataNode && !now.files.nodes.some(({ name }) => name === dataNode))
+      now.files.nodes.push({ name: dataNode, role: 'worker', availability: 'active' });
+    const known = [...now.files.nodes.map(({ name }) => name), ...nodesOf(rules.view).map(nameOf)];
+    await world.switchOn([...now.off].filter((name) => !rules.view.swarm || known.includes(name)));
+    now.off.clear();
+    await this.observe();
+    let [result, isDeployed] = [await this.status(), rules.isDeployed];
+    for (let fixes = 0; result.status !== 0 || !isDeployed;) {
+      if (result.status !== 0 && ++fixes > MOST_FIXES) throw new Violation(6, 'the printed fixes don’t help');
+      const [command = '', , ...options] = result.status === 0 ? ['up'] : fixIn(result.text);
+      result = await (command === 'up' ? this.up(options) : this.change(command, options));
+      isDeployed ||= command === 'up' && result.status === 0;
+      if (result.status === 0) result = await this.status();
+    }
+  }
+
+  private async changeWorld(kind: string, [subject = '', count]: string[]): Promise<void> {
+    const { world, rules } = this;
+    const service = serviceWithRole(rules.view, subject);
+    if (kind === 'off') await world.switchOff(subject);
+    if (kind === 'on') await world.switchOn([subject]);
+    if (kind === 'move-tags') await world.push(`push-${++this.pushes}`);
+    if (kind.startsWith('registry')) await world.setRegistry(this.now.isRegistryAway ? 'away' : 'back');
+    if (kind === 'prune') await world.prune();
+    if (kind === 'remove-by-hand' && service) await world.removeService(service);
+    if (kind === 'scale-by-hand' && service) {
+      await world.scaleService(service, Number(count));
+      rules.scaled.set(service.Spec.Name, Number(count));
+    }
+    rules.hasDrift ||= service !== undefined;
+    await this.observe();
+  }
+
+  private async command(kind: string, [subject = '']: string[]): Promise<void> {
+    const { now, rules } = this;
+    if (kind === 'up') await this.up([]);
+    if (kind === 'up-refresh') await this.up(['--refresh']);
+    if (kind === 'up-only') await this.up(['--only', now.stack(subject).name]);
+    if (kind === 'up-killed') await this.up([], Number(subject));
+    if (kind === 'rollback') rules.afterRollback(subject, await this.change(kind, [now.stack(subject).name, '--yes']));
+    if (kind === 'restart')
+      rules.afterOtherCommand(await this.change(kind, [serviceWithRole(rules.view, subject)?.Spec.Name ?? subject]));
+    if (kind === 'drift') rules.afterDrift(await this.change(kind, []));
+  }
+
+  private async up(options: readonly string[], killAt?: number): Promise<CommandResult> {
+    const isOnly = options.includes('--only');
+    const stacks = this.now.files.stacks.filter(({ name }) => !isOnly || options.includes(name));
+    this.rules.beforeUp(stacks, `push-${this.pushes}`);
+    const result = await this.change('up', [...options, '--yes'], killAt);
+    this.rules.afterUp({ stacks, isOnly, isRefresh: options.includes('--refresh') }, result);
+    return result;
+  }
+
+  private async status(): Promise<CommandResult> {
+    const result = await this.run('status', []);
+    this.rules.afterStatus(result);
+    return result;
+  }
+
+  /** Runs a command, and looks at what it has done. */
+  private async change(command: string, options: readonly string[], killAt?: number): Promise<CommandResult> {
+    const result = await this.run(command, options, killAt);
+    await this.observe();
+    return result;
+  }
+
+  private async run(command: string, options: readonly string[], killAt?: number): Promise<CommandResult> {
+    const [args, begin] = [[command, ENVIRONMENT, ...options], Date.now()];
+    this.project.write(this.now.files);
+    const result = await this.project.run(args, killAt);
+    const end = result.wasKilled ? 'killed' : `exit status ${result.status}`;
+    this.log(`$ ${args.join(' ')}: ${end} after ${Math.round((Date.now() - begin) / 1000)} s\n${result.text}`);
+    return result;
+  }
+
+  /** Also gives the database a new row, if it runs. */
+  private async observe(): Promise<void> {
+    const seen = await this.world.observe();
+    this.log(
+      `-- running: ${seen.containers
+        .map(({ service, code, node }) => `${service} ${code} on ${node}`)
+        .sort()
+        .join(', ')}`,
+    );
+    this.rules.see(seen);
+    const [database, row] = [seen.containers.find(({ data }) => data), `row-${this.rules.rows.length}`];
+    if (!database) return;
+    await this.world.addRow(database, row);
+    this.rules.rows.push(row);
+  }
+}
+
+/** Returns the words of the first command that a text gives as a fix. */
+function fixIn(text: string): string[] {
+  if (text.includes('fix: run `up` with --refresh')) return ['up', ENVIRONMENT, '--refresh'];
+  const [, words] = /fix: .*?npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [\w-]+)/.exec(text) ?? [];
+  if (words === undefined) throw new Violation(6, 'no command is printed as the fix');
+  return words.split(' ');
+}

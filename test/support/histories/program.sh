@@ -1,0 +1,21 @@
+# shellcheck shell=sh
+# The process of each service of a history on lab machines. simulated-world.ts imitates it.
+[ "$VARIABLE" != failing ] || exit 3
+case "$ROLE $CODE" in
+  migrate* | report*) exit 0 ;;
+  *crashing*) exit 3 ;;
+esac
+
+# A database takes a moment to stop, and notices if another one has opened its files by then.
+stop() {
+  if [ "$ROLE" = db ]; then
+    sleep 2
+    [ "$(cat /data/writer)" = "$(hostname)" ] || echo two-writers >>/data/rows
+  fi
+  exit 0
+}
+trap stop TERM
+[ "$ROLE" != db ] || hostname >/data/writer
+echo "$ROLE $CODE $VARIABLE $(cat /run/secrets/token 2>/dev/null)" >/www/index.html
+httpd -f -p 80 -h /www &
+wait

@@ -1,0 +1,152 @@
+/** The folder of one history: writes its files, and runs the installed package's command there. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
+import { parse, stringify } from 'yaml';
+import { Installation, type Result } from '../installation';
+import { killWithDescendants } from '../processes';
+import { keeperVariables, SECRETS_PROVIDER } from '../secrets-keeper';
+import { type Files, isBuilt, isJob, required, type Service, servicesOf, SITE, type Stack } from './files';
+import { REGISTRY, REPOSITORIES, type World } from './world';
+
+export const ENVIRONMENT = 'production';
+const FILE = `Pulumi.${ENVIRONMENT}.yaml`;
+const PROGRAM = readFileSync(path.join(__dirname, 'program.sh'), 'utf8').replaceAll(/^#.*\n/gm, '');
+
+/** A command that takes longer hangs. */
+const LONGEST_MS = 15 * 60_000;
+
+export interface CommandResult extends Result {
+  wasKilled: boolean;
+}
+
+/** Installs the package once for any number of histories. @param tarball default: this working tree, packed */
+export async function installForHistories(tarball?: string): Promise<Installation> {
+  const installation = new Installation();
+  await installation.install(tarball ?? (await installation.pack()).file);
+  await installation.command(['init', '--managers', '127.0.0.1']);
+  return installation;
+}
+
+export class Project {
+  private readonly folder = mkdtempSync(path.join(tmpdir(), 'history-'));
+
+  constructor(
+    private readonly installation: Installation,
+    private readonly world: World,
+  ) {
+    symlinkSync(path.join(installation.folder, 'node_modules'), path.join(this.folder, 'node_modules'));
+    for (const file of ['Pulumi.yaml', 'index.js', 'package.json'])
+      cpSync(path.join(installation.folder, file), path.join(this.folder, file));
+  }
+
+  write(files: Files): void {
+    const file = path.join(this.folder, FILE);
+    const encryption = existsSync(file)
+      ? (parse(readFileSync(file, 'utf8')) as object)
+      : { secretsprovider: SECRETS_PROVIDER };
+    writeFileSync(
+      file,
+      stringify({ ...encryption, config: { 'swarm:environment': environmentOf(files, this.world) } }),
+    );
+    for (const stack of files.stacks) {
+      const folder = path.join(this.folder, stack.id);
+      const failure = stack.source.startsWith('unbuildable') ? 'RUN exit 1\n' : '';
+      mkdirSync(path.join(folder, 'app'), { recursive: true });
+      writeFileSync(path.join(folder, 'compose.yaml'), JSON.stringify(composeOf(stack, this.world), undefined, 1));
+      writeFileSync(path.join(folder, 'token'), stack.secret);
+      writeFileSync(
+        path.join(folder, 'app/Dockerfile'),
+        `FROM ${REGISTRY}/swarm/httpd:1\nENV CODE=${stack.source}\n${failure}`,
+      );
+    }
+  }
+
+  /** @param killAt see {@link World.atMoment}. Default: the command runs to its end */
+  async run(args: readonly string[], killAt?: number): Promise<CommandResult> {
+    const env = { ...this.installation.variables, ...(await keeperVariables()) };
+    const child = spawn('node_modules/.bin/pulumi-swarm', args, {
+      cwd: this.folder,
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    let [stdout, text] = ['', ''];
+    child.stdout.setEncoding('utf8').on('data', (chunk: string) => (stdout += chunk));
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
+    const kill = (): void => {
+      if (child.exitCode === null) killWithDescendants(required(child.pid));
+    };
+    const limit = setTimeout(kill, LONGEST_MS);
+    const cancel = killAt === undefined ? undefined : this.world.atMoment(killAt, kill);
+    const [status] = (await once(child, 'close')) as [number | null];
+    clearTimeout(limit);
+    cancel?.();
+    if (status === null && killAt === undefined) throw new Error(`${args.join(' ')} hangs:\n${text}`);
+    return { status: status ?? 1, stdout, text, wasKilled: status === null };
+  }
+
+  remove(): void {
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
+
+/** Has the settings that `init` writes. */
+function environmentOf(files: Files, world: World): object {
+  const allow = servicesOf(files).flatMap(({ port }) => {
+    if (!port || port.audience === 'nobody') return [];
+    return { port: port.number, ...(port.audience === 'friend' && { from: [world.friend] }) };
+  });
+  const stacks = files.stacks.map((stack) => {
+    const report = nameOf(stack, 'report');
+    // No run falls into a test, except on a 29th of February.
+    const services = report === undefined ? undefined : { [report]: { schedule: '0 4 29 2 *' } };
+    return [
+      stack.name,
+      { compose: `${stack.id}/compose.yaml`, pull: stack.pull, services, ...world.settings.stack },
+    ] as const;
+  });
+  const shop = required(files.stacks[0]);
+  return {
+    confirm: true,
+    machines: { kind: 'existing' },
+    ...world.settings.environment,
+    nodes: files.nodes.map((node) => ({ ...world.login(node.name), ...node })),
+    hosts: { firewall: { publishedPorts: 'closed', allow } },
+    volumes: { default: 'pinned' },
+    startFirst: true,
+    build: {},
+    https: {
+      issuer: 'internal',
+      image: `${REGISTRY}/swarm/caddy:1`,
+      sites: { [SITE]: `${shop.name}_${nameOf(shop, 'web')}:80` },
+    },
+    stacks: Object.fromEntries(stacks),
+  };
+}
+
+function composeOf(stack: Stack, { settings }: World): object {
+  const after = (role: string, condition: string): object => ({
+    depends_on: { [required(nameOf(stack, role))]: { condition } },
+  });
+  const entryOf = ({ role, variable, replicas, port }: Service): object => ({
+    ...(isBuilt(role) ? { build: 'app' } : { image: `${REGISTRY}/${REPOSITORIES[role === 'db' ? 0 : 1]}:latest` }),
+    command: ['sh', '-c', PROGRAM.replaceAll('$', '$$$$')],
+    environment: { ROLE: role, VARIABLE: variable },
+    deploy: isJob(role) ? { mode: 'replicated-job' } : { replicas, update_config: settings.update },
+    ...(port && { ports: [`${port.number}:80`] }),
+    ...(role === 'db' && { volumes: ['data:/data'] }),
+    ...(role === 'migrate' && after('db', 'service_started')),
+    ...(role === 'web' && { secrets: ['token'], ...after('migrate', 'service_completed_successfully') }),
+  });
+  return {
+    services: Object.fromEntries(stack.services.map((service) => [service.name, entryOf(service)])),
+    ...(stack.id === 'shop' && { volumes: { data: { name: stack.volume } }, secrets: { token: { file: 'token' } } }),
+  };
+}
+
+function nameOf({ services }: Stack, role: string): string | undefined {
+  return services.find((service) => service.role === role)?.name;
+}

@@ -1,0 +1,250 @@
+/** Checks the rules of docs/guarantees.md, "Six rules", after each step. It remembers what was deployed and written. */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  describeAnswer,
+  differences,
+  exposures,
+  hasAnswer,
+  isReady,
+  lostImages,
+  missingAnswers,
+  nameOf,
+  nodesOf,
+  outdatedJobs,
+  serviceDifferences,
+  type View,
+} from './differences';
+import { applying, type Attempt, LOSSES, MISTAKES, OBSTACLES } from './exceptions';
+import { type Files, isBroken, type Stack, VOLUME } from './files';
+import { type CommandResult } from './project';
+import { type Situation } from './steps';
+import { imageOfRole, type Observation, serviceWithRole, variableOf } from './world';
+
+export class Violation extends Error {
+  constructor(
+    readonly rule: number,
+    /** The same for all histories with this fault. */
+    readonly summary: string,
+    details: readonly string[] = [],
+  ) {
+    super([`rule ${rule}: ${summary}`, ...new Set(details)].join('\n  '));
+  }
+}
+
+function requireNone(rule: number, summary: string, details: readonly string[]): void {
+  if (details.length > 0) throw new Violation(rule, summary, details);
+}
+
+export class Rules {
+  /** The rows that the database has stored. */
+  readonly rows: string[] = [];
+  readonly scaled = new Map<string, number>();
+  view: View = { containers: [], answers: [], images: {}, scaled: this.scaled };
+  /** See {@link Attempt}. */
+  hasDrift = false;
+  private before = this.view;
+  /** What the successful commands have declared. */
+  private deployed: Files = { nodes: [], stacks: [] };
+  /** The files of the last deployment that has reached all nodes, and of each attempt since. */
+  private earlier: Files[] = [];
+  /** Each version of a stack that a run was given, the newest first. */
+  private readonly versions: Stack[] = [];
+  /** True if a run has failed, was killed or has missed a node since the last complete one. `status` may be unhealthy for that alone. */
+  private isUnfinished = false;
+  /** recovery.md: a node that is down between a failure and its fix keeps old rules until `up --refresh`. */
+  private mayKeepOldRules = false;
+  /** Names of the nodes that were off during a run since the last complete one. */
+  private readonly missed = new Set<string>();
+  /** True if the last command has certainly begun a release that has failed. */
+  private hasFailedRelease = false;
+  private isRolledBack = false;
+  /** The versions of its image that the database may run. */
+  private readonly databaseCodes = new Set(['push-0']);
+
+  /** @param note gets the name of each exception that is used */
+  constructor(
+    private readonly now: Situation,
+    private readonly note: (exception: string) => void,
+  ) {}
+
+  /** True if the last run has deployed the files as they are now, and nothing is known to be left. */
+  get isDeployed(): boolean {
+    return (
+      !this.isUnfinished && !this.hasDrift && !this.isRolledBack && isDeepStrictEqual(this.deployed, this.now.files)
+    );
+  }
+
+  /** To be called before `up`. @param code the version that the tags have now */
+  beforeUp(stacks: readonly Stack[], code: string): void {
+    const [shop, old] = [stacks, this.deployed.stacks].map((all) => all.find(({ id }) => id === 'shop'));
+    if (shop && shop.pull !== old?.pull) this.databaseCodes.add(code);
+  }
+
+  /** Takes the observation after a step, and checks rule 4. */
+  see(observation: Observation): void {
+    const databases = observation.containers.filter(({ role }) => role === 'db');
+    this.before = this.view;
+    this.view = { ...observation, scaled: this.scaled, dataNode: this.view.dataNode ?? databases[0]?.node };
+    if (databases.length > 1 || databases[0]?.data?.hadTwoWriters)
+      throw new Violation(4, 'the volume has had two writers');
+    for (const { node, code, data } of databases) {
+      if (data?.volume !== VOLUME) throw new Violation(4, 'the database has another volume');
+      const lost = this.rows.filter((row) => !data.rows.includes(row));
+      requireNone(
+        4,
+        'rows are lost',
+        lost.map((row) => `${row} is not on ${node}`),
+      );
+      if (!this.databaseCodes.has(code)) throw new Violation(4, 'the database has another image', [code]);
+    }
+  }
+
+  /** Checks rules 1, 3 and 5. */
+  afterUp(run: Pick<Attempt, 'stacks' | 'isOnly' | 'isRefresh'>, { status, wasKilled, text }: CommandResult): void {
+    const { now, earlier, hasDrift, before, view: after } = this;
+    const attempt: Attempt = { ...run, now, earlier, hasDrift, text, before, after };
+    this.earlier = [...earlier, structuredClone(now.files)];
+    for (const node of now.off) this.missed.add(node);
+    this.versions.unshift(...structuredClone(run.stacks));
+    this.hasFailedRelease = false;
+    requireNone(1, 'a closed port answers', exposures(this.earlier, after));
+    if (status === 0) this.afterSuccess(attempt);
+    else if (wasKilled) this.isUnfinished = true;
+    else this.afterFailure(attempt);
+  }
+
+  /** After a rollback, a stack has to run one of its earlier versions. */
+  afterRollback(id: string, result: CommandResult): void {
+    this.hasFailedRelease = false;
+    this.isUnfinished ||= this.now.off.size > 0;
+    const current = this.deployed.stacks.find((stack) => stack.id === id);
+    const candidates = this.versions.filter((stack) => stack.id === id).map((stack) => this.asRolledBack(stack));
+    const running = candidates.find((stack) => serviceDifferences(stack, this.view).length === 0);
+    if (result.status === 0 && !running)
+      throw new Violation(
+        1,
+        'rollback has succeeded, but no release runs',
+        current && serviceDifferences(current, this.view),
+      );
+    if (running) this.declare(running);
+    // It may have made its changes, and then fail for a database that waits for its node.
+    if (/ runs release \d+, until /.test(result.text)) this.isRolledBack = true;
+    else this.afterOtherCommand(result);
+  }
+
+  /** Checks rule 3 for a command that changes no declaration. */
+  afterOtherCommand({ status }: CommandResult): void {
+    const lost = this.before.answers.filter((answer) => !hasAnswer(this.view, answer));
+    requireNone(
+      3,
+      `a command that has ${status === 0 ? 'succeeded' : 'failed'} has ended answers`,
+      lost.map(describeAnswer),
+    );
+  }
+
+  /** Checks rule 2. */
+  afterStatus({ status }: CommandResult): void {
+    const faults = this.faults();
+    if (status === 0) requireNone(2, 'status is healthy, but the environment is not as declared', faults);
+    else if (faults.length === 0 && !this.isUnfinished && !this.mayKeepOldRules)
+      throw new Violation(2, 'status is unhealthy, but the environment is as declared');
+  }
+
+  /** `drift` compares with the files, so it also reports edits that weren't deployed. */
+  afterDrift({ status }: CommandResult): void {
+    const found = differences(this.now.files, { ...this.view, scaled: new Map() });
+    if (status === 0) requireNone(2, 'drift finds nothing, but the swarm differs from the files', found);
+    const hasAllImages = Object.values(this.view.images).every((images) =>
+      images.includes(imageOfRole(this.view, 'web') ?? ''),
+    );
+    if (status !== 0 && this.isDeployed && hasAllImages && !this.mayKeepOldRules && this.faults().length === 0)
+      throw new Violation(2, 'drift fails, but nothing was changed');
+  }
+
+  private faults(): string[] {
+    const { view } = this;
+    // A run that has failed or was killed may have deployed its files, or one of its stacks.
+    const declared = [this.deployed, ...(this.isUnfinished ? mixtures([this.deployed, ...this.earlier]) : [])];
+    return [
+      ...(declared.some((files) => differences(files, view).length === 0) ? [] : differences(this.deployed, view)),
+      ...nodesOf(view).flatMap((node) => (isReady(node) ? [] : `${nameOf(node)} is down`)),
+      ...lostImages(view),
+      ...(this.hasFailedRelease ? ['the last release has failed'] : []),
+    ];
+  }
+
+  private afterSuccess({ now, stacks, isOnly, isRefresh, after }: Attempt): void {
+    const isWhole = !isOnly && nodesOf(after).every(isReady);
+    if (isRefresh) this.scaled.clear();
+    const found = isOnly
+      ? stacks.flatMap((stack) => [...serviceDifferences(stack, after), ...missingAnswers(stack, after, this.missed)])
+      : differences(now.files, after);
+    const broken = stacks.filter(isBroken).map(({ name }) => `${name} is broken`);
+    requireNone(1, 'up has succeeded, but the swarm differs from the files', [
+      ...found,
+      ...broken,
+      ...stacks.flatMap((stack) => outdatedJobs(stack, after)),
+    ]);
+    if (isOnly) for (const stack of stacks) this.declare(structuredClone(stack));
+    else this.deployed = structuredClone(now.files);
+    if (isWhole) {
+      this.missed.clear();
+      this.earlier = [structuredClone(now.files)];
+      this.isRolledBack = false;
+    }
+    if (isRefresh && !isOnly) this.hasDrift = false;
+    this.mayKeepOldRules = isWhole
+      ? this.mayKeepOldRules && !isRefresh
+      : this.mayKeepOldRules || (this.isUnfinished && now.off.size > 0);
+    this.isUnfinished = !isWhole && (this.isUnfinished || now.off.size > 0);
+  }
+
+  private afterFailure(attempt: Attempt): void {
+    const { before, after, stacks } = attempt;
+    const reasons = applying({ ...MISTAKES, ...OBSTACLES }, attempt);
+    if (reasons[0] === undefined) throw new Violation(5, 'a valid release has failed');
+    this.note(reasons[0]);
+    this.isUnfinished = true;
+    this.hasFailedRelease = reasons.length === 1 && stacks.some(isBroken);
+    const lost = before.answers.filter((answer) => !hasAnswer(after, answer));
+    const excuses = lost.map((answer) => applying(LOSSES, answer, attempt)[0]);
+    requireNone(3, 'a failed up has ended answers', lost.filter((_, index) => !excuses[index]).map(describeAnswer));
+    for (const excuse of new Set(excuses)) this.note(String(excuse));
+  }
+
+  private declare(stack: Stack): void {
+    this.deployed = { ...this.deployed, stacks: [stack, ...this.deployed.stacks.filter(({ id }) => id !== stack.id)] };
+  }
+
+  /** releases.md, "Roll back": migrations and the rules of ports are no part of a release. */
+  private asRolledBack(stack: Stack): Stack {
+    const deployed = this.deployed.stacks.find(({ id }) => id === stack.id);
+    // A run that has failed in another stack may have given this one new ports.
+    const wasServed = (one: Stack): boolean =>
+      one.id === stack.id &&
+      missingAnswers(one, this.before).length + serviceDifferences(one, this.before).length === 0;
+    const current = (this.isUnfinished ? this.versions.find(wasServed) : undefined) ?? deployed;
+    const services = stack.services.map((service) => {
+      const { role } = service;
+      const job = role === 'migrate' ? serviceWithRole(this.view, role)?.Spec : undefined;
+      if (job)
+        return {
+          ...service,
+          name: job.Name.replace(/.*_/, ''),
+          variable: variableOf(job.TaskTemplate, 'VARIABLE') ?? '',
+        };
+      const { name, port } = current?.services.find((one) => one.role === role) ?? {};
+      // A port that the stack no longer publishes stays closed.
+      return { ...service, port: name === service.name || port?.number === service.port?.number ? port : undefined };
+    });
+    return { ...stack, pull: deployed?.pull, services };
+  }
+}
+
+/** Lists the files that have their nodes, their shop and their blog each from any of the versions. */
+function mixtures(versions: readonly Files[]): Files[] {
+  const versionsOf = (id: string): Stack[][] => versions.map(({ stacks }) => stacks.filter((stack) => stack.id === id));
+  return versions.flatMap(({ nodes }) =>
+    versionsOf('shop').flatMap((shop) => versionsOf('blog').map((blog) => ({ nodes, stacks: [...shop, ...blog] }))),
+  );
+}

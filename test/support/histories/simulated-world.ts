@@ -1,0 +1,258 @@
+/** Runs a history on simulated machines. Its containers behave as program.sh does on the lab. */
+import { createHash, randomInt } from 'node:crypto';
+import { createServer, type Server } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ApiService, type ApiSwarmFile } from '../../../core/docker/types';
+import { KeyFile } from '../simulation/environment';
+import { Lan } from '../simulation/lan';
+import { type SimulatedMachine } from '../simulation/machine';
+import { passesFilter } from '../simulation/port-filter';
+import { Simulation } from '../simulation/simulation';
+import { type Task } from '../simulation/task';
+import { type Programs } from '../simulation/workload';
+import { CLIENTS, isJob, PORTS, required, type Role } from './files';
+import {
+  type Answer,
+  type Container,
+  isAtRest,
+  type Observation,
+  REGISTRY,
+  REPOSITORIES,
+  SITE_PORT,
+  type SwarmLists,
+  variableOf,
+  type World,
+} from './world';
+
+const ADDRESSES = { stranger: '192.0.2.1', friend: '192.0.2.2' };
+const TICK_MS = 50;
+/** A swarm with a crash loop never comes to rest. */
+const TICKS = { atRest: 6, most: 80 };
+
+/** Requests and scripts that change a machine or the swarm. */
+const CHANGE = /^(POST|DELETE) |^exec (set-up|build|load|install)/;
+
+export class SimulatedWorld implements World {
+  readonly friend = ADDRESSES.friend;
+  private readonly simulation = new Simulation();
+  private readonly lan = new Lan(this.simulation);
+  private readonly key = new KeyFile(this.lan.clientKey.private);
+  readonly settings = {
+    environment: {
+      ssh: { privateKeyFile: this.key.path },
+      limits: { quorumSeconds: 5, readySeconds: 15, drainSeconds: 15 },
+    },
+    stack: { convergeTimeoutSeconds: 8 },
+    update: { monitor: '500ms' },
+  };
+  /** The registry's digests by tag and by digest, also while it is away. */
+  private readonly pushed = new Map<string, string>();
+  /** The version of each pushed image, by its digest. */
+  private readonly codes = new Map<string, string>();
+  /** The digests of the images that machines have pulled, by machine and image. */
+  private readonly pulled = new Map<string, string>();
+  /** The tasks whose process serves requests. */
+  private readonly servers = new WeakMap<Task, Container>();
+  /** By machine and volume. */
+  private readonly volumes = new Map<string, NonNullable<Container['data']>>();
+  private readonly listeners: Server[] = [];
+  private isRegistryAway = false;
+  private readonly clock = setInterval(() => {
+    for (const swarm of this.simulation.swarms) swarm.settle();
+  }, TICK_MS);
+
+  constructor() {
+    // Several histories run at the same time, with the same ports.
+    const network = `127.${randomInt(16, 64)}.${randomInt(256)}`;
+    this.lan.hostOf = (address) => address.replace(/.*(?=\.)/, network);
+    this.simulation.programs = { restartDelay: 200, start: (task, { machine }) => this.start(task, machine) };
+    this.publish('swarm/caddy:1', 'caddy');
+  }
+
+  login(node: string): object {
+    return required(this.lan.machines.find(({ name }) => name === this.machine(node).name));
+  }
+
+  async switchOn(nodes: readonly string[]): Promise<void> {
+    for (const node of nodes) {
+      if (!this.simulation.machines.some((machine) => nodeOf(machine) === node)) this.addMachine();
+      this.machine(node).setPower('on');
+    }
+    await this.lan.connect();
+  }
+
+  switchOff(node: string): void {
+    for (const task of this.machine(node).tasks) task.isLost = true;
+    this.machine(node).setPower('off');
+  }
+
+  push(code: string): void {
+    for (const repository of REPOSITORIES) this.publish(`${repository}:latest`, code);
+    if (!this.isRegistryAway) this.setRegistry('back');
+  }
+
+  setRegistry(state: 'away' | 'back'): void {
+    this.isRegistryAway = state === 'away';
+    this.simulation.digests.clear();
+    if (!this.isRegistryAway) for (const [image, digest] of this.pushed) this.simulation.digests.set(image, digest);
+  }
+
+  prune(): void {
+    for (const { images, tasks } of this.running)
+      for (const image of images) if (!tasks.some((task) => task.image === image)) images.delete(image);
+  }
+
+  removeService({ ID }: ApiService): void {
+    this.simulation.swarm.workload.remove(ID);
+  }
+
+  scaleService({ ID, Spec }: ApiService, Replicas: number): void {
+    const { swarm } = this.simulation;
+    swarm.workload.update(ID, { ...Spec, Mode: { Replicated: { Replicas } } }, swarm.nextVersion());
+  }
+
+  addRow({ node, data }: Container, row: string): void {
+    required(this.volumes.get(`${node} ${data?.volume}`)).rows.push(row);
+  }
+
+  /** The moment is that after so many changes, before the run learns that the last one was made. */
+  atMoment(moment: number, act: () => void): () => void {
+    let left = moment;
+    const happens = (): void => {
+      if (--left === 0) act();
+    };
+    this.simulation.faults.add({ request: CHANGE, when: 'after', times: moment, happens });
+    return () => (left = 0);
+  }
+
+  async observe(): Promise<Observation> {
+    for (let [ticks, quiet] = [0, 0]; ticks < TICKS.most && quiet < TICKS.atRest; ticks++) {
+      await sleep(TICK_MS);
+      const lists = this.lists();
+      quiet = !lists || isAtRest(lists, (node) => this.machine(node).power === 'on') ? quiet + 1 : 0;
+    }
+    const containers = this.running.flatMap(({ tasks }) => tasks.flatMap((task) => this.servers.get(task) ?? []));
+    return structuredClone({
+      swarm: this.lists(),
+      containers,
+      answers: this.running.flatMap((machine) => this.answersOf(machine, containers)),
+      images: Object.fromEntries(this.running.map((machine) => [nodeOf(machine), [...machine.images]])),
+    });
+  }
+
+  async end(): Promise<void> {
+    clearInterval(this.clock);
+    for (const listener of this.listeners) listener.close();
+    await this.lan.close();
+    this.key.remove();
+  }
+
+  private get running(): SimulatedMachine[] {
+    return this.simulation.machines.filter(({ power }) => power === 'on');
+  }
+
+  /** The summary of `up` requests the published ports on loopback, and would wait 20 s for them. No rule reads its result. */
+  private addMachine(): void {
+    const host = this.lan.hostOf(required(this.simulation.addMachines(1)[0]).address);
+    for (const port of PORTS) {
+      const listener = createServer((_, response) => response.end());
+      // If the port is taken, the summary has something to connect to as well.
+      this.listeners.push(listener.on('error', () => undefined).listen(port, host));
+    }
+  }
+
+  private machine(node: string): SimulatedMachine {
+    return required(this.simulation.machines.find((machine) => nodeOf(machine) === node));
+  }
+
+  private lists(): SwarmLists | undefined {
+    const [swarm] = this.simulation.swarms;
+    if (!swarm?.hasQuorum) return undefined;
+    return { nodes: swarm.list(), services: [...swarm.workload.services.values()], tasks: swarm.workload.list() };
+  }
+
+  private publish(tag: string, code: string): void {
+    const digest = `sha256:${createHash('sha256').update(`${tag} ${code}`).digest('hex')}`;
+    this.pushed.set(`${REGISTRY}/${tag}`, digest).set(`${REGISTRY}/${tag}@${digest}`, digest);
+    this.codes.set(digest, code);
+  }
+
+  /** Pulls an image if the registry has it. @returns its version; undefined if the machine lacks it */
+  private codeOf(image: string, machine: SimulatedMachine): string | undefined {
+    const [key, digest] = [`${machine.name} ${image}`, this.simulation.digests.get(image)];
+    if (digest !== undefined) {
+      this.pulled.set(key, digest);
+      machine.images.add(image);
+    }
+    if (!machine.images.has(image)) return undefined;
+    const contexts = this.simulation.machines.map(({ builds }) => builds.get(image));
+    return this.codes.get(this.pulled.get(key) ?? '') ?? /ENV CODE=(\S+)/.exec(contexts.join())?.[1];
+  }
+
+  private start(task: Task, machine: SimulatedMachine): ReturnType<Programs['start']> {
+    const { spec, service, image } = task;
+    const code = this.codeOf(image, machine);
+    if (code === undefined) return { refusal: `No such image: ${image}` };
+    const [role, variable = ''] = [variableOf(spec, 'ROLE') as Role | undefined, variableOf(spec, 'VARIABLE')];
+    if (variable === 'failing' || (role === 'web' && code.startsWith('crashing')))
+      return { ending: { after: 0, status: 3 } };
+    if (role === undefined || isJob(role)) return {};
+    const { Secrets = [], Mounts = [] } = spec.ContainerSpec ?? {};
+    const secret = textOf(machine.membership?.swarm.objects.secrets.get(Secrets[0]?.SecretID ?? ''));
+    const data = Mounts[0]?.Source === undefined ? undefined : this.open(Mounts[0].Source, machine);
+    const place = { id: task.entry().ID, node: nodeOf(machine), service: service.Spec.Name };
+    this.servers.set(task, { ...place, role, code, variable, secret, data });
+    return {};
+  }
+
+  private open(volume: string, machine: SimulatedMachine): Container['data'] {
+    const key = `${nodeOf(machine)} ${volume}`;
+    const data = this.volumes.get(key) ?? { volume, rows: [], hadTwoWriters: false };
+    data.hadTwoWriters ||= machine.tasks.some((task) => this.servers.get(task)?.data === data);
+    this.volumes.set(key, data);
+    return data;
+  }
+
+  private answersOf(machine: SimulatedMachine, containers: readonly Container[]): Answer[] {
+    return [...PORTS, SITE_PORT].flatMap((port) => {
+      const service = port === SITE_PORT ? serviceBehindSite(machine) : serviceInMesh(machine, port);
+      const { role } = containers.find((container) => container.service === service?.Spec.Name) ?? {};
+      if (!role) return [];
+      const filters = [...machine.portFilters.values()];
+      return CLIENTS.filter((client) => filters.every((filter) => passesFilter(filter, ADDRESSES[client], port))).map(
+        (client) => ({ client, node: nodeOf(machine), port, role }),
+      );
+    });
+  }
+}
+
+function nodeOf({ name }: SimulatedMachine): string {
+  return name.replace('n', 'node');
+}
+
+function textOf(file: ApiSwarmFile | undefined): string {
+  return Buffer.from(file?.Spec.Data ?? '', 'base64').toString();
+}
+
+function publishes({ Spec }: ApiService, port: number): boolean {
+  return Spec.EndpointSpec?.Ports?.some(({ PublishedPort }) => PublishedPort === port) ?? false;
+}
+
+function serviceInMesh({ membership }: SimulatedMachine, port: number): ApiService | undefined {
+  if (!membership?.swarm.members.includes(membership.member)) return undefined;
+  return [...membership.swarm.workload.services.values()].find((service) => publishes(service, port));
+}
+
+/** Follows the configuration of the machine's proxy, over a network that both have. */
+function serviceBehindSite({ tasks, membership }: SimulatedMachine): ApiService | undefined {
+  const proxy = tasks.find(({ service }) => publishes(service, SITE_PORT))?.spec;
+  if (!proxy || !membership) return undefined;
+  const { objects, workload } = membership.swarm;
+  const configs = proxy.ContainerSpec?.Configs?.map(({ ConfigID }) => textOf(objects.configs.get(ConfigID))) ?? [];
+  const [, name] = /"dial":"([\w-]+)\./.exec(configs.join()) ?? [];
+  const isShared = ({ Target }: { Target: string }): boolean =>
+    proxy.Networks?.some((one) => one.Target === Target) ?? false;
+  return [...workload.services.values()].find(
+    ({ Spec }) => Spec.Name === name && Spec.TaskTemplate.Networks?.some(isShared),
+  );
+}

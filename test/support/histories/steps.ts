@@ -1,0 +1,309 @@
+/** The steps of histories: when each is possible, how often it is drawn, and what it changes in the files. */
+import {
+  type Audience,
+  CACHE_PORT,
+  type Files,
+  firstFiles,
+  isJob,
+  newService,
+  newStack,
+  type Node,
+  required,
+  type Role,
+  type Service,
+  servicesOf,
+  type Stack,
+  VOLUME,
+  WEB_PORTS,
+} from './files';
+
+/** A kind and its arguments, such as `replicas web 3`. */
+export type Step = string;
+
+export const MOST_NODES = 5;
+
+/** What follows from the steps so far, whatever the product has done. */
+export class Situation {
+  readonly files: Files;
+  /** Names of the machines without power. */
+  readonly off = new Set<string>();
+  isRegistryAway = false;
+  /** The kinds of the steps since the last whole `up`. */
+  sinceUp: string[] = [];
+  /** True if there may be a release to take back. */
+  hasReleased = false;
+  /** Number of the machines that the files have ever had. */
+  machines: number;
+  private edits = 0;
+
+  constructor(managers: number, workers: number) {
+    this.files = firstFiles(managers, workers);
+    this.machines = managers + workers;
+  }
+
+  /** Lists the steps of one kind that are possible now. */
+  choices(kind: string): Step[] {
+    return (KINDS[kind]?.choices?.(this) ?? ['']).map((words) => `${kind} ${words}`.trim());
+  }
+
+  /** @returns false, without any change, if the step isn't possible now */
+  take(step: Step): boolean {
+    const [kind = '', ...words] = step.split(' ');
+    if (!Object.hasOwn(KINDS, kind) || !this.choices(kind).includes(step)) return false;
+    this.sinceUp.push(kind);
+    KINDS[kind]?.apply?.(this, ...words);
+    return true;
+  }
+
+  /** Returns a value that the files have never had. */
+  fresh(prefix: string): string {
+    return `${prefix}-${++this.edits}`;
+  }
+
+  stack(id: string): Stack {
+    return required(this.files.stacks.find((stack) => stack.id === id));
+  }
+
+  service(role: string): Service {
+    return required(servicesOf(this.files).find((service) => service.role === role));
+  }
+
+  node(name: string): Node {
+    return required(this.files.nodes.find((node) => node.name === name));
+  }
+}
+
+interface Kind {
+  group: 'edit' | 'world' | 'command';
+  /** How often it is drawn, compared with the others of its group. */
+  weight: number;
+  /** Returns true if the step would probably show nothing new. It is then drawn less often, as commands take seconds. */
+  isDull?: (now: Situation, ...words: string[]) => boolean;
+  /** True if it ends a fault. No seed leaves such a kind out. */
+  isRepair?: true;
+  /** Lists the possible arguments. Default: it has none, and is always possible. */
+  choices?: (now: Situation) => string[];
+  apply?: (now: Situation, ...words: string[]) => unknown;
+}
+
+const when = (isPossible: boolean): string[] => (isPossible ? [''] : []);
+const pairs = (ones: string[], others: (string | number)[]): string[] =>
+  ones.flatMap((one) => others.map((other) => `${one} ${other}`));
+const roles = ({ files }: Situation, isWanted: (service: Service) => unknown = () => true): Role[] =>
+  servicesOf(files).flatMap((service) => (isWanted(service) ? service.role : []));
+const servers = (now: Situation): Role[] => roles(now, ({ role }) => !isJob(role));
+const stateless = (now: Situation): Role[] => servers(now).filter((role) => role !== 'db');
+const stacks = ({ files }: Situation): string[] => files.stacks.map(({ id }) => id);
+const nodes = ({ files }: Situation, isWanted: (node: Node) => boolean): string[] =>
+  files.nodes.filter(isWanted).map(({ name }) => name);
+const withRole = (now: Situation, wanted: Node['role']): string[] => nodes(now, ({ role }) => role === wanted);
+const active = (now: Situation): string[] => nodes(now, ({ availability }) => availability === 'active');
+const running = (now: Situation): string[] => nodes(now, ({ name }) => !now.off.has(name));
+/** The number of managers has to stay odd, so two nodes change their role. */
+const twoOf = (names: string[]): string[] => names.flatMap((name, index) => pairs([name], names.slice(index + 1)));
+const otherName = (name: string): string => (name.endsWith('2') ? name.slice(0, -1) : `${name}2`);
+const freePort = ({ files }: Situation): number =>
+  required(WEB_PORTS.find((number) => !servicesOf(files).some(({ port }) => port?.number === number)));
+
+const OPTIONAL: Role[] = ['worker', 'cache', 'report'];
+
+const hasNoEdits = ({ sinceUp }: Situation): boolean => !sinceUp.some((kind) => kind in EDITS);
+const isUntried =
+  (fault: RegExp) =>
+  ({ sinceUp }: Situation): boolean =>
+    sinceUp.some((kind) => fault.test(kind));
+
+function noteUp(now: Situation): void {
+  now.hasReleased ||= !hasNoEdits(now) && !hasMistake(now);
+  now.sinceUp = [];
+}
+
+function losesQuorum(now: Situation, name: string): boolean {
+  const managers = withRole(now, 'manager');
+  return managers.filter((manager) => manager === name || now.off.has(manager)).length * 2 > managers.length;
+}
+
+function hasMistake(now: Situation): boolean {
+  const { source, volume } = now.stack('shop');
+  const failing = roles(now, ({ variable }) => variable === 'failing');
+  return !source.startsWith('good') || volume !== VOLUME || failing.length > 0;
+}
+
+function correct(now: Situation): void {
+  const shop = now.stack('shop');
+  if (!shop.source.startsWith('good')) shop.source = now.fresh('good');
+  shop.volume = VOLUME;
+  for (const service of servicesOf(now.files)) if (service.variable === 'failing') service.variable = 'value-0';
+}
+
+const EDITS: Record<string, Omit<Kind, 'group'>> = {
+  source: { weight: 6, apply: (now) => (now.stack('shop').source = now.fresh('good')) },
+  'break-source': {
+    isDull: hasMistake,
+    weight: 4,
+    choices: () => ['crashing', 'unbuildable'],
+    apply: (now, how) => (now.stack('shop').source = now.fresh(how)),
+  },
+  break: {
+    isDull: hasMistake,
+    weight: 6,
+    choices: (now) => roles(now, ({ role }) => ['migrate', 'worker', 'blog'].includes(role)),
+    apply: (now, role) => (now.service(role).variable = 'failing'),
+  },
+  'rename-volume': { weight: 0.5, apply: (now) => (now.stack('shop').volume = otherName(VOLUME)) },
+  correct: {
+    weight: 60,
+    isDull: isUntried(/^break|volume/),
+    isRepair: true,
+    choices: (now) => when(hasMistake(now)),
+    apply: correct,
+  },
+  variable: { weight: 3, choices: roles, apply: (now, role) => (now.service(role).variable = now.fresh('value')) },
+  secret: { weight: 2, apply: (now) => (now.stack('shop').secret = now.fresh('secret')) },
+  pull: { weight: 1, apply: (now) => (now.stack('shop').pull = now.fresh('pull')) },
+  'move-port': {
+    weight: 8,
+    choices: (now) => roles(now, ({ port }) => port && WEB_PORTS.includes(port.number)),
+    apply: (now, role) => (required(now.service(role).port).number = freePort(now)),
+  },
+  allow: {
+    weight: 2,
+    choices: (now) =>
+      pairs(
+        roles(now, ({ port }) => port),
+        ['anybody', 'friend', 'nobody'],
+      ),
+    apply: (now, role, audience) => (required(now.service(role).port).audience = audience as Audience),
+  },
+  replicas: {
+    weight: 2,
+    choices: (now) => pairs(stateless(now), [1, 2, 3]),
+    apply: (now, role, count) => (now.service(role).replicas = Number(count)),
+  },
+  'add-service': {
+    weight: 2,
+    choices: (now) => OPTIONAL.filter((role) => !roles(now).includes(role)),
+    apply: (now, role) => {
+      const port = role === 'cache' ? { number: CACHE_PORT, audience: 'friend' as const } : undefined;
+      now.stack('shop').services.push(newService(role as Role, { port }));
+    },
+  },
+  'rename-service': {
+    weight: 2,
+    choices: roles,
+    apply: (now, role) => (now.service(role).name = otherName(now.service(role).name)),
+  },
+  'remove-service': {
+    weight: 1,
+    choices: (now) => OPTIONAL.filter((role) => roles(now).includes(role)),
+    apply: (now, role) => (now.stack('shop').services = now.stack('shop').services.filter((one) => one.role !== role)),
+  },
+  'add-stack': {
+    weight: 4,
+    choices: (now) => when(!stacks(now).includes('blog')),
+    apply: (now) => {
+      const blog = newService('blog', { port: { number: freePort(now), audience: 'anybody' } });
+      now.files.stacks.push(newStack('blog', [blog]));
+    },
+  },
+  'rename-stack': {
+    weight: 1.5,
+    choices: stacks,
+    apply: (now, id) => (now.stack(id).name = otherName(now.stack(id).name)),
+  },
+  'remove-stack': {
+    weight: 2,
+    choices: (now) => when(stacks(now).includes('blog')),
+    apply: (now) => (now.files.stacks = [now.stack('shop')]),
+  },
+  'add-node': {
+    weight: 2,
+    choices: ({ files }) => when(files.nodes.length < MOST_NODES),
+    apply: (now) => now.files.nodes.push({ name: `node${++now.machines}`, role: 'worker', availability: 'active' }),
+  },
+  // A worker takes the place of a manager.
+  'remove-node': {
+    weight: 2,
+    choices: (now) =>
+      nodes(now, ({ name }) => withRole(now, 'worker').length > 0 && active(now).some((other) => other !== name)),
+    apply: (now, name) => {
+      if (now.node(name).role === 'manager') now.node(required(withRole(now, 'worker')[0])).role = 'manager';
+      now.files.nodes = now.files.nodes.filter((node) => node.name !== name);
+    },
+  },
+  drain: {
+    weight: 2,
+    choices: (now) => (active(now).length > 1 ? active(now) : []),
+    apply: (now, name) => (now.node(name).availability = 'drain'),
+  },
+  activate: {
+    isDull: isUntried(/^drain/),
+    weight: 4,
+    isRepair: true,
+    choices: (now) => nodes(now, ({ availability }) => availability === 'drain'),
+    apply: (now, name) => (now.node(name).availability = 'active'),
+  },
+  promote: {
+    weight: 2,
+    choices: (now) => twoOf(withRole(now, 'worker')),
+    apply: (now, ...names) => names.map((name) => (now.node(name).role = 'manager')),
+  },
+  demote: {
+    weight: 1,
+    choices: (now) => twoOf(withRole(now, 'manager')),
+    apply: (now, ...names) => names.map((name) => (now.node(name).role = 'worker')),
+  },
+};
+
+const WORLD: typeof EDITS = {
+  off: {
+    weight: 7,
+    isDull: losesQuorum,
+    choices: (now) => (running(now).length > 1 && now.off.size < 2 ? running(now) : []),
+    apply: ({ off }, name) => off.add(name),
+  },
+  on: {
+    isDull: isUntried(/^off/),
+    weight: 7,
+    isRepair: true,
+    choices: (now) => nodes(now, ({ name }) => now.off.has(name)),
+    apply: ({ off }, name) => off.delete(name),
+  },
+  'move-tags': { weight: 3 },
+  'registry-away': {
+    weight: 1,
+    choices: (now) => when(!now.isRegistryAway),
+    apply: (now) => (now.isRegistryAway = true),
+  },
+  'registry-back': {
+    weight: 30,
+    isDull: isUntried(/^registry/),
+    isRepair: true,
+    choices: (now) => when(now.isRegistryAway),
+    apply: (now) => (now.isRegistryAway = false),
+  },
+  prune: { weight: 2 },
+  'remove-by-hand': { weight: 2, choices: (now) => roles(now, ({ role }) => role !== 'migrate') },
+  'scale-by-hand': { weight: 2, choices: (now) => [...pairs(stateless(now), [0, 1, 4]), 'db 0'] },
+};
+
+const COMMANDS: typeof EDITS = {
+  up: { weight: 10, isRepair: true, isDull: hasNoEdits, apply: noteUp },
+  'up-only': { weight: 2, isDull: hasNoEdits, choices: stacks },
+  'up-refresh': { weight: 2, isDull: ({ sinceUp }) => sinceUp.length === 0, apply: noteUp },
+  // The argument says how far the run comes; see World.atMoment.
+  'up-killed': { weight: 3, isDull: hasNoEdits, choices: () => ['1', '2', '3', '4', '6', '8', '11', '15'] },
+  rollback: { weight: 4, isDull: (now) => !now.hasReleased, choices: stacks },
+  restart: { weight: 1.5, choices: servers },
+  status: { weight: 0.5 },
+  drift: { weight: 1 },
+};
+
+const inGroup = (group: Kind['group'], kinds: typeof EDITS): [string, Kind][] =>
+  Object.entries(kinds).map(([name, kind]) => [name, { ...kind, group }]);
+
+export const KINDS: Record<string, Kind> = Object.fromEntries([
+  ...inGroup('edit', EDITS),
+  ...inGroup('world', WORLD),
+  ...inGroup('command', COMMANDS),
+]);

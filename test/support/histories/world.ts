@@ -1,0 +1,107 @@
+/** The machines on which a history runs, and what the test sees there without the product's help. */
+import { type ApiNode, type ApiService, type ApiTask, type TaskSpec } from '../../../core/docker/types';
+import { type Client, type Role } from './files';
+
+/** What a process says of itself. */
+export interface Identity {
+  role: Role;
+  /** The version of its image: a source such as `good-3`, or a push such as `push-2`. */
+  code: string;
+  variable: string;
+  /** Empty if it has none. */
+  secret: string;
+}
+
+/** A container whose server runs. */
+export interface Container extends Identity {
+  id: string;
+  node: string;
+  service: string;
+  /** Only a database has these. */
+  data?: { volume: string; rows: string[]; hadTwoWriters: boolean };
+}
+
+/** A request that was answered. Port 443 is the site. */
+export interface Answer {
+  client: Client;
+  node: string;
+  port: number;
+  role: Role;
+}
+
+export interface SwarmLists {
+  nodes: ApiNode[];
+  services: ApiService[];
+  tasks: ApiTask[];
+}
+
+export interface Observation {
+  /** Undefined without quorum. */
+  swarm?: SwarmLists;
+  containers: Container[];
+  answers: Answer[];
+  /** The names of the images on each machine that runs. */
+  images: Record<string, string[]>;
+}
+
+export const REGISTRY = 'registry.lab:5000';
+export const REPOSITORIES = ['history/db', 'history/app'] as const;
+export const SITE_PORT = 443;
+
+/** The simulation makes a change at once. */
+type Done = Promise<void> | void;
+
+export interface World {
+  /** The address that rules name for the friend. */
+  readonly friend: string;
+  /** Settings that depend on the machines and their speed: of the environment, each stack, and each `update_config`. */
+  readonly settings: { environment: object; stack: object; update: object };
+  /** Returns the keys by which the environment file reaches a machine. */
+  login(node: string): object;
+  /** Also creates the machines that don't exist yet. */
+  switchOn(nodes: readonly string[]): Promise<void>;
+  switchOff(node: string): Done;
+  /** Points the tag `latest` of each repository at a new image. */
+  push(code: string): Done;
+  setRegistry(state: 'away' | 'back'): Done;
+  /** Removes the images that no running container has, as `docker system prune --all` does. */
+  prune(): Done;
+  removeService(service: ApiService): Done;
+  scaleService(service: ApiService, replicas: number): Done;
+  addRow(database: Container, row: string): Done;
+  /** Calls `act` during the run that begins now, the later the greater `moment` is. @returns a function that cancels that */
+  atMoment(moment: number, act: () => void): () => void;
+  /** Waits until the swarm has come to rest, and looks at it. */
+  observe(): Promise<Observation>;
+  end(): Promise<void>;
+}
+
+export function variableOf({ ContainerSpec }: TaskSpec, name: string): string | undefined {
+  return ContainerSpec?.Env?.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+export function serviceWithRole({ swarm }: Observation, role: string): ApiService | undefined {
+  return swarm?.services.find(({ Spec }) => variableOf(Spec.TaskTemplate, 'ROLE') === role);
+}
+
+export function imageOfRole(observation: Observation, role: Role): string | undefined {
+  return serviceWithRole(observation, role)?.Spec.TaskTemplate.ContainerSpec?.Image;
+}
+
+/**
+ * True if the managers know which machines run, and no task is starting or stopping.
+ * @param isOn by the name of a machine
+ */
+export function isAtRest({ nodes, services, tasks }: SwarmLists, isOn: (node: string) => boolean): boolean {
+  const ready = nodes.filter(({ Status }) => Status.State === 'ready').map(({ ID }) => ID);
+  const isMoving = ({ NodeID, DesiredState, Status: { State, Err } }: ApiTask): boolean => {
+    if (['complete', 'failed', 'rejected', 'shutdown', 'orphaned'].includes(State)) return false;
+    if (State === 'pending' || NodeID === undefined) return !Err && !['shutdown', 'remove'].includes(DesiredState);
+    return ready.includes(NodeID) && !(State === 'running' && DesiredState === 'running');
+  };
+  return (
+    nodes.every(({ Description, Status }) => Status.State === (isOn(Description.Hostname) ? 'ready' : 'down')) &&
+    !tasks.some(isMoving) &&
+    !services.some(({ UpdateStatus }) => ['updating', 'rollback_started'].includes(UpdateStatus?.State ?? ''))
+  );
+}

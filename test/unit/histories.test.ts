@@ -1,0 +1,56 @@
+/** Drawing, writing and shrinking histories. */
+import fc from 'fast-check';
+import { formatHistory, type History, historyOf, parseHistory, shrink } from '../support/histories/history';
+import { KINDS, Situation } from '../support/histories/steps';
+
+const histories = Array.from({ length: 300 }, (_, seed) => historyOf(seed));
+
+it('a seed always gives the same history', () => {
+  expect(historyOf(7)).toEqual(histories[7]);
+  expect(new Set(histories.map(formatHistory)).size).toBe(histories.length);
+});
+
+it('histories have one to five nodes, 10 to 30 steps, and every kind of step', () => {
+  const lengths = histories.map(({ steps }) => steps.length);
+  expect([Math.min(...lengths), Math.max(...lengths)]).toEqual([10, 30]);
+  expect(new Set(histories.map(({ managers, workers }) => managers + workers))).toEqual(new Set([1, 2, 3, 4, 5]));
+  const kinds = histories.flatMap(({ steps }) => steps.map((step) => step.split(' ')[0]));
+  expect(new Set(kinds)).toEqual(new Set(Object.keys(KINDS)));
+});
+
+it('the files always have an odd number of managers, and an active node', () => {
+  for (const { managers, workers, steps } of histories) {
+    const now = new Situation(managers, workers);
+    for (const step of steps) {
+      now.take(step);
+      expect(now.files.nodes.filter(({ role }) => role === 'manager').length % 2).toBe(1);
+      expect(now.files.nodes.some(({ availability }) => availability === 'active')).toBe(true);
+    }
+  }
+});
+
+it('a history is read as it was written', () => {
+  expect(histories.map(formatHistory).map(parseHistory)).toEqual(histories);
+});
+
+it('a step that isn’t possible is refused', () => {
+  expect(() => parseHistory('1+0: source, off node2')).toThrow('step 2 isn’t possible there: off node2');
+  const word = fc.oneof(fc.string(), fc.constantFrom('constructor', '__proto__', 'up now'));
+  fc.assert(
+    fc.property(
+      word.filter((text) => /^[^,]*[^,\s][^,]*$/.test(text) && !Object.hasOwn(KINDS, text.trim())),
+      (text) => {
+        expect(() => parseHistory(`1+0: ${text}`)).toThrow(RangeError);
+      },
+    ),
+    { seed: 1 },
+  );
+});
+
+it('shrinking keeps only the steps and nodes that the failure needs', async () => {
+  const long = parseHistory(
+    '3+2: secret, add-stack, up, off node2, prune, drain node4, break blog, source, status, up',
+  );
+  const fails = (history: History) => Promise.resolve(/off node2.*break blog.*up$/.test(formatHistory(history)));
+  expect(formatHistory(await shrink(long, fails))).toBe('1+1: add-stack, off node2, break blog, up');
+});
