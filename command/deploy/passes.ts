@@ -12,6 +12,7 @@ import { type UndoneStep } from '../../core/swarm/releases/unfinished';
 import { wasKilled, type Exit } from '../terminal/process';
 import { exclusionsForSites, isProxiesStep, isStack } from './sites-after-failure';
 import type { PreviewStep } from './removals';
+import { isUnsafeToExclude } from './unsafe-exclusion';
 
 /** The end of one `pulumi up`. */
 export interface Pass extends Exit {
@@ -125,6 +126,10 @@ class Passes {
       // An exclusion doesn't keep Pulumi from deleting a resource again that is in the way of a replacement.
       if (!steps || steps.some(({ op, urn }) => op === 'delete-replaced' && this.failed.has(urn))) return;
       if (!steps.some(isChange)) break;
+      if (isUnsafeToExclude((await this.runner.preview([...options, '--show-sames'])) ?? [], this.failed)) {
+        this.runner.say('the other changes wait for the next run, as they can’t be separated from the failed ones');
+        return;
+      }
       this.runner.say(`continuing without ${[...new Set([...this.failed].map(nameOf))].join(', ')}`);
       isOpen = await this.up([...excluding(steps.filter(isDeletion).map(({ urn }) => urn)), '--exclude-dependents']);
     }

@@ -19,6 +19,10 @@ it.each([
   ['a new stack can be removed after a kill', '1+0: add-stack, up-killed 4, remove-stack, up'],
   ['a new stack can be changed after a kill', '1+0: add-stack, up-killed 4, variable blog, up'],
   ['a restart doesn’t hide a killed run', '1+0: variable migrate, variable web, up-killed 1, restart worker'],
+  [
+    'a failed demotion leaves a readable state',
+    '3+0: allow db friend, off node2, demote node1 node2, off node1, up-refresh',
+  ],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });

@@ -107,6 +107,9 @@ export class Rules {
     for (const node of now.off) this.missed.add(node);
     this.versions.unshift(...structuredClone(run.stacks));
     this.hasFailedRelease = false;
+    // Whether such a pass leaves a state that no later run can read is a matter of timing.
+    if (/continuing without[^]*(Duplicate resource URN|snapshot integrity)/.test(text))
+      throw new Violation(6, 'a pass after the failure has put the state at risk');
     requireNone(1, 'a closed port answers', exposures(this.earlier, after));
     if (status === 0) this.afterSuccess(attempt);
     else if (wasKilled) this.isUnfinished = true;

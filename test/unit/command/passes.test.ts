@@ -49,6 +49,24 @@ it.each<[string, Parameters<typeof passes>]>([
   expect((await passes(...args)).runs).toHaveLength(1);
 });
 
+it.each([
+  ['has dropped a dependency that stays', [NEW], [BAD], 1],
+  ['keeps its dependencies', [NEW], [BAD, NEW], 2],
+  ['has dropped a dependency that is deleted', [OLD], [BAD], 2],
+])('a second pass depends on whether a dependent of the failure %s', async (_, before, after, count) => {
+  const steps = [
+    { op: 'update', urn: NEW, newState: {} },
+    { op: 'delete', urn: OLD, oldState: {} },
+    {
+      op: 'update',
+      urn: urn('Cluster', 'home'),
+      oldState: { dependencies: before },
+      newState: { dependencies: after },
+    },
+  ];
+  expect((await passes([{ failed: [BAD] }], [], steps)).runs).toHaveLength(count);
+});
+
 it('the passes end if an excluded resource fails again', async () => {
   expect((await passes(Array.from({ length: 9 }, () => ({ failed: [BAD] })))).runs).toHaveLength(2);
 });
