@@ -1,4 +1,5 @@
 /** A killed run, with the real Pulumi engine on simulated machines. test/matrix/killed.test.ts has more moments. */
+import { truncateSync } from 'node:fs';
 import { endPulumiOf } from '../support/processes';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
@@ -19,6 +20,8 @@ it('up finishes a run that was killed when it had just formed the swarm', async 
   // Before the answer: the swarm exists, and the state has only a lock and a pending create.
   simulation.faults.add({ request: 'POST /swarm/init', when: 'after', happens });
   await expect(environment.make('up')).rejects.toThrow('Error 137');
+  // As if the kill had come while Pulumi wrote the state.
+  truncateSync(new URL(`${environment.variables.PULUMI_BACKEND_URL}/.pulumi/stacks/swarm/e2e-killed-up.json.attrs`));
 
   await environment.make('up');
 

@@ -1,5 +1,5 @@
 /** Finds out whether an environment's state is here, and says how to get it if it is somewhere else. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { expandHome } from '../../../config/file/paths';
 import { page, subcommandLine } from '../../../core/command-line';
@@ -24,6 +24,16 @@ export function stateFiles(
     locks: path.join(folder, 'locks/organization', name, environment),
     history: path.join(folder, 'history', name, environment),
   };
+}
+
+/**
+ * Pulumi replaces a state file in one step, but rewrites the file of attributes beside it in place. If a kill leaves that file
+ * empty, every command fails with `failed to load checkpoint: EOF`. Pulumi doesn't need it.
+ */
+export function removeEmptyAttributes(stack: NamedEnvironment): void {
+  const files = stateFiles(stack);
+  const attributes = files && `${files.state}.attrs`;
+  if (attributes && statSync(attributes, { throwIfNoEntry: false })?.size === 0) rmSync(attributes, { force: true });
 }
 
 /** Returns the file that has an environment's state if that is in the project's folder. */
@@ -75,6 +85,7 @@ export function requireState(stack: NamedEnvironment): void {
   const file = environmentFile(project, environment);
   // A program that uses the library needs no file in Pulumi Cloud.
   if (!existsSync(file)) return;
+  removeEmptyAttributes(stack);
   const isSalted = hasSalt(file);
   const isInCloud = isPulumiCloud(backendOf(project.folder));
   // Everybody has their own machines of the lab or of VirtualBox, and so their own state.

@@ -8,7 +8,7 @@ import type { Target } from '../../target';
 import { describeProcess } from '../../terminal/process';
 import { removeRecord } from '../project';
 import { backendOf } from '../pulumi/settings';
-import { stateFiles } from './presence';
+import { removeEmptyAttributes, stateFiles } from './presence';
 
 interface Lock {
   pid: number;
@@ -33,6 +33,7 @@ export function recover(target: Target): void {
     recoverInBucket(target);
     return;
   }
+  removeEmptyAttributes(target);
   const locks = namesIn(files.locks)
     .filter((name) => name.endsWith('.json'))
     .map((name) => lockIn(path.join(files.locks, name)));
