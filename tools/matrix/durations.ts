@@ -75,6 +75,7 @@ export const DURATIONS: Durations = {
   renames: 1170,
   'schedule-faults': 1000,
   schedules: 860,
+  'shrunk-histories': 800,
   simulation: 250,
   sites: 1300,
   'slow-stop': 600,

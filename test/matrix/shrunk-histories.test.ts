@@ -1,4 +1,4 @@
-/** Short histories that have broken one of the six rules. */
+/** Short histories that have broken one of the six rules, on simulated machines. */
 import { historyPlayer } from '../support/histories/for-jest';
 import { parseHistory } from '../support/histories/history';
 import { SimulatedWorld } from '../support/histories/simulated-world';
