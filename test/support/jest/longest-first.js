@@ -11,6 +11,7 @@ const FIRST = [
   'provider/package',
   'provider/released',
   'provider/released-aliases',
+  'provider/histories',
   'provider/successors',
   'provider/library',
   'e2e/database',
