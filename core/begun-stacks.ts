@@ -3,7 +3,7 @@
  * stacks would look like somebody else's: a change would be refused as a takeover, and a removal would leave them running. The
  * provider notes them in a file, from which the command puts them into the state.
  */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { readText } from './read-text';
 
 /** The environment variable with the path of the file. Plain `pulumi` doesn't set it. */
@@ -11,7 +11,7 @@ export const BEGUN_STACKS_VARIABLE = 'SWARM_BEGUN_STACKS';
 
 export function noteBegunStack(urn: string): void {
   const file = process.env[BEGUN_STACKS_VARIABLE];
-  if (file) appendFileSync(file, `${urn}\n`, { flush: true });
+  if (file && existsSync(file)) appendFileSync(file, `${urn}\n`, { flush: true });
 }
 
 /** Returns their URNs. */

@@ -42,7 +42,7 @@ export async function restockImages(
     const copies = stocks
       .filter(({ hasImage }) => !hasImage)
       .map(async ({ name, ssh }) => {
-        context.info(`${name} has lost the image ${shortImage(image)}`);
+        context.info(`${name} lacks the image ${shortImage(image)}`);
         await original.copyTo(ssh, context).catch((error: unknown) => {
           context.warn(messageOf(error));
         });

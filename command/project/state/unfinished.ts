@@ -2,6 +2,7 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { readRecord, recordFile } from '../../../operations/power/record';
 import type { NamedEnvironment } from '../../target';
+import { wasKilled } from '../../terminal/process';
 import { removeRecord } from '../project';
 import { hasSucceededSince } from './history';
 
@@ -25,11 +26,11 @@ export function isSwitchedOff(target: NamedEnvironment): boolean {
 }
 
 /**
- * Runs a deployment, with a record that stays if the command is killed. Pulumi's state only shows a run that was killed within
+ * Runs a deployment, with a record that stays if it is killed. Pulumi's state only shows a run that was killed within
  * a step, and only until the next command cleans up.
  * @param deploy gets the record's path, for the provider's notes of new stacks
  */
-export async function withOpenRun<T>(
+export async function withOpenRun<T extends { status: number }>(
   { project, environment }: NamedEnvironment,
   deploy: (record: string) => Promise<T>,
 ): Promise<T> {
@@ -38,9 +39,13 @@ export async function withOpenRun<T>(
   if (hasOpenRun({ project, environment })) return deploy(record);
   mkdirSync(project.statePath('open'), { recursive: true });
   writeFileSync(record, '');
-  return deploy(record).finally(() => {
-    removeRecord(record);
-  });
+  let result: T | undefined;
+  try {
+    return (result = await deploy(record));
+  } finally {
+    // Pulumi alone may have been killed, as for a lack of memory.
+    if (!result || !wasKilled(result.status)) removeRecord(record);
+  }
 }
 
 /** True if a deployment of this checkout is running, or was killed, and no complete one has succeeded since. */
