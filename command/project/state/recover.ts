@@ -91,7 +91,10 @@ function removeStaleLocks({ project, environment }: Target, locks: readonly Lock
 }
 
 function requireEnded(environment: string, pids: readonly number[]): void {
-  const running = pids.find((pid) => describeProcess(pid, 'comm').includes('pulumi'));
+  // A killed process keeps its name until init has reaped it, but has no arguments any more.
+  const running = pids.find(
+    (pid) => describeProcess(pid, 'comm').includes('pulumi') && describeProcess(pid, 'cmdline').some(Boolean),
+  );
   if (running !== undefined) throw busyError(environment, 'pulumi', running);
 }
 
