@@ -65,6 +65,7 @@ async function goBack(running: RunningEnvironment, stack: StoredStack, history: 
   const plan = planRollback(to, now);
   const obstacles = [
     ...plan.refusals,
+    ...plan.exposed,
     ...plan.downgraded.map((name) => `the old image of ${name} may not read its data`),
   ];
   if (obstacles.length > 0) return `it was not rolled back: ${obstacles.join('; ')}`;

@@ -109,12 +109,12 @@ function noSuchRelease(environment: string, stack: string, number: number | unde
   return new UsageError(withFix(`the swarm has ${missing} of ${stack}`, fix));
 }
 
-/** Shows the changes. @throws Error if they are impossible, or put data at risk and the user doesn't agree */
+/** Shows the changes. @throws Error if they are impossible, or put data or a private port at risk and the user doesn't agree */
 async function approve(
   { project, environment }: NamedEnvironment,
   stack: string,
   { number }: Release,
-  { changes, warnings, refusals, downgraded }: RollbackPlan,
+  { changes, warnings, refusals, downgraded, exposed }: RollbackPlan,
   { yes }: Options,
 ): Promise<void> {
   if (refusals.length > 0) {
@@ -125,8 +125,9 @@ async function approve(
     [`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '),
   );
   for (const warning of warnings) console.error(`warning: ${warning}`);
-  if (downgraded.length === 0) return;
-  const risk = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
+  const ofData = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
+  const risk = [...(downgraded.length > 0 ? [ofData] : []), ...exposed.map((line) => `The ${line}.`)].join('\n');
+  if (risk === '') return;
   if (!yes && readEnvironment(project, environment, settingsIn).confirm) await confirm(environment, risk);
   else console.error(`warning: ${risk}`);
 }

@@ -56,6 +56,8 @@ export interface RollbackPlan {
   warnings: string[];
   /** Names of the services whose data a newer image has had. */
   downgraded: string[];
+  /** A line for each port of a container that gets the published port, and so the rule, of another one. */
+  exposed: string[];
   /** Why the release can't be deployed. */
   refusals: string[];
 }
@@ -119,6 +121,7 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     downgraded: specs
       .filter((spec) => isUpgradeOfData(running.get(spec.Name)?.Spec ?? spec, spec))
       .map(({ Name }) => Name),
+    exposed: specs.flatMap((spec) => exposedPorts(spec, [...ruled, ...release.services])),
     refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...(isRenamed ? orphaned : [])],
   };
 }
@@ -184,6 +187,20 @@ function withMovedPorts(
   };
   const ports = spec.EndpointSpec?.Ports?.map((port) => (isOpen(spec, port) ? port : (successorOf(port) ?? port)));
   return ports ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: ports } } : spec;
+}
+
+/** Lists the pairs of ports that {@link withMovedPorts} has made up. @param declared the services now and in the release */
+function exposedPorts({ Name, EndpointSpec }: ServiceSpec, declared: readonly ServiceSpec[]): string[] {
+  const known = declared.flatMap((spec) => (spec.Name === Name ? (spec.EndpointSpec?.Ports ?? []) : []));
+  return (EndpointSpec?.Ports ?? [])
+    .filter(
+      (port) =>
+        !known.some((other) => other.PublishedPort === port.PublishedPort && other.TargetPort === port.TargetPort),
+    )
+    .map(
+      ({ PublishedPort, TargetPort }) =>
+        `port ${TargetPort} of ${Name} would be open to all who may reach ${PublishedPort ? `port ${PublishedPort}` : 'its current port'}`,
+    );
 }
 
 function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {

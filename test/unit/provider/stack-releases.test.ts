@@ -216,6 +216,7 @@ describe('a rollback', () => {
   it('keeps the number of a service’s only port, also if the container’s port has changed', async () => {
     await deploy({ web: { image: 'app:1', ports: ['8002:80'] } });
     await deploy({ web: { image: 'app:2', ports: ['8000:8080'] } });
+    expect((await planFor(1)).exposed).toEqual(['port 80 of app_web would be open to all who may reach port 8000']);
     await rollBack();
     expect(scene.service('app_web').Spec.EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 8000, TargetPort: 80 }]);
   });
