@@ -15,6 +15,9 @@ const isDebugging = Boolean(process.env.SWARM_DEBUG);
 /** A program must share its instance of the SDK with the language host. AWS's package is loaded on demand. */
 const FROM_PROJECT = ['@pulumi/pulumi', '@pulumi/aws/*'];
 
+/** ssh2 does without its native parts. gRPC needs its loader only for channelz's service and for load reports. */
+const NEVER_LOADED = ['*.node', 'cpu-features', '@grpc/proto-loader'];
+
 const entries = {
   program: { source: 'index.ts', external: FROM_PROJECT },
   library: { source: 'setup/bundles/library.js', external: FROM_PROJECT, minify: true },
@@ -55,7 +58,7 @@ function bundle(name) {
     // Packages are recognized by their paths below, which must stay the same if node_modules is a link.
     preserveSymlinks: true,
     target: 'node20',
-    external: ['*.node', 'cpu-features', ...external],
+    external: [...NEVER_LOADED, ...external],
     loader: { '.sh': 'text', '.pl': 'text', '.py': 'text' },
     metafile: true,
     write: false,
