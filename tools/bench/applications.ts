@@ -1,4 +1,5 @@
 /** The applications whose releases are measured, each with a compose file for the product and one for the script. */
+import { randomBytes } from 'node:crypto';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { stringify } from 'yaml';
@@ -11,8 +12,18 @@ export const VERSION_FILE = 'public/version.txt';
 /** Published ports of the two ways. */
 export const PORTS = {
   tiny: { pulumi: 8080, script: 8081 },
+  large: { pulumi: 8082, script: 8083 },
+  files: { pulumi: 8084, script: 8085 },
   shop: { pulumi: 8000, script: 8001 },
 } as const;
+
+const LARGE_BASE = 'registry.lab:5000/by-hand/base:1';
+
+/** For the manager. The bytes are random, so that they have the same size when they are compressed. */
+export const MAKE_LARGE_BASE = `printf 'FROM %s\\nRUN dd if=/dev/urandom of=/large bs=1000000 count=500\\n' ${labImage('httpd:1')} |
+  docker build --quiet --tag ${LARGE_BASE} - && docker push --quiet ${LARGE_BASE}`;
+
+const ASSETS = { folders: 500, filesInEach: 100, bytes: 10_000 };
 
 const START_FIRST = { update_config: { order: 'start-first' } };
 
@@ -69,10 +80,20 @@ export function writeApplication(application: Application, root: string, folder:
     write('by-hand.yaml', SHOP_BY_HAND);
     return;
   }
-  const { pulumi, script } = PORTS.tiny;
-  write('Dockerfile', `FROM ${labImage('httpd:1')}\nCOPY public /www\n`);
+  const { pulumi, script } = PORTS[application];
+  write('Dockerfile', `FROM ${application === 'large' ? LARGE_BASE : labImage('httpd:1')}\nCOPY public /www\n`);
+  if (application === 'files') writeAssets(path.join(folder, 'assets'));
   write(VERSION_FILE, 'v1\n');
   write('compose.yaml', { services: { web: { build: '.', ports: [`${pulumi}:80`] } } });
   write('compose.production.yaml', { services: { web: TINY_WEB } });
   write('by-hand.yaml', { services: { web: { image: '${IMAGE}', ports: [`${script}:80`], ...TINY_WEB } } });
+}
+
+/** The Dockerfile doesn't copy them, and the script doesn't send them: they only cost what `up` does with a context. */
+function writeAssets(folder: string): void {
+  for (let part = 0; part < ASSETS.folders; part++) {
+    mkdirSync(path.join(folder, `part-${part}`), { recursive: true });
+    for (let file = 0; file < ASSETS.filesInEach; file++)
+      writeFileSync(path.join(folder, `part-${part}`, `file-${file}`), randomBytes(ASSETS.bytes));
+  }
 }

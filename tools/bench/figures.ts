@@ -164,8 +164,14 @@ export interface ClientFigures {
   runs: ClientRun[];
 }
 
-/** `tiny` is BusyBox's web server with one file, `shop` is test/support/application. */
-export type Application = 'tiny' | 'shop';
+/**
+ * `tiny` is BusyBox's web server with one file. `large` is the same on a base of 500 MB, and `files` has 50,000 more files of
+ * 500 MB in its context. `shop` is test/support/application.
+ */
+export type Application = 'tiny' | 'large' | 'files' | 'shop';
+
+/** `far` is `tiny` over a link with a delay. */
+export type ReleaseCase = Application | 'far';
 
 /** One release, from its start until each step has ended. */
 export interface ReleaseSeconds {
@@ -179,12 +185,10 @@ export interface ReleaseSeconds {
 }
 
 export interface ApplicationFigures extends Record<Way, ReleaseSeconds[]> {
-  /** Runs without changes, with `confirm: true`. */
-  confirmed: number[];
-  /** The same with `--yes`. */
-  agreed: number[];
+  /** Runs of `up` without changes. */
+  unchanged: number[];
 }
 
-export interface ReleaseFigures extends Record<Application, ApplicationFigures> {
+export interface ReleaseFigures extends Record<ReleaseCase, ApplicationFigures> {
   origin: Origin;
 }

@@ -1,9 +1,9 @@
 /**
  * `make bench`: runs the benchmark with the installed npm package. Each part replaces its section of docs/measurements.md.
  * Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four), `release` (one
- * changed file, beside a script), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and,
+ * changed file, beside a script; about half an hour), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and,
  * only on request, `setup` (a fresh clone, with cold and warm cache; about ten). BENCH_ROUNDS: number of measurements of
- * each way (default 3). BENCH_NODES: numbers of simulated nodes (default 5,200,1000).
+ * each way (default 5). BENCH_NODES: numbers of simulated nodes (default 5,200,1000).
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
@@ -158,7 +158,7 @@ function say(message: string): void {
 }
 
 const parts = process.argv.slice(2);
-const { BENCH_ROUNDS = '3', BENCH_NODES = '5,200,1000' } = process.env;
+const { BENCH_ROUNDS = '5', BENCH_NODES = '5,200,1000' } = process.env;
 const nodes = BENCH_NODES.split(',').map(Number);
 main(
   parts.length > 0 ? parts : ['service', 'stacks', 'release', 'clients', 'scale'],

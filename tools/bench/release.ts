@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Keys, withValue } from '../../config/file/edit';
 import { CONFIG_KEY } from '../../config/file/environment-file';
-import { labKeyFile, type LabMachine } from '../../test/support/lab';
+import { labKeyFile, type LabMachine, Shell } from '../../test/support/lab';
 import { labImage } from '../../test/support/stack-trial';
-import { PORTS, VERSION_FILE, writeApplication } from './applications';
+import { MAKE_LARGE_BASE, PORTS, VERSION_FILE, writeApplication } from './applications';
 import {
   type Application,
   type ApplicationFigures,
@@ -25,6 +25,15 @@ const LIMIT_SECONDS = 600;
 const MEMORY_MIB = 1280;
 const PUBLISHED = Object.values(PORTS).flatMap(({ pulumi, script }) => [pulumi, script]);
 
+const DELAY_MS = 50;
+const FIND_LINK = `set -- $SSH_CLIENT; link=$(ip -o route get $1 | sed 's/.* dev \\([^ ]*\\).*/\\1/')`;
+
+/** Delays what sshd sends. The nodes and the registry stay close to each other. */
+const ADD_DELAY = `set -e; ${FIND_LINK}
+  tc qdisc add dev $link root handle 1: prio bands 4
+  tc qdisc add dev $link parent 1:4 netem delay ${DELAY_MS}ms
+  tc filter add dev $link parent 1: protocol ip u32 match ip sport 22 0xffff flowid 1:4`;
+
 /** Lines of output that end the steps of a release; the last one that matches counts. */
 const STEP_ENDS: Record<Way, Partial<Record<keyof ReleaseSeconds, RegExp>>> = {
   script: { image: /^done image/, services: /^done services/ },
@@ -38,8 +47,19 @@ export async function measureRelease(context: Context, rounds: number): Promise<
     context.say('booting three machines');
     const settings = { MACHINE_PORTS: [443, ...PUBLISHED].join(' '), MACHINE_MEMORY: String(MEMORY_MIB) };
     const project = new ReleaseProject(context, await bootMachines(devConfig.nodes.slice(0, 3), 'docker', settings));
+    await project.deploy('tiny');
     const tiny = await project.measure('tiny', rounds);
-    return { origin, tiny, shop: await project.measure('shop', rounds) };
+    const far = await project.withDelay(() => project.measure('tiny', rounds));
+    const measure = (application: Application): Promise<ApplicationFigures> =>
+      project.deploy(application).then(() => project.measure(application, rounds));
+    return {
+      origin,
+      tiny,
+      far,
+      large: await measure('large'),
+      files: await measure('files'),
+      shop: await measure('shop'),
+    };
   } finally {
     await removeLab(context.root);
   }
@@ -65,26 +85,28 @@ class ReleaseProject {
 
   async measure(application: Application, rounds: number): Promise<ApplicationFigures> {
     const { say } = this.context;
-    say(`${application}: first deployment`);
-    await this.deploy(application);
-    const figures: ApplicationFigures = { script: [], pulumi: [], confirmed: [], agreed: [] };
+    const figures: ApplicationFigures = { script: [], pulumi: [], unchanged: [] };
     for (const way of orderOf(rounds)) {
       const seconds = await this.release(application, way);
       figures[way].push(seconds);
       const steps = Object.entries({ ...seconds }).map(([step, value]) => `${step} ${value.toFixed(1)} s`);
       say(`${application}, ${way}: ${steps.join(', ')}`);
-      if (way === 'script') continue;
-      const [confirmed, agreed] = [await this.command(['up', ENVIRONMENT]), await this.upWithoutQuestion()];
-      figures.confirmed.push(confirmed);
-      figures.agreed.push(agreed);
-      say(`${application}, no changes: ${confirmed.toFixed(1)} s, with --yes ${agreed.toFixed(1)} s`);
+      if (way === 'pulumi') figures.unchanged.push(await this.command(['up', ENVIRONMENT]));
     }
     return figures;
   }
 
+  async withDelay<T>(work: () => Promise<T>): Promise<T> {
+    this.context.say(`with a delay of ${DELAY_MS} ms`);
+    await this.runOn(this.machines, ADD_DELAY);
+    return work().finally(() => this.runOn(this.machines, `${FIND_LINK}; tc qdisc del dev $link root`));
+  }
+
   /** Makes the application the only stack of the environment, and deploys it in both ways. */
-  private async deploy(application: Application): Promise<void> {
-    const { root, project } = this.context;
+  async deploy(application: Application): Promise<void> {
+    const { root, project, say } = this.context;
+    say(`${application}: first deployment`);
+    if (application === 'large') await this.runOn(this.machines.slice(0, 1), MAKE_LARGE_BASE);
     writeApplication(application, root, path.join(project, application));
     this.set(['stacks'], {});
     await this.command(['add', `./${application}/compose.yaml`, ENVIRONMENT, '--name', application]);
@@ -94,7 +116,7 @@ class ReleaseProject {
       const sites = { 'shop.home.arpa': 'shop_web:80' };
       this.set(['https'], { issuer: 'internal', image: labImage('caddy:1'), sites });
     }
-    await this.upWithoutQuestion();
+    await this.command(['up', ENVIRONMENT, '--yes']);
     await this.byHand('first', application);
   }
 
@@ -120,8 +142,11 @@ class ReleaseProject {
     return { start, image, services, end };
   }
 
-  private async upWithoutQuestion(): Promise<number> {
-    return this.command(['up', ENVIRONMENT, '--yes']);
+  private async runOn(machines: readonly LabMachine[], command: string): Promise<void> {
+    const shell = new Shell();
+    await Promise.all(machines.map((machine) => shell.run(machine, command, LIMIT_SECONDS))).finally(() =>
+      shell.close(),
+    );
   }
 
   private async command(words: string[], onLine?: RunOptions['onLine']): Promise<number> {

@@ -1,46 +1,51 @@
 /** The section about the release of one changed file. */
-import { type ApplicationFigures, median, type ReleaseFigures, type ReleaseSeconds } from './figures';
+import { median, type ReleaseCase, type ReleaseFigures, type ReleaseSeconds } from './figures';
 import { section } from './page';
-import { each, judged, list, originLine, table } from './report-parts';
+import { list, originLine, table } from './report-parts';
 
-const TARGETS = { shopRatio: 1, tinySeconds: 3, confirmRatio: 1.3 };
+const CASES: [name: ReleaseCase, description: string][] = [
+  ['tiny', 'BusyBox’s web server, 2 MB.'],
+  ['large', 'the same on a base of 500 MB.'],
+  ['far', 'tiny, with 50 ms added to each round trip of SSH.'],
+  ['files', 'tiny, with 50,000 more files of 500 MB in the context. `up` compares them all; the script skips them.'],
+  ['shop', 'PHP with a worker, a migration, MariaDB and Redis. Only `up` also checks an HTTPS site.'],
+];
 
-const STEPS: [title: string, seconds: (run: ReleaseSeconds) => number][] = [
+type Step = (run: ReleaseSeconds) => number;
+
+const whole: Step = ({ end }) => end;
+
+const STEPS: [title: string, seconds: Step][] = [
   ['until Pulumi begins', ({ start }) => start],
   ['program and image', ({ start, image }) => image - start],
   ['migration and services', ({ image, services }) => services - image],
-  ['end and summary', ({ services, end }) => end - services],
-  ['**whole release**', ({ end }) => end],
+  ['verdict and summary', ({ services, end }) => end - services],
+  ['**whole release**', whole],
 ];
 
-const ends = (runs: ReleaseSeconds[]): number[] => runs.map(({ end }) => end);
-
-export function releaseSection({ origin, tiny, shop }: ReleaseFigures): string {
-  const columns = [tiny.script, tiny.pulumi, shop.script, shop.pulumi];
+export function releaseSection(figures: ReleaseFigures): string {
+  const columns = CASES.map(([name]) => figures[name]);
   const steps = STEPS.map(([title, seconds]) => [
     title,
-    ...columns.map((runs) => median(runs.map(seconds)).toFixed(1)),
+    ...columns.map(
+      ({ pulumi, script }) => `${median(pulumi.map(seconds)).toFixed(1)} (${median(script.map(seconds)).toFixed(1)})`,
+    ),
   ]);
-  const shopRatio = median(ends(shop.pulumi)) / median(ends(shop.script));
-  const tinySeconds = median(ends(tiny.pulumi)) - median(ends(tiny.script));
+  const ratios = columns.map(({ pulumi, script }) => median(pulumi.map(whole)) / median(script.map(whole)));
   return section('A release', [
-    'One changed file is released on three lab machines, by `pulumi-swarm up` or by a script with a registry and ' +
-      '`docker stack deploy`. Both build on the manager, and wait until the new tasks have lasted five seconds. “Tiny” is ' +
-      'BusyBox’s web server; “shop” is PHP with a worker, a migration, MariaDB and Redis. Only `up` also checks an HTTPS site.',
-    originLine(origin),
-    table(['seconds', 'tiny: script', 'tiny: `up`', 'shop: script', 'shop: `up`'], steps),
-    `Medians of alternating runs, in the order of the columns: ${columns.map((runs) => each(ends(runs))).join('; ')}.`,
-    `For tiny, \`up\` adds ${judged(tinySeconds, TARGETS.tinySeconds, ' s')}; for shop, the ratio is ` +
-      `${judged(shopRatio, TARGETS.shopRatio)}. Pulumi starts the program and the provider and compares the other ` +
-      'resources before the build, and services wait until the image is copied to all nodes. The script’s swarm pulls it ' +
-      'only where a task runs.',
-    'Without changes, `up` with `confirm: true` takes:',
-    list([`tiny: ${unchanged(tiny)}`, `shop: ${unchanged(shop)}`]),
+    'One changed file is released on three lab machines with Docker 26, by `pulumi-swarm up` or by a script with a registry and ' +
+      '`docker stack deploy`. Both build on the manager, and wait until the new tasks have lasted five seconds.',
+    list(CASES.map(([name, description]) => `**${name}**: ${description}`)),
+    `${originLine(figures.origin)} Medians of ${figures.tiny.pulumi.length} alternating rounds.`,
+    table(
+      ['seconds: `up` (script)', ...CASES.map(([name]) => name)],
+      [
+        ...steps,
+        ['ratio', ...ratios.map((ratio) => ratio.toFixed(2))],
+        ['`up` without changes', ...columns.map(({ unchanged }) => median(unchanged).toFixed(1))],
+      ],
+    ),
+    'Before the build, Pulumi starts the program and the provider and compares all resources, which takes most of a run without ' +
+      'changes. Afterwards, `up` checks the disks and ports of every node. The script does neither.',
   ]);
-}
-
-function unchanged(figures: ApplicationFigures): string {
-  const [confirmed, agreed] = [median(figures.confirmed), median(figures.agreed)];
-  const ratio = judged(confirmed / agreed, TARGETS.confirmRatio);
-  return `${confirmed.toFixed(1)} s, or ${agreed.toFixed(1)} s with \`--yes\`; ratio ${ratio}`;
 }
