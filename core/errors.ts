@@ -20,13 +20,15 @@ export interface FailureParts {
   step: string;
   /** Why it failed. */
   cause: string;
+  /** Lines to show below the cause, such as the last output of a command. */
+  details?: readonly string[];
   /** What the user can do about it. */
   fix?: string;
   /** Default `failed`. */
   kind?: FailureKind;
 }
 
-/** A step failed on a machine. The message has at most two lines: step and cause, then the fix. */
+/** A step failed on a machine. The message has a line for step and cause, then the details, then the fix. */
 export class StepError extends Error {
   readonly kind: FailureKind;
 
@@ -37,8 +39,8 @@ export class StepError extends Error {
   }
 }
 
-function render({ machine, step, cause, fix }: FailureParts): string {
-  const failure = `${machine}: ${step} failed: ${oneLine(cause)}`;
+function render({ machine, step, cause, details = [], fix }: FailureParts): string {
+  const failure = [`${machine}: ${step} failed: ${oneLine(cause)}`, ...details].join('\n    ');
   return fix ? withFix(failure, oneLine(fix)) : failure;
 }
 

@@ -116,8 +116,17 @@ function configurationOf(text: string): ClientConfiguration {
  * Encodes a login as the header X-Registry-Auth of the Engine API: base64url with padding. The engine ignores a header
  * without padding. Secret. Source: Engine API, "Authentication".
  */
-export function authenticationHeader(host: string, { username, password, identityToken }: RegistryLogin): string {
-  const fields = { username, password, serveraddress: host, identitytoken: identityToken };
+export function authenticationHeader(
+  host: string,
+  { username, password, identityToken, registryToken }: Partial<RegistryLogin> & { registryToken?: string },
+): string {
+  const fields = {
+    username,
+    password,
+    serveraddress: host,
+    identitytoken: identityToken,
+    registrytoken: registryToken,
+  };
   const text = Buffer.from(JSON.stringify(fields)).toString('base64');
   return text.replaceAll('+', '-').replaceAll('/', '_');
 }

@@ -15,6 +15,9 @@ import { undoLateFailures } from './late-failure';
 import { takeNewAdvice } from './new-advice';
 import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs, type ServiceRow } from './summary';
 
+/** More logins at once would delay the one to the manager. */
+const EARLY_LOGINS = 8;
+
 /** A run of Pulumi that has ended. */
 export interface Run {
   /** Pulumi's exit status. */
@@ -45,6 +48,8 @@ async function summarize(running: RunningEnvironment, all: Outputs, run: Run, op
   const { environment, storedNodes: nodes } = running;
   const { allNodes = false, only } = options;
   const outputs = only ? outputsOf(only, all, nodes) : all;
+  // The verdict asks the nodes after the manager, and reports those that don't answer.
+  for (const node of nodes.slice(0, EARLY_LOGINS)) running.logIn(node).catch(() => undefined);
   const sites = await checkSites(running);
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) return printTables(running, outputs, undefined, sites, only);

@@ -3,10 +3,13 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
-import { stricterRules } from '../../core/docker/build-context';
-import { DOCKERFILE, type ImageSource, tagOfSource } from '../../core/docker/image-source';
+import { DOCKERFILE, dockerfilePath, readRules, stricterRules } from '../../core/docker/build-context';
+import { withImages } from '../../core/docker/dockerfile-images';
+import { type ImageSource, tagOfSource } from '../../core/docker/image-source';
 import { STATE_FOLDER } from '../../core/docker/withheld';
 import { messageOf } from '../../core/errors';
+import { requireBytes } from '../../core/read-text';
+import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
 import { joinScripts, scriptResource } from '../hosts';
 import { resourceName, type ComponentOptions } from '../options';
@@ -17,7 +20,7 @@ import pushIndex from './scripts/push-index.sh';
 export interface ImageArgs {
   /** Folder of the build context. */
   context: string;
-  /** Path inside the context. Default: Dockerfile. */
+  /** Relative to the context. Default: Dockerfile. */
   dockerfile?: string;
   /** Registry and name, without a tag: `127.0.0.1:5000/swarm/httpd`. */
   repository: string;
@@ -35,6 +38,8 @@ export interface ImageArgs {
   extraHosts?: string[];
   /** Any text; with another one, the image is built again. Default: none. */
   rebuild?: string;
+  /** Images to build first, by the name that the Dockerfile has for them. Default: none. */
+  builtOn?: Readonly<Record<string, Image>>;
   /** Default: the login that this computer's docker command has stored for the registry, if any. */
   login?: RegistryLoginArgs;
 }
@@ -43,6 +48,10 @@ export interface ImageArgs {
 export class Image extends pulumi.ComponentResource {
   /** Repository, tag and digest of the pushed image. */
   readonly reference: pulumi.Output<string>;
+  /** Repository, and the tag that is made from the content. */
+  private readonly imageName: string;
+  /** What is pushed for each platform. */
+  private readonly parts = new Map<string, { imageName: string; resource: DockerImage }>();
 
   /** @throws RunError if the context can't be read */
   constructor(image: string, args: ImageArgs, options?: ComponentOptions) {
@@ -50,8 +59,9 @@ export class Image extends pulumi.ComponentResource {
     // As in ComposeStack: dependencies must outlive the resources inside the component.
     const { dependsOn, ...rest } = options ?? {};
     super('swarm:images:Image', name, {}, rest);
-    const tag = tagOf(image, args);
-    const target = { ...args, imageName: `${args.repository}:${tag}` };
+    const tag = tagOf(image, { ...args, bases: args.builtOn && mapValues(args.builtOn, (base) => base.imageName) });
+    this.imageName = `${args.repository}:${tag}`;
+    const target = { ...args, imageName: this.imageName };
     const platforms = Object.entries(args.platforms).sort(([one], [other]) => (one < other ? -1 : 1));
     const [only, ...others] = platforms;
     if (only && others.length === 0 && args.tag === undefined) {
@@ -69,17 +79,28 @@ export class Image extends pulumi.ComponentResource {
 
   private build(
     name: string,
-    { imageName, context, dockerfile = DOCKERFILE, args, target, network, extraHosts, login }: Target,
+    { imageName, context, dockerfile = DOCKERFILE, args, target, network, extraHosts, login, builtOn = {} }: Target,
     [platform, { provider, ready }]: [string, ImageBuilder],
     options: pulumi.CustomResourceOptions,
   ): pulumi.Output<string> {
-    const { repoDigest } = new DockerImage(
+    const bases = mapValues(builtOn, ({ parts, imageName: base }) => {
+      const part = parts.get(platform);
+      if (part) return part;
+      throw new pulumi.RunError(
+        `image ${name}: its base ${base} isn’t built for ${platform}; give both the same platform`,
+      );
+    });
+    const dependsOn = [...ready, ...Object.values(bases).map((base) => base.resource)];
+    const resource = new DockerImage(
       name,
       {
         imageName,
         build: {
           context,
-          dockerfile: dockerfileForPlugin(context, dockerfile),
+          dockerfile: dockerfileForPlugin(context, dockerfile, {
+            args,
+            bases: mapValues(bases, (base) => base.imageName),
+          }),
           platform,
           args,
           target,
@@ -88,9 +109,10 @@ export class Image extends pulumi.ComponentResource {
         },
         registry: login && { server: registryOf(imageName), ...login },
       },
-      pulumi.mergeOptions({ parent: this, provider, dependsOn: [...ready] }, options),
+      pulumi.mergeOptions({ parent: this, provider, dependsOn }, options),
     );
-    return repoDigest.apply((pushed) => withDigest(imageName, pushed));
+    this.parts.set(platform, { imageName, resource });
+    return resource.repoDigest.apply((pushed) => withDigest(imageName, pushed));
   }
 
   /**
@@ -140,14 +162,23 @@ function withDigest(imageName: string, pushed: string | undefined): string {
 /**
  * Returns the path of the Dockerfile for the plugin `docker`, which hashes and packs a context by itself. If it would take
  * withheld files along, this is a link with an ignore file of its own: the plugin prefers `<path>.dockerignore`, and then
- * follows the link. Sources: pulumi/pulumi-docker, provider/image.go; docker/cli, getDockerfileRelPath.
+ * follows the link. With built bases, it is a copy that names them.
+ * Sources: pulumi/pulumi-docker, provider/image.go; docker/cli, getDockerfileRelPath.
  */
-export function dockerfileForPlugin(context: string, dockerfile: string): string {
-  const original = path.posix.join(context, dockerfile);
-  const rules = stricterRules(context, dockerfile);
+export function dockerfileForPlugin(
+  context: string,
+  dockerfile: string,
+  { args = {}, bases = {} }: Pick<ImageSource, 'args' | 'bases'> = {},
+): string {
+  const original = dockerfilePath(context, dockerfile);
+  const text = Object.keys(bases).length === 0 ? undefined : withImages(requireBytes(original).toString(), args, bases);
+  const rules = stricterRules(context, dockerfile) ?? (text && readRules(context, dockerfile));
   if (rules === undefined) return original;
   // The path is an input of the image, so it has to be the same in every checkout.
-  const name = createHash('sha256').update(`${context}\0${dockerfile}`).digest('hex').slice(0, 12);
+  const name = createHash('sha256')
+    .update(`${context}\0${dockerfile}${text ?? ''}`)
+    .digest('hex')
+    .slice(0, 12);
   const link = path.posix.join(STATE_FOLDER, 'dockerfiles', name);
   const place = path.resolve(process.cwd(), link);
   fs.mkdirSync(path.dirname(place), { recursive: true, mode: 0o700 });
@@ -155,7 +186,8 @@ export function dockerfileForPlugin(context: string, dockerfile: string): string
   const partial = `${place}.${process.pid}`;
   fs.writeFileSync(partial, rules);
   fs.renameSync(partial, `${place}.dockerignore`);
-  fs.symlinkSync(path.resolve(process.cwd(), original), partial);
+  if (text === undefined) fs.symlinkSync(path.resolve(process.cwd(), original), partial);
+  else fs.writeFileSync(partial, text);
   fs.renameSync(partial, place);
   return link;
 }

@@ -1,5 +1,6 @@
 /** Images without a registry: one node of each architecture builds them, and the others get a copy. */
 import type * as pulumi from '@pulumi/pulumi';
+import { mapValues } from '../../core/records';
 import type { Host } from '../hosts';
 import { replacedWith } from '../machines';
 import { type Limits, type ManagerEndpoint, NodeImage, type RegistryLoginArgs } from '../resources';
@@ -17,8 +18,10 @@ export interface OnNodesSettings {
   cacheGigabytes?: number;
 }
 
-interface Source extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login'> {
+interface Source extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login' | 'builtOn'> {
   name: string;
+  /** Names of other sources, by the name that the Dockerfile has for their images. Default: none. */
+  builtOn?: Readonly<Record<string, string>>;
   /** Names of the nodes that build, by platform. Default: a manager, if the platform has one. */
   platforms?: Readonly<Record<string, string>>;
 }
@@ -46,16 +49,33 @@ export function buildOnNodes(
   limits?: Limits,
   { registries = {}, managers = [] }: Surroundings = {},
 ): BuiltOnNodes {
-  const images = sources.map(({ name, repository, platforms = {}, ...source }) => {
+  const references = new Map<string, string>();
+  const images = basesFirst(sources).map(({ name, repository, platforms = {}, builtOn, ...source }) => {
     const { context, dockerfile, args, secrets, target, network, extraHosts, platform, pull, rebuild } = source;
-    const settings = { context, dockerfile, args, secrets, target, network, extraHosts, platform, pull, rebuild };
+    const bases = builtOn && mapValues(builtOn, (base) => references.get(base) ?? base);
+    const settings = {
+      context,
+      dockerfile,
+      args,
+      secrets,
+      target,
+      network,
+      extraHosts,
+      platform,
+      pull,
+      rebuild,
+      bases,
+    };
+    const image = `${repository}:${tagOf(name, settings)}`;
+    references.set(name, image);
     const builders = [...Object.values(platforms), ...managers.map((manager) => manager.name)];
     return {
       name,
+      builtOn: Object.values(builtOn ?? {}),
       engines: hosts.filter(({ machine }) => builders.includes(machine.name)).map(({ engine }) => engine),
       build: {
         ...settings,
-        image: `${repository}:${tagOf(name, settings)}`,
+        image,
         ...(Object.keys(platforms).length > 0 && { builders: platforms }),
         ...(Object.keys(registries).length > 0 && { registries }),
         cacheGigabytes: source.cacheGigabytes,
@@ -66,17 +86,25 @@ export function buildOnNodes(
   const bringTo = (host: Host): NodeImage[] => {
     const { name, connection, madeBy } = host.machine;
     const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine) };
-    return images.map(
-      (image) =>
-        new NodeImage(
-          `${host.resourceName}/${image.name}`,
-          { ...image.build, name, connection },
-          { ...options, dependsOn: [host.engine, ...image.engines] },
-        ),
-    );
+    const made = new Map<string, NodeImage>();
+    for (const image of images) {
+      const dependsOn = [host.engine, ...image.engines, ...image.builtOn.flatMap((base) => made.get(base) ?? [])];
+      const inputs = { ...image.build, name, connection };
+      made.set(image.name, new NodeImage(`${host.resourceName}/${image.name}`, inputs, { ...options, dependsOn }));
+    }
+    return [...made.values()];
   };
-  return {
-    references: new Map(images.map(({ name, build }) => [name, build.image])),
-    builds: new Map(hosts.map((host) => [host, bringTo(host)])),
+  return { references, builds: new Map(hosts.map((host) => [host, bringTo(host)])) };
+}
+
+function basesFirst(sources: readonly Source[]): Source[] {
+  const ordered = new Set<Source>();
+  const add = (source: Source): void => {
+    if (ordered.has(source)) return;
+    const bases = Object.values(source.builtOn ?? {});
+    sources.filter(({ name }) => bases.includes(name)).forEach(add);
+    ordered.add(source);
   };
+  sources.forEach(add);
+  return [...ordered];
 }

@@ -528,7 +528,7 @@ export interface NodeImageArgs {
   connection: ConnectionArgs;
   /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
   context: pulumi.Input<string>;
-  /** Path of the Dockerfile inside the context. Default: Dockerfile. */
+  /** Path of the Dockerfile, relative to the context. Default: Dockerfile. */
   dockerfile?: pulumi.Input<string>;
   /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
   args?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
@@ -542,6 +542,8 @@ export interface NodeImageArgs {
   extraHosts?: pulumi.Input<pulumi.Input<string>[]>;
   /** Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine. */
   platform?: pulumi.Input<string>;
+  /** Images of other resources of this type that the machine has, by the name that the Dockerfile has for them. */
+  bases?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: pulumi.Input<boolean>;
   /** Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images. */

@@ -1,5 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Host } from '../hosts';
+import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
 import { Image, ImageBuilder, type OnNodesSettings } from '../images';
 import type { ComponentOptions } from '../options';
@@ -51,6 +52,8 @@ export interface ImageDeclaration extends OnNodesSettings {
   extraHosts?: string[];
   /** Any text; with another one, the image is built again. Default: none. */
   rebuild?: string;
+  /** Names of other declared images, by the name that the Dockerfile has for them. Default: none. */
+  builtOn?: Readonly<Record<string, string>>;
   /** Names of stacks that must run before the image is pushed. */
   dependsOn: readonly string[];
 }
@@ -163,12 +166,13 @@ export class Applications {
 
   private image(name: string): Image {
     return once(this.images, name, () => {
-      const { dependsOn, platforms, ...declared } = find(this.args.images, name);
+      const { dependsOn, platforms, builtOn, ...declared } = find(this.args.images, name);
       const builders = Object.entries(platforms).map(([platform, host]) => [platform, this.builder(host)]);
       return new Image(
         name,
         {
           ...declared,
+          builtOn: builtOn && mapValues(builtOn, (base) => this.image(base)),
           platforms: Object.fromEntries(builders) as Record<string, ImageBuilder>,
           login: this.args.registries?.[registryOf(declared.repository)],
         },

@@ -1,13 +1,14 @@
 /** Plans the images of services with `build` in their compose file. */
-import * as path from 'node:path';
+import { withBases } from '../../core/compose/build-bases';
 import { besideCompose } from '../../core/compose/files';
 import { normalImage } from '../../core/compose/image';
 import { isEnvFileName } from '../../core/compose/load/reading';
 import { contentText } from '../../core/compose/objects/content';
 import { parseCompose } from '../../core/compose/parse';
-import { planBuilds, type PlannedImage, type StackBuild } from '../../core/compose/plan-builds';
+import { planBuilds, type PlannedImage, settingsOf, type StackBuild } from '../../core/compose/plan-builds';
 import { buildsOf, type ServiceBuild } from '../../core/compose/read/build';
 import { type ComposeProblem, formatProblem, type Use } from '../../core/compose/yaml/source';
+import { dockerfilePath } from '../../core/docker/build-context';
 import { isSamePlatform } from '../../core/docker/platform';
 import { readBytes } from '../../core/read-text';
 import { mapValues, ownValue } from '../../core/records';
@@ -16,7 +17,7 @@ import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 import { composeOf, composeLoader, type LoadCompose, type StackCompose } from './files';
 import { NO_SECRETS } from './images';
-import { repositoryOf } from './stack-images';
+import { basesOfImage, repositoryOf } from './stack-images';
 
 /** An image from `images` of the environment file, or one planned for a service with `build`. */
 export type DeclaredImage = EnvironmentFile['images'][string] & {
@@ -27,6 +28,8 @@ export type DeclaredImage = EnvironmentFile['images'][string] & {
   platform?: string;
   pull?: boolean;
   cacheGigabytes?: number;
+  /** Names of other images, by the name that the Dockerfile has for them. */
+  builtOn?: Record<string, string>;
 };
 
 type BuildSettings = Partial<NonNullable<EnvironmentFile['build']>>;
@@ -61,10 +64,11 @@ export function declareBuilds(
     return stackBuilds(stack, entry, { file, load, secrets });
   });
   const wanted = found.filter(({ refusal }) => refusal === undefined);
-  const { images, runs, problems } = planBuilds(
+  const linked = withBases(
     wanted.filter(({ declared }) => declared === undefined),
-    build?.registry,
+    (one) => basesOfImage(settingsOf(one), one.build.target ?? ''),
   );
+  const { images, runs, problems } = planBuilds(linked.builds, build?.registry);
   for (const { stack, service, declared } of wanted)
     if (declared !== undefined) runs[stack] = { ...runs[stack], [service]: declared };
   for (const { stack, service, alike } of wanted) {
@@ -78,8 +82,12 @@ export function declareBuilds(
     return [stack, { ...entry, services: { ...entry.services, ...Object.fromEntries(services) } }] as const;
   });
   const planned = images.map((image) => {
-    const { secrets } = wanted.find(({ stack, service }) => image.name === `${stack}.${service}`) ?? {};
-    return [image.name, { ...declaredImage(image, build, stacks), ...(secrets && { secrets }) }] as const;
+    const { secrets, bases } = linked.builds.find(({ stack, service }) => image.name === `${stack}.${service}`) ?? {};
+    const builtOn = bases && mapValues(bases, ({ stack, service }) => runs[stack]?.[service] ?? '');
+    return [
+      image.name,
+      { ...declaredImage(image, build, stacks), ...(secrets && { secrets }), ...(builtOn && { builtOn }) },
+    ] as const;
   });
   const all = { ...file.images, ...Object.fromEntries(planned) };
   const shown = found.flatMap(({ at, refusal }) => (refusal === undefined ? [] : [at.problem(refusal)]));
@@ -90,7 +98,7 @@ export function declareBuilds(
       stacks: Object.fromEntries(entries),
       images: mapValues(all, (image) => withSharedSettings(image, build)),
     },
-    problems: [...shown, ...problems, ...missing].map(formatProblem),
+    problems: [...shown, ...linked.problems, ...problems, ...missing].map(formatProblem),
     warnings: found.flatMap(({ warnings }) => warnings.map(formatProblem)),
   };
 }
@@ -258,7 +266,7 @@ function contextProblems(
 ): ComposeProblem[] {
   const planned = images.find(({ name }) => name === runs[stack]?.[service]);
   if (!planned) return [];
-  const file = path.join(planned.build.context, planned.build.dockerfile ?? 'Dockerfile');
+  const file = dockerfilePath(planned.build.context, planned.build.dockerfile);
   const read = readBytes(file);
   return 'bytes' in read ? [] : [at.problem(`${file}: ${read.failure}`)];
 }

@@ -1,6 +1,6 @@
-import * as path from 'node:path';
 import type { ConnectionArgs } from '../../components/resources';
 import { isImageReference } from '../../core/compose/image';
+import { dockerfilePath } from '../../core/docker/build-context';
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
 import { hasRegistry } from '../../core/registries';
@@ -52,8 +52,8 @@ function mistypedNames(stacks: EnvironmentFile['stacks'], names: readonly string
   );
 }
 
-function contextProblems({ context, dockerfile = 'Dockerfile' }: ImageEntry, at: string): Problem[] {
-  const file = path.join(context, dockerfile);
+function contextProblems({ context, dockerfile }: ImageEntry, at: string): Problem[] {
+  const file = dockerfilePath(context, dockerfile);
   const read = readBytes(file);
   return 'bytes' in read ? [] : [{ path: `${at}.context`, message: `${file}: ${read.failure}` }];
 }
@@ -61,10 +61,9 @@ function contextProblems({ context, dockerfile = 'Dockerfile' }: ImageEntry, at:
 const BEFORE_STACKS = 'without one, images are built before any stack is deployed';
 
 /** Checks an image without a registry. */
-function onNodesProblems(name: string, { dependsOn, dockerfile = '' }: ImageEntry): Problem[] {
+function onNodesProblems(name: string, { dependsOn }: ImageEntry): Problem[] {
   const rules: [isBroken: boolean, key: string, message: string][] = [
     [dependsOn.length > 0, '.dependsOn', `needs a repository; ${BEFORE_STACKS}`],
-    [/^(\.\.)?\//.test(path.posix.normalize(dockerfile)), '.dockerfile', 'must be a path inside the context'],
     [
       !isImageReference(name),
       '',

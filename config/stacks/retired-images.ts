@@ -1,5 +1,5 @@
 /** Warns of tags that earlier versions wrote into projects, and that get no more fixes. */
-import * as path from 'node:path';
+import { dockerfilePath } from '../../core/docker/build-context';
 import { page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import type { BuiltEnvironment } from './builds';
@@ -21,8 +21,8 @@ const RETIRED: readonly { pattern: RegExp; successor: string; page?: string; not
 /** @param running images of all services */
 export function retiredImageWarnings(images: BuiltEnvironment['images'], running: readonly string[]): string[] {
   const bases = Object.entries(images).flatMap(([name, image]) => {
-    const { context, dockerfile = 'Dockerfile', args } = image;
-    const file = path.join(context, dockerfile);
+    const { context, dockerfile, args } = image;
+    const file = dockerfilePath(context, dockerfile);
     return basesOfImage(image).flatMap((base) =>
       warningOf(base, `image ${name}: its base`, Object.values(args).includes(base) ? 'its args' : file),
     );

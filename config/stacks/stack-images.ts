@@ -1,8 +1,8 @@
 /** Images that are built for the stacks of an environment. */
-import * as path from 'node:path';
 import { isDeferred, knownTexts } from '../../components/deferred';
 import type { ServiceOverride } from '../../core/compose/merge/overrides';
-import { basesOf } from '../../core/docker/dockerfile';
+import { dockerfilePath } from '../../core/docker/build-context';
+import { basesOf } from '../../core/docker/dockerfile-images';
 import { readText } from '../../core/read-text';
 import { NO_REGISTRY } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
@@ -15,10 +15,13 @@ export function repositoryOf(name: string, images: Images): string {
   return Object.hasOwn(images, name) ? (images[name]?.repository ?? `${NO_REGISTRY}/${name}`) : name;
 }
 
-/** Lists the base images of an entry of `images`; none if its Dockerfile can't be read. */
-export function basesOfImage({ context, dockerfile = 'Dockerfile', args }: Images[string]): string[] {
-  const read = readText(path.join(context, dockerfile));
-  return 'text' in read ? basesOf(read.text, args) : [];
+/** Lists the base images of an entry of `images`; none if its Dockerfile can't be read. @param target see {@link basesOf} */
+export function basesOfImage(
+  { context, dockerfile, args }: Pick<Images[string], 'context' | 'dockerfile' | 'args'>,
+  target?: string,
+): string[] {
+  const read = readText(dockerfilePath(context, dockerfile));
+  return 'text' in read ? basesOf(read.text, args, target) : [];
 }
 
 /** Returns the names of built images, by the service that runs them. */

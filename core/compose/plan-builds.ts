@@ -1,4 +1,5 @@
 /** Plans which images to build for services with `build`, and their names. */
+import { createHash } from 'node:crypto';
 import * as path from 'node:path';
 import { hasRegistry, NO_REGISTRY } from '../registries';
 import { isImageReference } from './image';
@@ -10,6 +11,8 @@ export interface StackBuild extends ServiceBuild {
   stack: string;
   /** Path of the compose file. The build context is relative to its folder. */
   file: string;
+  /** The services whose images the Dockerfile uses, by its name for each image. Default: none. */
+  bases?: Readonly<Record<string, StackBuild>>;
 }
 
 /** An image to build. */
@@ -42,26 +45,44 @@ export function planBuilds(builds: readonly StackBuild[], registry?: string): Bu
   const named = all.filter(({ image }) => image !== '');
   const unnamed = all.filter(({ image }) => image === '');
   // Named images first: a service without a name shares the image of another one with the same settings.
+  const keys = new Map<PlannedImage, string>();
   for (const build of [...named, ...unnamed]) {
-    const image = findOrAdd(plan, build, registry);
+    const image = findOrAdd(plan, build, registry, keys);
     if (image) plan.runs[build.stack] = { ...plan.runs[build.stack], [build.service]: image.name };
   }
   return plan;
 }
 
-function findOrAdd(plan: BuildPlan, build: StackBuild, registry: string | undefined): PlannedImage | undefined {
+/** Returns the same text for services whose builds give the same image. */
+export function buildKey(service: StackBuild): string {
+  const { stack, build, bases = {} } = service;
+  // The same names stand for other secrets in another stack.
+  const parts = [settingsOf(service), build.secrets && stack, Object.values(bases).map(buildKey)];
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+}
+
+/** Returns the build settings of a service, with a context that is relative to the working directory. */
+export function settingsOf({ file, build }: StackBuild): BuildModel {
+  return { ...build, context: fromCompose(file, build.context) };
+}
+
+/** @param keys the {@link buildKey} of each planned image */
+function findOrAdd(
+  plan: BuildPlan,
+  build: StackBuild,
+  registry: string | undefined,
+  keys: Map<PlannedImage, string>,
+): PlannedImage | undefined {
   const { stack, service, image } = build;
   const wanted: PlannedImage = {
     name: `${stack}.${service}`,
     ...(registry === undefined
       ? { repository: `${NO_REGISTRY}/${validName(`${stack}-${service}`)}` }
       : parseName(image === '' ? `${stack}-${service}` : image, registry)),
-    build: { ...build.build, context: fromCompose(build.file, build.build.context) },
+    build: settingsOf(build),
   };
-  const isSameBuild = (other: PlannedImage): boolean =>
-    JSON.stringify(other.build) === JSON.stringify(wanted.build) &&
-    // The same names stand for other secrets in another stack.
-    (!wanted.build.secrets || other.name.startsWith(`${stack}.`));
+  keys.set(wanted, buildKey(build));
+  const isSameBuild = (other: PlannedImage): boolean => keys.get(other) === keys.get(wanted);
   const isSameName = (other: PlannedImage): boolean =>
     other.repository === wanted.repository && other.tag === wanted.tag;
   const found = plan.images.find((other) => isSameBuild(other) && (image === '' || isSameName(other)));

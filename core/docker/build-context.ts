@@ -2,11 +2,29 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import dockerignore from '@balena/dockerignore';
-import { chunksOf, requireBytes } from '../read-text';
+import { requireBytes } from '../read-text';
+import { FileDigests } from './file-digests';
+import { IgnoreRules } from './ignore-file';
 import { ownFiles, placesIn, stateIn, STATE_FOLDER } from './withheld';
 
-/** A file or symbolic link of a build context. */
+export const DOCKERFILE = 'Dockerfile';
+
+/** A file, link or folder of a build context, here or in a builder's copy. */
+export interface Entry {
+  kind: 'file' | 'link' | 'folder' | 'other';
+  /** Permissions; 0 for a link. */
+  mode: number;
+  /** SHA-256 of a file, or the target of a link; empty for a folder. */
+  content: string;
+}
+
+/** Entries by their path in the context. */
+export type Entries = ReadonlyMap<string, Entry>;
+
+/** Linux gives these permissions to every link, while macOS applies the umask. */
+const LINK_MODE = 0o777;
+
+/** A file or symbolic link, as far as it counts for the tag. */
 export interface ContextFile {
   /** Relative to the context's folder, with `/` on every operating system. */
   path: string;
@@ -43,24 +61,44 @@ export function contentTag({ files, dockerfile, args, platforms, settings = {} }
 }
 
 /**
- * Lists the files of a folder that are sent to the engine for a build.
- * @param dockerfile path inside the folder; `<dockerfile>.dockerignore` takes precedence over `.dockerignore`
+ * Reads what the tag of an image is made from. Folders are left out: git keeps neither empty ones nor their permissions.
+ * @param dockerfile see {@link dockerfilePath}
  * @throws Error of the file system
  */
 export function readContext(folder: string, dockerfile: string): Pick<ImageContent, 'files' | 'dockerfile'> {
-  return {
-    files: select(folder, dockerfile).included.flatMap((place) => readFile(folder, place)),
-    dockerfile: requireBytes(path.join(folder, dockerfile)).toString(),
-  };
+  const files = [...readEntries(folder, dockerfile)].flatMap(([place, { kind, mode, content }]): ContextFile[] => {
+    if (kind === 'link') return [{ path: place, kind, mode: LINK_MODE, digest: sha256(content) }];
+    return kind === 'file' ? [{ path: place, kind, mode: mode & 0o755, digest: content }] : [];
+  });
+  return { files, dockerfile: requireBytes(dockerfilePath(folder, dockerfile)).toString() };
 }
 
-/** Lists the files and folders that a builder needs: those of the context, and its instructions even if they are ignored. */
+/** Reads the files, links and folders of a context. Sockets, pipes and devices are left out. @throws Error of the file system */
+export function readEntries(folder: string, dockerfile: string): Entries {
+  const digests = new FileDigests(`${path.resolve(folder)}\0${dockerfile}`);
+  const entries = new Map<string, Entry>();
+  for (const place of contextPaths(folder, dockerfile)) {
+    const file = `${folder}/${place}`;
+    const status = fs.lstatSync(file);
+    const mode = status.mode & 0o7777;
+    if (status.isFile()) entries.set(place, { kind: 'file', mode, content: digests.of(file, status) });
+    if (status.isSymbolicLink()) entries.set(place, { kind: 'link', mode: 0, content: fs.readlinkSync(file) });
+    if (status.isDirectory()) entries.set(place, { kind: 'folder', mode, content: '' });
+  }
+  digests.save();
+  return entries;
+}
+
+/** Lists the files and folders of a context, each folder before its content. */
 export function contextPaths(folder: string, dockerfile: string): string[] {
-  const instructions = [dockerfile, `${dockerfile}.dockerignore`, '.dockerignore'].map((file) =>
-    path.posix.normalize(file),
-  );
-  const existing = instructions.filter((place) => fs.existsSync(path.join(folder, place)));
-  return [...new Set([...select(folder, dockerfile).included, ...existing])];
+  return select(folder, dockerfile).included;
+}
+
+/** @param dockerfile relative to the context, or absolute. It may be a link, or lie outside the context */
+export function dockerfilePath(folder: string, dockerfile = DOCKERFILE): string {
+  const inContext = path.join(folder, dockerfile);
+  // For pushed images, `/Dockerfile` has always meant the one in the context.
+  return path.isAbsolute(dockerfile) && !fs.existsSync(inContext) ? dockerfile : inContext;
 }
 
 /**
@@ -76,7 +114,7 @@ export function stricterRules(folder: string, dockerfile: string): string | unde
 
 /** Returns the path of the ignore file that counts for a build, even if there is none yet. */
 export function ignoreFileOf(folder: string, dockerfile: string): string {
-  const own = path.join(folder, `${dockerfile}.dockerignore`);
+  const own = `${dockerfilePath(folder, dockerfile)}.dockerignore`;
   return fs.existsSync(own) ? own : path.join(folder, '.dockerignore');
 }
 
@@ -90,10 +128,7 @@ export function patternFor(place: string): string {
  * @returns in `atRisk` the withheld paths that the ignore file doesn't rule out, whether they exist or not
  */
 function select(folder: string, dockerfile: string): { included: string[]; atRisk: string[] } {
-  const rules = readRules(folder, dockerfile);
-  // Docker's patterns are case-sensitive. Exceptions (`!`) may include files of an ignored folder.
-  const ignored = dockerignore({ ignorecase: false }).add(rules);
-  const hasExceptions = /^!/m.test(rules);
+  const rules = new IgnoreRules(readRules(folder, dockerfile), ignoreFileOf(folder, dockerfile));
   const root = fs.realpathSync(folder);
   if (placesIn(root, STATE_FOLDER).includes('')) throw new Error('is the folder of the state; choose another one');
   const withheld = new Set(ownFiles().flatMap((file) => placesIn(root, file)));
@@ -105,9 +140,10 @@ function select(folder: string, dockerfile: string): { included: string[]; atRis
     return entries.flatMap((entry) => {
       const place = below === '' ? entry.name : `${below}/${entry.name}`;
       if (withheld.has(place)) return [];
-      const isIgnored = ignored.ignores(place);
-      const isEntered = entry.isDirectory() && (!isIgnored || hasExceptions);
-      return [...(isIgnored ? [] : [place]), ...(isEntered ? walk(place) : [])];
+      if (!rules.ignores(place)) return entry.isDirectory() ? [place, ...walk(place)] : [place];
+      const isEntered = entry.isDirectory() && rules.mayIncludeBelow(place) && isReadable(path.join(root, place));
+      const exceptions = isEntered ? walk(place) : [];
+      return exceptions.length === 0 ? [] : [place, ...exceptions];
     });
   };
   const found = walk('');
@@ -115,36 +151,24 @@ function select(folder: string, dockerfile: string): { included: string[]; atRis
   return {
     // A link may lead to a folder that the walk had passed already.
     included: found.filter((place) => !places.some((other) => `${place}/`.startsWith(`${other}/`))),
-    atRisk: places.filter((place) => hasExceptions || !ignored.ignores(place)),
+    atRisk: places.filter((place) => rules.hasExceptions || !rules.ignores(place)),
   };
 }
 
-function readRules(folder: string, dockerfile: string): string {
+/** Returns the text of the ignore file that counts for a build. */
+export function readRules(folder: string, dockerfile: string): string {
   const file = ignoreFileOf(folder, dockerfile);
-  if (!fs.existsSync(file)) return '';
-  // Spaces around a pattern are ignored, but a # after spaces starts a pattern, not a comment (moby/patternmatcher,
-  // ignorefile).
-  const lines = requireBytes(file)
-    .toString()
-    .replace(/^\ufeff/, '')
-    .split('\n');
-  return lines.map((line) => (line.startsWith('#') ? '' : line.trim().replace(/^#/, '\\#'))).join('\n');
+  return fs.existsSync(file) ? requireBytes(file).toString() : '';
 }
 
-/** Returns the file with its digest. Folders, sockets, pipes and devices are left out. */
-function readFile(folder: string, place: string): ContextFile[] {
-  const file = path.join(folder, place);
-  const status = fs.lstatSync(file);
-  const shared = { path: place, mode: status.mode & (status.isFile() ? 0o755 : 0o777) };
-  if (status.isSymbolicLink()) return [{ ...shared, kind: 'link', digest: sha256(fs.readlinkSync(file)) }];
-  return status.isFile() ? [{ ...shared, kind: 'file', digest: digestOf(file) }] : [];
-}
-
-/** Returns the SHA-256 of a file. Files of a context may have any size, so they aren't read at once. */
-export function digestOf(file: string): string {
-  const hash = createHash('sha256');
-  for (const chunk of chunksOf(file)) hash.update(chunk);
-  return hash.digest('hex');
+/** Docker passes over an ignored folder that it may not read, such as the data of a local database. */
+function isReadable(folder: string): boolean {
+  try {
+    fs.accessSync(folder, fs.constants.R_OK | fs.constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function sha256(content: string): string {

@@ -24,21 +24,6 @@ export function buildKitFeatures(dockerfile: string): string[] {
   return [...new Set(features)];
 }
 
-/** Lists the images of a Dockerfile's FROM lines, with its build arguments filled in. Unresolved ones are left out. */
-export function basesOf(dockerfile: string, args: Readonly<Record<string, string>> = {}): string[] {
-  const defaults = [...dockerfile.matchAll(/^ARG +(\w+)="?([^\s"]*)/gim)].map(
-    ([, name = '', value]) => [name, value] as const,
-  );
-  const values = new Map([...defaults.reverse(), ...Object.entries(args)]);
-  const stages = new Set(['scratch']);
-  return [...dockerfile.matchAll(/^FROM +(?:--\S+ +)*(\S+)(?: +AS +(\S+))?/gim)].flatMap(([, written = '', stage]) => {
-    const base = written.replaceAll(/\$\{?(\w+)\}?/g, (variable, name: string) => values.get(name) ?? variable);
-    const isImage = !stages.has(base.toLowerCase()) && !base.includes('$');
-    if (stage !== undefined) stages.add(stage.toLowerCase());
-    return isImage ? [base] : [];
-  });
-}
-
 /** Lists the paths of the context that COPY and ADD name, each with its absolute destination. Variables stay as they are. */
 export function copiesOf(dockerfile: string): { source: string; destination: string }[] {
   let folder = '/';
@@ -52,14 +37,41 @@ export function copiesOf(dockerfile: string): { source: string; destination: str
   });
 }
 
-/** Returns the instructions without comments, each on one line. */
 function instructionsOf(dockerfile: string): string[] {
-  const escape = /^#\s*escape\s*=\s*`/im.test(dockerfile) ? '`' : '\\';
-  const lines = dockerfile.split('\n').filter((line) => !/^\s*(#|$)/.test(line));
-  return lines
-    .map((line) => line.trimEnd())
-    .map((line) => (line.endsWith(escape) ? line.slice(0, -1) : `${line}\n`))
-    .join('')
-    .split('\n')
-    .map((line) => line.trim());
+  return parseInstructions(dockerfile).map(({ text }) => text);
+}
+
+export interface Instruction {
+  /** On one line, without comments and the texts of heredocs. */
+  text: string;
+  /** Indexes of its lines. */
+  first: number;
+  last: number;
+}
+
+export function parseInstructions(dockerfile: string): Instruction[] {
+  const escape = escapeOf(dockerfile);
+  const lines = dockerfile.split('\n').map((line) => line.trimEnd());
+  const words = new Set(lines.map((line) => line.trimStart()));
+  const instructions: Instruction[] = [];
+  let continued: Instruction | undefined;
+  let heredocEnds: string[] = [];
+  for (const [index, line] of lines.entries()) {
+    if (heredocEnds.length > 0) {
+      if (line.trimStart() === heredocEnds[0]) heredocEnds.shift();
+    } else if (!/^\s*(#|$)/.test(line)) {
+      const instruction = continued ?? { text: '', first: index, last: index };
+      if (!continued) instructions.push(instruction);
+      continued = line.endsWith(escape) ? instruction : undefined;
+      instruction.text += continued ? line.slice(0, -1) : line;
+      instruction.last = index;
+      const heredocs = continued ? [] : [...instruction.text.matchAll(/\s\d*<<-?\s*["']?([^\s"'<]+)/g)];
+      heredocEnds = heredocs.map(([, end = '']) => end).filter((end) => words.has(end));
+    }
+  }
+  return instructions.map((instruction) => ({ ...instruction, text: instruction.text.trim() }));
+}
+
+export function escapeOf(dockerfile: string): string {
+  return /^#\s*escape\s*=\s*`/im.test(dockerfile) ? '`' : '\\';
 }

@@ -2,22 +2,21 @@
 import { type SshConnection } from '../ssh/session';
 import { type CallOptions, type ClientOptions, EngineClient } from './engine-client';
 import { jsonLines } from './engine-streams';
+import { ImageApi } from './image-api';
 import { type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
 import {
   type ApiContainer,
   type ApiEvent,
   type ApiFilter,
-  type ApiImage,
   type ApiInfo,
   type ApiListedContainer,
-  type ApiListedImage,
   type ApiNode,
   type ApiSwarm,
+  type ApiVersion,
   type ApiVolume,
   type NodeSpec,
   type SwarmSpec,
 } from './types';
-import { WorkloadApi } from './workload-api';
 
 export { type LogOptions, type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
 export { ApiError, isLocked, isNotFound, type CallOptions, type ClientOptions } from './engine-client';
@@ -32,7 +31,7 @@ const MEMBERSHIP_SECONDS = 60;
  * Every call ends within its time limit (default 30 s; 60 s to join or leave a swarm), and at once when its signal is
  * aborted. Every method throws ApiError if the engine answers with an error, StepError if it doesn't answer.
  */
-export class EngineApi extends WorkloadApi {
+export class EngineApi extends ImageApi {
   constructor(ssh: Pick<SshConnection, 'machine' | 'openUnixSocket'>, options: ClientOptions = {}) {
     super(new EngineClient(ssh, options));
   }
@@ -48,6 +47,10 @@ export class EngineApi extends WorkloadApi {
 
   info(options?: CallOptions): Promise<ApiInfo> {
     return this.client.json({ step: 'asking the engine for its state', path: '/info' }, options);
+  }
+
+  version(options?: CallOptions): Promise<ApiVersion> {
+    return this.client.json({ step: 'asking the engine for its version', path: '/version' }, options);
   }
 
   swarmInspect(options?: CallOptions): Promise<ApiSwarm> {
@@ -162,13 +165,6 @@ export class EngineApi extends WorkloadApi {
     );
   }
 
-  /** Removes the least recently used parts of BuildKit's cache until it has at most `keptBytes`. */
-  async pruneBuildCache(keptBytes: number, options?: CallOptions): Promise<void> {
-    // API 1.48 has renamed the parameter.
-    const query = { all: true, 'keep-storage': keptBytes, 'reserved-space': keptBytes };
-    await this.client.json({ step: 'shrinking the build cache', method: 'POST', path: '/build/prune', query }, options);
-  }
-
   container(id: string, options?: CallOptions): Promise<ApiContainer> {
     return this.client.json({ step: 'reading a container', path: `/containers/${id}/json`, shared: true }, options);
   }
@@ -192,19 +188,6 @@ export class EngineApi extends WorkloadApi {
       { step: 'removing a container', method: 'DELETE', path: `/containers/${id}`, query: { v: options?.withVolumes } },
       options,
     );
-  }
-
-  image(id: string, options?: CallOptions): Promise<ApiImage> {
-    return this.client.json({ step: 'reading an image', path: `/images/${id}/json` }, options);
-  }
-
-  images(options?: CallOptions): Promise<ApiListedImage[]> {
-    return this.client.json({ step: 'listing the images', path: '/images/json' }, options);
-  }
-
-  /** Removes a name of an image, and the image with its last one. The engine refuses that while a container has it. */
-  async imageRemove(name: string, options?: CallOptions): Promise<void> {
-    await this.client.bytes({ step: `removing the image ${name}`, method: 'DELETE', path: `/images/${name}` }, options);
   }
 
   /** Streams events from now on, until the signal is aborted. */

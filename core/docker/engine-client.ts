@@ -4,7 +4,8 @@
  * Not dockerode: bundled beside ssh2 and grpc-js it costs each run 35 ms and 4 MB, most of it for an image builder that
  * isn't used here, and its calls would have to be wrapped all the same for time limits and for errors.
  */
-import { type Agent, type IncomingMessage, request } from 'node:http';
+import { type Agent, type ClientRequest, type IncomingMessage, request } from 'node:http';
+import { Readable } from 'node:stream';
 import { messageOf, StepError } from '../errors';
 import { type SshConnection } from '../ssh/session';
 import { TimeLimitError, untilAborted, whenAborted, within } from '../time-limit';
@@ -43,6 +44,8 @@ export interface ApiRequest {
   query?: Record<string, string | number | boolean | undefined>;
   filter?: ApiFilter;
   body?: unknown;
+  /** A tar archive to send in place of `body`. */
+  archive?: AsyncIterable<Buffer>;
   /** Additional headers; may be secret. */
   headers?: Record<string, string>;
   /** Concurrent identical calls share one answer. Callers must not modify it. */
@@ -132,14 +135,14 @@ export class EngineClient {
   }
 
   /** Makes a call whose answer continues until the signal is aborted. The time limit only applies to its beginning. */
-  async *stream(call: ApiRequest, signal?: AbortSignal): AsyncGenerator<Buffer> {
+  async *stream(call: ApiRequest, signal?: AbortSignal, seconds = this.timeoutSeconds): AsyncGenerator<Buffer> {
     const ending = new AbortController();
     const forget = whenAborted(signal, (reason) => {
       ending.abort(reason);
     });
     try {
       const response = await this.withReadableErrors(call.step, signal, () =>
-        within({ signal, seconds: this.timeoutSeconds }, () => this.send(call, ending.signal)),
+        within({ signal, seconds }, () => this.send(call, ending.signal)),
       );
       const chunks = response[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
       for (;;) {
@@ -205,6 +208,7 @@ function exchange(agent: Agent, call: ApiRequest, signal: AbortSignal): Promise<
       headers: {
         ...call.headers,
         Host: 'docker',
+        ...(call.archive && { 'Content-Type': 'application/x-tar' }),
         ...(body !== undefined && { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) }),
       },
       signal,
@@ -215,8 +219,16 @@ function exchange(agent: Agent, call: ApiRequest, signal: AbortSignal): Promise<
         exchange(agent, call, signal).then(resolve, reject);
       else reject(error);
     });
-    sent.end(body);
+    if (call.archive) upload(call.archive, sent);
+    else sent.end(body);
   });
+}
+
+function upload(archive: AsyncIterable<Buffer>, sent: ClientRequest): void {
+  const stream = Readable.from(archive, { objectMode: false });
+  // `pipeline` would abort the request without the archive's error.
+  stream.on('error', (error) => sent.destroy(error)).pipe(sent);
+  sent.once('close', () => stream.destroy());
 }
 
 function pathOf({ path, query = {}, filter }: ApiRequest): string {

@@ -29,7 +29,7 @@ export function frameEnd(log: Buffer, at: number): number | undefined {
 }
 
 /** Parses a stream of JSON values, one per line. */
-export async function* jsonLines<T>(chunks: AsyncIterable<Buffer>): AsyncGenerator<T> {
+export async function* jsonLines<T>(chunks: AsyncIterable<Buffer> | Iterable<Buffer>): AsyncGenerator<T> {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of chunks) {
     rest = Buffer.concat([rest, chunk]);

@@ -1,8 +1,6 @@
 /** The settings of a build, and the tag that stands for them. */
-import { contentTag, readContext } from './build-context';
+import { contentTag, DOCKERFILE, readContext } from './build-context';
 import { buildKitFeatures, HEREDOC } from './dockerfile';
-
-export const DOCKERFILE = 'Dockerfile';
 
 /** Ids of build secrets. They become names of files, and stand in a list with commas. */
 export const SECRET_ID = /^\w[\w.-]*$/;
@@ -18,6 +16,8 @@ export interface ImageSource {
   extraHosts?: readonly string[];
   platform?: string;
   rebuild?: string;
+  /** Built images, by the name that the Dockerfile has for them. */
+  bases?: Readonly<Record<string, string>>;
   /** Only the ids count: a tag is public, and a new token is no reason for a new image. */
   secrets?: Readonly<Record<string, unknown>>;
 }
@@ -28,12 +28,12 @@ export interface ImageSource {
  * @throws Error of the file system
  */
 export function tagOfSource(source: ImageSource, pushedFor: readonly string[] = []): string {
-  const { context, dockerfile = DOCKERFILE, args = {}, target, network, extraHosts, platform, rebuild } = source;
+  const { context, dockerfile = DOCKERFILE, args = {}, target, network, extraHosts, platform, rebuild, bases } = source;
   const content = readContext(context, dockerfile);
   const secrets = source.secrets && Object.keys(source.secrets).sort();
   // Earlier releases have built such a Dockerfile without its heredocs, so those images must not be used again.
   const hasHeredoc = pushedFor.length === 0 && buildKitFeatures(content.dockerfile).includes(HEREDOC);
-  const all = { target, network, extraHosts, platform, rebuild, secrets, ...(hasHeredoc && { hasHeredoc }) };
+  const all = { target, network, extraHosts, platform, rebuild, bases, secrets, ...(hasHeredoc && { hasHeredoc }) };
   const settings = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
   return contentTag({ ...content, args, platforms: pushedFor, settings });
 }

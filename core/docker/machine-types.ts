@@ -7,6 +7,7 @@ export interface ApiInfo {
   ServerVersion: string;
   /** Storage driver. */
   Driver: string;
+  DriverStatus?: string[][] | null;
   DockerRootDir: string;
   Architecture: string;
   OperatingSystem: string;
@@ -82,6 +83,8 @@ export interface ApiListedContainer {
 
 /** An image on one machine. */
 export interface ApiImage {
+  Id: string;
+  RootFS?: { Layers?: string[] };
   Config?: { Entrypoint?: string[] | null };
 }
 
@@ -90,4 +93,11 @@ export interface ApiListedImage {
   Id: string;
   RepoTags?: string[] | null;
   RepoDigests?: string[] | null;
+  Labels?: Record<string, string> | null;
+}
+
+export interface ApiVersion {
+  Version: string;
+  /** The engine's own architecture in Go's words, such as `arm64`. */
+  Arch: string;
 }

@@ -9,10 +9,11 @@ import { SharedReads } from './shared-reads';
 export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> & Partial<Pick<SshConnection, 'relaysSockets'>>;
 
 /**
- * Connections to keep. A forwarded one is cheap to open. A relayed one starts sudo and a docker client, which takes a
+ * Connections to keep. A forwarded one takes a round trip to open, and a stack is read with five requests at once.
+ * A relayed one starts sudo and a docker client, which takes a
  * slow machine seconds, but it also holds their memory and one of few SSH sessions.
  */
-const KEPT = { forwarded: 1, relayed: 3 };
+const KEPT = { forwarded: 5, relayed: 3 };
 
 /** Seconds without a free relayed connection after which another one is opened. */
 const PATIENCE_SECONDS = 1;

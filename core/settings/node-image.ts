@@ -18,7 +18,7 @@ export const nodeImage = {
       text,
       'Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out.',
     ),
-    dockerfile: setting(text, 'Path of the Dockerfile inside the context.', { default: 'Dockerfile' }),
+    dockerfile: setting(text, 'Path of the Dockerfile, relative to the context.', { default: 'Dockerfile' }),
     args: setting(map(text), 'Build arguments. Anyone who has the image can read them, so do not put secrets here.'),
     secrets: setting(map(text), 'Contents of the secrets for `RUN --mount=type=secret`, by id.', { secret: true }),
     target: setting(text, 'Stage of the Dockerfile to build. Default: the last.'),
@@ -27,6 +27,10 @@ export const nodeImage = {
     platform: setting(
       text,
       'Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine.',
+    ),
+    bases: setting(
+      map(text),
+      'Images of other resources of this type that the machine has, by the name that the Dockerfile has for them.',
     ),
     pull: setting(boolean, 'Whether a build pulls base images that the builder has already.', { default: false }),
     rebuild: setting(

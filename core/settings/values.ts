@@ -561,7 +561,7 @@ export interface NodeImageInputs {
   connection: Connection;
   /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
   context: string;
-  /** Path of the Dockerfile inside the context. Default: Dockerfile. */
+  /** Path of the Dockerfile, relative to the context. Default: Dockerfile. */
   dockerfile?: string;
   /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
   args?: Record<string, string>;
@@ -575,6 +575,8 @@ export interface NodeImageInputs {
   extraHosts?: string[];
   /** Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine. */
   platform?: string;
+  /** Images of other resources of this type that the machine has, by the name that the Dockerfile has for them. */
+  bases?: Record<string, string>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: boolean;
   /** Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images. */

@@ -69,6 +69,11 @@ export class ConnectionPool {
     }
   }
 
+  /** Returns true if {@link get} needs no login. */
+  isOpen(machine: string, connection: Connection): boolean {
+    return this.entries.get(keyOf(machine, connection))?.isOpen ?? false;
+  }
+
   /**
    * Returns the host key that a machine shows, in wire format, without logging in there. Logs in to its jump host.
    * @param known the key to ask for first

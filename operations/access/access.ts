@@ -92,6 +92,10 @@ export class Access {
     return mayBeDown ? within({ signal, seconds: LOGIN_SECONDS }, logIn) : logIn(signal);
   }
 
+  isLoggedIn({ name, connection }: MachineEndpoint): boolean {
+    return this.pool.isOpen(name, connection);
+  }
+
   /** Returns the host key that a machine presents, in wire format. @param known the key to ask for first */
   async hostKeyOf({ name, connection }: MachineEndpoint, context: AccessContext, known?: HostKey): Promise<Buffer> {
     return this.pool.hostKeyOf(name, connection, retryOptions(context), known);

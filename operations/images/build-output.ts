@@ -1,9 +1,15 @@
 /** Reads the output of `docker build`, with BuildKit and without. */
 import { stripVTControlCharacters } from 'node:util';
+import { type Instruction, parseInstructions } from '../../core/docker/dockerfile';
 import { explainPullFailure, registryOf } from '../../core/registries';
+
+export const DISK_FULL = /no space left on device/i;
 
 /** Lines of a failed build's output to show. */
 const SHOWN_LINES = 10;
+
+/** A minified file in an error, or a progress bar, is one very long line. */
+const SHOWN_CHARACTERS = 400;
 
 /** Returns the step that a line begins, such as `[2/5] RUN make`; undefined for other lines. */
 export function stepIn(line: string): string | undefined {
@@ -14,46 +20,95 @@ interface FailedBuild {
   machine: string;
   /** Path of the Dockerfile. */
   file: string;
+  /** Its content. */
+  text: string;
   /** The registries that the build had a login for. */
   hosts: readonly string[];
 }
 
-export function explainBuildFailure(printed: string, failed: FailedBuild): { cause: string; fix: string } {
-  const { machine, file, hosts } = failed;
+/** The cause has the Dockerfile's line and the builder's error; the details have the instruction and its last output. */
+export function explainBuildFailure(
+  printed: string,
+  failed: FailedBuild,
+): { cause: string; details: string[]; fix: string } {
+  const { file, text, hosts } = failed;
   const output = stripVTControlCharacters(printed).trim();
-  const lines = lastStepOf(output).filter((line) => !/^ *(--|$)/.test(line));
-  const last = lines.at(-1) ?? 'docker build printed nothing';
-  const cause = lines.slice(-SHOWN_LINES).join('\n') || last;
-  const [, base] = PULLING.exec(lines[0] ?? '') ?? [];
-  if (/no space left on device/i.test(cause))
-    return {
-      cause,
-      fix: `make room on ${machine}, lower build.cacheGigabytes, or choose another node under build.platforms`,
-    };
-  if (base !== undefined) {
-    const { fix } = explainPullFailure(base, last, hosts.includes(registryOf(base)));
-    return { cause: `cannot pull ${base}: ${last}`, fix: fix.replace('the compose file', file) };
+  const { title, logged, error } = failedStepOf(output);
+  const instruction = failedInstruction(output, title, text);
+  const place = instruction ? `${file}:${instruction.first + 1}: ` : '';
+  const cause = shortened(error) || 'docker build printed nothing';
+  const [, base] = PULLING.exec(title) ?? [];
+  if (base !== undefined && !DISK_FULL.test(error)) {
+    const { fix } = explainPullFailure(base, error, hosts.includes(registryOf(base)));
+    return { cause: `${place}cannot pull ${base}: ${cause}`, details: [], fix: fix.replace('the compose file', file) };
   }
-  if (/unknown (instruction|flag)/i.test(cause))
-    return {
-      cause,
-      fix: `correct ${file}; if it is too new for the Docker of ${machine}, begin it with # syntax=docker/dockerfile:1`,
-    };
-  return { cause, fix: `correct ${file} or its files` };
+  const lines = [squeezed(instruction?.text ?? title), ...logged.slice(-SHOWN_LINES).map((line) => `| ${line}`)];
+  const details = lines.filter((line) => line !== '').map(shortened);
+  return { cause: place + cause, details, fix: fixFor(error, details, failed) };
+}
+
+function fixFor(error: string, details: readonly string[], { machine, file }: FailedBuild): string {
+  if ([error, ...details].some((line) => DISK_FULL.test(line)))
+    return `make room on ${machine}, lower build.cacheGigabytes, or choose another node under build.platforms`;
+  if (/unknown (instruction|flag)/i.test(error))
+    return `correct ${file}; if it is too new for the Docker of ${machine}, begin it with # syntax=docker/dockerfile:1`;
+  return `correct ${file} or its files`;
 }
 
 /** The first line of a step that only gets an image. */
 const PULLING =
   /^(?:(?:\[[^\]]*\] )?(?:load metadata for|resolve image config for|FROM)|Step \S+ : FROM) (?:--\S+ )*(?:docker-image:\/\/)?([^\s$]+?)(?::?$|\s)/;
 
-/** Returns the lines of the step that has failed, and the builder's error. */
-function lastStepOf(output: string): string[] {
-  // BuildKit repeats the step between two rules, and then quotes the Dockerfile.
-  const [, step] = /^------\n > ([^]*?)^------$/m.exec(output) ?? [];
-  const error = /^(?:ERROR: )?(failed to (?:build|solve|compute).*)/m.exec(output)?.[1];
-  if (step === undefined)
-    return error === undefined ? output.slice(output.lastIndexOf('\nStep ') + 1).split('\n') : [error];
-  const [title = '', ...logged] = step.split('\n');
-  const texts = logged.map((line) => line.replace(/^(#\d+ )?\d+\.\d+ /, '')).filter((line) => line !== '');
-  return [title.replace(/:$/, ''), ...texts.slice(2 - SHOWN_LINES), ...(error === undefined ? [] : [error])];
+interface FailedStep {
+  /** As the builder calls the step; empty if none has begun. */
+  title: string;
+  logged: string[];
+  error: string;
+}
+
+function failedStepOf(output: string): FailedStep {
+  const lines = output.split('\n').filter((line) => !/^\s*$|^ ---> |^Removing intermediate /.test(line));
+  const verdict = lines.findLast((line) => /^(ERROR: )?failed to (build|solve)/.test(line)) ?? lines.at(-1) ?? '';
+  const error = withoutRepetitions(verdict);
+  // BuildKit names the step below a rule. Its lines begin with the step's number, and are mixed with those of other stages.
+  const [, title] = /^------\n > (.*):$/m.exec(output) ?? [];
+  if (title !== undefined) {
+    const number = lines.find((line) => line.replace(/^#\d+ /, '') === title)?.split(' ')[0];
+    const own = lines.filter((line) => line.startsWith(`${number ?? ''} `));
+    return { title, logged: own.flatMap((line) => /^#\d+ \d+\.\d+ (.*\S)/.exec(line)?.[1] ?? []), error };
+  }
+  const start = lines.findLastIndex((line) => /^Step \d/.test(line));
+  const isExplained = PARSE_ERROR.test(verdict) || verdict !== lines.at(-1) || verdict.startsWith('ERROR: ');
+  return { title: lines[start] ?? '', logged: isExplained ? [] : lines.slice(start + 1, -1), error };
+}
+
+const PARSE_ERROR = /^.*parse error (?:on )?line (\d+): /m;
+
+/** Leaves out the command, which the instruction shows, and the builder's own layers of errors. */
+function withoutRepetitions(error: string): string {
+  const [, code] = /(?:exit code|returned a non-zero code): (\d+)$/.exec(error) ?? [];
+  if (code !== undefined) return `exit code ${code}`;
+  return error
+    .replace(PARSE_ERROR, '')
+    .replace(/^(ERROR: |failed to (build|solve|compute cache key|calculate checksum of ref \S+): )+/, '')
+    .replace(/^(".*"):? not found.*/, '$1 is not found; is it missing, or listed in .dockerignore?');
+}
+
+/** The older builder tells the number of the instruction, and the BuildKit of Docker 20.10 only its text. */
+function failedInstruction(output: string, title: string, dockerfile: string): Instruction | undefined {
+  const instructions = parseInstructions(dockerfile);
+  const [, line] = [...output.matchAll(/^Dockerfile:(\d+)$/gm)].at(-1) ?? PARSE_ERROR.exec(output) ?? [];
+  if (line !== undefined) return instructions.findLast(({ first }) => first < Number(line));
+  const [, step] = /^Step (\d+)/.exec(title) ?? [];
+  if (step !== undefined) return instructions[Number(step) - 1];
+  const alike = instructions.filter(({ text }) => squeezed(title).endsWith(`] ${squeezed(text)}`));
+  return alike.length === 1 ? alike[0] : undefined;
+}
+
+function squeezed(text: string): string {
+  return text.replaceAll(/\s+/g, ' ');
+}
+
+function shortened(line: string): string {
+  return line.length > SHOWN_CHARACTERS ? `${line.slice(0, SHOWN_CHARACTERS)}…` : line;
 }

@@ -1,8 +1,10 @@
 # shellcheck shell=bash
-# Builds the context in FOLDER; the parameters are options of `docker build`. BUILDKIT: 1 or 0. LOGINS: the text of a
-# config.json to use in place of the user's; empty for that one. SECRETS: a line for each, with its id and its content in
-# base64. Logins and secrets are only in memory, for the time of the build. BASES: the images of FROM. PULL: not empty
-# to pull those that the machine has.
+# Builds the context in FOLDER; the parameters are options of `docker build`.
+#   DOCKERFILE, RULES: the texts of the Dockerfile and of its ignore file, which needn't be in the context.
+#   BUILDKIT: 1 or 0.
+#   LOGINS: the text of a config.json to use in place of the user's; empty for that one.
+#   SECRETS: a line for each, with its id and its content in base64. Logins and secrets are only in memory, during the build.
+#   BASES: images that the engine pulls before the build. PULL: not empty to pull those that the machine has.
 set -euo pipefail
 exec 2>&1
 umask 077
@@ -26,21 +28,15 @@ while read -r id content; do
   set -- "$@" "--secret=id=$id,src=$private/secret-$id"
 done < <(printf '%s\n' "$SECRETS")
 
-# The BuildKit of Docker 20.10 can't pull from a registry without TLS, but the engine can.
-if docker --version | grep -Eq '^Docker version (19|20)\.'; then
-  for base in $BASES; do
-    { [ -z "$PULL" ] && docker image inspect "$base" >/dev/null 2>&1; } || docker pull --quiet "$base" || [ -z "$PULL" ]
-  done
-elif [ -n "$PULL" ]; then
-  set -- "$@" --pull
-fi
+for base in $BASES; do
+  { [ -z "$PULL" ] && docker image inspect "$base" >/dev/null 2>&1; } || docker pull --quiet "$base" || [ -z "$PULL" ]
+done
 
+printf '%s' "$DOCKERFILE" >"$private/Dockerfile"
+printf '%s\n' "$RULES" >"$private/Dockerfile.dockerignore"
 cd "$FOLDER"
 # An attestation would make the image a list of images, which not every engine can load.
 export DOCKER_BUILDKIT=$BUILDKIT BUILDKIT_PROGRESS=plain BUILDX_NO_DEFAULT_ATTESTATIONS=1 BUILDX_GIT_INFO=0
-if [ "$BUILDKIT" = 1 ]; then
-  docker build "$@" .
-else
-  # Given a folder, the older builder would apply .dockerignore even if the Dockerfile has an ignore file of its own.
-  tar -cf - . | docker build --force-rm "$@" -
-fi
+# The older builder would apply .dockerignore even if the Dockerfile has an ignore file of its own.
+[ "$BUILDKIT" = 1 ] || printf '%s' "$RULES" | cmp -s - .dockerignore || rm -f .dockerignore
+docker build --force-rm --file="$private/Dockerfile" "$@" .

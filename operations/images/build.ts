@@ -1,15 +1,18 @@
 /** Builds an image with the docker command of a machine, which unlike the Engine API can give secrets to BuildKit. */
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
+import { repositoryOf } from '../../core/compose/image';
 import { contentBytes } from '../../core/compose/objects/content';
-import { contextPaths } from '../../core/docker/build-context';
-import { basesOf, buildKitFeatures } from '../../core/docker/dockerfile';
+import { contextPaths, DOCKERFILE, dockerfilePath, readRules } from '../../core/docker/build-context';
+import { buildKitFeatures } from '../../core/docker/dockerfile';
+import { basesOf, withImages } from '../../core/docker/dockerfile-images';
 import { EngineApi } from '../../core/docker/engine-api';
-import { DOCKERFILE, type ImageSource, tagOfSource } from '../../core/docker/image-source';
-import { messageOf, StepError } from '../../core/errors';
+import { type ImageSource, tagOfSource } from '../../core/docker/image-source';
+import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { requireBytes } from '../../core/read-text';
 import { isBuiltOnNodes, READ_CLIENT_CONFIGURATION, type RegistryLogin, withLogins } from '../../core/registries';
+import { type ExecResult } from '../../core/ssh/channel';
 import { lastLines } from '../../core/ssh/output';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
@@ -18,7 +21,7 @@ import { explainBuildFailure, stepIn } from './build-output';
 import buildScript from './build.sh';
 import buildKitScript from './buildkit.sh';
 import { sendContext } from './context';
-import { BUILT_LABEL } from './stock';
+import { BUILT_LABEL, ImageStore } from './transfer/store';
 import { sizeText } from '../../core/sizes';
 
 export interface Build extends ImageSource {
@@ -34,7 +37,7 @@ export interface Build extends ImageSource {
   seconds: number;
 }
 
-/** Installs BuildKit's plugin if it is missing. @returns why the machine has no BuildKit; undefined if it has */
+/** Installs BuildKit's plugin. @returns why the machine has no BuildKit; undefined if it has */
 export async function provideBuildKit(
   ssh: SshConnection,
   timeoutSeconds: number,
@@ -57,58 +60,86 @@ export async function provideBuildKit(
 }
 
 /**
- * Builds an image, and then shrinks the build cache to its limit.
- * @param withoutBuildKit the result of {@link provideBuildKit}
+ * Builds an image.
+ * @param provide calls {@link provideBuildKit}. It is only called if BuildKit is missing, as asking first would take a second
  * @throws StepError with the end of the builder's output
  */
 export async function buildImage(
   ssh: SshConnection,
   build: Build,
-  withoutBuildKit: string | undefined,
+  provide: () => Promise<string | undefined>,
   operation: StepContext,
 ): Promise<void> {
-  const { image, context, dockerfile = DOCKERFILE, secrets = {}, seconds } = build;
+  const { image, context, dockerfile = DOCKERFILE, args = {}, bases = {}, secrets = {}, seconds } = build;
   const { signal } = operation;
   const { machine } = ssh;
   const step = `building ${context}`;
-  if (withoutBuildKit !== undefined) assertNeedsNoBuildKit(machine, build, withoutBuildKit);
+  const file = dockerfilePath(context, dockerfile);
   operation.status(`sending ${context} to ${machine}`);
-  const repository = image.slice(0, image.lastIndexOf(':'));
-  const { folder, bytes } = await sendContext(ssh, { context, dockerfile, repository }, { signal, seconds });
+  const [{ folder, bytes }, logins, { Version }] = await Promise.all([
+    sendContext(ssh, { context, dockerfile, repository: repositoryOf(image) }, { signal, seconds }),
+    clientConfiguration(ssh, build, signal),
+    ImageStore.of(ssh).version(signal),
+  ]);
+  const text = requireBytes(file).toString();
   assertUnchanged(build);
+  const pulls = pullsOf(build, text, Version);
   const variables = {
+    ...pulls.variables,
     FOLDER: folder,
-    BUILDKIT: withoutBuildKit === undefined ? '1' : '0',
-    BASES: basesOf(requireBytes(join(context, dockerfile)).toString(), build.args).join(' '),
-    PULL: build.pull === true || build.rebuild !== undefined ? 'yes' : '',
-    LOGINS: await clientConfiguration(ssh, build, signal),
+    DOCKERFILE: withImages(text, args, bases),
+    RULES: readRules(context, dockerfile),
+    LOGINS: logins,
     SECRETS: Object.entries(secrets)
       .map(([id, content]) => `${id} ${contentBytes(content).toString('base64')}`)
       .join('\n'),
   };
-  const { command, stdin } = scriptCall({ shell: 'bash', text: buildScript, variables, parameters: optionsOf(build) });
-  const { code, stdout, stderr } = await ssh.exec(command, {
-    stdin,
-    step,
-    signal,
-    timeoutSeconds: seconds,
-    onStdout: (line) => {
-      const begun = stepIn(line);
-      if (begun !== undefined) operation.status(`building on ${machine}: ${begun}`);
-    },
-  });
-  if (withoutBuildKit === undefined) await limitCache(ssh, build, operation);
-  if (code !== 0) {
-    const failed = { machine, file: join(context, dockerfile), hosts: Object.keys(build.registries ?? {}) };
-    throw new StepError({ machine, step, ...explainBuildFailure(stdout + stderr, failed) });
+  const onStdout = (line: string): void => {
+    const begun = stepIn(line);
+    if (begun !== undefined) operation.status(`building on ${machine}: ${begun}`);
+  };
+  const run = (BUILDKIT: '0' | '1'): Promise<ExecResult> => {
+    const parameters = [...optionsOf(build), ...pulls.options];
+    const call = scriptCall({ shell: 'bash', text: buildScript, variables: { ...variables, BUILDKIT }, parameters });
+    return ssh.exec(call.command, { stdin: call.stdin, step, signal, timeoutSeconds: seconds, onStdout });
+  };
+  let result = await run('1');
+  let withoutBuildKit: string | undefined;
+  if (result.code !== 0 && NO_BUILDKIT.test(result.stdout)) {
+    withoutBuildKit = await provide();
+    if (withoutBuildKit !== undefined) assertNeedsNoBuildKit(machine, build, withoutBuildKit);
+    result = await run(withoutBuildKit === undefined ? '1' : '0');
+  }
+  if (result.code !== 0) {
+    const failed = { machine, file, text, hosts: Object.keys(build.registries ?? {}) };
+    throw new StepError({ machine, step, ...explainBuildFailure(result.stdout + result.stderr, failed) });
   }
   const builder = withoutBuildKit === undefined ? machine : `${machine} without BuildKit`;
   operation.info(`built on ${builder}; sent ${sizeText(bytes)} of ${context}`);
 }
 
+/** Source: docker/cli, cmd/docker/builder.go. */
+const NO_BUILDKIT = /BuildKit is enabled but the buildx component is missing/;
+
+/** Decides whether the engine pulls the base images, or the builder. */
+function pullsOf(
+  { args, target = '', bases = {}, pull, rebuild }: Build,
+  dockerfile: string,
+  version: string,
+): { variables: Record<'BASES' | 'PULL', string>; options: string[] } {
+  const wantsNewest = pull === true || rebuild !== undefined;
+  // The BuildKit of Docker 20.10 can't pull from a registry without TLS. And with --pull, it would pull built bases too.
+  const byEngine = /^(19|20)\./.test(version) || (wantsNewest && Object.keys(bases).length > 0);
+  const pulled = byEngine ? basesOf(dockerfile, args, target).filter((base) => !Object.hasOwn(bases, base)) : [];
+  return {
+    variables: { BASES: pulled.join(' '), PULL: wantsNewest ? 'yes' : '' },
+    options: wantsNewest && !byEngine ? ['--pull'] : [],
+  };
+}
+
 function optionsOf(build: Build): string[] {
-  const { image, dockerfile = DOCKERFILE, args = {}, target, network, platform, extraHosts = [] } = build;
-  const given = Object.entries({ tag: image, file: dockerfile, target, network, platform });
+  const { image, args = {}, target, network, platform, extraHosts = [] } = build;
+  const given = Object.entries({ tag: image, target, network, platform });
   return [
     ...given.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`)),
     `--label=${BUILT_LABEL}=true`,
@@ -118,7 +149,7 @@ function optionsOf(build: Build): string[] {
 }
 
 function assertNeedsNoBuildKit(machine: string, { context, dockerfile, secrets = {} }: Build, reason: string): void {
-  const file = join(context, dockerfile ?? DOCKERFILE);
+  const file = dockerfilePath(context, dockerfile);
   const features = buildKitFeatures(requireBytes(file).toString());
   if (Object.keys(secrets).length > 0) features.push('build secrets');
   if (features.length === 0) return;
@@ -158,12 +189,18 @@ async function clientConfiguration(
   return withLogins(own, registries);
 }
 
-async function limitCache(ssh: SshConnection, { cacheGigabytes, seconds }: Build, context: StepContext): Promise<void> {
+/** Shrinks the build cache to its limit. A failure is a warning. */
+export async function limitCache(
+  ssh: SshConnection,
+  { cacheGigabytes, seconds }: Build,
+  context: StepContext,
+): Promise<void> {
   const { signal } = context;
   await new EngineApi(ssh)
     .pruneBuildCache(cacheGigabytes * 1e9, { signal, timeoutSeconds: seconds })
     .catch((error: unknown) => {
       signal.throwIfAborted();
-      context.warn(messageOf(error));
+      // The build or the copy reports a builder that has gone.
+      if (!isConnectionFailure(error)) context.warn(messageOf(error));
     });
 }

@@ -1,13 +1,7 @@
 # shellcheck shell=sh
-# Runs after package-manager.sh: succeeds if the docker command can build with BuildKit, and installs its plugin buildx
-# if that is missing. Docker's own packages are not changed: that would restart the engine without a drain.
+# Runs after package-manager.sh: installs the plugin buildx, which the docker command needs for BuildKit since version 23.
+# Docker's own packages are not changed: that would restart the engine without a drain.
 PATH=$PATH:/usr/sbin:/sbin
-
-has_buildkit() {
-  docker buildx version >/dev/null 2>&1 ||
-    # Before version 23, the command needs no plugin.
-    docker --version | grep -Eq '^Docker version (19|20)\.'
-}
 
 install_with_apt() {
   plan=$(apt-get -s install --no-install-recommends "$package") || return
@@ -18,7 +12,6 @@ install_with_apt() {
   apt_get install --no-install-recommends "$package"
 }
 
-has_buildkit && exit
 package=docker-buildx
 if dpkg-query -S "$(command -v docker)" 2>/dev/null | grep -q '^docker-ce-cli:' || rpm -q docker-ce-cli >/dev/null 2>&1; then
   package=docker-buildx-plugin

@@ -2,21 +2,21 @@
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import * as fs from 'node:fs';
-import * as path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { contextPaths, digestOf } from '../../core/docker/build-context';
+import { type Entries, type Entry, readEntries } from '../../core/docker/build-context';
 import { messageOf, StepError } from '../../core/errors';
 import { lastLines } from '../../core/ssh/output';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
 import listScript from './list-context.sh';
-import { contextChanges, type Entries, type Entry } from './plan';
+import { contextChanges } from './plan';
 import { pipe } from './streams';
 
 /** Enough for the list of a million files. */
 const LIST_BYTES = 256 * 2 ** 20;
+
+const SPARE_DIGESTS = 1000;
 
 /**
  * With `-m`, a file gets the time of its arrival: BuildKit takes a file for unchanged if its size and time are, and an
@@ -42,8 +42,12 @@ export async function sendContext(
   const options = { signal: limits.signal, timeoutSeconds: limits.seconds };
   const NAME = createHash('sha256').update(`${repository}\0${context}`).digest('hex').slice(0, 16);
   const { command, stdin } = scriptCall({ shell: 'sh', text: listScript, variables: { NAME } });
-  const { folder, entries } = parseCopy(await ssh.run(step, command, { ...options, stdin, outputLimit: LIST_BYTES }));
-  const { remove, send } = contextChanges(readEntries(context, dockerfile), entries);
+  const { folder, entries, digestCount } = parseCopy(
+    await ssh.run(step, command, { ...options, stdin, outputLimit: LIST_BYTES }),
+  );
+  const { remove, send } = contextChanges(readWanted(context, dockerfile), entries);
+  // The builder's list keeps the digests of removed files, such as assets with a hash in their name.
+  if (digestCount > 2 * entries.size + SPARE_DIGESTS) remove.push(`../${NAME}.digests`);
   const inFolder = `cd ${quote(folder)} &&`;
   if (remove.length > 0) await ssh.run(step, `${inFolder} xargs -0 rm -rf`, { ...options, stdin: listOf(remove) });
   if (send.length === 0) return { folder, bytes: 0 };
@@ -53,26 +57,13 @@ export async function sendContext(
   throw new StepError({ machine: ssh.machine, step, cause: lastLines(sent.text), fix });
 }
 
-/** Returns what a builder needs of a context, with the folders that lead to it. @throws StepError */
-export function readEntries(context: string, dockerfile: string): Entries {
+function readWanted(context: string, dockerfile: string): Entries {
   try {
-    const places = new Set(contextPaths(context, dockerfile));
-    // The loop also visits the folders that it adds.
-    for (const place of places) if (place.includes('/')) places.add(path.posix.dirname(place));
-    const entries = [...places].sort().map((place) => [place, entryOf(path.join(context, place))] as const);
-    return new Map(entries.filter(([, { kind }]) => kind !== 'other'));
+    return readEntries(context, dockerfile);
   } catch (error) {
     const fix = 'list files that are unreadable, or keep changing, in .dockerignore';
     throw new StepError({ machine: context, step: 'reading the build context', cause: messageOf(error), fix });
   }
-}
-
-function entryOf(file: string): Entry {
-  const status = fs.lstatSync(file);
-  const mode = status.mode & 0o7777;
-  if (status.isSymbolicLink()) return { kind: 'link', mode: 0, content: fs.readlinkSync(file) };
-  if (status.isFile()) return { kind: 'file', mode, content: digestOf(file) };
-  return { kind: status.isDirectory() ? 'folder' : 'other', mode, content: '' };
 }
 
 const KINDS = new Map<string, Entry['kind']>([
@@ -82,7 +73,7 @@ const KINDS = new Map<string, Entry['kind']>([
 ]);
 
 /** Parses the output of list-context.sh. A file without a digest gets an empty one, and so is sent again. */
-export function parseCopy(output: string): { folder: string; entries: Entries } {
+export function parseCopy(output: string): { folder: string; entries: Entries; digestCount: number } {
   const [folder = '', ...records] = output.split('\0');
   const digests = new Map<string, string>();
   const entries = new Map<string, Entry>();
@@ -97,7 +88,7 @@ export function parseCopy(output: string): { folder: string; entries: Entries } 
     const content = kind === 'file' ? (digests.get(place) ?? '') : target;
     entries.set(place, { kind, mode: kind === 'link' ? 0 : parseInt(mode, 8), content });
   }
-  return { folder, entries };
+  return { folder, entries, digestCount: digests.size };
 }
 
 /** Returns paths of a folder as a compressed tar archive. Of a folder among them, only the folder itself is packed. */

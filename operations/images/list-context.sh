@@ -4,13 +4,27 @@
 # days are removed.
 set -eu
 umask 077
+export LC_ALL=C
 copies=/var/lib/pulumi-swarm/contexts
 [ "$(id -u)" = 0 ] || copies=$HOME/.cache/pulumi-swarm/contexts
-(umask 022 && mkdir -p "${copies%/*}")
-mkdir -p "$copies/$NAME"
-cd "$copies/$NAME"
-touch .
+copy=$copies/$NAME
+if [ ! -d "$copy" ]; then
+  (umask 022 && mkdir -p "${copies%/*}")
+  mkdir -p "$copy"
+fi
+cd "$copy"
+# The digests of the last run count for the files that have the same stamp as then: ctime, inode and size.
+[ -s "$copy.stamps" ] && [ -s "$copy.digests" ] || : >"$copy.stamps" 3>"$copy.digests"
+touch . "$copy.stamps" "$copy.digests"
 find "$copies" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
-printf '%s\0' "$copies/$NAME"
-find . -type f -exec sha256sum -z {} + || true
-find . -mindepth 1 -printf '%y %m %P\0%l\0'
+find . -mindepth 1 -fprintf "$copy.entries" '%y %m %P\0%l\0' -type f -printf '%C@/%i/%s %p\0' | sort -z >"$copy.next"
+printf '%s\0' "$copy"
+if comm -z -13 "$copy.stamps" "$copy.next" | cut -z -d ' ' -f 2- | xargs -0r sha256sum -z >"$copy.changed"; then
+  # If this is interrupted, the next run reads all files.
+  : >"$copy.stamps"
+  sort -z -s -u -k 2 -o "$copy.digests" "$copy.changed" "$copy.digests"
+  mv "$copy.next" "$copy.stamps"
+  cat "$copy.digests" "$copy.entries"
+else
+  cat "$copy.changed" "$copy.entries"
+fi

@@ -1,16 +1,21 @@
 /** Decides who builds an image, and what travels to a machine. */
+import { repositoryOf } from '../../core/compose/image';
+import { type Entries, type Entry } from '../../core/docker/build-context';
+import { type ApiListedImage } from '../../core/docker/types';
+import { grouped } from '../../core/records';
 
-/** What a machine's engine runs, and which versions of an image it has. */
+/** What a machine's engine runs, and whether it has an image. */
 export interface Stock {
   /** Such as `linux/arm64` or `linux/arm/v7`. Machines with the same platform run the same image. */
   platform: string;
-  /** Names with tags, the newest first. */
-  versions: readonly string[];
+  hasImage: boolean;
 }
 
 export interface Candidate extends Stock {
   name: string;
   isManager: boolean;
+  /** Only asked if the platform has no manager. */
+  hasEarlierVersion?: boolean;
 }
 
 /**
@@ -22,41 +27,54 @@ export function defaultBuilder(asker: Candidate, others: readonly Candidate[]): 
   const alike = [asker, ...others]
     .filter(({ platform }) => platform === asker.platform)
     .sort((one, other) => (one.name < other.name ? -1 : 1));
-  return alike.find(({ isManager }) => isManager) ?? alike.find(({ versions }) => versions.length > 0) ?? asker;
+  return alike.find(({ isManager }) => isManager) ?? alike.find(({ hasEarlierVersion }) => hasEarlierVersion) ?? asker;
 }
 
 /**
- * Returns how many of an image's layers a machine has. An engine knows a layer only on top of the same lower layers, so
- * this is the longest beginning that the image shares with one of the machine's.
+ * Returns the ids of the images that may share layers with a new one: its other versions, and the newest image of every other
+ * repository. Each costs a request.
+ * @param images the newest first
+ */
+export function likelyRelatives(image: string, images: readonly ApiListedImage[]): string[] {
+  const named = images.flatMap(({ Id, RepoTags, RepoDigests }) =>
+    [...(RepoTags ?? []), ...(RepoDigests ?? [])].map((name) => ({ Id, repository: repositoryOf(name) })),
+  );
+  const relatives = [...grouped(named, ({ repository }) => repository)]
+    .filter(([repository]) => repository !== '<none>')
+    .flatMap(([repository, all]) => (repository === repositoryOf(image) ? all : [all[0]]));
+  return [...new Set(relatives.map(({ Id }) => Id))];
+}
+
+export interface Closest<Image> {
+  /** Undefined if no layer is shared. */
+  closest?: Image;
+  shared: number;
+}
+
+/**
+ * Returns how many of an image's layers a machine has, and in which image. An engine knows a layer only on top of the same
+ * lower layers, so these are the longest beginning that the image shares with one of the machine's.
  * @param layers digests, the lowest first
  */
-export function sharedLayers(layers: readonly string[], present: readonly (readonly string[])[]): number {
-  const sharedWith = (other: readonly string[]): number => {
-    const first = layers.findIndex((layer, index) => layer !== other[index]);
+export function closestImage<Image extends { layers: readonly string[] }>(
+  layers: readonly string[],
+  present: readonly Image[],
+): Closest<Image> {
+  const counts = present.map((other) => {
+    const first = layers.findIndex((layer, index) => layer !== other.layers[index]);
     return first === -1 ? layers.length : first;
-  };
-  return present.reduce((most, other) => Math.max(most, sharedWith(other)), 0);
+  });
+  const shared = Math.max(0, ...counts);
+  return { closest: shared === 0 ? undefined : present[counts.indexOf(shared)], shared };
 }
-
-/** A file, link or folder of a build context, here or in a builder's copy. */
-export interface Entry {
-  kind: 'file' | 'link' | 'folder' | 'other';
-  /** Permissions; 0 for a link. */
-  mode: number;
-  /** SHA-256 of a file, or the target of a link; empty for a folder. */
-  content: string;
-}
-
-/** Entries by their path in the context. */
-export type Entries = ReadonlyMap<string, Entry>;
 
 /** Returns the paths to remove from a builder's copy of a context, and those to send afterwards. */
 export function contextChanges(wanted: Entries, copy: Entries): { remove: string[]; send: string[] } {
   const isSame = (one?: Entry, other?: Entry): boolean =>
     one?.kind === other?.kind && one?.mode === other?.mode && one?.content === other?.content;
-  // A folder with other permissions keeps its files.
+  // A folder with other permissions keeps its files, and tar replaces a file by itself.
   const stays = (place: string, entry: Entry): boolean =>
-    isSame(entry, wanted.get(place)) || (entry.kind === 'folder' && wanted.get(place)?.kind === 'folder');
+    isSame(entry, wanted.get(place)) || (entry.kind !== 'link' && entry.kind === wanted.get(place)?.kind);
   return {
     remove: [...copy].filter(([place, entry]) => !stays(place, entry)).map(([place]) => place),
     send: [...wanted].filter(([place, entry]) => !isSame(entry, copy.get(place))).map(([place]) => place),

@@ -12,7 +12,7 @@ import { withDefaultLimits } from '../access/limits';
 import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
 import { type Investigation } from '../services/diagnose';
-import { Original } from './copy';
+import { Original } from './transfer/copy';
 
 /** A node that the swarm reaches, but this computer doesn't, mustn't block a release. */
 const ANSWER_SECONDS = 10;

@@ -1,4 +1,4 @@
-/** Runs commands whose input or output is too large to keep in memory. */
+/** Runs commands whose input is too large to keep in memory. */
 import { Readable, Writable } from 'node:stream';
 import { messageOf, StepError } from '../../core/errors';
 import { Output } from '../../core/ssh/output';
@@ -11,8 +11,6 @@ export interface Piping {
   /** What the command does, for messages. */
   step: string;
   input: Iterable<string> | AsyncIterable<Buffer>;
-  /** Gets the standard output. Default: it is part of the result's `text`. */
-  output?: Writable;
   signal: AbortSignal;
   seconds: number;
 }
@@ -37,16 +35,14 @@ export async function pipe(ssh: SshConnection, command: string, piping: Piping):
     }
   }
   const stdin = Readable.from(counted(), { objectMode: false });
-  const stdout =
-    piping.output ??
-    new Writable({
-      write: (chunk: Buffer, _encoding, done) => {
-        printed.write(chunk);
-        done();
-      },
-    });
+  const stdout = new Writable({
+    write: (chunk: Buffer, _encoding, done) => {
+      printed.write(chunk);
+      done();
+    },
+  });
   const broken = new Promise<never>((_resolve, reject) => {
-    for (const stream of [stdin, stdout]) stream.on('error', reject);
+    stdin.on('error', reject);
   });
   const ending = new AbortController();
   try {

@@ -7,10 +7,11 @@ import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access } from '../access/access';
 import { type DownNodes } from '../access/down-nodes';
 import { type StepContext } from '../context';
-import { type Build, buildImage, provideBuildKit } from './build';
-import { Original } from './copy';
+import { type Build, buildImage, limitCache, provideBuildKit } from './build';
 import { type Candidate, defaultBuilder, type Stock } from './plan';
-import { stockOf } from './stock';
+import { stockOf, versionsOf } from './stock';
+import { Original } from './transfer/copy';
+import { ImageStore } from './transfer/store';
 
 /** Machines that are asked for an image at once. The first answers usually end the search. */
 const ASKED_AT_ONCE = 16;
@@ -18,6 +19,17 @@ const ASKED_AT_ONCE = 16;
 export interface WantedImage extends Build {
   /** Names of the machines that build, by platform. Default: see {@link defaultBuilder}. */
   builders?: Readonly<Record<string, string>>;
+  /** The version that the machine has got in an earlier run. */
+  previous?: string;
+}
+
+/** Where the machines of a platform get an image from. */
+interface Source {
+  original: Original;
+  /** Undefined if a machine has the image already. */
+  built?: Promise<void>;
+  /** Resolves when the builder's cache is within its limit. The copies don't wait for that. */
+  pruned?: Promise<void>;
 }
 
 export interface Machine extends MachineEndpoint {
@@ -25,16 +37,14 @@ export interface Machine extends MachineEndpoint {
 }
 
 /** Returns true if a machine should have an image, and doesn't. */
-export function lacks(stock: Stock, { image, platform }: Pick<Build, 'image' | 'platform'>): boolean {
-  return isSamePlatform(platform ?? stock.platform, stock.platform) && !stock.versions.includes(image);
+export function lacks(stock: Stock, { platform }: Pick<Build, 'platform'>): boolean {
+  return isSamePlatform(platform ?? stock.platform, stock.platform) && !stock.hasImage;
 }
 
 /** The images of one run. */
 export class ImageSupply {
   private readonly machines = new Map<string, Machine>();
-  private readonly originals = new Map<string, Promise<Original>>();
-  /** What machines have answered, by machine and image. */
-  private readonly stocks = new Map<string, Promise<Stock>>();
+  private readonly sources = new Map<string, Promise<Source>>();
   private readonly buildKits = new Map<string, Promise<string | undefined>>();
 
   constructor(
@@ -51,41 +61,90 @@ export class ImageSupply {
   async provide(machine: MachineEndpoint, wanted: WantedImage, context: StepContext): Promise<void> {
     const { name, connection } = machine;
     this.declare([{ name, connection }]);
-    // Another machine may have asked before this one's engine was set up.
-    this.stocks.delete(`${name} ${wanted.image}`);
-    const stock = await this.stock(await this.downNodes.logIn(machine, context), wanted.image, context.signal);
+    const ssh = await this.downNodes.logIn(machine, context);
+    const stock = await stockOf(ssh, wanted.image, context.signal);
     if (!lacks(stock, wanted)) return;
     const { image, context: folder, dockerfile, args, target } = wanted;
     const key = JSON.stringify([stock.platform, image, folder, dockerfile, args, target]);
-    const known = this.originals.get(key);
+    const known = this.sources.get(key);
     if (known) context.status('waiting for the build');
     const found = known ?? this.findOrBuild(this.candidate(name, stock), wanted, context);
-    this.originals.set(key, found);
-    const original = await found;
-    if (original.ssh.machine !== name) await original.copyTo(await this.access.ssh(machine, context), context);
+    this.sources.set(key, found);
+    const { original, built, pruned } = await found;
+    try {
+      if (original.ssh.machine === name) await built;
+      else {
+        await Promise.all([built, prepareCopy(original.ssh, ssh, wanted, context)]);
+        await original.copyTo(await this.access.ssh(machine, context), context);
+      }
+    } finally {
+      await pruned;
+    }
   }
 
   async close(): Promise<void> {
-    await Promise.allSettled([...this.originals.values()].map(async (original) => (await original).close()));
+    await Promise.allSettled([...this.sources.values()].map(async (source) => (await source).original.close()));
   }
 
-  private async findOrBuild(asker: Candidate, wanted: WantedImage, context: StepContext): Promise<Original> {
+  private async findOrBuild(asker: Candidate, wanted: WantedImage, context: StepContext): Promise<Source> {
     const { image, seconds, builders = {} } = wanted;
     // Only a tag that is made from the content is known to stand for the same image on another machine.
     const others = isBuiltOnNodes(image) ? await this.survey(asker, image, context) : [];
-    const holder = others.find(({ versions }) => versions.includes(image));
-    if (holder) return new Original(await this.logIn(holder.name, context), image, seconds);
+    const holder = others.find(({ hasImage }) => hasImage);
+    if (holder) return { original: new Original(await this.logIn(holder.name, context), image, seconds) };
     const chosen = Object.entries(builders).find(([platform]) => isSamePlatform(platform, asker.platform))?.[1];
     const own = chosen === undefined ? undefined : await this.logInToBuilder(chosen, context);
-    if (own) assertBuildsFor(own.machine, await this.stock(own, image, context.signal), asker.platform);
-    const ssh = own ?? (await this.logIn(defaultBuilder(asker, others).name, context));
-    // Builds at the same time could exhaust a small machine, and each would prune the cache of the others.
-    await this.access.mutexes.get(`builds on ${ssh.machine}`).run(context.signal, async () => {
-      const buildKit = this.buildKits.get(ssh.machine) ?? provideBuildKit(ssh, seconds, context);
+    if (own) assertBuildsFor(own.machine, await stockOf(own, image, context.signal), asker.platform);
+    const ssh = own ?? (await this.logInToDefaultBuilder([asker, ...others], image, context));
+    await this.provideBases(ssh, asker, wanted, context);
+    return this.build(ssh, wanted, context);
+  }
+
+  /** A builder lacks a built base if its copy is still on the way, or was pruned. */
+  private async provideBases(
+    builder: SshConnection,
+    asker: Candidate,
+    { bases = {}, seconds }: WantedImage,
+    context: StepContext,
+  ): Promise<void> {
+    for (const [name, base] of Object.entries(bases)) {
+      if ((await stockOf(builder, base, context.signal)).hasImage) continue;
+      const others = await this.survey({ ...asker, name: builder.machine }, base, context);
+      const holder = others.find(({ hasImage }) => hasImage);
+      if (!holder) throw missingBase(builder.machine, name, asker.platform);
+      const original = new Original(await this.logIn(holder.name, context), base, seconds);
+      await original.copyTo(builder, context).finally(() => original.close());
+    }
+  }
+
+  private build(ssh: SshConnection, wanted: WantedImage, context: StepContext): Source {
+    const provide = (): Promise<string | undefined> => {
+      const buildKit = this.buildKits.get(ssh.machine) ?? provideBuildKit(ssh, wanted.seconds, context);
       this.buildKits.set(ssh.machine, buildKit);
-      await buildImage(ssh, wanted, await buildKit, context);
-    });
-    return new Original(ssh, image, seconds);
+      return buildKit;
+    };
+    // Builds at the same time could exhaust a small machine, and each would prune the cache of the others.
+    const turns = this.access.mutexes.get(`builds on ${ssh.machine}`);
+    return {
+      original: new Original(ssh, wanted.image, wanted.seconds),
+      built: turns.run(context.signal, () => buildImage(ssh, wanted, provide, context)),
+      // Only a cancellation fails it, which the build or the copy reports.
+      pruned: turns.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),
+    };
+  }
+
+  private async logInToDefaultBuilder(
+    candidates: readonly [asker: Candidate, ...others: Candidate[]],
+    image: string,
+    context: StepContext,
+  ): Promise<SshConnection> {
+    const ask = async (candidate: Candidate): Promise<void> => {
+      const versions = await versionsOf(await this.logIn(candidate.name, context), image, context.signal);
+      candidate.hasEarlierVersion = versions.length > 0;
+    };
+    if (!candidates.some(({ isManager }) => isManager)) await Promise.allSettled(candidates.map(ask));
+    const [asker, ...others] = candidates;
+    return this.logIn(defaultBuilder(asker, others).name, context);
   }
 
   /** Logs in to the builder that the user has chosen. @returns undefined, after a warning, if its node is Down */
@@ -107,10 +166,10 @@ export class ImageSupply {
     const ask = async (machine: Machine): Promise<Candidate[]> => {
       if (await this.downNodes.isDown(machine.name, context)) return [];
       const ssh = await this.access.ssh(machine, { signal: context.signal, status: () => undefined, mayBeDown: true });
-      const stock = await this.stock(ssh, image, context.signal);
+      const stock = await stockOf(ssh, image, context.signal);
       return stock.platform === asker.platform ? [this.candidate(machine.name, stock)] : [];
     };
-    const hasImage = ({ versions }: Candidate): boolean => versions.includes(image);
+    const hasImage = (candidate: Candidate): boolean => candidate.hasImage;
     while (waiting.length > 0 && !found.some(hasImage)) {
       // A machine may be off, or have no Docker yet.
       const answers = waiting.splice(0, ASKED_AT_ONCE).map((machine) => ask(machine).catch((): Candidate[] => []));
@@ -121,13 +180,6 @@ export class ImageSupply {
       context.signal.throwIfAborted();
     }
     return found;
-  }
-
-  private stock(ssh: SshConnection, image: string, signal: AbortSignal): Promise<Stock> {
-    const key = `${ssh.machine} ${image}`;
-    const stock = this.stocks.get(key) ?? stockOf(ssh, image, signal);
-    this.stocks.set(key, stock);
-    return stock;
   }
 
   private candidate(name: string, stock: Stock): Candidate {
@@ -142,6 +194,21 @@ export class ImageSupply {
   }
 }
 
+/** Uses the time of the build. A failure is left to the copy, which asks again. */
+async function prepareCopy(
+  source: SshConnection,
+  target: SshConnection,
+  wanted: WantedImage,
+  { signal }: StepContext,
+): Promise<void> {
+  const relatives = [wanted.previous ?? [], Object.values(wanted.bases ?? {})].flat();
+  const limits = { signal, timeoutSeconds: wanted.seconds };
+  await Promise.allSettled([
+    ImageStore.of(source).preparePush(signal),
+    ...relatives.map((image) => ImageStore.of(target).remember(image, limits)),
+  ]);
+}
+
 function assertBuildsFor(machine: string, { platform }: Stock, wanted: string): void {
   if (platform === wanted) return;
   throw new StepError({
@@ -149,5 +216,14 @@ function assertBuildsFor(machine: string, { platform }: Stock, wanted: string): 
     step: `building for ${wanted}`,
     cause: `the machine is ${platform}, and without a registry it only builds for that`,
     fix: `name a machine that is ${wanted} under platforms, or remove the entry`,
+  });
+}
+
+function missingBase(machine: string, base: string, platform: string): StepError {
+  return new StepError({
+    machine,
+    step: `finding the built image ${base}`,
+    cause: `no node of ${platform} that answers has it`,
+    fix: 'run `up` with --refresh, which builds it again; if its service has a platform, give this one the same',
   });
 }

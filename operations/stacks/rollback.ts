@@ -15,7 +15,7 @@ import { type ConnectedMachine, type RunOnManager, type SwarmAccess } from '../a
 import { type Logins, loginsFor } from '../access/registry-logins';
 import { readSwarm, stackFilter, viewStack } from '../access/services';
 import { type StepContext } from '../context';
-import { Original } from '../images/copy';
+import { Original } from '../images/transfer/copy';
 import { markImageMissing, markImagePresent } from '../images/labels';
 import { stockOf } from '../images/stock';
 import { type Investigation } from '../services/diagnose';
@@ -128,8 +128,7 @@ export async function provideBuiltImages(
       const machine = machines.find((one) => isAt(node, one));
       if (!machine || !isReady(node)) return [];
       const ssh = await logIn(machine);
-      const { platform, versions } = await stockOf(ssh, image, signal);
-      return [{ node, ssh, platform, hasImage: versions.includes(image) }];
+      return [{ node, ssh, ...(await stockOf(ssh, image, signal)) }];
     };
     const stocks = (await Promise.all(nodes.map((node) => ask(node).catch(() => [])))).flat();
     signal.throwIfAborted();

@@ -188,7 +188,7 @@ describe('a service with build', () => {
   it('says why a step or the pull of a base fails', async () => {
     write('Dockerfile', `FROM ${BASE}\nRUN cat /www/absent\n`);
     const { text } = await up();
-    expect(text.match(/RUN cat \/www\/absent; cat: can't open '\/www\/absent'/g)).not.toBeNull();
+    expect(text).toMatch(/Dockerfile:2: exit code 1\s+RUN cat \/www\/absent\s+\| cat: can't open/);
     const { text: refused } = await up({
       registries: { [REGISTRY]: { certificateAuthority } },
       build: { rebuild: '1' },

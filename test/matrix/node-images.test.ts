@@ -6,6 +6,7 @@
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
+import { withValue } from '../../config/file/edit';
 import { packGo, provideBaseImages } from '../support/base-images';
 import { shippedOdroid } from '../support/boards';
 import { dockerPlugin } from '../support/docker-plugin/find';
@@ -175,5 +176,27 @@ describe('a project of the package in the folder of its application', () => {
     await command('up', 'home', '--', '--expect-no-changes');
     const written = await shell("find . -type f -newer .dockerignore ! -path './.state/*' ! -path './.git/*'");
     expect(written).toBe('./Pulumi.home.yaml\n');
+  });
+
+  it.each([
+    ['without a registry', {}],
+    ['with a registry', { registry: 'registry.lab:5000', platforms: { 'linux/amd64': 'node1' } }],
+  ])('builds a service on each new image of another one, %s', async (how, build) => {
+    const stacks = { app: { compose: 'compose.yaml' }, shared: { compose: 'base.yaml' } };
+    const file = path.join(installation.folder, 'Pulumi.home.yaml');
+    const environment = existingEnvironment([machines.node(1, 'manager')], { build, stacks });
+    fs.writeFileSync(file, withValue(fs.readFileSync(file, 'utf8'), ['config', 'swarm:environment'], environment));
+    // The registry has an image of that name.
+    const image = labImage('demo:1');
+    installation.write('base.yaml', `services: { base: { build: base, image: '${image}', deploy: { replicas: 0 } } }`);
+    installation.write('compose.yaml', 'services: { child: { build: child, stop_grace_period: 1s } }');
+    installation.write('child/Dockerfile', `FROM ${image}\nENV CHILD=1\n`);
+    for (const [index, options] of [[], ['--only', 'app']].entries()) {
+      installation.write('base/Dockerfile', `FROM ${labImage('httpd:1')}\nENV RELEASE="${index} ${how}"\n`);
+      await command('up', 'home', ...options);
+      expect(await machines.run(1, 'docker exec "$(docker ps -lq -f name=app_child)" env')).toContain(
+        `RELEASE=${index} ${how}`,
+      );
+    }
   });
 });

@@ -72,12 +72,15 @@ export class Shell {
   private readonly former: ConnectionPool[] = [];
 
   async run(machine: LabMachine, command: string, timeoutSeconds = 120, stdin?: Buffer): Promise<string> {
+    return (await this.logIn(machine)).run(command, command, { timeoutSeconds, stdin, loginShell: true });
+  }
+
+  logIn(machine: LabMachine): ReturnType<ConnectionPool['get']> {
     const connection: Connection = {
       ...{ host: machine.forward, hostKey: machine.hostKey },
       privateKey: readFileSync(labKeyFile, 'utf8'),
     };
-    const ssh = await this.pool.get(machine.name, connection);
-    return ssh.run(command, command, { timeoutSeconds, stdin, loginShell: true });
+    return this.pool.get(machine.name, connection);
   }
 
   /** Uses new connections from now on. Needed after a power cut, as the old connections would hang. */

@@ -14,9 +14,7 @@ import usage from '../../operations/health/usage.sh';
 import { provideBuildKit } from '../../operations/images/build';
 import buildImage from '../../operations/images/build.sh';
 import listContext from '../../operations/images/list-context.sh';
-import loadImage from '../../operations/images/load.sh';
 import removeImages from '../../operations/images/remove.sh';
-import saveImage from '../../operations/images/save.sh';
 import { PROGRAM_TEXT as scheduler } from '../../operations/schedules/program';
 import relay from '../../operations/tunnel/relay.sh';
 import { validateDaemonFile } from '../../operations/update/daemon';
@@ -96,9 +94,10 @@ export async function machineScripts(): Promise<Record<string, string>> {
     ),
     BuildKit: await sentBy((ssh) => provideBuildKit(ssh, 1, context)),
     'copy of a build context': withVariables(empty('NAME'), listContext),
-    'building an image': withVariables(empty('FOLDER', 'BUILDKIT', 'BASES', 'PULL', 'LOGINS', 'SECRETS'), buildImage),
-    'saving an image': withVariables(empty('IMAGE', 'LEFT_OUT'), saveImage),
-    'loading an image': loadImage,
+    'building an image': withVariables(
+      empty('FOLDER', 'DOCKERFILE', 'RULES', 'BUILDKIT', 'BASES', 'PULL', 'LOGINS', 'SECRETS'),
+      buildImage,
+    ),
     'removing images': removeImages,
     'raft state': withVariables(empty('ROOT'), raftState),
     // The program reads its settings from a file.

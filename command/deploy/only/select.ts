@@ -122,18 +122,20 @@ function filtersFor(chosen: readonly string[], resources: readonly Planned[], st
   throw refusal('all stacks share the rules for published ports, where ports of other stacks change too', fix);
 }
 
-/** Lists the images that these resources run, with their builders. */
+/** Lists the images that these resources run, with their bases and builders. */
 function imagesOf(parts: readonly Planned[], resources: readonly Planned[]): Planned[] {
   const inputs = JSON.stringify(parts.map(({ after }) => [after?.inputs?.variables, after?.inputs?.overrides]));
   const onNodes = resources.filter(
     ({ kind, after }) => kind === 'NodeImage' && after && inputs.includes(JSON.stringify(after.inputs?.image)),
   );
   const pushed = new Map(resources.filter(({ urn }) => urn.includes('swarm:images:')).map((one) => [one.urn, one]));
-  const needed = new Set(parts);
+  const copied = new Map(resources.filter(({ kind }) => kind === 'NodeImage').map((one) => [one.urn, one]));
+  const needed = new Set([...onNodes, ...parts]);
   // The loop also visits the resources that it adds.
-  for (const { after } of needed)
-    for (const other of needsOf(after).flatMap((urn) => pushed.get(urn) ?? [])) needed.add(other);
-  return [...onNodes, ...needed];
+  for (const { kind, after } of needed)
+    for (const other of needsOf(after).flatMap((urn) => (kind === 'NodeImage' ? copied : pushed).get(urn) ?? []))
+      needed.add(other);
+  return [...needed];
 }
 
 function requireNeeds(resource: Planned, uncreated: readonly Planned[]): void {

@@ -8,6 +8,7 @@ import { listingsOf, textsOf } from '../../../core/compose/load/reading';
 import type { ComposeFile } from '../../../core/compose/parse';
 import { buildsOf } from '../../../core/compose/read/build';
 import { readSource } from '../../../core/read-text';
+import { dockerfilePath } from '../../../core/docker/build-context';
 import { isRecord } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
 import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
@@ -63,9 +64,9 @@ function filesOfStack(entry: Record<string, unknown>, places: string[], variable
       ['.', ...Object.keys(listing)].map((file) => path.join(place, file)),
     ),
   ];
-  const built = buildsOf(root).flatMap(({ build: { context, dockerfile = 'Dockerfile' } }) => [
+  const built = buildsOf(root).flatMap(({ build: { context, dockerfile } }) => [
     context,
-    path.join(context, dockerfile),
+    dockerfilePath(context, dockerfile),
   ]);
   const composeFiles = [files, ...files.layers].map(({ file }) => file);
   return [...composeFiles, ...variablesFrom, ...[...inCompose, ...built].map((file) => besideCompose(files, file))];

@@ -1,4 +1,5 @@
 import * as path from 'node:path';
+import { DOCKERFILE } from '../../docker/build-context';
 import { SECRET_ID, SECRET_ID_RULE } from '../../docker/image-source';
 import { isRecord } from '../../records';
 import { BUILD_KEYS, BUILD_SECRET_KEYS } from '../support/build';
@@ -11,7 +12,7 @@ import { readPlatform } from './platform';
 export interface BuildModel {
   /** A folder, relative to that of the first compose file. */
   context: string;
-  /** Path inside the context. Default: Dockerfile. */
+  /** Relative to the context, or absolute. Default: Dockerfile. */
   dockerfile?: string;
   args: Record<string, string>;
   target?: string;
@@ -35,8 +36,6 @@ export interface ServiceBuild {
   image: string;
 }
 
-const DOCKERFILE = 'Dockerfile';
-
 /** Contexts other than folders: URLs, Git repositories and other services. */
 const NO_FOLDER = /^(?:[a-z][a-z+-]*:|git@|github\.com\/)/i;
 
@@ -50,8 +49,6 @@ export function readBuild(build: Cursor): BuildModel | undefined {
     folder.report(`${folder.quoted} is not a folder; copy its files into one and use that`);
   if (!long) return { context, args: {}, extra_hosts: [] };
   const dockerfile = path.normalize(long.at('dockerfile').text() ?? DOCKERFILE);
-  if (path.isAbsolute(dockerfile) || dockerfile.startsWith('..'))
-    long.at('dockerfile').report('must be inside the context; move it there, or use a context that contains it');
   return compact<BuildModel>({
     context,
     dockerfile: dockerfile === DOCKERFILE ? undefined : dockerfile,

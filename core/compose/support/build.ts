@@ -10,12 +10,14 @@ export const BUILD_KEYS: SupportTable = {
   context: honoured(
     'a folder on the deploying computer, relative to the folder of the first compose file, or of the included or extended one',
   ),
-  dockerfile: honoured('must be inside the context'),
+  dockerfile: honoured('relative to the context; it may lie outside'),
   args: honoured('an argument without a value gets that of the variable with the same name'),
   target: 'honoured',
   network: honoured('for RUN instructions'),
   extra_hosts: honoured('for RUN instructions'),
-  additional_contexts: refused('only one folder is sent to the builder; put everything into the context'),
+  additional_contexts: refused(
+    'only one folder is sent to the builder; put everything into the context, and name the image of another service in FROM',
+  ),
   cache_from: warned('the building engine has its own cache'),
   cache_to: warned('the building engine has its own cache'),
   dockerfile_inline: refused('save it as a file and set dockerfile'),

@@ -6,7 +6,7 @@ import { releaseOf } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
 import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
-import { BUILT_LABEL } from '../../../operations/images/stock';
+import { BUILT_LABEL } from '../../../operations/images/transfer/store';
 import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type OperationContext } from '../../protocol/resource';
 

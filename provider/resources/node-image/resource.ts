@@ -88,7 +88,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   async update(old: Built, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
     const canWait = isOnlyUnchecked(this.diff(old, inputs)) && !old.outputs.isPending;
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
-    const outputs = await this.provide(inputs, context);
+    const outputs = await this.provide(inputs, context, old.outputs.image);
     // Without a manager, the node still has the label which says that it lacks the image.
     if (old.outputs.isPending && (await this.run.downNodes.byMachine(context, Infinity)).size === 0)
       return { ...outputs, isPending: true };
@@ -129,10 +129,14 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   /** Succeeds for a node that can't be reached, as the stacks then keep the image's tasks off that node. */
-  private async provide(inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
+  private async provide(
+    inputs: NodeImageInputs,
+    context: OperationContext,
+    previous?: string,
+  ): Promise<NodeImageOutputs> {
     const { name, connection, limits, cacheGigabytes = nodeImage.inputs.cacheGigabytes.default, ...build } = inputs;
     const { image } = build;
-    const wanted = { ...build, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
+    const wanted = { ...build, previous, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
     try {
       await this.run.images.provide({ name, connection }, wanted, context);
     } catch (error) {
@@ -140,7 +144,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       this.run.failures.recordContained(context.urn, error);
       // All machines of a platform wait for the same build.
       if (!(error instanceof StepError) || this.run.isFirstTime(error.message)) throw error;
-      throw new StepError({ ...error.parts, cause: SEE_OTHER_NODE, fix: undefined });
+      throw new StepError({ ...error.parts, cause: SEE_OTHER_NODE, details: [], fix: undefined });
     }
     // Only earlier runs can have set the label, so any list of this run will do.
     const node = await this.run.downNodes.nodeOf(name, context, Infinity);

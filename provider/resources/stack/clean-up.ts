@@ -77,7 +77,7 @@ export async function cleanUpNodes(
 }
 
 async function removeUnusedOn({ api }: ConnectedMachine, use: ImageUse, signal: AbortSignal): Promise<void> {
-  const [images, containers] = await Promise.all([api.images({ signal }), api.allContainers({}, { signal })]);
+  const [images, containers] = await Promise.all([api.images({}, { signal }), api.allContainers({}, { signal })]);
   const unused = unusedOn({ images, containers }, use);
   // As when swarm removes them.
   const options = { signal, withVolumes: true };

@@ -141,9 +141,10 @@ export async function machineOf(
   context: OperationContext,
 ): Promise<ConnectedMachine | undefined> {
   const machine = run.nodesByAddress.get(addressOf(node));
-  return (
-    machine && run.access.connect({ ...machine, connection: { ...machine.connection, ...SHORT_TIMEOUTS } }, context)
-  );
+  if (!machine) return undefined;
+  // Other timeouts would need another login.
+  const timeouts = run.access.isLoggedIn(machine) ? {} : SHORT_TIMEOUTS;
+  return run.access.connect({ ...machine, connection: { ...machine.connection, ...timeouts } }, context);
 }
 
 function refusalError(stack: string, { reason, service, volume, nodes }: PinRefusal, environment: string): StepError {

@@ -5,7 +5,7 @@ import dockerignore from '@balena/dockerignore';
 
 export interface SentFiles {
   folder: string;
-  /** Path inside the folder. */
+  /** Relative to the folder. */
   dockerfile: string;
   paths: string[];
 }
@@ -21,5 +21,9 @@ export function filesOf(build: { context: string; dockerfile: string }): SentFil
       const place = path.join(below, entry.name);
       return [place, ...(entry.isDirectory() ? walk(place) : [])];
     });
-  return { folder, dockerfile, paths: ignored.filter(walk('')) };
+  return {
+    folder,
+    dockerfile,
+    paths: [...ignored.filter(walk('')), ...(dockerfile.startsWith('../') ? [dockerfile] : [])],
+  };
 }

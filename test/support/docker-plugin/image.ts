@@ -86,7 +86,8 @@ export class ImageResource implements Resource<ImageInputs, ImageOutputs> {
       '--tag',
       imageName,
       '--file',
-      sent.dockerfile,
+      // tar stores a Dockerfile from outside the folder without the beginning of its path.
+      sent.dockerfile.replace(/^(\.\.\/)+/, ''),
       ...optionsOf(build),
     ];
     await this.docker(`build ${options.map(quote).join(' ')} -`, sent);

@@ -30,7 +30,7 @@ const TICK_MS = 50;
 const TICKS = { atRest: 6, most: 80 };
 
 /** Requests and scripts that change a machine or the swarm. */
-const CHANGE = /^(POST|DELETE) |^exec (set-up|build|load|install)/;
+const CHANGE = /^(POST|DELETE) (?!\/images\/(127\.|.*\/tag$))|^exec (set-up|build|load|install)/;
 
 export class SimulatedWorld implements World {
   readonly friend = ADDRESSES.friend;

@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type NetworkRequest } from '../../../core/docker/requests';
 import { mapValues } from '../../../core/records';
 import { type ApiNode, type NodeSpec, type SwarmSpec } from '../../../core/docker/types';
+import { push } from './images';
 import { type Membership, type SimulatedMachine } from './machine';
 import { init, type InitRequest, join, type JoinRequest, leave } from './membership';
 import { Refusal } from './refusal';
@@ -18,7 +19,9 @@ interface Call {
   id: string;
   query: URLSearchParams;
   filters: Record<string, string[]>;
+  /** Parsed JSON, or the text of an archive. */
   body: unknown;
+  headers: IncomingMessage['headers'];
 }
 
 /** Creates the server of an engine. It doesn't listen: connections are passed to it as events. */
@@ -45,8 +48,18 @@ async function serve(
     const found = routeOf(route);
     if (!found) throw new Refusal(404, `page not found: ${route}`);
     const filters = JSON.parse(url.searchParams.get('filters') ?? '{}') as Call['filters'];
-    const body: unknown = text === '' ? undefined : JSON.parse(text);
-    const answer = found.handle({ simulation, machine, id: found.id, query: url.searchParams, filters, body });
+    const { headers } = request;
+    const body: unknown =
+      headers['content-type'] === 'application/x-tar' ? text : text === '' ? undefined : JSON.parse(text);
+    const answer = await found.handle({
+      simulation,
+      machine,
+      id: found.id,
+      query: url.searchParams,
+      filters,
+      body,
+      headers,
+    });
     await simulation.faults.after(machine, route);
     response.end(answer === undefined ? '' : JSON.stringify(answer));
   } catch (error) {
@@ -63,7 +76,7 @@ type Handler = (call: Call) => unknown;
 function routeOf(route: string): { handle: Handler; id: string } | undefined {
   const exact = ROUTES[route];
   if (exact) return { handle: exact, id: '' };
-  const pattern = /^(GET \/distribution|(GET|DELETE) \/images)\//.test(route)
+  const pattern = /^(GET \/distribution|\w+ \/images)\//.test(route)
     ? /^(\w+ \/\w+\/)(.*)()$/
     : /^(\w+ \/\w+\/)([^/]+)(.*)$/;
   const [, before = '', id = '', after = ''] = pattern.exec(route) ?? [];
@@ -83,10 +96,16 @@ const ROUTES: Partial<Record<string, Handler>> = {
   'GET /containers/json': () => [],
   'GET /images/json': ({ machine }) => [...machine.images].map((name) => ({ Id: `sha256:${name}`, RepoTags: [name] })),
   'GET /images/*': ({ machine, id }) => {
-    const name = id.replace(/\/json$/, '');
+    const name = id.replaceAll(/^sha256:|\/json$/g, '');
     if (!machine.images.has(name)) throw new Refusal(404, `No such image: ${name}`);
     return { Id: `sha256:${name}`, RepoTags: [name] };
   },
+  'POST /images/*': ({ machine, id, headers }) =>
+    id.endsWith('/push') ? push(machine, String(headers['x-registry-auth'])) : undefined,
+  'POST /images/load': ({ machine, body }) => {
+    machine.images.add(/"RepoTags":\["([^"]+)"/.exec(body as string)?.[1] ?? '');
+  },
+  'GET /version': ({ machine }) => ({ Version: machine.info().ServerVersion, Arch: machine.engineArchitecture }),
   'DELETE /images/*': ({ machine, id }) => {
     machine.images.delete(id);
   },

@@ -1,5 +1,8 @@
 /** Simulates building and copying images, which have no layers here. test/matrix/node-images does it on real engines. */
+import { createHash } from 'node:crypto';
+import { type Duplex } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
+import { frameOf, framesOf } from '../../../operations/images/transfer/listener';
 import { variableIn } from './host';
 import { type SimulatedMachine } from './machine';
 import { type Script } from './shell';
@@ -9,6 +12,34 @@ function tagsOf({ images }: SimulatedMachine, command: string): string {
   return [...images].flatMap((image) => (image.startsWith(prefix) ? `${image.slice(prefix.length)}\n` : [])).join('');
 }
 
+type Exchange = (request: string) => Promise<string>;
+
+const listeners = new WeakMap<SimulatedMachine, Exchange>();
+
+/** Plays listener.pl, with one connection. */
+export function listen(machine: SimulatedMachine, channel: Duplex): void {
+  const answers = framesOf(channel);
+  channel.write(frameOf(0, Buffer.from('23770')));
+  listeners.set(machine, async (request) => {
+    channel.write(frameOf(1, Buffer.from(request)));
+    return (await answers.next()).value?.bytes.toString() ?? '';
+  });
+}
+
+/** Pushes an image without layers to the machine's listener. @param authentication the header X-Registry-Auth */
+export async function push(machine: SimulatedMachine, authentication: string): Promise<void> {
+  const { registrytoken } = JSON.parse(Buffer.from(authentication, 'base64').toString()) as { registrytoken: string };
+  const send = async (route: string, body = ''): Promise<string> => {
+    const headers = ['Host: registry', `Authorization: Bearer ${registrytoken}`, `Content-Length: ${body.length}`];
+    return (await listeners.get(machine)?.([`${route} HTTP/1.1`, ...headers, '', body].join('\r\n'))) ?? '';
+  };
+  const digest = `sha256:${createHash('sha256').update('{}').digest('hex')}`;
+  const [, upload = ''] = /Location: (\S+)/.exec(await send('POST /v2/pulumi-swarm/blobs/uploads/')) ?? [];
+  await send(`PUT ${upload}?digest=${digest}`, '{}');
+  await send('PUT /v2/pulumi-swarm/manifests/copy', JSON.stringify({ config: { digest }, layers: [] }));
+}
+
+/** Tests also run earlier releases, which list, save and load images with scripts. */
 export const IMAGE_SCRIPTS: Script[] = [
   {
     name: 'images',
@@ -16,7 +47,6 @@ export const IMAGE_SCRIPTS: Script[] = [
     run: (machine, _stdin, command) => `${machine.engineArchitecture}\nx86_64\n${tagsOf(machine, command)}`,
   },
   { name: 'layers', matches: (command) => command.includes('.RootFS.Layers'), run: () => '' },
-  // Only earlier releases list images like this.
   {
     name: 'images',
     matches: (command) => command.startsWith('docker image ls '),
@@ -39,7 +69,7 @@ export const IMAGE_SCRIPTS: Script[] = [
   },
   {
     name: 'build',
-    matches: (command, stdin) => command.startsWith('docker build ') || stdin.includes('\n  docker build '),
+    matches: (command, stdin) => command.startsWith('docker build ') || /^ *docker build /m.test(stdin),
     run: ({ images, contexts, builds }, stdin, command) => {
       const image = /--tag=([^\s']+)/.exec(command + stdin)?.[1] ?? '';
       const context = contexts.get(variableIn(stdin, 'FOLDER') ?? '') ?? '';

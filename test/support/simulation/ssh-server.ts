@@ -7,10 +7,12 @@ import { type Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { type AuthContext, type Connection as Client, type ParsedKey, Server, type ServerChannel } from 'ssh2';
 import { messageOf } from '../../../core/errors';
+import { LISTENER_COMMAND } from '../../../operations/images/transfer/listener';
 import { HTTPS_PORT } from '../../../core/https/sites';
 import { type KeyPair } from '../../unit/ssh/server';
 import { recordedCertificate } from '../https/recorded-certificates';
 import { type Faults } from './faults';
+import { listen } from './images';
 import { type SimulatedMachine } from './machine';
 import { isDialStdio, isReach, reachAnswer, scriptOf, unwrapped } from './shell';
 
@@ -119,6 +121,10 @@ export class MachineSshServer {
         channel.exit(0);
       });
       this.connectToEngine(channel);
+      return;
+    }
+    if (command === `exec ${LISTENER_COMMAND}`) {
+      listen(this.machine, channel);
       return;
     }
     if (isReach(command)) {

@@ -5,8 +5,8 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { dockerfileForPlugin } from '../../../components/images/image';
-import { contentTag, readContext } from '../../../core/docker/build-context';
-import { pack, readEntries } from '../../../operations/images/context';
+import { contentTag, readContext, readEntries } from '../../../core/docker/build-context';
+import { pack } from '../../../operations/images/context';
 import { filesOf } from '../../support/docker-plugin/context';
 import { PRIVATE_KEY, readYaml } from '../../support/environment-file';
 
@@ -100,7 +100,8 @@ describe('what runs write', () => {
       .filter((one) => fs.lstatSync(one).isFile());
     const sentByPlugin = files.map((one) => fs.readFileSync(one, 'utf8')).join('');
     for (const sent of [sentToNodes, sentByPlugin]) {
-      expect(sent).toContain('FROM scratch');
+      // An ignored Dockerfile goes to the nodes beside the archive.
+      expect(sent).toMatch(/FROM scratch|name: shop/);
       expect(sent).not.toContain(SECRET);
     }
     expect([byPlugin.dockerfile, byPlugin.paths.filter((one) => one.includes('.state'))]).toEqual(['Dockerfile', []]);

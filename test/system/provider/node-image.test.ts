@@ -4,6 +4,7 @@ import { type NodeImageInputs } from '../../../core/settings/values';
 import { NodeImageResource } from '../../../provider/resources/node-image/resource';
 import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
+import { DOCKER } from '../../support/simulation/machine';
 import { Simulation } from '../../support/simulation/simulation';
 import { contextOf } from '../../support/swarm';
 
@@ -16,6 +17,7 @@ let lan: Lan;
 beforeEach(async () => {
   simulation = new Simulation();
   simulation.addMachines(NAMES.length);
+  for (const name of NAMES) simulation.machine(name).installed = DOCKER;
   lan = await new Lan(simulation).connect();
 });
 afterEach(() => lan.close());
@@ -70,6 +72,16 @@ it('is not built again for a builder that has lost it, as long as another machin
 it('is built on another machine while the manager is off', async () => {
   simulation.machine('n2').setPower('off');
   expect(await deploy(['n3'])).toEqual(['n3']);
+});
+
+it('is built on a base that the builder gets from another machine first, and not without it', async () => {
+  const bases = { 'acme/base': 'localhost:0/base:1' };
+  const child = { bases, image: `localhost:0/web:${tagOfSource({ ...SOURCE, bases })}` };
+  expect(child.image).not.toBe(IMAGE);
+  await expect(deploy(['n1'], child)).rejects.toThrow('n2: finding the built image acme/base failed');
+  simulation.machine('n3').images.add(bases['acme/base']);
+  expect(await deploy(['n1'], child)).toEqual(['n2']);
+  expect([...simulation.machine('n2').images]).toEqual([bases['acme/base'], child.image]);
 });
 
 it('is left out on machines of another platform than its own', async () => {

@@ -56,6 +56,21 @@ beforeAll(async () => {
       service('web', 'image: web', 'build: { context: https://example.org/web.git, args: [A], secrets: [token] }'),
     ),
     'outside.yaml': services(service('web', 'build: { context: web, dockerfile: ../Dockerfile }')),
+    'child/Dockerfile': 'FROM docker.io/acme/base\nCOPY --from=shop-tools / /\n',
+    'loop/Dockerfile': 'FROM shop-child\n',
+    'beside.yaml': services(service('web', 'build: { context: private, dockerfile: ../web/Dockerfile }')),
+    'from.yaml': services(
+      service('child', 'build: child'),
+      service('base', 'build: { context: web, args: { A: "${A:-}" } }', 'image: acme/base:latest'),
+      service('tools', 'build: private'),
+    ),
+    'own.yaml': services(service('child', 'build: child', 'image: acme/base')),
+    'loop.yaml': services(service('child', 'build: child'), service('base', 'build: loop', 'image: acme/base')),
+    'twice.yaml': services(
+      service('child', 'build: child'),
+      service('one', 'build: web', 'image: acme/base'),
+      service('two', 'build: private', 'image: acme/base'),
+    ),
     'digest.yaml': services(service('web', 'build: web', `image: web@sha256:${'a'.repeat(64)}`)),
     'capital.yaml': services(service('Web', 'build: web')),
     'clash.yaml': services(
@@ -244,7 +259,9 @@ describe('a service that can’t be built is reported with file and line', () =>
     ['platform.yaml', '3: services.web.build: no node builds for linux/amd64; add one to build.platforms'],
     ['gone.yaml', '4: services.web.build: HOME/nowhere/Dockerfile: no such file'],
     ['remote.yaml', '3: services.web.build: "https://example.org/web.git" is not a folder; copy its files into one'],
-    ['outside.yaml', '3: services.web.build.dockerfile: must be inside the context'],
+    ['outside.yaml', '3: services.web.build: HOME/Dockerfile: no such file'],
+    ['loop.yaml', '5: services.base.build: its Dockerfile uses the image of shop_child, which is built on this one'],
+    ['twice.yaml', '3: services.child.build: its Dockerfile uses docker.io/acme/base, which shop_one and shop_two'],
     ['digest.yaml', '3: services.web.build: an image that is built has no fixed digest'],
     ['capital.yaml', '3: services.Web.build: 127.0.0.1:5000/shop-Web is not a valid image name; set one with image'],
     ['clash.yaml', '6: services.worker.build: 127.0.0.1:5000/web:1 is already built from other settings for shop_web'],
@@ -254,6 +271,28 @@ describe('a service that can’t be built is reported with file and line', () =>
     const lines = complaints(environment(stack(file)), home);
     expect(lines).toHaveLength(1);
     expect(lines[0]?.replaceAll("'", '’')).toContain(`HOME/${file}:${message}`);
+  });
+});
+
+describe('a Dockerfile', () => {
+  const basesIn = (stacks: string): object =>
+    Object.fromEntries(read(environment(stacks, { build: '{}' })).images.map(({ name, builtOn }) => [name, builtOn]));
+
+  it('may lie outside its context', () => {
+    expect(read(environment(stack('beside.yaml'))).images).toMatchObject([{ dockerfile: '../web/Dockerfile' }]);
+  });
+
+  it('is built on the images of other services, first on those of its own stack', () => {
+    expect(
+      basesIn('{ shop: { compose: HOME/from.yaml }, test: { compose: HOME/from.yaml, variables: { A: b } } }'),
+    ).toEqual({
+      'shop.child': { 'docker.io/acme/base': 'shop.base', 'shop-tools': 'shop.tools' },
+      'test.child': { 'docker.io/acme/base': 'test.base', 'shop-tools': 'shop.tools' },
+    });
+  });
+
+  it('takes its own image from the registry', () => {
+    expect(basesIn(stack('own.yaml'))).toStrictEqual({ 'shop.child': undefined });
   });
 });
 

@@ -107,7 +107,7 @@ it.each([
     ['images.web.platforms', 'images.web.secrets'],
   ],
   ['web', { dependsOn: ['registry'] }, ['images.web.dependsOn']],
-  ['web', { dockerfile: '../httpd/Dockerfile' }, ['images.web.dockerfile']],
+  ['web', { dockerfile: '../httpd/Dockerfile' }, []],
   ['web-', {}, ['images.web-']],
 ])('the image %s with %j, in an environment without nodes, has problems at %j', (name, settings, places) => {
   const images = { [name]: imageSchema.parse({ context: `${projectRoot}/stacks/home/httpd`, ...settings }) };

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
-import { basesOf, buildKitFeatures } from '../../../core/docker/dockerfile';
+import { buildKitFeatures } from '../../../core/docker/dockerfile';
+import { basesOf, withImages } from '../../../core/docker/dockerfile-images';
 
 it.each([
   ['RUN <<EOF\nmake\nEOF', ['a heredoc']],
@@ -27,4 +28,53 @@ it('has the images of FROM as its bases, but not its own stages', () => {
   const dockerfile =
     'ARG V=1\nFROM node AS node\nFROM --platform=a go:${V} as Build\nFROM build\nFROM scratch\nFROM $UNSET';
   expect(basesOf(dockerfile, { V: '2' })).toEqual(['node', 'go:2']);
+});
+
+describe('the images of a Dockerfile', () => {
+  const DOCKERFILE = [
+    'ARG OWNER=acme TAG',
+    'ARG BASE="${OWNER}/base:${TAG:-1}"',
+    'FROM tools AS tools',
+    'FROM unused AS test',
+    '  from --platform=$BUILDPLATFORM \\',
+    '  $BASE as app',
+    'RUN --mount=type=bind,from=acme/data,target=/d python <<EOF',
+    'from os import path',
+    'EOF',
+    'COPY --from=tools /a /',
+    'COPY --from=0 /b /',
+    'COPY --chown=1 --from=acme/assets /c /',
+  ].join('\n');
+
+  it('are those of FROM, COPY and mounts, but no stages and no lines of heredocs', () => {
+    expect(basesOf(DOCKERFILE)).toEqual(['tools', 'unused', 'acme/base:1', 'acme/data', 'acme/assets']);
+  });
+
+  it('are only those that the target needs', () => {
+    expect(basesOf(DOCKERFILE, { TAG: '2' }, '')).toEqual(['acme/base:2', 'acme/data', 'acme/assets', 'tools']);
+    expect(basesOf(DOCKERFILE, {}, 'test')).toEqual(['unused']);
+  });
+
+  it('can be replaced without a change of other lines', () => {
+    const lines = withImages(DOCKERFILE, {}, { tools: 't:1', 'acme/base:1': 'b:1', 'acme/data': 'd:1' }).split('\n');
+    expect(lines.filter((line, index) => line !== DOCKERFILE.split('\n')[index])).toEqual([
+      'FROM t:1 AS tools',
+      '\\',
+      'from --platform=$BUILDPLATFORM   b:1 as app',
+      'RUN --mount=type=bind,from=d:1,target=/d python <<EOF',
+    ]);
+  });
+
+  it('are all replaced, in any text', () => {
+    const line = fc.oneof(fc.string(), fc.constantFrom(...DOCKERFILE.split('\n')));
+    fc.assert(
+      fc.property(fc.array(line), (lines) => {
+        const text = lines.join('\n');
+        const replaced = withImages(text, {}, Object.fromEntries(basesOf(text).map((image) => [image, 'new:1'])));
+        expect(basesOf(replaced).filter((image) => image !== 'new:1')).toEqual([]);
+        expect(replaced.split('\n')).toHaveLength(text.split('\n').length);
+      }),
+      { seed: 1 },
+    );
+  });
 });

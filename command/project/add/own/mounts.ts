@@ -6,7 +6,7 @@ import { isAnonymous, type MountKind, normalPath, type PathMount, pathMounts } f
 import { listMounted } from '../../../../core/compose/mounted/listing';
 import { readBuild } from '../../../../core/compose/read/build';
 import type { Cursor } from '../../../../core/compose/yaml/cursor';
-import { contextPaths } from '../../../../core/docker/build-context';
+import { contextPaths, dockerfilePath } from '../../../../core/docker/build-context';
 import { copiesOf } from '../../../../core/docker/dockerfile';
 import { readSource } from '../../../../core/read-text';
 import { grouped } from '../../../../core/records';
@@ -111,7 +111,7 @@ function isInImage(file: string, service: Cursor, folder: string, target: string
   if (!build) return false;
   const { dockerfile = 'Dockerfile' } = build;
   const context = besideCompose({ file }, build.context);
-  const read = readSource(path.join(context, dockerfile));
+  const read = readSource(dockerfilePath(context, dockerfile));
   const isCopied = ('text' in read ? copiesOf(read.text) : []).some(({ source, destination }) => {
     const below = path.relative(path.join(context, source), folder);
     return !below.startsWith('..') && path.posix.join(destination, below) === target;

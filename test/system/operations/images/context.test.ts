@@ -4,11 +4,12 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import fc from 'fast-check';
+import { readEntries } from '../../../../core/docker/build-context';
 import { tagOfSource } from '../../../../core/docker/image-source';
 import { ConnectionPool } from '../../../../core/ssh/pool';
 import { type SshConnection } from '../../../../core/ssh/session';
 import { assertUnchanged } from '../../../../operations/images/build';
-import { parseCopy, readEntries, sendContext } from '../../../../operations/images/context';
+import { parseCopy, sendContext } from '../../../../operations/images/context';
 import { pipe } from '../../../../operations/images/streams';
 import { SshServer } from '../../../unit/ssh/server';
 
@@ -49,7 +50,7 @@ it('has modes, links and empty folders, but no ignored files, and nobody else ca
   fs.mkdirSync(path.join(context, 'empty'));
   fs.symlinkSync('.env', path.join(context, 'link'));
   const { folder: copy } = await send();
-  expect(fs.readdirSync(copy).sort()).toEqual([...ODD_NAMES, '.dockerignore', 'Dockerfile', 'empty', 'link'].sort());
+  expect(fs.readdirSync(copy).sort()).toEqual([...ODD_NAMES, 'empty', 'link'].sort());
   expect(readEntries(copy, 'Dockerfile')).toEqual(readEntries(context, 'Dockerfile'));
   expect(fs.statSync(path.join(folder, 'home/.cache/pulumi-swarm/contexts')).mode & 0o777).toBe(0o700);
   expect((await send()).bytes).toBe(0);
@@ -95,6 +96,18 @@ it('equals the context after any change, and nothing is written through a link t
     }),
     { seed: 1, numRuns: 20, endOnFailure: true },
   );
+});
+
+it('is hashed by the builder only where it has changed, also by hand', async () => {
+  write('../programs/sha256sum', `#!/bin/sh\necho "$@" >>${folder}/hashed\nexec /usr/bin/sha256sum "$@"\n`);
+  write('page', 'one');
+  await send();
+  const { folder: copy } = await send();
+  fs.rmSync(path.join(folder, 'hashed'));
+  fs.writeFileSync(path.join(copy, 'page'), 'two');
+  await send();
+  expect(fs.readFileSync(path.join(folder, 'hashed'), 'utf8')).toBe('-z ./page\n');
+  expect(fs.readFileSync(path.join(copy, 'page'), 'utf8')).toBe('one');
 });
 
 it('is removed when no build has used it for 30 days', async () => {

@@ -1,10 +1,15 @@
 import { once } from 'node:events';
-import * as fs from 'node:fs';
+import fs from 'node:fs';
 import { createServer } from 'node:net';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import * as fc from 'fast-check';
 import { contentTag, readContext, type ContextFile, type ImageContent } from '../../../../core/docker/build-context';
+
+jest.mock('node:fs', () => {
+  const real = jest.requireActual<typeof fs>('node:fs');
+  return { ...real, lstatSync: jest.fn(real.lstatSync), openSync: jest.fn(real.openSync) };
+});
 
 let folder: string;
 beforeEach(() => {
@@ -124,6 +129,42 @@ describe('the tag of an image', () => {
     const before = tag();
     write('notes/today', 'nothing');
     expect(tag()).toBe(before);
+  });
+
+  it('is that of 0.2.0 on Linux, also with the permissions that macOS gives a link', () => {
+    fs.symlinkSync('www', path.join(folder, 'A'));
+    expect(tag()).toBe('686ca7c0b6dce848');
+    const link = fs.lstatSync(path.join(folder, 'A'));
+    jest.mocked(fs.lstatSync).mockReturnValueOnce(Object.assign(link, { mode: link.mode & ~0o022 }));
+    expect(tag()).toBe('686ca7c0b6dce848');
+  });
+
+  it('does not change with what git doesn’t keep: empty folders, their permissions, and those to write', () => {
+    const before = tag();
+    fs.mkdirSync(path.join(folder, 'uploads'));
+    fs.chmodSync(path.join(folder, 'www'), 0o777);
+    fs.chmodSync(path.join(folder, 'www/index.html'), 0o666);
+    expect(tag()).toBe(before);
+  });
+
+  it('needs only the changed files of a large context, even if they keep their size and time', () => {
+    const cache = jest.replaceProperty(process, 'env', { ...process.env, SWARM_CACHE: path.join(folder, 'cache') });
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 60_000);
+    const writePage = (text: string): void => {
+      write('page', text);
+      fs.utimesSync(path.join(folder, 'page'), 0, 0);
+    };
+    writePage('one');
+    write('large', 'x'.repeat(11e6));
+    const before = tag();
+    writePage('two');
+    jest.mocked(fs.openSync).mockClear();
+    const after = tag();
+    const opened = jest.mocked(fs.openSync).mock.calls.map(([file]) => path.relative(folder, String(file)));
+    cache.restore();
+    clock.mockRestore();
+    expect(after).not.toBe(before);
+    expect(opened.filter((file) => !/^(Dockerfile|\.\.)/.test(file))).toEqual(['page']);
   });
 
   const name = fc.string({ minLength: 1, maxLength: 3 });

@@ -1,0 +1,54 @@
+/** Finds the services whose built images a Dockerfile uses, as in `FROM acme/base`. */
+import { normalImage } from './image';
+import { buildKey, type StackBuild } from './plan-builds';
+import type { ComposeProblem } from './yaml/source';
+
+/**
+ * Gives each build its `bases`. A service's image is called by its `image`, or else `<stack>-<service>` as in docker compose.
+ * A service of the same stack takes precedence.
+ * @param imagesIn lists the images that the Dockerfile of a build names
+ */
+export function withBases<Build extends StackBuild>(
+  builds: readonly Build[],
+  imagesIn: (build: Build) => readonly string[],
+): { builds: Build[]; problems: ComposeProblem[] } {
+  const problems: ComposeProblem[] = [];
+  const linked = new Map<Build, Build>();
+  const link = (build: Build, children: readonly Build[]): Build => {
+    const known = linked.get(build);
+    if (known) return known;
+    const chain = [...children, build];
+    const bases = imagesIn(build).flatMap((image): [string, Build][] => {
+      const makers = makersOf(image, build, builds);
+      const [base] = makers;
+      if (!base) return [];
+      const problem = problemWith(image, makers, chain);
+      if (problem === undefined) return [[image, link(base, chain)]];
+      problems.push(build.at.problem(problem));
+      return [];
+    });
+    const result = bases.length === 0 ? build : { ...build, bases: Object.fromEntries(bases) };
+    linked.set(build, result);
+    return result;
+  };
+  return { builds: builds.map((build) => link(build, [])), problems };
+}
+
+function makersOf<Build extends StackBuild>(image: string, user: Build, builds: readonly Build[]): Build[] {
+  const makes = (build: Build): boolean =>
+    normalImage(build.image || `${build.stack}-${build.service}`.toLowerCase()) === normalImage(image);
+  // A Dockerfile that names its own image means the one in the registry.
+  const makers = makes(user) ? [] : builds.filter((build) => makes(build) && buildKey(build) !== buildKey(user));
+  const inStack = makers.filter(({ stack }) => stack === user.stack);
+  return inStack.length > 0 ? inStack : makers;
+}
+
+/** @param chain the builds that wait for the image */
+function problemWith(image: string, makers: readonly StackBuild[], chain: readonly StackBuild[]): string | undefined {
+  const names = makers.map(({ stack, service }) => `${stack}_${service}`).join(' and ');
+  if (new Set(makers.map(buildKey)).size > 1)
+    return `its Dockerfile uses ${image}, which ${names} build differently; give each of them its own image name`;
+  if (makers.some((maker) => chain.includes(maker)))
+    return `its Dockerfile uses the image of ${names}, which is built on this one; start one of them from another image`;
+  return undefined;
+}

@@ -1,0 +1,108 @@
+/**
+ * Copies an image from one machine to others, through this computer. The source pushes only the layers that a target lacks,
+ * and the target loads them, so no machine reads a layer that hasn't changed.
+ */
+import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
+import { sizeText } from '../../../core/sizes';
+import { type SshConnection } from '../../../core/ssh/session';
+import { Mutex } from '../../access/mutex';
+import { type StepContext } from '../../context';
+import { DISK_FULL } from '../build-output';
+import { imageArchive, type Manifest } from './archive';
+import { Blobs } from './blobs';
+import { ImageStore, type StoredImage, type TransferLimits } from './store';
+
+/** An image on the machine that others get it from. */
+export class Original {
+  private readonly source: ImageStore;
+  /** A layer is downloaded once for all targets. */
+  private readonly blobs = new Blobs();
+  private readonly downloads = new Mutex();
+  private stored?: Promise<StoredImage>;
+  private manifest?: Manifest;
+
+  /** @param seconds time limit of each transfer */
+  constructor(
+    readonly ssh: SshConnection,
+    private readonly image: string,
+    private readonly seconds: number,
+  ) {
+    this.source = ImageStore.of(ssh);
+  }
+
+  /** @throws StepError */
+  async copyTo(ssh: SshConnection, context: StepContext): Promise<void> {
+    const target = ImageStore.of(ssh);
+    const limits = { signal: context.signal, timeoutSeconds: this.seconds };
+    const copy = async (): Promise<void> => {
+      const stored = await (this.stored ??= this.source.inspect(this.image, context.signal));
+      await this.copyMissingLayers(stored, target, limits, context).catch(async (error: unknown) => {
+        const isFull =
+          error instanceof StepError && error.parts.machine === ssh.machine && DISK_FULL.test(error.message);
+        if (context.signal.aborted || isConnectionFailure(error) || isFull) throw error;
+        // A slow release is better than none.
+        context.warn(`${ssh.machine} gets the whole image, which takes longer: ${messageOf(error)}`);
+        await target.load(this.image, this.source.api.imageArchive(this.image, limits), limits);
+      });
+    };
+    await target.arrivals.run(context.signal, copy).catch((error: unknown) => {
+      throw error instanceof StepError ? new StepError({ ...error.parts, fix: fixFor(error) }) : error;
+    });
+  }
+
+  /** Frees the space of the downloads. */
+  close(): Promise<void> {
+    return this.blobs.close();
+  }
+
+  private async copyMissingLayers(
+    stored: StoredImage,
+    target: ImageStore,
+    limits: TransferLimits,
+    context: StepContext,
+  ): Promise<void> {
+    const { closest, shared } = await target.closestTo(stored, limits.signal);
+    const partAbove = (count: number): string =>
+      `${stored.layers.length - count} of ${stored.layers.length} layers from ${this.ssh.machine}`;
+    context.status(`copying ${partAbove(shared)}`);
+    const [own, { layers }] = await Promise.all([
+      closest && target.compressedLayers(closest, limits),
+      this.download(stored, shared, limits),
+    ]);
+    const kept = (own ?? layers).slice(0, shared);
+    const manifest = await this.download(stored, kept.length, limits);
+    const blobs = digestsAbove(kept.length, manifest).flatMap((digest) => this.blobs.find(digest) ?? []);
+    const forTarget = { ...manifest, layers: [...kept, ...manifest.layers.slice(kept.length)] };
+    await target.load(this.image, imageArchive(this.image, forTarget, blobs), limits);
+    context.info(`copied ${partAbove(kept.length)}: ${sizeText(blobs.reduce((sum, { size }) => sum + size, 0))}`);
+  }
+
+  /** Makes sure that this computer has the image's configuration, and all but its lowest `shared` layers. */
+  private download(stored: StoredImage, shared: number, limits: TransferLimits): Promise<Manifest> {
+    const { source, blobs } = this;
+    const isComplete = (manifest: Manifest): boolean =>
+      digestsAbove(shared, manifest).every((digest) => blobs.find(digest));
+    return this.downloads.run(limits.signal, async () => {
+      // Only the manifest tells which digest is which layer, and it comes last. In the older store, the id is the digest of
+      // the configuration, and new layers come unasked, so this push is usually the only one.
+      this.manifest ??= await source.push(stored, blobs, (digest) => shared === 0 || digest === stored.id, limits);
+      if (isComplete(this.manifest)) return this.manifest;
+      const needed = digestsAbove(shared, this.manifest);
+      const unneeded = digestsAbove(0, this.manifest).filter((digest) => !needed.includes(digest));
+      // The older store may compress a layer differently this time, under a digest that the manifest doesn't have.
+      this.manifest = await source.push(stored, blobs, (digest) => !unneeded.includes(digest), limits);
+      if (isComplete(this.manifest)) return this.manifest;
+      throw new StepError({ machine: this.ssh.machine, step: `pushing ${this.image}`, cause: 'a layer is missing' });
+    });
+  }
+}
+
+function digestsAbove(shared: number, { config, layers }: Manifest): string[] {
+  return [...new Set([config, ...layers.slice(shared)].map(({ digest }) => digest))];
+}
+
+function fixFor({ kind, parts: { machine, cause, fix } }: StepError): string | undefined {
+  if (kind === 'time-limit')
+    return `check that Docker runs on ${machine}; for a slow link, raise limits.installSeconds`;
+  return DISK_FULL.test(cause) ? `make room on the disk of ${machine}, and run it again` : fix;
+}
