@@ -151,8 +151,8 @@ describe.each(NODES)('node%i', (builder) => {
     write('base/Dockerfile', `${FROM}\nENV RELEASE=built\n`);
     write('outside', `ARG BASE=${labImage('redis:7')}\nFROM \\\n  $BASE\nCOPY . /context\n`);
     write('child/.dockerignore', 'auth\n');
-    write('child/Dockerfile.dockerignore', '(auth)\nDockerfile*\n.dockerignore\n');
-    for (const name of ['auth', '(auth)']) write(`child/${name}`, name);
+    write('child/Dockerfile.dockerignore', 'draft\nDockerfile*\n.dockerignore\n');
+    for (const name of ['auth', 'draft']) write(`child/${name}`, name);
     fs.rmSync(path.join(folder, 'child/Dockerfile'), { force: true });
     fs.symlinkSync('../outside', path.join(folder, 'child/Dockerfile'));
     const bases = { [labImage('redis:7')]: await build(builder, 'base') };
