@@ -17,8 +17,8 @@ export interface FailureNote {
    * `wait`: the resource only stopped waiting for another one, so the next pass can try it again.
    * `contained`: the state is still true after the resource's failure, so the next run needs no refresh.
    */
-  kind: 'machine' | 'stack' | 'rolling update' | 'wait' | 'contained';
-  /** Of the machine or the stack; for the last two kinds, the URN of the resource. */
+  kind: 'machine' | 'stack' | 'build' | 'rolling update' | 'wait' | 'contained';
+  /** Of the machine, the stack or the build; for the last two kinds, the URN of the resource. */
   name: string;
 }
 

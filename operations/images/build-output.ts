@@ -32,7 +32,7 @@ export function explainBuildFailure(
   failed: FailedBuild,
 ): { cause: string; details: string[]; fix: string } {
   const { file, text, hosts } = failed;
-  const output = stripVTControlCharacters(printed).trim();
+  const output = stripVTControlCharacters(printed).trim().split('\n').map(asOnTerminal).join('\n');
   const { title, logged, error } = failedStepOf(output);
   const instruction = failedInstruction(output, title, text);
   const place = instruction ? `${file}:${instruction.first + 1}: ` : '';
@@ -103,6 +103,18 @@ function failedInstruction(output: string, title: string, dockerfile: string): I
   if (step !== undefined) return instructions[Number(step) - 1];
   const alike = instructions.filter(({ text }) => squeezed(title).endsWith(`] ${squeezed(text)}`));
   return alike.length === 1 ? alike[0] : undefined;
+}
+
+/** A progress bar overwrites its line after a carriage return. BuildKit's number and time stay in front. */
+function asOnTerminal(line: string): string {
+  const [prefix = ''] = /^#\d+ \d+\.\d+ /.exec(line) ?? [];
+  return (
+    prefix +
+    (line
+      .slice(prefix.length)
+      .split('\r')
+      .findLast((part) => part.trim() !== '') ?? '')
+  );
 }
 
 function squeezed(text: string): string {

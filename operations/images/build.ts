@@ -1,6 +1,6 @@
 /** Builds an image with the docker command of a machine, which unlike the Engine API can give secrets to BuildKit. */
 import { lstatSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { repositoryOf } from '../../core/compose/image';
 import { contentBytes } from '../../core/compose/objects/content';
 import { contextPaths, DOCKERFILE, dockerfilePath, readRules } from '../../core/docker/build-context';
@@ -73,7 +73,7 @@ export async function buildImage(
   const { image, context, dockerfile = DOCKERFILE, args = {}, bases = {}, secrets = {}, seconds } = build;
   const { signal } = operation;
   const { machine } = ssh;
-  const step = `building ${context}`;
+  const step = buildStep(build);
   const file = dockerfilePath(context, dockerfile);
   operation.status(`sending ${context} to ${machine}`);
   const [{ folder, bytes }, logins, { Version }] = await Promise.all([
@@ -116,6 +116,11 @@ export async function buildImage(
   }
   const builder = withoutBuildKit === undefined ? machine : `${machine} without BuildKit`;
   operation.info(`built on ${builder}; sent ${sizeText(bytes)} of ${context}`);
+}
+
+/** Names a build by its context, or by its image if the context is the project. */
+export function buildStep({ context, image }: Pick<Build, 'context' | 'image'>): string {
+  return `building ${context === '.' ? basename(repositoryOf(image)) : context}`;
 }
 
 /** Source: docker/cli, cmd/docker/builder.go. */

@@ -1,13 +1,15 @@
 /** Brings images to machines: each is built once for a platform, and only if no machine has it. */
 import { isSamePlatform } from '../../core/docker/platform';
 import { isConnectionFailure, StepError } from '../../core/errors';
+import { SEE_OTHER_NODE } from '../../core/failure-notes';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access } from '../access/access';
 import { type DownNodes } from '../access/down-nodes';
 import { type StepContext } from '../context';
-import { type Build, buildImage, limitCache, provideBuildKit } from './build';
+import { type Failures } from '../failures';
+import { type Build, buildImage, buildStep, limitCache, provideBuildKit } from './build';
 import { type Candidate, defaultBuilder, type Stock } from './plan';
 import { stockOf, versionsOf } from './stock';
 import { Original } from './transfer/copy';
@@ -44,17 +46,25 @@ export function lacks(stock: Stock, { platform }: Pick<Build, 'platform'>): bool
 /** The images of one run. */
 export class ImageSupply {
   private readonly machines = new Map<string, Machine>();
+  /** How each image is built, by its name and tag. */
+  private readonly declared = new Map<string, WantedImage>();
   private readonly sources = new Map<string, Promise<Source>>();
   private readonly buildKits = new Map<string, Promise<string | undefined>>();
 
   constructor(
     private readonly access: Access,
     private readonly downNodes: DownNodes,
+    private readonly failures: Failures,
   ) {}
 
   /** Adds machines that may build images, or have them. */
   declare(machines: readonly Machine[]): void {
     for (const machine of machines) this.machines.set(machine.name, { ...this.machines.get(machine.name), ...machine });
+  }
+
+  /** Adds an image that others may be built on. */
+  declareImage(wanted: WantedImage): void {
+    this.declared.set(wanted.image, wanted);
   }
 
   /** Makes sure that a machine has an image, unless that is for another platform. @throws StepError */
@@ -96,24 +106,18 @@ export class ImageSupply {
     const own = chosen === undefined ? undefined : await this.logInToBuilder(chosen, context);
     if (own) assertBuildsFor(own.machine, await stockOf(own, image, context.signal), asker.platform);
     const ssh = own ?? (await this.logInToDefaultBuilder([asker, ...others], image, context));
-    await this.provideBases(ssh, asker, wanted, context);
+    await this.provideBases(ssh, wanted, context);
     return this.build(ssh, wanted, context);
   }
 
-  /** A builder lacks a built base if its copy is still on the way, or was pruned. */
-  private async provideBases(
-    builder: SshConnection,
-    asker: Candidate,
-    { bases = {}, seconds }: WantedImage,
-    context: StepContext,
-  ): Promise<void> {
-    for (const [name, base] of Object.entries(bases)) {
-      if ((await stockOf(builder, base, context.signal)).hasImage) continue;
-      const others = await this.survey({ ...asker, name: builder.machine }, base, context);
-      const holder = others.find(({ hasImage }) => hasImage);
-      if (!holder) throw missingBase(builder.machine, name, asker.platform);
-      const original = new Original(await this.logIn(holder.name, context), base, seconds);
-      await original.copyTo(builder, context).finally(() => original.close());
+  /** A builder lacks a built base if its copy is still on the way, or after a prune: no task uses a base. */
+  private async provideBases(builder: SshConnection, { bases = {} }: WantedImage, context: StepContext): Promise<void> {
+    const machine = this.machines.get(builder.machine);
+    for (const [name, image] of Object.entries(bases)) {
+      const base = this.declared.get(image);
+      if (machine && base) await this.provide(machine, base, context);
+      const { hasImage, platform } = await stockOf(builder, image, context.signal);
+      if (!hasImage) throw missingBase(builder.machine, name, platform);
     }
   }
 
@@ -123,11 +127,20 @@ export class ImageSupply {
       this.buildKits.set(ssh.machine, buildKit);
       return buildKit;
     };
+    const name = `${wanted.image} on ${ssh.machine}`;
+    // A later pass of the run comes here for the nodes whose resources hadn't begun.
+    if (this.failures.names('build').includes(name))
+      throw new StepError({ machine: ssh.machine, step: buildStep(wanted), cause: SEE_OTHER_NODE });
+    const build = (): Promise<void> =>
+      buildImage(ssh, wanted, provide, context).catch((error: unknown) => {
+        if (!isConnectionFailure(error)) this.failures.record('build', name);
+        throw error;
+      });
     // Builds at the same time could exhaust a small machine, and each would prune the cache of the others.
     const turns = this.access.mutexes.get(`builds on ${ssh.machine}`);
     return {
       original: new Original(ssh, wanted.image, wanted.seconds),
-      built: turns.run(context.signal, () => buildImage(ssh, wanted, provide, context)),
+      built: turns.run(context.signal, build),
       // Only a cancellation fails it, which the build or the copy reports.
       pruned: turns.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),
     };
@@ -223,7 +236,7 @@ function missingBase(machine: string, base: string, platform: string): StepError
   return new StepError({
     machine,
     step: `finding the built image ${base}`,
-    cause: `no node of ${platform} that answers has it`,
-    fix: 'run `up` with --refresh, which builds it again; if its service has a platform, give this one the same',
+    cause: `this run doesn’t build it for ${platform}`,
+    fix: 'give both services the same platform, or run it again without --target',
   });
 }

@@ -82,7 +82,7 @@ export class Run {
   /** @param access the connections to the machines */
   constructor(readonly access = new Access()) {
     this.downNodes = new DownNodes(access, (address) => this.machineAt(address));
-    this.images = new ImageSupply(access, this.downNodes);
+    this.images = new ImageSupply(access, this.downNodes, this.failures);
   }
 
   /** Records which resource manages a node, stack or swarm. */

@@ -194,9 +194,12 @@ describe('a project of the package in the folder of its application', () => {
     for (const [index, options] of [[], ['--only', 'app']].entries()) {
       installation.write('base/Dockerfile', `FROM ${labImage('httpd:1')}\nENV RELEASE="${index} ${how}"\n`);
       await command('up', 'home', ...options);
-      expect(await machines.run(1, 'docker exec "$(docker ps -lq -f name=app_child)" env')).toContain(
-        `RELEASE=${index} ${how}`,
-      );
+      expect(
+        await machines.run(1, `docker exec "$(docker ps -lq -f name=app_child)" sh -c 'echo RELEASE=$RELEASE'`),
+      ).toContain(`RELEASE=${index} ${how}`);
     }
+    await machines.run(1, 'docker image prune --all --force');
+    installation.write('child/Dockerfile', `FROM ${image}\nENV CHILD=2\n`);
+    expect(await command('up', 'home')).toContain('home: healthy');
   });
 });

@@ -42,6 +42,10 @@ export class BlobFile {
 export class Blobs {
   private readonly files: BlobFile[] = [];
 
+  get size(): number {
+    return this.files.reduce((sum, { size }) => sum + size, 0);
+  }
+
   /** The file has no name: nobody else can read it, and it is gone however the process ends. */
   async create(): Promise<BlobFile> {
     const folder = await fs.mkdtemp(join(tmpdir(), 'pulumi-swarm-image-'));

@@ -12,6 +12,9 @@ import { imageArchive, type Manifest } from './archive';
 import { Blobs } from './blobs';
 import { ImageStore, type StoredImage, type TransferLimits } from './store';
 
+/** More than the manifests of a download have. */
+const MANIFEST_BYTES = 1e6;
+
 /** An image on the machine that others get it from. */
 export class Original {
   private readonly source: ImageStore;
@@ -74,7 +77,10 @@ export class Original {
     const blobs = digestsAbove(kept.length, manifest).flatMap((digest) => this.blobs.find(digest) ?? []);
     const forTarget = { ...manifest, layers: [...kept, ...manifest.layers.slice(kept.length)] };
     await target.load(this.image, imageArchive(this.image, forTarget, blobs), limits);
-    context.info(`copied ${partAbove(kept.length)}: ${sizeText(blobs.reduce((sum, { size }) => sum + size, 0))}`);
+    const bytes = blobs.reduce((sum, { size }) => sum + size, 0);
+    const fetched =
+      this.blobs.size > bytes + MANIFEST_BYTES ? `; ${sizeText(this.blobs.size)} came to this computer` : '';
+    context.info(`copied ${partAbove(kept.length)}: ${sizeText(bytes)}${fetched}`);
   }
 
   /** Makes sure that this computer has the image's configuration, and all but its lowest `shared` layers. */

@@ -1,6 +1,7 @@
 /** Tells which layers a machine's engine has, and gets single layers in and out. */
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
+import { repositoryOf } from '../../../core/compose/image';
 import { ApiError, EngineApi } from '../../../core/docker/engine-api';
 import { type ApiVersion } from '../../../core/docker/types';
 import { messageOf, StepError } from '../../../core/errors';
@@ -89,9 +90,10 @@ export class ImageStore {
 
   /** Returns how many of an image's lowest layers the engine has, and in which of its images. */
   async closestTo({ name, layers }: StoredImage, signal: AbortSignal): Promise<Closest<StoredImage>> {
-    // With containerd, a list takes the lab 0.1 s for each image.
+    // The last version nearly always has the most in common. With containerd, a list takes the lab 0.1 s for each image.
     const likely = closestImage(layers, this.known);
-    if (likely.shared > 0) return likely;
+    const hasVersion = this.known.some((image) => repositoryOf(image.name) === repositoryOf(name));
+    if (hasVersion && likely.shared > 0) return likely;
     const [all, usesContainerd] = await Promise.all([this.api.images({}, { signal }), this.usesContainerd(signal)]);
     // When containerd pulls an image, it skips the compressed form of each layer that it has unpacked already.
     const whole = all.filter(({ Labels }) => !usesContainerd || Labels?.[BUILT_LABEL] !== undefined);

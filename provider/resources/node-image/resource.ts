@@ -11,7 +11,7 @@ import { type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { markImageMissing, markImagePresent } from '../../../operations/images/labels';
 import { removeOldVersions, stockOf } from '../../../operations/images/stock';
-import { lacks } from '../../../operations/images/supply';
+import { lacks, type WantedImage } from '../../../operations/images/supply';
 import {
   type CheckResult,
   type Diff,
@@ -25,6 +25,7 @@ import {
 import {
   assertNotImported,
   connectionFailures,
+  getResolved,
   identityDiff,
   isPresent,
   valueDiff,
@@ -46,7 +47,10 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
 
   constructor(private readonly run: Run) {}
 
-  check({ connection, limits, image, secrets, cacheGigabytes }: PreviewInputs<NodeImageInputs>): CheckResult {
+  check(inputs: PreviewInputs<NodeImageInputs>): CheckResult {
+    const { connection, limits, image, secrets, cacheGigabytes } = inputs;
+    const known = getResolved(inputs);
+    if (known) this.run.images.declareImage(wantedBy(known));
     const failures = [...connectionFailures(connection, 'connection'), ...limitFailures(limits)];
     if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
       failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
@@ -134,11 +138,9 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     context: OperationContext,
     previous?: string,
   ): Promise<NodeImageOutputs> {
-    const { name, connection, limits, cacheGigabytes = nodeImage.inputs.cacheGigabytes.default, ...build } = inputs;
-    const { image } = build;
-    const wanted = { ...build, previous, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
+    const { name, connection, image } = inputs;
     try {
-      await this.run.images.provide({ name, connection }, wanted, context);
+      await this.run.images.provide({ name, connection }, { ...wantedBy(inputs), previous }, context);
     } catch (error) {
       if (await this.postpone(inputs, error, context)) return { name, image, isPending: true };
       this.run.failures.recordContained(context.urn, error);
@@ -182,4 +184,9 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       .get(`image labels of ${name}`)
       .run(context.signal, () => change((work) => access.onManager(swarm, context, work)));
   }
+}
+
+function wantedBy({ name: _name, connection: _connection, limits, ...build }: NodeImageInputs): WantedImage {
+  const { cacheGigabytes = nodeImage.inputs.cacheGigabytes.default } = build;
+  return { ...build, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
 }

@@ -1,10 +1,14 @@
 /** Who builds an image without a registry, and who gets a copy: the provider's resource on simulated machines. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
 import { tagOfSource } from '../../../core/docker/image-source';
 import { type NodeImageInputs } from '../../../core/settings/values';
 import { NodeImageResource } from '../../../provider/resources/node-image/resource';
 import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
 import { DOCKER } from '../../support/simulation/machine';
+import { Refusal } from '../../support/simulation/refusal';
 import { Simulation } from '../../support/simulation/simulation';
 import { contextOf } from '../../support/swarm';
 
@@ -25,12 +29,18 @@ afterEach(() => lan.close());
 const holders = (): string[] => NAMES.filter((name) => simulation.machine(name).images.has(IMAGE));
 
 /** Creates the resources of some machines in a new run, in which n2 is the manager. @returns who has built */
-async function deploy(names: readonly string[], more: Partial<NodeImageInputs> = {}): Promise<string[]> {
+async function deploy(
+  names: readonly string[],
+  more: Partial<NodeImageInputs> = {},
+  notes?: string,
+): Promise<string[]> {
   const run = new Run();
+  if (notes !== undefined) run.failures.shareThrough(notes, 'swarm');
   const context = contextOf('test');
   const machineOf = (name: string) => ({ name, connection: { ...lan.connection(name), dialErrorLimit: 1 } });
   run.images.declare(NAMES.map((name) => ({ ...machineOf(name), role: name === 'n2' ? 'manager' : 'worker' })));
   const resource = new NodeImageResource(run);
+  resource.check({ ...machineOf('n1'), ...SOURCE, image: IMAGE });
   try {
     await Promise.all(
       names.map((name) => resource.create({ ...machineOf(name), ...SOURCE, image: IMAGE, ...more }, context)),
@@ -74,14 +84,28 @@ it('is built on another machine while the manager is off', async () => {
   expect(await deploy(['n3'])).toEqual(['n3']);
 });
 
-it('is built on a base that the builder gets from another machine first, and not without it', async () => {
-  const bases = { 'acme/base': 'localhost:0/base:1' };
-  const child = { bases, image: `localhost:0/web:${tagOfSource({ ...SOURCE, bases })}` };
-  expect(child.image).not.toBe(IMAGE);
-  await expect(deploy(['n1'], child)).rejects.toThrow('n2: finding the built image acme/base failed');
-  simulation.machine('n3').images.add(bases['acme/base']);
-  expect(await deploy(['n1'], child)).toEqual(['n2']);
-  expect([...simulation.machine('n2').images]).toEqual([bases['acme/base'], child.image]);
+describe('on a built base', () => {
+  const bases = { 'acme/base': IMAGE };
+  const child = { bases, image: `localhost:0/child:${tagOfSource({ ...SOURCE, bases })}` };
+
+  it('is built after the builder has got the base from another machine', async () => {
+    simulation.machine('n3').images.add(IMAGE);
+    expect(await deploy(['n1'], child)).toEqual(['n2']);
+    expect([...simulation.machine('n2').images]).toEqual([IMAGE, child.image]);
+  });
+
+  it('is built after the base, if all machines have lost that', async () => {
+    expect(await deploy(['n1'], child)).toEqual(['n2', 'n2']);
+    expect([...simulation.machine('n2').images]).toEqual([IMAGE, child.image]);
+  });
+});
+
+it('is not built again by a later pass of the run in which its build has failed', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'notes-'));
+  simulation.faults.add({ request: 'exec build', refusal: new Refusal(1, 'no such package') });
+  await expect(deploy(['n1'], {}, `${folder}/notes`)).rejects.toThrow('no such package');
+  await expect(deploy(['n3'], {}, `${folder}/notes`)).rejects.toThrow('see the error of another node');
+  rmSync(folder, { recursive: true });
 });
 
 it('is left out on machines of another platform than its own', async () => {

@@ -85,7 +85,7 @@ describe('the output of a build', () => {
   });
 
   const command = 'echo one &&   cat /nope';
-  const steps = `#5 [2/3] RUN ${command}\n#5 1.229 one\n#7 1.230 another stage\n#5 1.252 cat: no such file\n`;
+  const steps = `#5 [2/3] RUN ${command}\n#5 1.229 one\n#7 1.230 another stage\n#5 1.252 10%\r50%\rcat: no such file\r\n`;
 
   it.each([
     [
