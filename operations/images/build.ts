@@ -105,7 +105,7 @@ export async function buildImage(
   };
   let result = await run('1');
   let withoutBuildKit: string | undefined;
-  if (result.code !== 0 && NO_BUILDKIT.test(result.stdout)) {
+  if (result.code !== 0 && result.stdout.includes(NO_BUILDKIT)) {
     withoutBuildKit = await provide();
     if (withoutBuildKit !== undefined) assertNeedsNoBuildKit(machine, build, withoutBuildKit);
     result = await run(withoutBuildKit === undefined ? '1' : '0');
@@ -124,7 +124,7 @@ export function buildStep({ context, image }: Pick<Build, 'context' | 'image'>):
 }
 
 /** Source: docker/cli, cmd/docker/builder.go. */
-const NO_BUILDKIT = /BuildKit is enabled but the buildx component is missing/;
+const NO_BUILDKIT = 'BuildKit is enabled but the buildx component is missing';
 
 /** Decides whether the engine pulls the base images, or the builder. */
 function pullsOf(

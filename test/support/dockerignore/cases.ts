@@ -83,7 +83,7 @@ export function generatedCases(count: number, seed: number): IgnoreCase[] {
   const cases = fc
     .uniqueArray(file, { minLength: 5, maxLength: 8 })
     .chain((files) => fc.array(ruleFor(files), { minLength: 1, maxLength: 5 }).map((rules) => ({ rules, files })));
-  return fc.sample(cases, { numRuns: count, seed, unbiased: true });
+  return fc.sample(fc.noBias(cases), { numRuns: count, seed });
 }
 
 const PROJECT = ['app/(auth)/page.js', 'app/auth/page.js', 'app/+page.test.js', 'c++/a1', 'cc/a', 'a1', 'a*', 'a.log'];

@@ -7,7 +7,7 @@ import { type AnyResource, type Existing } from '../../../provider/protocol/reso
 import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
-import { type SimulatedMachine } from '../../support/simulation/machine';
+import { DOCKER, type SimulatedMachine } from '../../support/simulation/machine';
 import { Simulation } from '../../support/simulation/simulation';
 import { contextOf } from '../../support/swarm';
 
@@ -54,7 +54,13 @@ function inputsOf(type: string, changes: object = {}): PropertyMap {
   return { ...own, ...INPUTS[type] };
 }
 
+/** In a program, an image depends on the engine of its machine. */
+function installEngineFor(type: string): void {
+  if (type === 'NodeImage') machine.installed = DOCKER;
+}
+
 async function create(type: string, changes?: object): Promise<Stored> {
+  installEngineFor(type);
   const inputs = inputsOf(type, changes);
   return { inputs, ...(await resourceOf(type).create(inputs, context)) };
 }
@@ -96,6 +102,7 @@ describe.each(['Host', 'NodeImage'])('the %s of a machine that a refresh cannot 
     const old = await refresh(type, created);
     expect(await resourceOf(type).update(old, old.inputs, context)).toEqual(old.outputs);
     machine.reimage();
+    installEngineFor(type);
     machine.setPower('on');
     expect(changesOf(type, old)).toEqual(['isUnchecked']);
     expect(await resourceOf(type).update(old, old.inputs, context)).toEqual(created.outputs);
