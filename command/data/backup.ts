@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
@@ -19,16 +18,13 @@ import { type StoredNode } from '../stored';
 import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { type BackupNode, nodesWithBackups, readSnapshots } from './backup-nodes';
+import { packProject } from './project-archive';
 
 /** The nodes that make backups, and the connections to them. */
 interface Fleet {
   nodes: readonly BackupNode[];
   running: RunningEnvironment;
 }
-
-/** Parts of a project that can be made again. */
-const LEFT_OUT = ['./node_modules', './.git', './dist', './coverage'];
-const MAX_PROJECT_BYTES = 2 ** 30;
 
 export function addBackup(program: Command): void {
   environmentCommand(program, 'backup', 'back up volumes, folders, the state of the swarm and this project now')
@@ -137,13 +133,7 @@ function archiveOf(project: Project, environment: string, state: string): Buffer
     const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
     const passphrase = given ?? (file ? requireBytes(path.resolve(project.folder, file)) : undefined);
     if (passphrase !== undefined) writeFileSync(path.join(copy, 'passphrase'), passphrase, options);
-    const args = ['-C', project.folder, ...LEFT_OUT.map((part) => `--exclude=${part}`), '-czf', '-', '.'];
-    const { status, stdout, stderr, error } = spawnSync('tar', args, { maxBuffer: MAX_PROJECT_BYTES });
-    // 1: a file has changed while it was read.
-    if (error || (status !== 0 && status !== 1)) {
-      throw new Error(`the project can't be packed: ${error?.message ?? stderr.toString().trim()}`, { cause: error });
-    }
-    return stdout;
+    return packProject(project.folder);
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }

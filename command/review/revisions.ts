@@ -8,6 +8,8 @@ import { EnvironmentFileError, environmentsAmong, parseEnvironmentDocument } fro
 import { isPackaged } from '../../core/command-line';
 import { readText } from '../../core/read-text';
 import { ownValue } from '../../core/records';
+import { tarCall } from '../../core/tar';
+import { npmPermission } from '../project/package-source';
 import { ENCRYPTION_KEYS } from '../project/state/salt';
 
 /** Lists the environments in a folder. */
@@ -53,7 +55,7 @@ export class GitRepository {
   copyCommit(commit: string, to: string): void {
     mkdirSync(to, { recursive: true });
     const archive = execFileSync('git', ['archive', commit], { cwd: this.folder, maxBuffer: 2 ** 30 });
-    execFileSync('tar', ['-x', '-C', to], { input: archive });
+    execFileSync('tar', ['-xf', '-', '-C', to], { input: archive });
   }
 
   /** Copies this folder's current files, without those that git ignores, to a new folder. */
@@ -61,9 +63,9 @@ export class GitRepository {
     mkdirSync(to, { recursive: true });
     const listed = this.git('ls-files', '--cached', '--others', '--exclude-standard', '-z').split('\0');
     const files = [...new Set(listed)].filter((file) => file !== '' && existsSync(path.join(this.folder, file)));
-    const options = ['-c', '--null', '--no-recursion', '-T', '-'];
-    const archive = execFileSync('tar', options, { cwd: this.folder, input: files.join('\0'), maxBuffer: 2 ** 30 });
-    execFileSync('tar', ['-x', '-C', to], { input: archive });
+    const { args, ...call } = tarCall(files, '--no-recursion');
+    const archive = execFileSync('tar', args, { ...call, cwd: this.folder, maxBuffer: 2 ** 30 });
+    execFileSync('tar', ['-xf', '-', '-C', to], { input: archive });
   }
 
   private git(...args: string[]): string {
@@ -97,13 +99,20 @@ export function prepareCopy(copy: string, packages: string): void {
   const modules = path.join(packages, 'node_modules');
   if (existsSync(modules) && lockOf(copy) === lockOf(packages)) symlinkSync(modules, path.join(copy, 'node_modules'));
   // In a clone, make installs them.
-  else if (isPackaged()) execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit'], { cwd: copy, stdio: 'pipe' });
+  else if (isPackaged()) installPackages(copy);
   for (const name of environmentsIn(copy)) {
     const file = path.join(copy, `Pulumi.${name}.yaml`);
     const read = readText(file);
     // Problems of other files are reported by the preview.
     if ('text' in read) writeFileSync(file, withoutEncryption(read.text));
   }
+}
+
+function installPackages(copy: string): void {
+  // The revision may be older than the project's .npmrc.
+  const permission = npmPermission(copy);
+  const options = ['--ignore-scripts', '--no-audit', ...(permission ? [`--${permission}=root`] : [])];
+  execFileSync('npm', ['ci', ...options], { cwd: copy, stdio: 'pipe' });
 }
 
 /** Keys that may be encrypted and whose value is checked, with a beginning that passes the check. */

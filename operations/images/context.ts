@@ -9,6 +9,7 @@ import { lastLines } from '../../core/ssh/output';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
+import { listOf, tarCall } from '../../core/tar';
 import listScript from './list-context.sh';
 import { contextChanges } from './plan';
 import { pipe } from './streams';
@@ -93,15 +94,12 @@ export function parseCopy(output: string): { folder: string; entries: Entries; d
 
 /** Returns paths of a folder as a compressed tar archive. Of a folder among them, only the folder itself is packed. */
 export async function* pack(folder: string, places: readonly string[]): AsyncGenerator<Buffer> {
-  // The tar of macOS would add extended attributes, which Linux refuses, and files named ._*.
-  const tar = spawn('tar', ['-czf', '-', '--no-xattrs', '--no-recursion', '--null', '-T', '-'], {
-    cwd: folder,
-    env: { ...process.env, COPYFILE_DISABLE: '1' },
-  });
+  const { args, env, input } = tarCall(places, '--gzip', '--no-recursion');
+  const tar = spawn('tar', args, { cwd: folder, env });
   const ending = Promise.all([once(tar, 'close'), text(tar.stderr)]);
   ending.catch(() => undefined);
   // If tar ends early, its own error says why.
-  tar.stdin.on('error', () => undefined).end(listOf(places));
+  tar.stdin.on('error', () => undefined).end(input);
   try {
     yield* tar.stdout as AsyncIterable<Buffer>;
     const [, errors] = await ending;
@@ -109,8 +107,4 @@ export async function* pack(folder: string, places: readonly string[]): AsyncGen
   } finally {
     tar.kill();
   }
-}
-
-function listOf(places: readonly string[]): string {
-  return places.map((place) => `./${place}\0`).join('');
 }

@@ -13,6 +13,7 @@ import { Project, UsageError } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { completeGitignore } from './gitignore';
+import { allowPackageSource } from './npmrc';
 import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
 import { keepTarballIn } from './tarball';
 import { CI_SYSTEMS } from './workflows';
@@ -66,6 +67,7 @@ export function addInit(program: Command): void {
       const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && isProject(folder);
       const next = onlyCi ? undefined : await createProject(projectFolder, environment ?? 'production', options);
       keepTarballIn(folder);
+      allowPackageSource(folder);
       // Loaded on demand, as it includes the parser of compose files.
       if (ci) (await import('./ci')).setUpCi(new Project(folder), ci);
       if (next !== undefined) console.log(next);
@@ -236,10 +238,7 @@ function packageIn(folder: string): string {
   const found = resolvePackage(folder);
   if (found === undefined) {
     throw new UsageError(
-      withFix(
-        `the package ${PACKAGE} is not installed in this folder`,
-        'npm install <tarball or git URL of the package>',
-      ),
+      withFix(`the package ${PACKAGE} is not installed in this folder`, 'npm install <tarball of the package>'),
     );
   }
   if (found === folder) {

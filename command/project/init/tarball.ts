@@ -1,19 +1,17 @@
 /** Keeps the package's tarball in the project, where other checkouts, CI jobs and backups have it. */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
-import { valueAt } from '../../../config/file/edit';
-import { PACKAGE } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { editFile } from '../edit-file';
 import { writeNewFiles } from '../new-files';
+import { packageSource } from '../package-source';
 
 /** Does nothing unless package.json names a tarball outside of the project. */
 export function keepTarballIn(folder: string): void {
   const [manifest, lock] = [path.join(folder, 'package.json'), path.join(folder, 'package-lock.json')];
-  if (!existsSync(manifest)) return;
-  const source = valueAt(JSON.parse(requireBytes(manifest).toString()), ['dependencies', PACKAGE]);
-  if (typeof source !== 'string' || !/^file:(\.\.)?\/.*\.tgz$/.test(source)) return;
+  const source = packageSource(folder);
+  if (!/^file:(\.\.)?\/.*\.tgz$/.test(source)) return;
   const tarball = path.resolve(folder, source.slice('file:'.length));
   const copy = `vendor/${path.basename(tarball)}`;
   // The lock files of other package managers are not rewritten.

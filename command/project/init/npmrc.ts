@@ -1,0 +1,15 @@
+/** Lets `npm ci` of other checkouts and CI jobs install the package from its URL. */
+import { appendFileSync, existsSync } from 'node:fs';
+import * as path from 'node:path';
+import { requireBytes } from '../../../core/read-text';
+import { npmPermission } from '../package-source';
+
+/** `root` allows the URLs in the project's own package.json, and none in its dependencies. A value of the user's stays. */
+export function allowPackageSource(folder: string): void {
+  const [key, file] = [npmPermission(folder), path.join(folder, '.npmrc')];
+  if (key === undefined) return;
+  const text = existsSync(file) ? requireBytes(file).toString() : '';
+  if (new RegExp(`^\\s*${key}\\s*=`, 'm').test(text)) return;
+  appendFileSync(file, `${/(^|\n)$/.test(text) ? '' : '\n'}${key}=root\n`);
+  console.log(`wrote ${key}=root to .npmrc, without which npm 12 doesn’t install the package`);
+}

@@ -1,0 +1,21 @@
+/** Tells where a project has this package from. */
+import { existsSync } from 'node:fs';
+import * as path from 'node:path';
+import { valueAt } from '../../config/file/edit';
+import { PACKAGE } from '../../core/command-line';
+import { requireBytes } from '../../core/read-text';
+
+/** Returns the package's entry under `dependencies` in package.json; empty if there is none. */
+export function packageSource(folder: string): string {
+  const manifest = path.join(folder, 'package.json');
+  const source =
+    existsSync(manifest) && valueAt(JSON.parse(requireBytes(manifest).toString()), ['dependencies', PACKAGE]);
+  return typeof source === 'string' ? source : '';
+}
+
+/** Returns the setting without which npm 12 refuses to install the package; undefined if it needs none. */
+export function npmPermission(folder: string): 'allow-git' | 'allow-remote' | undefined {
+  const source = packageSource(folder);
+  if (/^(git[+:@]|(github|gitlab|bitbucket):)|\.git(#|$)/.test(source)) return 'allow-git';
+  return /^https?:/.test(source) ? 'allow-remote' : undefined;
+}
