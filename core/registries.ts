@@ -263,7 +263,8 @@ const FIXES: { pattern: RegExp; fix: (host: string, image: string, hasLogin: boo
     pattern: /unknown authority/i,
     fix: (host) =>
       `if its certificate is signed by a public authority, install ca-certificates on the nodes and restart Docker there; ` +
-      `otherwise set registries.${host}.certificateAuthority`,
+      `otherwise set registries.${host}.certificateAuthority; if it is set, upgrade to Docker 29.5 or later, ` +
+      'as containerd’s image store ignored it for logins by token',
   },
   {
     pattern: /x509|certificate/i,

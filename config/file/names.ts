@@ -1,6 +1,6 @@
 /** Lists the host names that machines must be able to resolve before any container runs. */
 import { isIP } from 'node:net';
-import { DOCKER_URL, type EngineSource } from '../../core/engine/source';
+import { DOCKER_URL, keepsInstalled, type EngineSource } from '../../core/engine/source';
 import { DOCKER_HUB, registryOf } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
 
@@ -24,7 +24,8 @@ export function neededNames({ engine, nodes }: EnvironmentFile, images: readonly
 }
 
 function sourceUrls(source: EngineSource | undefined): string[] {
-  if (!source || source.kind === 'distribution') return [];
+  // With keepInstalled, a machine may never need the repository.
+  if (!source || source.kind === 'distribution' || keepsInstalled(source)) return [];
   if (source.kind === 'docker') return [source.url ?? DOCKER_URL];
   return [source.url, ...(source.keyUrl === undefined ? [] : [source.keyUrl])];
 }

@@ -2,14 +2,17 @@ import * as z from 'zod';
 import { engine as definition, engineSource } from '../../core/settings/engine';
 import { about, text } from './values';
 
-const { url, channel, suite, components, keyFingerprint, keyUrl, key } = engineSource.properties;
+const { url, channel, suite, components, keyFingerprint, keyUrl, key, keepInstalled } = engineSource.properties;
 const { source, version, packages } = definition.echoed;
+
+const repository = { keepInstalled: z.boolean().optional().meta(about(keepInstalled)) };
 
 const signed = {
   url: text.meta(about(url)),
   keyFingerprint: text.meta(about(keyFingerprint)),
   keyUrl: text.optional().meta(about(keyUrl)),
   key: text.optional().meta(about(key)),
+  ...repository,
 };
 
 export const engine = z.strictObject({
@@ -20,6 +23,7 @@ export const engine = z.strictObject({
         kind: z.literal('docker'),
         url: text.optional().meta(about(url)),
         channel: z.enum(['stable', 'test']).optional().meta(about(channel)),
+        ...repository,
       }),
       z.strictObject({
         kind: z.literal('apt'),

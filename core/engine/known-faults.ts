@@ -1,4 +1,6 @@
 /** Versions of Docker with bugs that affect a swarm. */
+import { withFix } from '../errors';
+import { adviceFor, type EngineOrigin } from './advice';
 import { isBefore, type Release, releaseOf } from './release';
 
 interface Fault {
@@ -14,24 +16,33 @@ interface Fault {
   nodes?: number;
 }
 
+/** It fixes two more bugs of service discovery, whose first versions are unknown (moby pull requests 53688, 53663). */
+export const GOOD_RELEASE: Release = [29, 9];
+
+/** These versions number their IPsec flows differently from all others. Source: release notes of Docker 29.2.1. */
+const OWN_IPSEC: readonly Pick<Fault, 'since' | 'until' | 'take'>[] = [
+  { since: [25, 0, 13], until: [25, 0, 15], take: GOOD_RELEASE },
+  { since: [28, 2, 2], until: [28, 3] },
+  { since: [29, 0], until: [29, 2, 1] },
+];
+
 /**
- * Sources, in this order: moby issue 50129 and pull request 50169; moby issue 51798 and pull request 51951; moby issue
+ * Sources, in this order: moby issue 50129 and pull request 50169; pull request 51843; issue 51798 and pull request 51951; issue
  * 53141; swarmkit issue 3231 and pull request 3232. The last bug depends on the size of the swarm's state in bytes, which
  * can't be known in advance: 50 nodes with their services and networks can reach it.
  */
 const FAULTS: readonly Fault[] = [
   { since: [28, 2], until: [28, 3], effect: 'DNS does not find some services of a swarm' },
-  {
-    since: [29, 0],
-    until: [29, 2, 1],
+  { since: [29, 0], until: [29, 1, 5], nodes: 2, effect: 'each release cuts the running requests from other nodes' },
+  ...OWN_IPSEC.map((versions) => ({
+    ...versions,
     nodes: 2,
-    effect: 'encrypted networks pass no traffic to nodes with a version before 29 or after 29.2.0, as in an upgrade',
-  },
+    effect: 'encrypted networks pass no traffic to nodes with most other versions, as in an upgrade',
+  })),
   {
     since: [29, 0],
     until: [29, 8],
-    // It fixes two more bugs of service discovery, whose first versions are unknown (moby pull requests 53688, 53663).
-    take: [29, 9],
+    take: GOOD_RELEASE,
     nodes: 2,
     effect: 'DNS can lose the services of a node that was cut off for some seconds, until they are restarted',
   },
@@ -43,23 +54,40 @@ const FAULTS: readonly Fault[] = [
  * version has no minor number, which a pinned version may leave out. Without a patch number, it means the newest patch.
  * @param version of the engine or its package, such as `5:28.2.2-1~debian.12~bookworm`
  */
-export function faultOf(version: string, nodes: number): string | undefined {
-  const { major, minor, patch = Infinity } = releaseOf(version) ?? {};
-  if (major === undefined || minor === undefined) return undefined;
-  const found = faultsOf([major, minor, patch], nodes);
+export function faultOf(version: string, nodes: number, origin?: EngineOrigin): string | undefined {
+  const release = newestRelease(version);
+  const found = Number.isFinite(release[1]) ? faultsOf(release, nodes) : [];
   if (found.length === 0) return undefined;
-  const effects = found.map(({ effect }) => effect).join(', and ');
-  const next = nextGood([major, minor, patch], nodes);
-  const last = newestOf(FAULTS.filter((fault) => nodes >= (fault.nodes ?? 1)));
-  const advice = isBefore(next, last) ? `${next.join('.')}, or to ${last.join('.')}` : next.join('.');
-  return `with Docker ${major}.${minor}, ${effects}: set engine.version to ${advice} or later`;
+  return withFix(
+    [`Docker ${release[0]}.${release[1]} has known faults:`, ...found.map(({ effect }) => `- ${effect}`)],
+    adviceFor(nextGood(release, nodes), origin),
+  );
+}
+
+/** Returns true if engines of two versions exchange traffic on encrypted networks. */
+export function canEncryptTogether(one: string, other: string): boolean {
+  const hasOwnIpsec = (version: string): boolean =>
+    OWN_IPSEC.some((versions) => isAmong(newestRelease(version), versions));
+  return hasOwnIpsec(one) === hasOwnIpsec(other);
+}
+
+/** True if a reload empties `dns` and the address of `host-gateway` (moby pull request 52060). */
+export function losesDnsOnReload(version = ''): boolean {
+  return isAmong(newestRelease(version), { since: [29, 0], until: [29, 3] });
+}
+
+/** A version that lacks numbers, as a pin may, stands for the newest that begins with it. */
+function newestRelease(version: string): Release {
+  const { major = Infinity, minor = Infinity, patch = Infinity } = releaseOf(version) ?? {};
+  return [major, minor, patch];
+}
+
+function isAmong(release: Release, { since = [0, 0], until }: Pick<Fault, 'since' | 'until'>): boolean {
+  return !isBefore(release, since) && isBefore(release, until);
 }
 
 function faultsOf(release: Release, nodes: number): Fault[] {
-  return FAULTS.filter(
-    ({ since = [0, 0], until, nodes: least = 1 }) =>
-      nodes >= least && !isBefore(release, since) && isBefore(release, until),
-  );
+  return FAULTS.filter((fault) => nodes >= (fault.nodes ?? 1) && isAmong(release, fault));
 }
 
 /** Returns the first version to advise from this one on: the fix of one bug may be a version with another. */

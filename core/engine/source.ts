@@ -4,11 +4,12 @@ import type { Problem } from '../problem';
 import type { EngineSourceKeys } from '../settings/values';
 
 /** A repository other than Docker's: its packages are trusted only when signed with this key. */
-type SigningKey = Required<Pick<EngineSourceKeys, 'url' | 'keyFingerprint'>> & Pick<EngineSourceKeys, 'keyUrl' | 'key'>;
+type SigningKey = Required<Pick<EngineSourceKeys, 'url' | 'keyFingerprint'>> &
+  Pick<EngineSourceKeys, 'keyUrl' | 'key' | 'keepInstalled'>;
 
 export type EngineSource =
   | { kind: 'distribution' }
-  | ({ kind: 'docker' } & Pick<EngineSourceKeys, 'url' | 'channel'>)
+  | ({ kind: 'docker' } & Pick<EngineSourceKeys, 'url' | 'channel' | 'keepInstalled'>)
   | ({ kind: 'apt' } & Pick<EngineSourceKeys, 'suite' | 'components'> & SigningKey)
   | ({ kind: 'rpm' } & SigningKey);
 
@@ -23,6 +24,10 @@ export const DOCKER_FINGERPRINTS = {
   apt: '9DC858229FC7DD38854AE2D88D81803C0EBFCD88',
   dnf: '060A61C51B558A7F742B77AAC52FEB6B621E9F35',
 };
+
+export function keepsInstalled(source: EngineSource | undefined): boolean {
+  return source?.kind !== 'distribution' && source?.keepInstalled === true;
+}
 
 /** Returns every problem of a source that can be found without a machine. */
 export function checkSource(source: EngineSource, path: string): Problem[] {

@@ -45,7 +45,7 @@ const DIALECTS: Record<PackageManager, Dialect> = {
       ['fullDisk', /No space left|enough free space/i],
       ['unsignedRepository', /is not signed|NO_PUBKEY|couldn't be verified|invalid signature/i],
       ['notOffered', NOT_OFFERED],
-      ['missingRepository', /does not have a Release file|404 +Not Found/],
+      ['missingRepository', /(does not have|no longer has) a Release file|404 +Not Found/],
       ['unreachable', /Temporary failure resolving|Could not connect|Unable to fetch|Failed to fetch/],
       ['locked', /\block(ed)?\b/],
     ],

@@ -21,6 +21,12 @@ export const engineSource = object(
       default: 'stable',
       example: 'test',
     }),
+    keepInstalled: setting(
+      boolean,
+      'Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not ' +
+        'support then gets its own package. `init` writes it.',
+      { default: false, example: true },
+    ),
     suite: setting(
       text,
       'Suite of an apt repository. A suite that ends in a slash is a folder without components. Default: the code name ' +

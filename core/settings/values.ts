@@ -295,6 +295,8 @@ export interface EngineSourceKeys {
   url?: string;
   /** Channel of Docker’s repositories. Default: stable. */
   channel?: 'stable' | 'test';
+  /** Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not support then gets its own package. `init` writes it. Default: false. */
+  keepInstalled?: boolean;
   /** Suite of an apt repository. A suite that ends in a slash is a folder without components. Default: the code name of each machine’s release. */
   suite?: string;
   /** Components of an apt repository. Default: main. */

@@ -20,6 +20,7 @@ import { readJobHealth, readBackupHealth, readFilterProblems, readSnapshot, with
 import { readCertificates } from './read-certificates';
 import { readRoutes } from './routes';
 import { judgeServices } from './services';
+import { readSplitFindings, withSplit } from './split-encryption';
 import { type Health, type Observations, verdictOn } from './verdict';
 
 export type HealthAccess = SwarmAccess & Investigation;
@@ -110,5 +111,6 @@ export async function examine(
   const specs = look.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
-  return verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, advice);
+  const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, advice);
+  return withSplit(health, await readSplitFindings(look, access));
 }

@@ -56,7 +56,9 @@ export async function deployWaves(
   await restockImages([...plan.specs, ...running], found.nodes, plan.machineOf, context);
   await deployOrUndo(plan, found, onManager, context).catch(async (error: unknown) => {
     if (!(error instanceof EarlyTasksError)) throw error;
-    context.info('retrying: tasks started on a node before their network was ready there');
+    context.info(
+      'retrying: tasks started on a node before their network was ready there, or their configs and secrets',
+    );
     const now = await onManager(({ api }) => viewStack(api, plan.stack, context.signal));
     await deployOrUndo(plan, now, onManager, context);
   });

@@ -53,6 +53,8 @@ case $ACTION in
       restart)
         # After too many failed starts, systemd refuses to start the service without this.
         systemctl reset-failed docker 2>/dev/null || true
+        # A change of packages may have left a socket that is active, but closed.
+        systemctl is-active -q docker || systemctl restart docker.socket 2>/dev/null || true
         systemctl restart docker
         ;;
     esac

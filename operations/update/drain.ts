@@ -19,6 +19,7 @@ import { type StepContext } from '../context';
 import { drainWithoutOverlap } from '../services/halt';
 import { waitForReplicas } from '../services/wait';
 import { holdOnNode, release, withDataOn, servicesToHold } from '../volumes/holds';
+import { servicesToAwait } from './split-encryption';
 
 /** Returns true if a rolling update has drained the node and has not restored its availability yet. */
 export function isDrainedByProvider({ Spec }: ApiNode): boolean {
@@ -70,7 +71,8 @@ export async function drain(
     limitSeconds: limits.drainSeconds,
     fix: 'find the cause with `docker service ps`, such as no free resources on other nodes; then run it again',
   };
-  await waitForReplicas(wait, onManager, context, (seen) => judgeDrained(seen, nodeId, fullyReplicated));
+  const awaited = await servicesToAwait(fullyReplicated, onManager, context);
+  await waitForReplicas(wait, onManager, context, (seen) => judgeDrained(seen, nodeId, awaited(seen)));
 }
 
 /**
@@ -99,7 +101,8 @@ export async function restoreAvailability(
     limitSeconds: limits.readySeconds,
     fix: 'find the cause with `docker service ps`, fix it and run it again',
   };
-  await waitForReplicas(wait, onManager, context, (seen) => judgeRestored(seen, fullyReplicated));
+  const awaited = await servicesToAwait(fullyReplicated, onManager, context);
+  await waitForReplicas(wait, onManager, context, (seen) => judgeRestored(seen, awaited(seen)));
   await release(onManager, withDataOn(nodeId), context, limits.readySeconds);
 }
 

@@ -15,6 +15,7 @@ import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import { type StepContext } from '../context';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
 import { type RollingUpdate } from './rolling-update';
+import { isSplit, restartAfterSplit } from './split-encryption';
 import { isStuck, restartStuckEngine } from './stuck';
 import { waitForEngine } from './wait-for-engine';
 
@@ -125,6 +126,7 @@ export class EngineUpdater {
     const { machine, limits } = change;
     const onManager = this.onOtherManagers(change, context);
     const fullyReplicated = await fullyReplicatedServices(onManager, context);
+    const wasSplit = await isSplit(onManager, context);
     await drain(onManager, nodeId, machine.name, fullyReplicated, limits, context);
     const key = await onManager(async ({ api }) => {
       const swarm = await api.swarmInspect({ signal: context.signal });
@@ -138,6 +140,7 @@ export class EngineUpdater {
     }
     if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
     if (isBack) await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
+    if (wasSplit && !(await isSplit(onManager, context))) await restartAfterSplit(onManager, context);
   }
 
   /**

@@ -43,6 +43,8 @@ export class Run {
   readonly portFilters = new Map<string, FilterState>();
   /** Number of machines that the environment declares; 1 until it is known. */
   machineCount = 1;
+  /** True if the environment declares encrypted networks; false until Preflight has been checked. */
+  hasEncryptedNetworks = false;
   /** The first node list of each swarm, by swarm id. */
   private readonly firstLists = new Map<string, Promise<ApiNode[]>>();
   /** Number of machines that are joining, by swarm id. */

@@ -1,5 +1,5 @@
 /**
- * The commands of docs/tutorial.md as they stand, with the packed package, by a user who isn't root, on empty machines with a
+ * The commands of docs/tutorial.md as they stand, with the packed package, by a user who isn't root, on machines with Docker and a
  * sudo login. The lab's registry stands in for Docker Hub, rclone for S3, and a bare repository for GitHub.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -36,7 +36,8 @@ const prepareMachine = (publicKey: string): string => `set -e
   install -d -o deploy /home/deploy/.ssh && echo '${publicKey}' >/home/deploy/.ssh/authorized_keys
   mkdir -p /etc/systemd/system/docker.service.d
   printf '%s\\n' [Service] 'Environment="DOCKER_OPTS=--registry-mirror=http://registry.lab:5000 --insecure-registry=registry.lab:5000"' \\
-    >/etc/systemd/system/docker.service.d/mirror.conf`;
+    >/etc/systemd/system/docker.service.d/mirror.conf
+  apt-get install -qq --no-install-recommends -y docker.io docker-cli >/dev/null 2>&1`;
 
 const machines = new LabMachines(LAB, SUBNET, '22', 1024);
 const installation = new Installation();

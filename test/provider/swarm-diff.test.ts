@@ -105,7 +105,7 @@ describe('the diff of the provider swarm', () => {
       it('the version, with one warning if the pinned or installed one has known faults', async () => {
         await changes({ installedVersion: '5:28.2.2-1~debian.12~bookworm' }, engine);
         await plugin.check('swarm:index:Engine', { ...engine, version: '28.2.2' });
-        const warnings = () => plugin.lines.filter(({ message }) => message.startsWith('with Docker 28.2, DNS '));
+        const warnings = () => plugin.lines.filter(({ message }) => message.startsWith('Docker 28.2 has known faults'));
         await until(() => warnings().length > 0);
         expect(warnings()).toHaveLength(1);
       });
@@ -116,9 +116,9 @@ describe('the diff of the provider swarm', () => {
         });
         await changes({ installedVersion: '29.1.3' }, { ...engine, version: '29.5' });
         await changes({ installedVersion: '29.2.0' }, { ...engine, version: '29.2' });
-        const warnings = () => plugin.lines.filter(({ message }) => message.startsWith('with Docker 29.'));
+        const warnings = () => plugin.lines.filter(({ message }) => message.startsWith('Docker 29.'));
         await until(() => warnings().length > 0);
-        expect(warnings().map(({ message }) => message.split(',')[0])).toEqual(['with Docker 29.2']);
+        expect(warnings().map(({ message }) => message.split(':')[0])).toEqual(['Docker 29.2 has known faults']);
       });
 
       it('nothing, when only a time limit changes', async () => {

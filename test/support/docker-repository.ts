@@ -20,7 +20,11 @@ const PACKAGES = [
   {
     name: 'docker-ce',
     from: ['docker.io_28'],
-    fields: ['Depends: containerd.io, docker-ce-cli, iptables, tini', 'Conflicts: docker.io', 'Replaces: docker.io'],
+    fields: [
+      'Depends: containerd.io, docker-ce-cli, iptables, tini | tini-static',
+      'Conflicts: docker.io',
+      'Replaces: docker.io',
+    ],
   },
 ];
 

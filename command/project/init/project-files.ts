@@ -102,6 +102,10 @@ export function buildLine(): string {
 
 function exampleSettings(settings: ProjectSettings): string {
   return `${MACHINES[settings.kind](settings)}
+    engine:
+      source: # a machine without Docker gets the newest from Docker's own repository: ${page('docker.md')}
+        kind: docker
+        keepInstalled: true
     volumes:
       default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
     startFirst: true # a release starts the new task of a web service before it stops the old one: ${page('releases.md')}
@@ -115,7 +119,9 @@ function existingMachines({ managers, workers, user, key, sudo, hasOpenSsh }: Pr
   const names = nodeNamesFor([...managers, ...workers]);
   const nodes = [...managers, ...workers].map((at, index) => {
     const role = index < managers.length ? 'manager' : 'worker';
-    return `      - name: ${names[index] ?? ''}\n        role: ${role}\n        ${isIP(at) ? 'address' : 'host'}: ${at}`;
+    // Behind one-to-one NAT, a public address isn't the machine's own. Preflight then chooses the private one.
+    const setting = isIP(at) && !mayBePublic(at) ? 'address' : 'host';
+    return `      - name: ${names[index] ?? ''}\n        role: ${role}\n        ${setting}: ${at}`;
   });
   const login = [
     ...(hasOpenSsh ? ['client: openssh # this computer’s ssh, with your ~/.ssh/config, keys and agent'] : []),

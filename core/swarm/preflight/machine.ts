@@ -18,6 +18,8 @@ export interface Finding {
   fix: string;
   /** Shell commands that do it, to be run on the machine. Default: none. */
   commands?: string;
+  /** Lines that do it, for the node's entry in the environment file. Default: none. */
+  settings?: readonly string[];
 }
 
 /** Settings of the environment that apply to all machines. */

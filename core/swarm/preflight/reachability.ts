@@ -156,6 +156,10 @@ function wholes(
   return new Map(groups.filter(([name, group]) => group.length > 1 && group.length === counts.get(name)?.length));
 }
 
+/** The firewalls of some clouds, such as DigitalOcean's, have rules only for TCP, UDP and ICMP. */
+const WITHOUT_ESP =
+  '; if the cloud’s firewall has no rule for it, use hosts.firewall in its place, or private addresses with `encryptNetworks: false`';
+
 function finding(between: string, why: string, ports: SwarmPort[], settings: PreflightSettings): Finding {
   const names = listed(ports.map(portName));
   return {
@@ -163,7 +167,7 @@ function finding(between: string, why: string, ports: SwarmPort[], settings: Pre
     severity: 'error',
     what: why === 'no answer' ? `${names} ${ports.length > 1 ? 'get' : 'gets'} no answer` : `${names}: ${why}`,
     why: [...new Set(ports.map((port) => purpose(port, settings)))].join('; '),
-    fix: `open ${names} between members (firewall, security group)`,
+    fix: `open ${names} between members (firewall, security group)${ports.join() === 'esp' ? WITHOUT_ESP : ''}`,
   };
 }
 

@@ -23,7 +23,12 @@ export function findingsTable(findings: readonly Finding[]): string {
   const widths = columnWidths([header, ...shown]);
   const lines = [header, ...shown].flatMap((row) => rowLines(row, widths));
   const more = rows.length - shown.length;
-  return [...lines, ...(more > 0 ? [`and ${more} more`] : []), ...commandLines(findings)].join('\n');
+  return [
+    ...lines,
+    ...(more > 0 ? [`and ${more} more`] : []),
+    ...commandLines(findings),
+    ...findings.flatMap(settingLines),
+  ].join('\n');
 }
 
 /** Returns the commands of findings, to stand below the table: its columns would wrap them. */
@@ -32,6 +37,12 @@ function commandLines(findings: readonly Finding[]): string[] {
     const heading = `On ${alike.map(({ machine }) => machine).join(', ')}, as root:`;
     return commands === '' ? [] : ['', heading, commands.replaceAll(/^/gm, '  ')];
   });
+}
+
+function settingLines({ machine, settings }: Finding): string[] {
+  return settings
+    ? ['', `For the node ${machine} in the environment file:`, ...settings.map((line) => `  ${line}`)]
+    : [];
 }
 
 /** Counts the findings of a severity: `3 errors`. */

@@ -3,7 +3,7 @@ import { isReady, takesTasks } from '../membership/nodes';
 import { isScheduled } from '../schedules/marks';
 import { matchesConstraints } from './constraints';
 import {
-  startedBeforeNetwork,
+  startedTooEarly,
   crashLoops,
   endedForGood,
   type FailedPull,
@@ -76,7 +76,7 @@ export interface ServiceConvergence {
    * paused.
    */
   ended: boolean;
-  /** True if all failures have the same cause: the task started on a node before its network was ready there. */
+  /** True if all failures have the same cause: the task started on a node before its network or its files were ready there. */
   early: boolean;
 }
 
@@ -204,7 +204,7 @@ function judge(
       done.length === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
     failed: problems.length > 0,
     ended: ended.length > 0 || service.UpdateStatus?.State === 'paused',
-    early: startedBeforeNetwork(failures),
+    early: startedTooEarly(failures),
   };
 }
 

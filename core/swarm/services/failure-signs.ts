@@ -116,12 +116,14 @@ export function unsatisfiable({ Spec }: ApiService, nodes: readonly ApiNode[]): 
 }
 
 /**
- * Returns true if all tasks failed with "node is missing network attachments, ip addresses may be exhausted". Docker
- * also reports that if a task started on a node before its network was ready there, which happens on busy machines.
- * Then a second attempt succeeds.
+ * Errors of busy machines. Docker reports "missing network attachments" also if a task started before its network was ready
+ * on the node. Before 29.4.1, it tries only once to make a task's configs and secrets read-only (moby issue 48783).
  */
-export function startedBeforeNetwork(failures: readonly ApiTask[]): boolean {
-  return failures.length > 0 && failures.every(({ Status }) => Status.Err?.includes('missing network attachments'));
+const PASSING_ERROR = /missing network attachments|unable to remount dir as readonly/;
+
+/** Returns true if all tasks started before their node was ready for them. Then a second attempt succeeds. */
+export function startedTooEarly(failures: readonly ApiTask[]): boolean {
+  return failures.length > 0 && failures.every(({ Status }) => PASSING_ERROR.test(Status.Err ?? ''));
 }
 
 /** An image that a node couldn't pull, with the node's error. */

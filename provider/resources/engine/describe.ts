@@ -1,8 +1,10 @@
 /** Describes the changes of an engine for the preview. */
 import { isDeepStrictEqual } from 'node:util';
+import { keepsInstalled } from '../../../core/engine/source';
+import { withFix } from '../../../core/errors';
 import { type Existing, type PreviewInputs } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
-import { describeIdentity, isResolved } from '../../run/inputs';
+import { describeIdentity, getResolved, isResolved } from '../../run/inputs';
 import { engineChanges, expectedRank } from './diff';
 import { changedDaemonKeys, matchesPin } from './plan';
 import { type EngineInputs, type EngineOutputs } from './properties';
@@ -29,6 +31,21 @@ export function describeEngine(
   ];
 }
 
+/** Time to drain a node, change its packages and restart its engine. */
+const MINUTES_PER_NODE = 2;
+
+export function splitWarning(nodes: number): string {
+  return withFix(
+    [
+      'this change of Docker splits the encrypted networks: the old and the new version exchange no traffic on them',
+      'sites and services fail from the first changed node until the last, ' +
+        `for about ${MINUTES_PER_NODE * (nodes - 1)} minutes with ${nodes} nodes`,
+    ],
+    'if the swarm serves users, choose a quiet time',
+    'if some nodes have the new version already, go on at once: this change ends their split',
+  );
+}
+
 function versionLines(
   { version }: PreviewInputs<EngineInputs>,
   { outputs }: Existing<EngineInputs, EngineOutputs>,
@@ -52,7 +69,10 @@ function shortVersion(version: string): string {
 
 function sourceLines({ source, packages }: PreviewInputs<EngineInputs>, before: EngineInputs): string[] {
   const isSame = isDeepStrictEqual(source, before.source) && isDeepStrictEqual(packages, before.packages);
-  return isSame ? [] : ['Docker is installed from another source or from other packages'];
+  if (isSame) return [];
+  return keepsInstalled(getResolved(source)) && isDeepStrictEqual(packages, before.packages)
+    ? ['another source counts for new machines and versions']
+    : ['Docker is installed from another source or from other packages'];
 }
 
 /** Shows only the keys, as the address of a proxy may contain a password. */

@@ -1,4 +1,6 @@
 /** Compares an engine in the state with the wanted one, without connecting to the machine. */
+import { canEncryptTogether, GOOD_RELEASE } from '../../../core/engine/known-faults';
+import { keepsInstalled } from '../../../core/engine/source';
 import { type UpdateRank } from '../../../core/swarm/membership/rolling-update';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { deepDiff, identityDiff, getResolved, isResolved, valueDiff } from '../../run/inputs';
@@ -38,15 +40,34 @@ export function isSameSource(old: EngineInputs, news: PreviewInputs<EngineInputs
   return Object.keys(changes).length === 0;
 }
 
+/** Returns true if the engine gets a version that exchanges no encrypted traffic with the installed one. */
+export function splitsEncryption(
+  { inputs, outputs }: Existing<EngineInputs, EngineOutputs>,
+  news: PreviewInputs<EngineInputs>,
+): boolean {
+  const [version, source] = [getResolved(news.version), getResolved(news.source)];
+  const hasDockersOwn = outputs.packages.includes('docker-ce');
+  const changesPackages =
+    source !== undefined &&
+    !keepsInstalled(source) &&
+    !isSameSource(inputs, news) &&
+    hasDockersOwn === (source.kind === 'distribution');
+  if (!changesPackages && matchesPin(outputs.installedVersion, version)) return false;
+  // Without a pin, a repository of Docker's gives its newest version. Of the distributions, Ubuntu has the fault.
+  if (version === undefined && source?.kind === 'distribution') return outputs.operatingSystem.startsWith('Ubuntu');
+  return !canEncryptTogether(outputs.installedVersion, version ?? GOOD_RELEASE.join('.'));
+}
+
 /** Returns the position in the rolling update that the changes require; undefined if they stop no containers. */
 export function expectedRank(
   outputs: EngineOutputs,
-  { name, version, daemon, managers }: PreviewInputs<EngineInputs>,
+  { name, source, version, daemon, managers }: PreviewInputs<EngineInputs>,
   changes: Changes,
 ): UpdateRank | undefined {
   const restarts = !isResolved(daemon) || needsRestart(daemon, outputs.daemonFile, outputs.installedVersion);
   const reinstalls = !isResolved(version) || !matchesPin(outputs.installedVersion, version);
-  const moves = Object.keys(changes).some((path) => /^(source|packages)\b/.test(path));
+  const moving = keepsInstalled(getResolved(source)) ? /^packages\b/ : /^(source|packages)\b/;
+  const moves = Object.keys(changes).some((path) => moving.test(path));
   const disturbs = restarts || reinstalls || moves || 'answers' in changes;
   if (!disturbs || 'name' in changes) return undefined;
   return getResolved(managers)?.some((manager) => manager.name === name) ? 'manager' : 'worker';

@@ -65,6 +65,33 @@ unpack_dockerd() {
   done
 }
 
+# When docker.io is removed, it leaves this script in Docker's data, and a later purge runs it: that deletes all volumes,
+# whichever Docker has them by then. Source: the scripts prerm and postrm of Ubuntu's package.
+WIPE=nuke-graph-directory.sh
+
+make_purge_harmless() {
+  # The package only copies a script that is executable.
+  [ ! -e /usr/share/docker.io/contrib/$WIPE ] || chmod a-x /usr/share/docker.io/contrib/$WIPE
+  # A purge also removes the link that starts Docker at boot, which the new package shares. This second one stays.
+  mkdir -p /etc/systemd/system/default.target.wants
+  ln -sf /lib/systemd/system/docker.service /etc/systemd/system/default.target.wants/
+}
+
+prepare_swap() {
+  case " $CONFLICTS " in *' docker.io '*) make_purge_harmless ;; esac
+  # Ubuntu's package doesn't stop the socket. Without its file, that stays active, but has nothing to hand to the next
+  # dockerd (docker/docker-ce-packaging, issue 851).
+  systemctl stop docker.socket docker 2>/dev/null || true
+}
+
+start_engine() {
+  if ! systemctl is-active -q docker; then
+    systemctl reset-failed docker docker.socket 2>/dev/null || true
+    systemctl restart docker.socket 2>/dev/null || true
+  fi
+  systemctl enable -q --now docker
+}
+
 case $ACTION in
   download)
     { first=$(install --download-only 2>&1 >&3); } 3>&1 || case $? in
@@ -91,11 +118,17 @@ due=/run/pulumi-swarm-engine-change
 
 keep_holds
 release_if_broken
-with_repairs install
+[ -z "$CONFLICTS" ] || prepare_swap
+with_repairs install || {
+  status=$?
+  [ -z "$CONFLICTS" ] || start_engine >/dev/null 2>&1 || true
+  exit "$status"
+}
+rm -f /var/lib/docker/$WIPE
 hold
 # Debian's packages do both themselves, and the check is faster than a repeated command.
 if [ ! -e /etc/systemd/system/multi-user.target.wants/docker.service ] || ! systemctl is-active -q docker; then
-  systemctl enable -q --now docker
+  start_engine
 fi
 if [ -e "$due" ]; then
   [ -n "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ] || systemctl restart docker

@@ -16,7 +16,8 @@ const FIXES = {
   unsignedRepository: 'set the fingerprint and key of engine.source to those that the repository is signed with',
   unsignedPackages: 'set the fingerprint and key of engine.source to those that the packages are signed with',
   missingRepository: 'check the address, suite and components of engine.source: the repository does not contain them',
-  unreadableRepository: 'check the address of engine.source, and the machine’s network',
+  unreadableRepository:
+    'check the address of engine.source, and the machine’s network; without internet, `kind: distribution` needs no other repository',
   notOffered: 'choose a version that the machine’s repositories contain, or set engine.source to one that does',
   noVersionLock: 'add python3-dnf-plugin-versionlock to the machine’s repositories, or remove engine.version',
 };

@@ -1,9 +1,10 @@
 /** Plans the changes of an engine. */
 import { isDeepStrictEqual } from 'node:util';
 import { withLogRotation } from '../../../core/engine/daemon-file';
-import { losesPoolsOnReload } from '../../../core/engine/known-faults';
+import { losesDnsOnReload, losesPoolsOnReload } from '../../../core/engine/known-faults';
 import { REPOSITORY_MARK } from '../../../core/engine/repository';
 import { chooseSoftware, isRefusal, type Software } from '../../../core/engine/software';
+import { type EngineSource, keepsInstalled } from '../../../core/engine/source';
 import { StepError } from '../../../core/errors';
 import { type DeclaredEngine } from '../../../core/swarm/takeover/intent';
 import { type DaemonConfiguration } from '../../../operations/update/daemon';
@@ -95,6 +96,7 @@ export function needsRestart(
   version?: string,
 ): boolean {
   return changedDaemonKeys(wanted, found).some((key) => {
+    if (losesDnsOnReload(version)) return true;
     if (wanted?.['default-address-pools'] !== undefined && losesPoolsOnReload(version)) return true;
     if (key === 'features' && !isDeepStrictEqual(startFeatures(wanted), startFeatures(found))) return true;
     const reloadable = RELOADABLE_KEYS.get(key);
@@ -124,10 +126,21 @@ export function planFor(
   facts: MachineFacts,
   formerlyPinned: readonly string[] = [],
 ): PlannedEngine {
-  const { source, version } = declared;
-  const [software, daemon] = [softwareFor(declared, facts), daemonFileFor(declared.daemon, facts)];
+  const { version } = declared;
+  const source = sourceFor(declared, facts);
+  const [software, daemon] = [softwareFor({ ...declared, source }, facts), daemonFileFor(declared.daemon, facts)];
   const plan = planEngine({ software, hasSource: source !== undefined, version, formerlyPinned, daemon }, facts);
   return { software, daemon, plan };
+}
+
+/** Returns the source that counts for a machine; undefined if the machine takes its own Docker, or its distribution's. */
+export function sourceFor({ source, version }: DeclaredEngine, facts: MachineFacts): EngineSource | undefined {
+  if (!keepsInstalled(source)) return source;
+  const [offered, own] = [chooseSoftware({ source }, facts), chooseSoftware({}, facts)];
+  if (isRefusal(offered)) return undefined;
+  const installed = isRefusal(own) ? undefined : facts.packages[own.packages[0] ?? ''];
+  const isInterrupted = facts.unfinishedPackages.some((name) => offered.packages.includes(name));
+  return facts.hasDocker && !isInterrupted && matchesPin(installed, version) ? undefined : source;
 }
 
 /** Returns undefined if Docker is installed from an unknown source and no source or version is declared. */

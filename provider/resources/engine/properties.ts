@@ -5,7 +5,7 @@ import { type EngineSource } from '../../../core/engine/source';
 import { type EngineInputs } from '../../../core/settings/values';
 import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type MachineFacts } from './facts';
-import { isHeld } from './plan';
+import { isHeld, sourceFor } from './plan';
 
 export type { EngineInputs } from '../../../core/settings/values';
 
@@ -64,7 +64,7 @@ function packageOutputs(
   facts: MachineFacts,
   otherwise: string,
 ): Pick<EngineOutputs, 'packages' | 'installedVersion' | 'held'> {
-  const choice = chooseSoftware(inputs, facts);
+  const choice = chooseSoftware({ ...inputs, source: sourceFor(inputs, facts) }, facts);
   const packages = isRefusal(choice) ? (inputs.packages ?? []) : choice.packages;
   return {
     packages,

@@ -1,7 +1,8 @@
 /** `swarm:index:Engine`: the Docker engine of a machine, its version and its daemon.json. */
+import { type EngineOrigin } from '../../../core/engine/advice';
 import { checkDaemonFile } from '../../../core/engine/daemon-file';
 import { faultOf } from '../../../core/engine/known-faults';
-import { checkSource } from '../../../core/engine/source';
+import { checkSource, keepsInstalled } from '../../../core/engine/source';
 import { isConnectionFailure, messageOf } from '../../../core/errors';
 import { UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
@@ -31,8 +32,8 @@ import {
 import { type Run } from '../../run/run';
 import { isUnreachable } from '../../run/unreachable';
 import { convergeEngine } from './converge';
-import { describeEngine } from './describe';
-import { engineChanges, expectedRank, isSameSource } from './diff';
+import { describeEngine, splitWarning } from './describe';
+import { engineChanges, expectedRank, isSameSource, splitsEncryption } from './diff';
 import { collectFacts } from './facts';
 import { mayChangeStore } from './image-store';
 import { matchesPin } from './plan';
@@ -74,14 +75,16 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     if (daemon) problems.push(...checkDaemonFile(daemon, 'daemon'));
     failures.push(...problems.map(toCheckFailure));
     failures.push(...limitFailures(inputs.limits));
-    return { failures, warnings: version ? this.newFaultsOf(version) : [] };
+    return { failures, warnings: version ? this.newFaultsOf(version, { source, packages }) : [] };
   }
 
   diff(old: Existing<EngineInputs, EngineOutputs>, news: PreviewInputs<EngineInputs>, context: DiffContext): Diff {
     // `check` only knows the pin, and 29.2 is also the pin of an installed 29.2.0.
-    const { installedVersion } = old.outputs;
-    if (isResolved(news.version) && matchesPin(installedVersion, news.version))
-      for (const fault of this.newFaultsOf(installedVersion)) context.warn(fault);
+    const { installedVersion, operatingSystem } = old.outputs;
+    const origin = { source: getResolved(news.source), packages: getResolved(news.packages), operatingSystem };
+    if (splitsEncryption(old, news)) this.warnOfSplit(context);
+    else if (isResolved(news.version) && matchesPin(installedVersion, news.version))
+      for (const fault of this.newFaultsOf(installedVersion, origin)) context.warn(fault);
     const changes = engineChanges(old, news);
     if (Object.keys(changes).length > 0) this.run.busyMachines.add(old.outputs.name);
     const rank = expectedRank(old.outputs, news, changes);
@@ -111,7 +114,8 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     return {
       name,
       source,
-      packages: news.packages ?? known?.packages ?? UNKNOWN,
+      packages:
+        news.packages ?? (reinstalled && keepsInstalled(getResolved(source)) ? undefined : known?.packages) ?? UNKNOWN,
       version,
       daemon,
       held: version === undefined ? undefined : true,
@@ -185,10 +189,16 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     return Promise.resolve();
   }
 
+  private warnOfSplit(context: DiffContext): void {
+    const { machineCount, hasEncryptedNetworks } = this.run;
+    const warning = splitWarning(machineCount);
+    if (hasEncryptedNetworks && machineCount > 1 && this.run.isFirstTime(warning)) context.warn(warning);
+  }
+
   /** Returns known problems of a Docker version, once in a run instead of for every machine. */
-  private newFaultsOf(version: string): string[] {
+  private newFaultsOf(version: string, origin: EngineOrigin): string[] {
     const { run } = this;
-    const fault = faultOf(version, run.machineCount);
+    const fault = faultOf(version, run.machineCount, origin);
     return fault !== undefined && run.isFirstTime(fault) ? [fault] : [];
   }
 
@@ -199,7 +209,8 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   ): Promise<EngineOutputs> {
     try {
       const outputs = await convergeEngine(this.run, this.updater, withLogins(inputs), context, before);
-      for (const fault of this.newFaultsOf(outputs.installedVersion)) context.warn(fault);
+      const origin = { ...inputs, operatingSystem: outputs.operatingSystem };
+      for (const fault of this.newFaultsOf(outputs.installedVersion, origin)) context.warn(fault);
       return outputs;
     } finally {
       this.rollingUpdate.withdraw(inputs.name);

@@ -1,8 +1,10 @@
 /** Makes a machine a node of the swarm, or adopts the node that it already is. */
 import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
+import { canEncryptTogether } from '../../../core/engine/known-faults';
 import { StepError } from '../../../core/errors';
 import { isNameless } from '../../../core/swarm/membership/nodes';
 import { planJoin } from '../../../core/swarm/membership/plan';
+import { engineVersionOf, SAME_VERSION_FIX } from '../../../core/swarm/split-encryption';
 import { memberHarms } from '../../../core/swarm/takeover/nodes';
 import { type Access, type ConnectedMachine } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
@@ -42,6 +44,7 @@ export async function joinSwarm(
     }
     if (own && run.firstContact.mayBeInUse(inputs.name, context.urn))
       await assertCareful(run.access, own, inputs, context);
+    if (!own && run.hasEncryptedNetworks) await assertCanEncrypt(machine, observed, context);
     const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
     const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
     const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
@@ -61,6 +64,24 @@ export async function joinSwarm(
   const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, join) : join());
   await restorePins(run.access, inputs, nodeId, volumes, context);
   return nodeId;
+}
+
+/** The node would be Ready and get tasks, which then reach nobody. Managers are upgraded before a node joins, workers may not be. */
+async function assertCanEncrypt(
+  { name, api }: ConnectedMachine,
+  nodes: readonly ApiNode[],
+  { signal }: OperationContext,
+): Promise<void> {
+  const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader);
+  const { ServerVersion: own } = await api.info({ signal });
+  if (!leader || canEncryptTogether(own, engineVersionOf(leader))) return;
+  const theirs = engineVersionOf(leader);
+  throw new StepError({
+    machine: name,
+    step: 'joining the swarm',
+    cause: `its Docker ${own} exchanges no traffic on encrypted networks with the swarm’s ${theirs}`,
+    fix: `${SAME_VERSION_FIX}; to keep the swarm’s Docker as it is, take the version ${theirs.replace(/[^\d.].*/, '')} instead`,
+  });
 }
 
 /** Preflight has compared the node too, unless the program didn't tell it the labels, or the file has changed since. */

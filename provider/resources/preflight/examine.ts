@@ -9,6 +9,7 @@ import { Slots } from '../../../core/ssh/slots';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
 import { machineFindings } from '../../../core/swarm/preflight/findings';
 import { type Finding, type MachineState, type Plans } from '../../../core/swarm/preflight/machine';
+import { natFindings } from '../../../core/swarm/preflight/nat';
 import { mtuFindings, type MeasuredMtu } from '../../../core/swarm/preflight/path-mtu';
 import { sampleOf, type ReachabilitySettings } from '../../../core/swarm/preflight/reachability';
 import {
@@ -114,6 +115,8 @@ export async function examine(
       isNew ? [...machineFindings(machine, state, settings), ...choiceFindings(machine.name, choice)] : [],
     ),
     ...sharedAddresses(addresses, newOnes),
+    // A single node behind NAT has worked until now.
+    ...(settings.encryptedNetworks && machines.length > 1 && newOnes.size > 0 ? candidates.flatMap(behindNat) : []),
     ...clockFindings(states, newOnes),
     ...secondSwarm(machines, states, firstMet),
     ...mixedArchitectures(states),
@@ -183,6 +186,11 @@ export function addressForCheck(
 ): string | undefined {
   if (!comesTo || host === connection.host) return address;
   return isInNetwork(host, { address, prefix: comesTo.prefixLength }) ? host : undefined;
+}
+
+/** A machine that gets a static address doesn't have it yet. */
+function behindNat({ machine: { name, connection, address, comesTo }, state }: Candidate): Finding[] {
+  return address && !comesTo ? natFindings({ name, host: connection.host, address, addresses: state.addresses }) : [];
 }
 
 function unreachableFinding({ name, connection }: MachineToCheck, error: unknown, settings: Settings): Finding {

@@ -51,8 +51,9 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     private readonly power = new PowerCheck(run.access),
   ) {}
 
-  check({ machines, volumes }: PreviewInputs<PreflightInputs>): CheckResult {
+  check({ machines, volumes, encryptedNetworks }: PreviewInputs<PreflightInputs>): CheckResult {
     this.run.isUpdate = true;
+    this.run.hasEncryptedNetworks = encryptedNetworks === true;
     this.run.volumePolicies = getResolved(volumes);
     if (Array.isArray(machines)) this.run.machineCount = machines.length;
     const known = getResolved(machines) ?? [];

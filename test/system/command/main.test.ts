@@ -56,7 +56,7 @@ describe('init', () => {
     const { config } = parse(read('Pulumi.home.yaml')) as { config: { 'swarm:environment': { nodes: object[] } } };
     expect(config['swarm:environment']).toMatchObject({ confirm: true, volumes: { default: 'pinned' } });
     expect(config['swarm:environment'].nodes).toEqual([
-      { name: 'node1', role: 'manager', address: '192.0.2.1' },
+      { name: 'node1', role: 'manager', host: '192.0.2.1' },
       { name: 'node2', role: 'worker', host: 'a.example.org' },
       { name: 'node3', role: 'worker', host: 'b.example.org' },
     ]);

@@ -166,3 +166,19 @@ describe('Docker’s apt repository', () => {
     expect(root.read('apt/sources.list.d/docker.sources')).toBe(TEXT);
   });
 });
+
+it('stops Docker’s socket before a change of packages, and starts the old engine again if the change fails', () => {
+  trustAuthorities();
+  root.install('apt-cache', 'exit 0');
+  root.install('dpkg', 'exit 0');
+  root.install('apt-get', 'exit 100');
+  root.install('systemctl', '[ $1 != is-active ] && echo "$*" >>$LOG/units');
+  const variables = { PACKAGES: 'docker.io', CONFLICTS: 'docker-ce', VERSION: '', ACTION: 'install' };
+  expect(root.run(withVariables(variables, INSTALL_SCRIPTS.apt)).status).toBe(100);
+  expect(root.log('units')).toEqual([
+    'stop docker.socket docker',
+    'reset-failed docker docker.socket',
+    'restart docker.socket',
+    'enable -q --now docker',
+  ]);
+});

@@ -115,5 +115,5 @@ it('a new node whose distribution has a Docker with a known fault is warned of i
     ...contextOf('dev'),
     warn,
   });
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/^with Docker 29\.1, encrypted networks /)]]);
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/^Docker 29\.1 has known faults:[^]*encrypted networks /)]]);
 });

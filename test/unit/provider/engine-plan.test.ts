@@ -3,7 +3,13 @@ import { REPOSITORY_MARK } from '../../../core/engine/repository';
 import type { Software } from '../../../core/engine/software';
 import { dockerdComplaint } from '../../../operations/update/daemon';
 import { assertInstallable, parseFacts, type MachineFacts } from '../../../provider/resources/engine/facts';
-import { daemonFileFor, needsRestart, planEngine, type WantedEngine } from '../../../provider/resources/engine/plan';
+import {
+  daemonFileFor,
+  needsRestart,
+  planEngine,
+  planFor,
+  type WantedEngine,
+} from '../../../provider/resources/engine/plan';
 
 const FACTS = `distribution=debian 13
 codename=trixie
@@ -246,4 +252,35 @@ describe('a changed daemon.json', () => {
       'unable to configure the Docker daemon with file /tmp/tmp.x: the following directives are specified both as a flag and in the configuration file: hosts: (from flag: [fd://], from file: [tcp://10.0.0.1])';
     expect(dockerdComplaint(twice)).toMatch(/configuration file: hosts$/);
   });
+});
+
+describe('the source that init writes', () => {
+  const planned = (found: MachineFacts, version?: string) =>
+    planFor({ name: 'node1', source: { kind: 'docker', keepInstalled: true }, version }, found);
+  const dockersOwn = {
+    software: { packages: ['docker-ce', 'docker-ce-cli', 'containerd.io'] },
+    plan: { install: true },
+  };
+
+  it('gives Docker’s packages to a machine without Docker, also after an interrupted installation', () => {
+    expect(planned(facts())).toMatchObject(dockersOwn);
+    expect(planned(facts({ hasDocker: true, unfinishedPackages: ['docker-ce'] }))).toMatchObject(dockersOwn);
+  });
+
+  it('leaves an installed Docker alone, unless the version asks for another', () => {
+    const kept = { install: false, repository: 'keep', disruptive: false };
+    expect([planned(withDocker()).plan, planned(withDocker(), '26').plan]).toMatchObject([kept, kept]);
+    expect(planned(withDocker({ packages: {} })).plan).toMatchObject(kept);
+    expect(planned(withDocker(), '29.9')).toMatchObject(dockersOwn);
+  });
+
+  it('gives its own package to a system that Docker doesn’t support', () => {
+    expect(planned(facts({ manager: 'dnf', distribution: 'amzn 2023' })).software?.packages).toEqual(['docker']);
+  });
+});
+
+it('restarts the versions whose reload breaks the DNS of containers', () => {
+  const restarts = (version: string): boolean =>
+    needsRestart({ 'registry-mirrors': ['https://mirror.lan'] }, {}, version);
+  expect(['28.5.2', '29.1.3-0ubuntu3', '29.2.1', '29.3.0'].filter(restarts)).toEqual(['29.1.3-0ubuntu3', '29.2.1']);
 });

@@ -1,27 +1,36 @@
-import { faultOf } from '../../../../core/engine/known-faults';
+import { type EngineOrigin } from '../../../../core/engine/advice';
+import { canEncryptTogether, faultOf } from '../../../../core/engine/known-faults';
 
 describe('the warning of known faults of Docker', () => {
   it.each([
-    [
-      '5:28.2.2-1~debian.12~bookworm',
-      3,
-      /^with Docker 28\.2, DNS .* some services .*: set engine\.version to 28\.3, or to 29\.9 or later/,
-    ],
-    ['28.2', 50, /^with Docker 28\.2, DNS .*, and managers of a large swarm .*: set engine\.version to 29\.9 or later/],
-    ['29.0.0', 2, /^with Docker 29\.0, encrypted networks .*: set engine\.version to 29\.9 or later$/],
-    ['29.2.1', 5, /^with Docker 29\.2, DNS can lose the services [^:]*: set engine\.version to 29\.9 or later$/],
-    ['29.7', 2, /^with Docker 29\.7, DNS can lose /],
-    ['28.2', 1, /version to 28\.3 or later$/],
-    ['29.1', 3, /^with Docker 29\.1, encrypted networks /],
-    ['5:29.2.0-1~ubuntu.24.04~noble', 3, /^with Docker 29\.2, encrypted networks /],
-    [
-      '29.1.3',
-      50,
-      /^with Docker 29\.1, encrypted networks .*, and managers .*: set engine\.version to 29\.9 or later$/,
-    ],
-    ['26.1.5+dfsg1-9', 50, /^with Docker 26\.1, managers of a large swarm .*: set engine\.version to 29\.9 or later/],
-  ])('names the version to take for %s on %i nodes', (version, nodes, warning) => {
-    expect(faultOf(version, nodes)).toMatch(warning);
+    ['5:28.2.2-1~debian.12~bookworm', 3, ['some services', 'encrypted networks'], '28.3'],
+    ['28.2', 50, ['some services', 'encrypted networks', 'large swarm'], '29.9'],
+    ['28.2', 1, ['some services'], '28.3'],
+    ['29.1.3-0ubuntu3~24.04.1', 2, ['cuts the running requests', 'encrypted networks', 'DNS can lose'], '29.9'],
+    ['29.1', 3, ['encrypted networks', 'DNS can lose'], '29.9'],
+    ['5:29.2.0-1~ubuntu.24.04~noble', 3, ['encrypted networks', 'DNS can lose'], '29.9'],
+    ['29.2.1', 5, ['DNS can lose'], '29.9'],
+    ['29.7', 2, ['DNS can lose'], '29.9'],
+    ['25.0.14', 2, ['encrypted networks'], '29.9'],
+    ['26.1.5+dfsg1-9', 50, ['large swarm'], '29.9'],
+  ])('names the faults of %s on %i nodes, and a version without any', (version, nodes, faults, next) => {
+    expect(faultOf(version, nodes)?.split('\n').slice(1)).toEqual([
+      ...faults.map((fault) => expect.stringContaining(fault) as string),
+      `  fix: write \`source: { kind: docker }\` and \`version: '${next}'\` under engine`,
+    ]);
+    expect(faultOf(next, nodes)).toBeUndefined();
+  });
+
+  it.each<[EngineOrigin, string]>([
+    [{ source: { kind: 'docker' } }, "fix: write `version: '29.9'` under engine"],
+    [{ source: { kind: 'apt' } }, 'once the repository of engine.source has that version'],
+    [{ packages: ['docker.io'] }, 'and remove engine.packages'],
+    [{ operatingSystem: 'Ubuntu 24.04.3 LTS' }, 'write `source: { kind: docker }`'],
+    [{ operatingSystem: 'Ubuntu 20.04.6 LTS' }, 'Docker has no 29.9 for Ubuntu 20.04'],
+    [{ operatingSystem: 'Amazon Linux 2023.9' }, 'Docker has no 29.9 for Amazon Linux'],
+    [{ operatingSystem: 'Raspbian GNU/Linux 12 (bookworm)' }, 'Docker has no 29.9 for Raspbian'],
+  ])('has advice that can be followed with %j', (origin, advice) => {
+    expect(faultOf('25.0.13', 50, origin)).toContain(advice);
   });
 
   it.each([
@@ -36,4 +45,22 @@ describe('the warning of known faults of Docker', () => {
   ])('is not given for %s on %i nodes', (version, nodes) => {
     expect(faultOf(version, nodes)).toBeUndefined();
   });
+});
+
+it('Ubuntu’s Docker exchanges encrypted traffic only with the versions that have the same fault', () => {
+  const versions = [
+    '25.0.12',
+    '25.0.13',
+    '25.0.14',
+    '26.1.5',
+    '28.2.1',
+    '28.2.2',
+    '28.3',
+    '29.0',
+    '29.2.0',
+    '29.2',
+    '29',
+  ];
+  const alike = versions.filter((version) => canEncryptTogether('29.1.3-0ubuntu3', version));
+  expect(alike).toEqual(['25.0.13', '25.0.14', '28.2.2', '29.0', '29.2.0']);
 });

@@ -168,3 +168,14 @@ describe('an active ufw or firewalld', () => {
     ]);
   });
 });
+
+it('names the ways without ESP, if only that is blocked', () => {
+  const settings = { ...plain, encryptedNetworks: true };
+  const probes = probesOf([member('1'), member('2')], settings);
+  const fixFor = (blocked: RegExp): string | undefined => {
+    const failures = probes.filter(({ port }) => blocked.test(port)).map((probe) => ({ ...probe, why: 'no answer' }));
+    return reachabilityFindings(probes, failures, settings)[0]?.fix;
+  };
+  expect(fixFor(/esp/)).toMatch(/hosts\.firewall.*encryptNetworks: false/);
+  expect(fixFor(/esp|4789/)).not.toContain('encryptNetworks');
+});

@@ -1,0 +1,34 @@
+/** Says how to get another version of Docker, in a way that works on the machine's system and with its settings. */
+import { isBefore, type Release } from './release';
+import { type EngineSource } from './source';
+
+/** What is known of an engine. */
+export interface EngineOrigin {
+  source?: Pick<EngineSource, 'kind'>;
+  packages?: readonly string[];
+  /** As the engine reports it, such as `Ubuntu 24.04.3 LTS`. */
+  operatingSystem?: string;
+}
+
+/**
+ * Systems for which Docker has stopped making packages, with the first version that they lack. Source: Docker documentation,
+ * "Install Docker Engine".
+ */
+const ENDED: readonly { system: RegExp; lacks: Release }[] = [
+  { system: /^Amazon Linux/, lacks: [0, 0] },
+  { system: /^Ubuntu (1\d|20)\./, lacks: [28, 2] },
+  { system: /^Raspbian GNU\/Linux 1[012]\b/, lacks: [29, 0] },
+];
+
+export function adviceFor(release: Release, { source, packages, operatingSystem = '' }: EngineOrigin = {}): string {
+  const version = release.join('.');
+  const pin = `\`version: '${version}'\``;
+  if (source?.kind === 'apt' || source?.kind === 'rpm')
+    return `write ${pin} under engine, once the repository of engine.source has that version`;
+  if (ENDED.some(({ system, lacks }) => system.test(operatingSystem) && !isBefore(release, lacks)))
+    return `Docker has no ${version} for ${operatingSystem}: keep all nodes on one version, or move to a current Debian or Ubuntu`;
+  // A distribution has only its own version.
+  const lines = source?.kind === 'docker' ? pin : `\`source: { kind: docker }\` and ${pin}`;
+  const hasOtherPackages = packages !== undefined && !packages.includes('docker-ce');
+  return `write ${lines} under engine${hasOtherPackages ? ', and remove engine.packages' : ''}`;
+}

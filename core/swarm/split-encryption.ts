@@ -1,0 +1,24 @@
+/** Finds swarms whose nodes run versions of Docker that exchange no traffic on encrypted networks. */
+import { type ApiNetwork, type ApiNode, type ApiService } from '../docker/types';
+import { adviceFor } from '../engine/advice';
+import { canEncryptTogether, GOOD_RELEASE } from '../engine/known-faults';
+import { isUnencrypted, usesNetwork } from './encryption';
+import { isReady } from './membership/nodes';
+
+export const SAME_VERSION_FIX = `give all nodes one version: ${adviceFor(GOOD_RELEASE, { source: { kind: 'docker' } })}, and \`source: { kind: docker }\` if that has no source`;
+
+export function engineVersionOf({ Description }: ApiNode): string {
+  return Description.Engine.EngineVersion;
+}
+
+/** Returns a Ready node of each side; undefined if all Ready nodes understand each other. */
+export function splitAmong(nodes: readonly ApiNode[]): [ApiNode, ApiNode] | undefined {
+  const [first, ...rest] = nodes.filter(isReady);
+  const other = first && rest.find((node) => !canEncryptTogether(engineVersionOf(first), engineVersionOf(node)));
+  return first && other && [first, other];
+}
+
+export function encryptedServices(services: readonly ApiService[], networks: readonly ApiNetwork[]): ApiService[] {
+  const encrypted = networks.filter((network) => network.Driver === 'overlay' && !isUnencrypted(network));
+  return services.filter((service) => encrypted.some((network) => usesNetwork(service, network)));
+}
