@@ -111,7 +111,12 @@ export function prepareCopy(copy: string, packages: string): void {
 function installPackages(copy: string): void {
   // The revision may be older than the project's .npmrc.
   const permission = npmPermission(copy);
-  const options = ['--ignore-scripts', '--no-audit', ...(permission ? [`--${permission}=root`] : [])];
+  // From git, the package is built by a script. The preview runs the revision's code in any case.
+  const options = [
+    ...(permission === 'allow-git' ? [] : ['--ignore-scripts']),
+    '--no-audit',
+    ...(permission ? [`--${permission}=root`] : []),
+  ];
   execFileSync('npm', ['ci', ...options], { cwd: copy, stdio: 'pipe' });
 }
 
