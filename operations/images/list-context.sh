@@ -14,7 +14,10 @@ if [ ! -d "$copy" ]; then
 fi
 cd "$copy"
 # The digests of the last run count for the files that have the same stamp as then: ctime, inode and size.
-[ -s "$copy.stamps" ] && [ -s "$copy.digests" ] || : >"$copy.stamps" 3>"$copy.digests"
+if [ ! -s "$copy.stamps" ] || [ ! -s "$copy.digests" ]; then
+  : >"$copy.stamps"
+  : >"$copy.digests"
+fi
 touch . "$copy.stamps" "$copy.digests"
 find "$copies" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
 find . -mindepth 1 -fprintf "$copy.entries" '%y %m %P\0%l\0' -type f -printf '%C@/%i/%s %p\0' | sort -z >"$copy.next"
