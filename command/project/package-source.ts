@@ -5,7 +5,7 @@ import { valueAt } from '../../config/file/edit';
 import { PACKAGE } from '../../core/command-line';
 import { requireBytes } from '../../core/read-text';
 
-/** Returns the package's entry under `dependencies` in package.json; empty if there is none. */
+/** Returns the package's entry under `dependencies` in package.json, or an empty string. */
 export function packageSource(folder: string): string {
   const manifest = path.join(folder, 'package.json');
   const source =

@@ -44,8 +44,8 @@ export function planBuilds(builds: readonly StackBuild[], registry?: string): Bu
   const all = registry === undefined ? builds.map((build) => ({ ...build, image: '' })) : builds;
   const named = all.filter(({ image }) => image !== '');
   const unnamed = all.filter(({ image }) => image === '');
-  // Named images first: a service without a name shares the image of another one with the same settings.
   const keys = new Map<PlannedImage, string>();
+  // Named images first: a service without a name shares the image of another one with the same settings.
   for (const build of [...named, ...unnamed]) {
     const image = findOrAdd(plan, build, registry, keys);
     if (image) plan.runs[build.stack] = { ...plan.runs[build.stack], [build.service]: image.name };

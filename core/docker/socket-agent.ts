@@ -10,8 +10,8 @@ export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> & Partial<Pick<
 
 /**
  * Connections to keep. A forwarded one takes a round trip to open, and a stack is read with five requests at once.
- * A relayed one starts sudo and a docker client, which takes a
- * slow machine seconds, but it also holds their memory and one of few SSH sessions.
+ * A relayed one starts sudo and a docker client, which takes a slow machine seconds, but it also holds their memory
+ * and one of few SSH sessions.
  */
 const KEPT = { forwarded: 5, relayed: 3 };
 

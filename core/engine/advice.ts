@@ -11,8 +11,8 @@ export interface EngineOrigin {
 }
 
 /**
- * Systems for which Docker has stopped making packages, with the first version that they lack. Source: Docker documentation,
- * "Install Docker Engine".
+ * Systems for which Docker has stopped making packages, with the first version that they lack. Not checked against
+ * Docker's repository.
  */
 const ENDED: readonly { system: RegExp; lacks: Release }[] = [
   { system: /^Amazon Linux/, lacks: [0, 0] },

@@ -18,6 +18,11 @@ export function releaseOf(version: string): { major: number; minor?: number; pat
   };
 }
 
+/** Returns the Docker release of a package version: 28.5.2 for `5:28.5.2-1~debian.12~bookworm`. */
+export function shortVersion(version: string): string {
+  return /^(?:\d+:)?(\d+(?:\.\d+)*)/.exec(version)?.[1] ?? version;
+}
+
 export function isBefore(
   [major, minor, patch = 0]: Release,
   [otherMajor, otherMinor, otherPatch = 0]: Release,

@@ -2,7 +2,7 @@
 # Builds the context in FOLDER; the parameters are options of `docker build`.
 #   DOCKERFILE, RULES: the texts of the Dockerfile and of its ignore file, which needn't be in the context.
 #   BUILDKIT: 1 or 0.
-#   LOGINS: the text of a config.json to use in place of the user's; empty for that one.
+#   LOGINS: the text of a config.json to use in place of the user's; empty to use the user's.
 #   SECRETS: a line for each, with its id and its content in base64. Logins and secrets are only in memory, during the build.
 #   BASES: images that the engine pulls before the build. PULL: not empty to pull those that the machine has.
 set -euo pipefail

@@ -17,6 +17,7 @@ import { pipe } from './streams';
 /** Enough for the list of a million files. */
 const LIST_BYTES = 256 * 2 ** 20;
 
+/** Outdated digests that are always allowed, so that a small context with large files is seldom hashed anew. */
 const SPARE_DIGESTS = 1000;
 
 /**

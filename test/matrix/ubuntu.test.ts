@@ -1,6 +1,6 @@
 /**
  * Servers like those of a hosting company, in a project as `init` writes it. node1 and node2 have a docker.io like Ubuntu's
- * (tools/ubuntu-docker), and node3 has no Docker. Each test goes on from where the one before has left the swarm.
+ * (tools/ubuntu-docker), and node3 has no Docker. Each test goes on from where the previous test has left the swarm.
  * @steps
  */
 import * as path from 'node:path';

@@ -1,5 +1,6 @@
 /** Describes the changes of an engine for the preview. */
 import { isDeepStrictEqual } from 'node:util';
+import { shortVersion } from '../../../core/engine/release';
 import { keepsInstalled } from '../../../core/engine/source';
 import { withFix } from '../../../core/errors';
 import { type Existing, type PreviewInputs } from '../../protocol/resource';
@@ -60,11 +61,6 @@ function versionLines(
   return [
     `Docker ${shortVersion(installedVersion)} ${version === undefined ? 'is no longer held' : 'is held'} at this version`,
   ];
-}
-
-/** Returns the Docker release of a package version: 28.5.2 for `5:28.5.2-1~debian.12~bookworm`. */
-function shortVersion(version: string): string {
-  return /^(?:\d+:)?(\d+(?:\.\d+)*)/.exec(version)?.[1] ?? version;
 }
 
 function sourceLines({ source, packages }: PreviewInputs<EngineInputs>, before: EngineInputs): string[] {

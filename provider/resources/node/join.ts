@@ -1,6 +1,7 @@
 /** Makes a machine a node of the swarm, or adopts the node that it already is. */
 import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
 import { canEncryptTogether } from '../../../core/engine/known-faults';
+import { shortVersion } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
 import { isNameless } from '../../../core/swarm/membership/nodes';
 import { planJoin } from '../../../core/swarm/membership/plan';
@@ -74,13 +75,13 @@ async function assertCanEncrypt(
 ): Promise<void> {
   const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader);
   const { ServerVersion: own } = await api.info({ signal });
-  if (!leader || canEncryptTogether(own, engineVersionOf(leader))) return;
-  const theirs = engineVersionOf(leader);
+  const theirs = leader && engineVersionOf(leader);
+  if (theirs === undefined || canEncryptTogether(own, theirs)) return;
   throw new StepError({
     machine: name,
     step: 'joining the swarm',
     cause: `its Docker ${own} exchanges no traffic on encrypted networks with the swarm’s ${theirs}`,
-    fix: `${SAME_VERSION_FIX}; to keep the swarm’s Docker as it is, take the version ${theirs.replace(/[^\d.].*/, '')} instead`,
+    fix: `${SAME_VERSION_FIX}; to keep the swarm’s Docker as it is, take the version ${shortVersion(theirs)} instead`,
   });
 }
 

@@ -84,7 +84,7 @@ describe('what runs write', () => {
         jest.replaceProperty(process, 'env', { ...process.env, SWARM_CACHE: path.join(project, 'cache') });
       },
     ],
-  ])('is neither hashed nor sent if the context is %s', async (_, place, prepare) => {
+  ])('is neither hashed nor sent if the context is %s', async (name, place, prepare) => {
     const context = `${project}/${place}`;
     write({ 'Pulumi.home.yaml': '' });
     prepare();
@@ -99,11 +99,10 @@ describe('what runs write', () => {
       .map((one) => path.join(byPlugin.folder, one))
       .filter((one) => fs.lstatSync(one).isFile());
     const sentByPlugin = files.map((one) => fs.readFileSync(one, 'utf8')).join('');
-    for (const sent of [sentToNodes, sentByPlugin]) {
-      // An ignored Dockerfile goes to the nodes beside the archive.
-      expect(sent).toMatch(/FROM scratch|name: shop/);
-      expect(sent).not.toContain(SECRET);
-    }
+    // One case ignores the Dockerfile, which then goes to the nodes beside the archive.
+    expect(sentToNodes).toContain(name === 'the project, with !.state' ? 'name: shop' : 'FROM scratch');
+    expect(sentByPlugin).toContain('FROM scratch');
+    expect(sentToNodes + sentByPlugin).not.toContain(SECRET);
     expect([byPlugin.dockerfile, byPlugin.paths.filter((one) => one.includes('.state'))]).toEqual(['Dockerfile', []]);
   });
 
