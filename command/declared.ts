@@ -30,7 +30,7 @@ export function declaredIn(running: RunningEnvironment, isStateOpen = false): De
     https: httpsAmong(resources),
     pending: pendingAmong(resources),
     isOff: isSwitchedOff(running),
-    hasOpenRun: isStateOpen || hasOpenRun(running),
+    hasPendingRun: isStateOpen || hasOpenRun(running),
     isReplacingFilters: () =>
       (hasOldFilters ??= encryptedResourcesOf(running).some(
         ({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld,

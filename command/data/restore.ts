@@ -50,7 +50,7 @@ export function addRestore(program: Command): void {
 async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
   await changeVolume(target, request.volume, async (swarm, running) => {
     await restoreVolume(swarm, await readSnapshots(nodesWithBackups(running), running), request);
-    const { services } = await swarm.look();
+    const { services } = await swarm.snapshot();
     await requireServices(running, (name) =>
       services.some(({ Spec }) => Spec.Name === name && mounts(Spec, request.volume)),
     );

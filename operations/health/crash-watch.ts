@@ -9,28 +9,28 @@ import { lastOf } from '../../core/swarm/services/tasks';
 
 export class CrashWatch {
   private readonly history = new TaskHistory();
-  /** Ids of the tasks that had crashed at the first look. */
+  /** Ids of the tasks that had crashed in the first snapshot. */
   private earlierCrashes?: Set<string>;
   /** When each task that has started during the watch was first seen running, by id. The nodes' clocks may differ. */
   private readonly runningSince = new Map<string, number>();
-  /** Ids of the tasks that were running at the first look. */
+  /** Ids of the tasks that were running in the first snapshot. */
   private older?: Set<string>;
 
   /** @param isWanted by the name of a service */
   constructor(private readonly isWanted: (service: string) => boolean) {}
 
   /** @param now milliseconds since 1970 @returns the verdict for each service, by its name */
-  judge(look: SwarmSnapshot, now: number): Map<string, CrashVerdict> {
-    const tasks = this.history.add(look.tasks);
-    const running = look.tasks.filter(({ Status }) => Status.State === 'running').map(({ ID }) => ID);
+  judge(snapshot: SwarmSnapshot, now: number): Map<string, CrashVerdict> {
+    const tasks = this.history.add(snapshot.tasks);
+    const running = snapshot.tasks.filter(({ Status }) => Status.State === 'running').map(({ ID }) => ID);
     const { runningSince } = this;
     this.older ??= new Set(running);
     for (const id of running) if (!this.older.has(id) && !runningSince.has(id)) runningSince.set(id, now);
     const earlier = (this.earlierCrashes ??= new Set(tasks.filter(isCrash).map(({ ID }) => ID)));
-    const watched = look.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
-    const verdicts = judgeConvergence(watched, tasks, look.nodes).services.map(({ name, places }) => {
+    const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
+    const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places }) => {
       const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, earlier)] as const);
-      return [name, judgeCrashes(new Map(counted), now, { tasks: look.tasks, runningSince })] as const;
+      return [name, judgeCrashes(new Map(counted), now, { tasks: snapshot.tasks, runningSince })] as const;
     });
     return new Map(verdicts);
   }

@@ -40,7 +40,7 @@ export interface DeclaredEnvironment {
   /** True if `off` has stopped the services, and no `on` has followed. */
   isOff: boolean;
   /** True if a deployment is running now, or was killed. */
-  hasOpenRun: boolean;
+  hasPendingRun: boolean;
   /** Returns true if old port filters are still to be deleted, as after a failed release. */
   isReplacingFilters: () => boolean;
   /** Returns true if a complete deployment has succeeded since this time, in the format of RFC 3339. */

@@ -41,7 +41,7 @@ export function releaseNotices(
 }
 
 export function deploymentFindings(
-  { name: environment, stacks, hasOpenRun }: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'hasOpenRun'>,
+  { name: environment, stacks, hasPendingRun }: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'hasPendingRun'>,
   notices: readonly ReleaseNotice[],
   unfinished: UnfinishedDeployment | undefined,
 ): Finding[] {
@@ -61,7 +61,8 @@ export function deploymentFindings(
   const errors = others.flatMap(({ error }) => error ?? []).filter((error) => !error.endsWith(SEE_OTHER_NODE));
   if (others.length > 0) findings.push(problem(`the last deployment has left undone: ${listOf(others)}`, fix, errors));
   if (unfinished?.steps.length === 0) findings.push(problem('the last deployment was interrupted', up));
-  if (hasOpenRun) findings.push(problem('a deployment is running now, or was killed', `unless it is running: ${up}`));
+  if (hasPendingRun)
+    findings.push(problem('a deployment is running now, or was killed', `unless it is running: ${up}`));
   return findings;
 }
 

@@ -24,7 +24,7 @@ export interface MissingImage {
 
 /** A node that doesn't answer isn't listed: it has a finding of its own. @param isWanted by the name of a service */
 export async function readMissingImages(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   { machineOf, signal }: Pick<Investigation, 'machineOf' | 'signal'>,
   isWanted: (service: string) => boolean,
 ): Promise<MissingImage[]> {
@@ -43,11 +43,15 @@ export async function readMissingImages(
     answers.set(key, answer);
     return answer;
   };
-  const specs = look.services.map(({ Spec }) => Spec).filter((spec) => isWanted(spec.Name) && needsBuiltImage(spec));
+  const specs = snapshot.services
+    .map(({ Spec }) => Spec)
+    .filter((spec) => isWanted(spec.Name) && needsBuiltImage(spec));
   const results = specs.map(async (spec): Promise<MissingImage[]> => {
     const image = imageOf(spec);
     // Tasks are kept off a node that has missed the image while it was down.
-    const candidates = fittingNodes(spec, look.nodes).filter((node) => takesTasks(node) && !lacksImageOf(node, spec));
+    const candidates = fittingNodes(spec, snapshot.nodes).filter(
+      (node) => takesTasks(node) && !lacksImageOf(node, spec),
+    );
     const isLacking = await Promise.all(candidates.map((node) => lacks(node, image)));
     const nodes = candidates.filter((_, index) => isLacking[index]).map(nameOf);
     if (nodes.length === 0) return [];

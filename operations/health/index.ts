@@ -35,8 +35,8 @@ export interface Deployments {
 
 /** @throws NoManager */
 export async function readHealth(declared: DeclaredEnvironment, access: HealthAccess): Promise<Health> {
-  const [look, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
-  return examine(declared, deployments, look, access);
+  const [snapshot, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
+  return examine(declared, deployments, snapshot, access);
 }
 
 export async function readDeployments(declared: DeclaredEnvironment, access: SwarmAccess): Promise<Deployments> {
@@ -56,22 +56,26 @@ export async function readDeployments(declared: DeclaredEnvironment, access: Swa
 
 /** Judges nodes and services by a snapshot alone, which asks no machine. @param now milliseconds since 1970 */
 export function judgeSnapshot(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   declared: { nodes: Parameters<typeof judgeNodes>[1]; services: readonly DeclaredService[] },
   now = Date.now(),
 ): Observations {
-  const nodes = judgeNodes(look.nodes, declared.nodes);
-  return { managers: quorumAmong(look.nodes), nodes, services: judgeServices(declared.services, { look, nodes, now }) };
+  const nodes = judgeNodes(snapshot.nodes, declared.nodes);
+  return {
+    managers: quorumAmong(snapshot.nodes),
+    nodes,
+    services: judgeServices(declared.services, { snapshot, nodes, now }),
+  };
 }
 
 /** Asks all machines at the same time for what a snapshot of the swarm doesn't show, and returns the verdict. */
 export async function examine(
   declared: DeclaredEnvironment,
   { services: wanted, releases, unfinished }: Deployments,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   access: HealthAccess,
 ): Promise<Health> {
-  const swarm = judgeSnapshot(look, { nodes: declared.nodes, services: wanted });
+  const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: wanted });
   const names = new Set(wanted.map(({ name }) => name));
   const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
   // A login on a node that is down would only wait for its timeout.
@@ -84,22 +88,22 @@ export async function examine(
   const [nodes, services, missingImages, paused, reachability, filters, jobs, backups, certificates, routes] =
     await Promise.all([
       withMachines(swarm.nodes, declared.nodes, access),
-      withDiagnoses(swarm.services, look, access),
-      readMissingImages(look, access, (name) => names.has(name)),
-      readPausedTasks(look, access),
-      readReachability(look, declared.exposures, access),
+      withDiagnoses(swarm.services, snapshot, access),
+      readMissingImages(snapshot, access, (name) => names.has(name)),
+      readPausedTasks(snapshot, access),
+      readReachability(snapshot, declared.exposures, access),
       Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
-      readJobHealth(look, access),
+      readJobHealth(snapshot, access),
       Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
       readCertificates(declared.https, quick),
-      readRoutes(look, access),
+      readRoutes(snapshot, access),
     ]);
   const parts = {
     releases,
-    pending: pendingChanges(look, declared.nodes, declared.pending),
+    pending: pendingChanges(snapshot, declared.nodes, declared.pending),
     missingImages,
     paused,
-    ports: portStatuses(look, declared.exposures),
+    ports: portStatuses(snapshot, declared.exposures),
     reachability,
     filterProblems: filters.flat(),
     jobs,
@@ -108,9 +112,9 @@ export async function examine(
     routes,
   } satisfies Partial<Observations>;
   const present = Object.fromEntries(Object.entries(parts).filter(([, list]) => list.length > 0));
-  const specs = look.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
+  const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
   const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, advice);
-  return withSplit(health, await readSplitFindings(look, access));
+  return withSplit(health, await readSplitFindings(snapshot, access));
 }

@@ -35,11 +35,11 @@ export interface PortStatus {
  * @param declared the stacks of the environment, which all have the same rules or none
  */
 export function portStatuses(
-  look: Pick<SwarmSnapshot, 'services' | 'nodes'>,
+  snapshot: Pick<SwarmSnapshot, 'services' | 'nodes'>,
   declared: readonly Exposure[],
 ): PortStatus[] {
-  const running = runningPorts(look.services);
-  const hasMeshOverIPv6 = look.nodes.some(({ Description }) => {
+  const running = runningPorts(snapshot.services);
+  const hasMeshOverIPv6 = snapshot.nodes.some(({ Description }) => {
     const { major = 0, minor = 0 } = releaseOf(Description.Engine.EngineVersion) ?? {};
     return !isBefore([major, minor], MESH_OVER_IPV6);
   });

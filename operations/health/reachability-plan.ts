@@ -47,12 +47,14 @@ export interface Plan {
 
 /** Returns a plan for each node that is Ready. The routing mesh also serves on a drained one. */
 export function plansOf(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
   isWanted: (service: string) => boolean,
 ): Plan[] {
-  const all = look.services.flatMap((service) => (isWanted(service.Spec.Name) ? portsOf(service, look, declared) : []));
-  const nodes = look.nodes.filter(isReady).sort((one, other) => compareNames(nameOf(one), nameOf(other)));
+  const all = snapshot.services.flatMap((service) =>
+    isWanted(service.Spec.Name) ? portsOf(service, snapshot, declared) : [],
+  );
+  const nodes = snapshot.nodes.filter(isReady).sort((one, other) => compareNames(nameOf(one), nameOf(other)));
   return nodes.map((node, index): Plan => {
     const ports = all.filter(({ mode, tasks }) => mode !== 'host' || tasks.some((task) => task.node === node));
     const tried = sample(
@@ -69,14 +71,14 @@ export function plansOf(
   });
 }
 
-function portsOf(service: ApiService, look: SwarmSnapshot, declared: readonly Exposure[]): Port[] {
+function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonly Exposure[]): Port[] {
   const own = declared.flatMap(({ ports }) => ports.filter((port) => port.service === service.Spec.Name));
   if (own.length === 0 || isJob(service.Spec.Mode)) return [];
-  const tasks = look.tasks.flatMap((task): PortTask[] => {
+  const tasks = snapshot.tasks.flatMap((task): PortTask[] => {
     if (task.ServiceID !== service.ID || task.Status.State !== 'running' || task.DesiredState !== 'running') return [];
     const ingress = task.NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress);
     const address = ingress?.Addresses?.[0]?.replace(/\/.*/, '');
-    return runningTasks([task], look.nodes).map((running) => ({ ...running, address }));
+    return runningTasks([task], snapshot.nodes).map((running) => ({ ...running, address }));
   });
   if (tasks.length === 0) return [];
   const rules = declared.find((stack) => stack.rules)?.rules;

@@ -68,12 +68,12 @@ const PATIENT_CONNECTIONS = 3;
  * @param isWanted by the name of a service. Default: all
  */
 export async function readReachability(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
   ways: Ways,
   isWanted: (service: string) => boolean = () => true,
 ): Promise<PortReach[]> {
-  const plans = plansOf(look, declared, isWanted);
+  const plans = plansOf(snapshot, declared, isWanted);
   const probing = { ...ways, listenersOf: sharedListeners(ways) };
   const calls = new Map(
     plans.map(({ node, tried, direct }) => {

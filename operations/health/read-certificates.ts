@@ -52,7 +52,7 @@ async function readProxy(
     return isRunning ? { missing: true } : { unknown: `nothing listens on port ${HTTPS_PORT}` };
   };
   const certificates = sites.map(async ({ name, issuer }): Promise<CertificateHealth> => {
-    const served = await ssh.then((open) => ask(open, node, name, access.signal)).catch(explain);
+    const served = await ssh.then((connection) => ask(connection, node, name, access.signal)).catch(explain);
     const health = { name, node: node.name, issuer, ...judgeCertificate(served, Date.now()) };
     if (health.state === 'valid' || health.state === 'unknown' || issuer === 'own') return health;
     const reason = await (log ??= findTask().then((found) => logOf(found, access))).then(

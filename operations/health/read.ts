@@ -28,22 +28,22 @@ export async function readSnapshot(
   investigation: Investigation,
   cache?: Map<string, ApiTask['Status']>,
 ): Promise<SwarmSnapshot> {
-  const look = await readSwarm(investigation.onManager, investigation);
-  const lasting = new Set(look.services.filter(({ Spec }) => !isAnyJob(Spec)).map(({ ID }) => ID));
+  const snapshot = await readSwarm(investigation.onManager, investigation);
+  const lasting = new Set(snapshot.services.filter(({ Spec }) => !isAnyJob(Spec)).map(({ ID }) => ID));
   const matters = (task: ApiTask): boolean => lasting.has(task.ServiceID) && isRecent(task, Date.now());
-  const marked = await markUnhealthy(look.tasks.filter(matters), investigation, cache);
+  const marked = await markUnhealthy(snapshot.tasks.filter(matters), investigation, cache);
   const byId = new Map(marked.map((task) => [task.ID, task]));
-  return { ...look, tasks: look.tasks.map((task) => byId.get(task.ID) ?? task) };
+  return { ...snapshot, tasks: snapshot.tasks.map((task) => byId.get(task.ID) ?? task) };
 }
 
-export async function readJobHealth(look: SwarmSnapshot, access: SwarmAccess): Promise<JobHealth[]> {
-  const jobs = look.services
+export async function readJobHealth(snapshot: SwarmSnapshot, access: SwarmAccess): Promise<JobHealth[]> {
+  const jobs = snapshot.services
     .filter(({ Spec }) => isScheduled(Spec))
     .sort((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
   return Promise.all(
     jobs.map(async (job) => {
       const due = await access.onManager((manager) => dueOf(manager, job, access.signal));
-      const health = jobHealthOf(job, look.tasks, due, Date.now() / 1000);
+      const health = jobHealthOf(job, snapshot.tasks, due, Date.now() / 1000);
       return health.failedTask === undefined
         ? health
         : { ...health, log: await lastLogLines(health.failedTask, access) };
@@ -83,12 +83,12 @@ export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }:
 /** Looks for the causes of the services' problems and restarts. @returns the services, with a diagnosis where their tasks allow one */
 export function withDiagnoses(
   services: readonly ServiceHealth[],
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   investigation: Investigation,
 ): Promise<ServiceHealth[]> {
   return Promise.all(
     services.map(async (service): Promise<ServiceHealth> => {
-      const failing = failingService(service, look);
+      const failing = failingService(service, snapshot);
       return failing ? { ...service, diagnosis: await diagnose(failing, investigation) } : service;
     }),
   );

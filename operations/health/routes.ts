@@ -40,20 +40,20 @@ const MOST_NODES = 10;
 
 /** @param isWanted by the name of a service. Default: all */
 export async function readRoutes(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   ways: Ways,
   isWanted: (service: string) => boolean = () => true,
 ): Promise<RouteHealth[]> {
   const serviceNamed = (name: string): SwarmSnapshot['services'][number] | undefined =>
-    look.services.find(({ Spec }) => Spec.Name === name);
+    snapshot.services.find(({ Spec }) => Spec.Name === name);
   const tasksOf = (name: string): RunningTask[] => {
     const id = serviceNamed(name)?.ID;
     // A task that isn't healthy yet has no entry in swarm's DNS.
-    const own = look.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
-    return runningTasks(own, look.nodes);
+    const own = snapshot.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
+    return runningTasks(own, snapshot.nodes);
   };
   const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
-  const routes = routesAmong(look.services).filter(({ service }) => isWanted(service));
+  const routes = routesAmong(snapshot.services).filter(({ service }) => isWanted(service));
   const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
   const proxies = tasksOf(proxy).sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)));
   const sockets = new Map<string, Promise<TaskSockets | undefined>>();
@@ -62,7 +62,7 @@ export async function readRoutes(
     const probed = targets.map(([target, route]) => ({
       target,
       route,
-      probes: probesOf(route, tasksOf(route.service), from, look),
+      probes: probesOf(route, tasksOf(route.service), from, snapshot),
     }));
     const results = await connectFrom(
       from,
@@ -96,10 +96,10 @@ function probesOf(
   route: LabelledRoute,
   tasks: readonly RunningTask[],
   proxy: RunningTask,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
 ): Probe[] {
   const attachmentsOf = ({ container }: RunningTask): NonNullable<ApiTask['NetworksAttachments']> =>
-    look.tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === container)?.NetworksAttachments ?? [];
+    snapshot.tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === container)?.NetworksAttachments ?? [];
   const networks = new Set(attachmentsOf(proxy).map(({ Network }) => Network.ID));
   const onePerNode = [...new Map(tasks.map((task) => [task.node.ID, task])).values()].slice(0, MOST_NODES);
   const direct = onePerNode.flatMap((task) => {

@@ -56,7 +56,7 @@ export const PAUSED = 'its update is paused';
 const STOPPED_FOR_VOLUMES = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
 
 interface Surroundings {
-  look: SwarmSnapshot;
+  snapshot: SwarmSnapshot;
   nodes: readonly NodeHealth[];
   /** Milliseconds since 1970. */
   now: number;
@@ -64,17 +64,17 @@ interface Surroundings {
 
 /** Returns a row for each service of the swarm and each declared one, except for scheduled jobs that are as declared. */
 export function judgeServices(declared: readonly DeclaredService[], surroundings: Surroundings): ServiceHealth[] {
-  const { look } = surroundings;
+  const { snapshot } = surroundings;
   const byName = new Map(declared.map((service) => [service.name, service]));
-  const stateful = new Map(statefulServices(look).map((one) => [one.service, one]));
-  const tasks = groupTasks(look.tasks, ({ ServiceID }) => ServiceID);
-  const found = look.services.flatMap((service) => {
+  const stateful = new Map(statefulServices(snapshot).map((one) => [one.service, one]));
+  const tasks = groupTasks(snapshot.tasks, ({ ServiceID }) => ServiceID);
+  const found = snapshot.services.flatMap((service) => {
     const own = byName.get(service.Spec.Name);
     if (isScheduled(service.Spec)) return stoppedSchedule(service, own);
     const health = judgeTasks(service, tasks.get(service.ID) ?? [], stateful.get(service), surroundings);
     return own ? comparedWith(own, service, health) : health;
   });
-  const present = new Set(look.services.map(({ Spec }) => Spec.Name));
+  const present = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
   const missing = declared.filter(({ name }) => !present.has(name)).map(missingService);
   return [...found, ...missing].sort((one, other) => (one.name < other.name ? -1 : 1));
 }
@@ -97,10 +97,10 @@ function judgeTasks(
   service: ApiService,
   tasks: readonly ApiTask[],
   stateful: StatefulService | undefined,
-  { look, nodes, now }: Surroundings,
+  { snapshot, nodes, now }: Surroundings,
 ): ServiceHealth {
   const { Spec, UpdateStatus } = service;
-  const judged = convergenceOf(service, tasks, look);
+  const judged = convergenceOf(service, tasks, snapshot);
   const { name, running, desired, line, errors, suspect, places } = judged;
   const restarts = recentRestarts(places, now);
   const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
@@ -120,8 +120,8 @@ function judgeTasks(
     return failing([...loops, ...errors.filter((error) => !/ failed \d+ times$/.test(error))]);
   }
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
-  const drained = inMaintenance(health, service, look, nodes);
-  return drained ?? (needsDownNode(Spec, look.nodes) ? { ...health, waitsFor: 'node' } : health);
+  const drained = inMaintenance(health, service, snapshot, nodes);
+  return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
 }
 
 /** The run of a global job on a node that has left the swarm counts no more. */
@@ -163,11 +163,11 @@ function hasDoneItsWork(
 function inMaintenance(
   health: ServiceHealth,
   { Spec }: ApiService,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   nodes: readonly NodeHealth[],
 ): ServiceHealth | undefined {
   const constraints = Spec.TaskTemplate.Placement?.Constraints ?? [];
-  const ids = look.nodes.filter((node) => matchesConstraints(node, constraints)).map(({ ID }) => ID);
+  const ids = snapshot.nodes.filter((node) => matchesConstraints(node, constraints)).map(({ ID }) => ID);
   const fitting = nodes.filter(({ id = '' }) => ids.includes(id));
   const reasons = fitting.map(({ inactiveBy }) => inactiveBy);
   if (fitting.length === 0 || !reasons.every((by) => by === 'file' || by === 'hand')) return undefined;
@@ -181,18 +181,18 @@ function inMaintenance(
 }
 
 /** Returns what a diagnosis begins with; undefined if the problem isn't one of its tasks, or has its own explanation. */
-export function failingService(health: ServiceHealth, look: SwarmSnapshot): FailingService | undefined {
+export function failingService(health: ServiceHealth, snapshot: SwarmSnapshot): FailingService | undefined {
   const { name, failedTask, restarts, problems, state } = health;
   if (state !== undefined || (problems.length === 0 && !restarts)) return undefined;
-  const service = look.services.find(({ Spec }) => Spec.Name === name);
+  const service = snapshot.services.find(({ Spec }) => Spec.Name === name);
   if (!service || replicasBeforeStop(service.Spec) !== undefined) return undefined;
   const startingAt = (id?: string): FailingService => {
-    return { name, errors: [], suspect: look.tasks.find(({ ID }) => ID === id) };
+    return { name, errors: [], suspect: snapshot.tasks.find(({ ID }) => ID === id) };
   };
   if (problems.length === 0) return startingAt(restarts?.task);
   if (isStoppedJob(service.Spec)) return startingAt(failedTask);
-  const judged = judgeService(service, look.tasks, look.nodes);
-  const stateful = statefulServices(look).find((one) => one.service === service);
+  const judged = judgeService(service, snapshot.tasks, snapshot.nodes);
+  const stateful = statefulServices(snapshot).find((one) => one.service === service);
   return judged.suspect && !volumeProblem(judged, stateful).problems ? judged : undefined;
 }
 

@@ -103,13 +103,13 @@ export async function awaitHealth(
   const statuses = new Map<string, ApiTask['Status']>();
   const context = { signal: access.signal, status };
   return pollUntilDone({ step: 'the swarm', intervalMs: 1000 }, context, async (): Promise<Observation<Settled>> => {
-    const look = await readSnapshot(access, statuses);
-    const crashes = watch.judge(look, Date.now());
+    const snapshot = await readSnapshot(access, statuses);
+    const crashes = watch.judge(snapshot, Date.now());
     const repeated = [...crashes].flatMap(([name, one]) => (one.kind === 'repeated' ? { name, ...one } : []));
-    const swarm = judgeSnapshot(look, { nodes: declared.nodes, services: deployments.services });
+    const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: deployments.services });
     const early = repeated.length > 0 ? undefined : awaitedInSwarm(swarm, crashes);
     if (early !== undefined) return { pending: early };
-    const examined = await examine(declared, deployments, look, access);
+    const examined = await examine(declared, deployments, snapshot, access);
     const late = repeated.length > 0 ? undefined : awaitedOnMachines(examined);
     if (late !== undefined) return { pending: late };
     const found = await Promise.all(repeated.map((one) => crashFinding(one, access)));

@@ -47,7 +47,7 @@ export interface Health extends Observations {
 
 /** @param more findings from elsewhere, such as advice @param now milliseconds since 1970 */
 export function verdictOn(
-  declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasOpenRun'>,
+  declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasPendingRun'>,
   observed: Observations,
   more: readonly Finding[] = [],
   now = Date.now(),

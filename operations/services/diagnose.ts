@@ -48,8 +48,8 @@ export interface Diagnosis {
 /** Enough for the reason, few enough to keep a table visible. */
 const LOG_LINES = 5;
 
-/** Time for each look, as the node may be unreachable. */
-const LOOK_SECONDS = 15;
+/** Time limit for reading each piece of evidence, as the node may be unreachable. */
+const READ_SECONDS = 15;
 
 /** Evidence that can't be read is left out: the failure itself has to be reported in any case. */
 export async function diagnose(service: FailingService, investigation: Investigation): Promise<Diagnosis> {
@@ -59,10 +59,10 @@ export async function diagnose(service: FailingService, investigation: Investiga
     suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : [],
   ]);
   if (found) return { ...found, log };
-  const look = inspectCommand(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
+  const command = inspectCommand(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
   const unknown =
     suspect && !isEnded(suspect) && errors.length === 0 ? 'it may still be starting' : 'no further cause is known';
-  return { fix: fix ?? fixForErrors(errors) ?? `${unknown}; see: ${look}`, log };
+  return { fix: fix ?? fixForErrors(errors) ?? `${unknown}; see: ${command}`, log };
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */
@@ -75,10 +75,10 @@ export async function lastLogLines(task: string, ways: Pick<Investigation, 'onMa
 
 async function attempt<T>(
   { signal }: Pick<Investigation, 'signal'>,
-  look: (signal: AbortSignal) => Promise<T>,
+  read: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | undefined> {
   try {
-    return await within({ signal, seconds: LOOK_SECONDS }, look);
+    return await within({ signal, seconds: READ_SECONDS }, read);
   } catch {
     signal.throwIfAborted();
     return undefined;
@@ -129,13 +129,13 @@ async function findFullNetwork(
   onManager: RunOnManager,
   signal: AbortSignal,
 ): Promise<Cause | undefined> {
-  const [look, networks] = await Promise.all([
+  const [snapshot, networks] = await Promise.all([
     readSwarm(onManager, { signal }),
     onManager(({ api }) => api.networks({}, { signal })),
   ]);
-  const service = look.services.find(({ ID }) => ID === task.ServiceID);
+  const service = snapshot.services.find(({ ID }) => ID === task.ServiceID);
   // The service may have been rolled back since.
-  return service && fullNetwork({ ...service, Spec: { ...service.Spec, TaskTemplate: task.Spec } }, networks, look);
+  return service && fullNetwork({ ...service, Spec: { ...service.Spec, TaskTemplate: task.Spec } }, networks, snapshot);
 }
 
 /** Up to Docker 29.6, a task only says `No such image`. Then the registry is asked, and else the node's journal. */

@@ -48,8 +48,8 @@ export async function drainWithoutOverlap(
   context: StepContext,
   setDrained: () => Promise<void>,
 ): Promise<void> {
-  const look = await readSwarm(onManager, context);
-  const services = servicesToHaltForDrain(look, node.id);
+  const snapshot = await readSwarm(onManager, context);
+  const services = servicesToHaltForDrain(snapshot, node.id);
   // The halts come first: a run that is interrupted while they last finds the node not drained yet, and comes here again.
   await Promise.all(services.map((service) => halt(onManager, service, context, node.id)));
   try {
@@ -58,7 +58,7 @@ export async function drainWithoutOverlap(
     for (const { ID } of services) await resume(onManager, ID, context);
   }
   const isSlow = (task: ApiTask): boolean => task.NodeID === node.id && isSlowToStop(task.Spec);
-  const graces = look.tasks.filter(isSlow).map(({ Spec }) => graceSecondsOf(Spec));
+  const graces = snapshot.tasks.filter(isSlow).map(({ Spec }) => graceSecondsOf(Spec));
   if (graces.length === 0) return;
   await waitUntilEnded(node.name, graces, context, async () =>
     (await readUnfinished(onManager, { node: [node.id] }, context)).filter(isSlow),

@@ -32,11 +32,11 @@ export async function restartService(
   investigation?: Investigation,
 ): Promise<ServiceConvergence | undefined> {
   const { Name: name, Labels } = Spec;
-  const look = await readSwarm(onManager, context);
-  if (investigation) await provideImage(Spec, look.nodes, investigation, context);
+  const snapshot = await readSwarm(onManager, context);
+  if (investigation) await provideImage(Spec, snapshot.nodes, investigation, context);
   const isThisOne: Selection = ({ service }) => service.ID === id;
   // Swarm chooses a node for each new task, and would leave local volumes behind.
-  const stateful = servicesToHold(look).filter(isThisOne);
+  const stateful = servicesToHold(snapshot).filter(isThisOne);
   for (const { nodes, volumes } of stateful)
     context.info(`stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   if (stateful.length > 0) await hold(onManager, stateful, context);
@@ -53,7 +53,7 @@ export async function restartService(
       stack: Labels?.[STACK_LABEL],
       services: new Set([name]),
       touched: new Map([[id, service.Version.Index]]),
-      before: new Set(look.tasks.map(({ ID }) => ID)),
+      before: new Set(snapshot.tasks.map(({ ID }) => ID)),
       limitSeconds,
       lasting: true,
       investigation,

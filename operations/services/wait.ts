@@ -29,7 +29,7 @@ export interface ServicesToWaitFor extends ProgressOptions {
 }
 
 /** Milliseconds between two reads of the tasks, as the Engine API has no events for them. */
-const LOOK_INTERVAL = 400;
+const POLL_INTERVAL_MS = 400;
 
 /**
  * Warns of each service that has got over a crash, if the services have to last.
@@ -44,7 +44,7 @@ export async function waitForServices(
   const { before } = terms;
   const statuses = new Map<string, ApiTask['Status']>();
   let hasCrashed = false;
-  const outcome = await pollUntilDone({ step: 'its services', intervalMs: LOOK_INTERVAL }, context, async () => {
+  const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.
     const view = await (stack === undefined || hasCrashed
       ? readSwarm(onManager, context)

@@ -62,16 +62,16 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
     planRollback(to, await onManager((manager) => readRunningStack(manager, stack, signal)));
   const mark = (number?: number): Promise<void> =>
     onManager((manager) => markRolledBack(manager, stack, number, context));
-  const [look, logins, { specs: changing }] = await Promise.all([
+  const [snapshot, logins, { specs: changing }] = await Promise.all([
     readSwarm(onManager, context),
     onManager((manager) => loginsFor(manager, registries, context)),
     plan(),
   ]);
   const isChanging = ({ service }: StatefulService): boolean => changing.some(({ Name }) => Name === service.Spec.Name);
   // Swarm chooses a node for each new task, and would leave local volumes behind.
-  await hold(onManager, servicesToHold(look).filter(isChanging), context);
+  await hold(onManager, servicesToHold(snapshot).filter(isChanging), context);
   const waiting = new Set<string>();
-  for (const stateful of statefulServices(look).filter(isChanging)) {
+  for (const stateful of statefulServices(snapshot).filter(isChanging)) {
     const { Spec } = stateful.service;
     const reason = reasonToWait(Spec, stateful);
     if (reason === undefined) continue;
@@ -80,7 +80,7 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
   }
   // The holds are part of the specs.
   const { specs: held, removed } = await plan();
-  const toPlace = { environment, stack, specs: held, nodes: look.nodes };
+  const toPlace = { environment, stack, specs: held, nodes: snapshot.nodes };
   const { specs } = await placeDuringOutage(toPlace, onManager, context);
   const waves = to.waves.filter((wave) => specs.some(({ Name }) => wave.includes(Name)));
   const isUnwanted = ({ Spec }: { Spec: { Name: string } }): boolean => removed.includes(Spec.Name);

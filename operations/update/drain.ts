@@ -117,13 +117,13 @@ function previousAvailability(spec: ApiNode['Spec']): ApiNode['Spec']['Availabil
 
 /** A paused node keeps its tasks, but starts none. */
 function assertServicesCanReturn(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   nodeId: string,
   machine: string,
   running: ReadonlySet<string>,
 ): void {
-  if (look.nodes.find(({ ID }) => ID === nodeId)?.Spec.Availability !== 'pause') return;
-  const stranded = servicesToHold(look)
+  if (snapshot.nodes.find(({ ID }) => ID === nodeId)?.Spec.Availability !== 'pause') return;
+  const stranded = servicesToHold(snapshot)
     .filter(withDataOn(nodeId))
     .filter(({ service }) => running.has(service.ID));
   if (stranded.length === 0) return;

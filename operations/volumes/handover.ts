@@ -26,12 +26,12 @@ import { type VolumeSwarm } from './swarm';
 export async function stopUsers(
   { onManager, context }: VolumeSwarm,
   handover: Handover,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
 ): Promise<void> {
   const names = stoppingServices(handover);
   if (names.length === 0) return;
   context.info(`stopping ${names.join(', ')}`);
-  await hold(onManager, servicesToHold(look).filter(among(handover)), context);
+  await hold(onManager, servicesToHold(snapshot).filter(among(handover)), context);
   await stopServices(onManager, names, context, (spec) =>
     withReplicasBeforeStop(stopped(spec), replicasBeforeStop(spec) ?? spec.Mode.Replicated?.Replicas ?? 1),
   );
@@ -53,7 +53,7 @@ export async function switchCopies(
 export async function startUsers(swarm: VolumeSwarm, handover: Handover): Promise<void> {
   const { onManager, context } = swarm;
   const services = new Set(stoppingServices(handover));
-  const before = new Set((await swarm.look()).tasks.map(({ ID }) => ID));
+  const before = new Set((await swarm.snapshot()).tasks.map(({ ID }) => ID));
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
   const wait = { services, before, touched: new Map(), limitSeconds: DEFAULT_CONVERGE_SECONDS, lasting: true };
   const convergence = await waitForServices(wait, onManager, context);

@@ -32,8 +32,8 @@ export function withDataOn(nodeId: string): Selection {
 }
 
 /** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned or held. */
-export function servicesToHold(look: SwarmSnapshot): StatefulService[] {
-  return statefulServices(look).filter(
+export function servicesToHold(snapshot: SwarmSnapshot): StatefulService[] {
+  return statefulServices(snapshot).filter(
     ({ service, nodes }) => mayBeRescheduled(service.Spec) && !isScaledByHalt(service.Spec) && nodes.length > 0,
   );
 }
@@ -47,11 +47,11 @@ export function pauseNotice({ service, volumes, nodes }: StatefulService): strin
 /** Announces and holds the services with data on a node that is about to be drained. @returns their names */
 export async function holdOnNode(
   onManager: RunOnManager,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   nodeId: string,
   context: Context & Pick<StepContext, 'warn'>,
 ): Promise<string[]> {
-  const services = servicesToHold(look).filter(withDataOn(nodeId));
+  const services = servicesToHold(snapshot).filter(withDataOn(nodeId));
   for (const stateful of services) context.warn(pauseNotice(stateful));
   await hold(onManager, services, context);
   return services.map(({ service }) => service.Spec.Name);
@@ -99,9 +99,11 @@ export async function release(
   const deadline = Date.now() + waitSeconds * 1000;
   const wait = { step: 'services to run with their volumes', intervalMs: 500 };
   const running = await pollUntilDone(wait, context, async (): Promise<Observation<StatefulService[]>> => {
-    const look = await readSwarm(onManager, context);
-    const due = servicesToHold(look).filter(isSelected).filter(mayBeReleased);
-    const starting = due.filter(({ service }) => !judgeConvergence([service], look.tasks, look.nodes).converged);
+    const snapshot = await readSwarm(onManager, context);
+    const due = servicesToHold(snapshot).filter(isSelected).filter(mayBeReleased);
+    const starting = due.filter(
+      ({ service }) => !judgeConvergence([service], snapshot.tasks, snapshot.nodes).converged,
+    );
     if (starting.length === 0 || Date.now() >= deadline) return { done: due.filter((one) => !starting.includes(one)) };
     return { pending: starting.map(({ service }) => service.Spec.Name).join(', ') };
   });

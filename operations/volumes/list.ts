@@ -53,8 +53,8 @@ export async function listVolumes(
   only?: string,
 ): Promise<VolumeList> {
   const isListed = (volume: string): boolean => volume === (only ?? volume) && !ANONYMOUS.test(volume);
-  const look = await swarm.look();
-  const found = await swarm.volumesOn(look.nodes);
+  const snapshot = await swarm.snapshot();
+  const found = await swarm.volumesOn(snapshot.nodes);
   const problems = found.flatMap(({ node, failure }) =>
     failure === undefined
       ? []
@@ -62,10 +62,10 @@ export async function listVolumes(
   );
   const [snapshots, copies, kept] = await Promise.all([
     readBackups().catch((error: unknown) => void problems.push(messageOf(error))),
-    Promise.all(found.map((volumes) => copiesOn(swarm, volumes, look, isListed))),
+    Promise.all(found.map((volumes) => copiesOn(swarm, volumes, snapshot, isListed))),
     Promise.all(found.map((volumes) => keptOn(swarm, volumes, isListed))),
   ]);
-  const all = [...copies.flat(), ...lostCopies(look)].filter(({ volume }) => isListed(volume)).sort(byName);
+  const all = [...copies.flat(), ...lostCopies(snapshot)].filter(({ volume }) => isListed(volume)).sort(byName);
   return {
     copies: all.map((copy) => ({ ...copy, ...lastBackupOf(copy, all, snapshots) })),
     kept: kept.flat().sort(byName),
@@ -98,17 +98,19 @@ async function keptOn(
 async function copiesOn(
   swarm: VolumeSwarm,
   { node, volumes, failure }: NodeVolumes,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   isListed: (volume: string) => boolean,
 ): Promise<Unsaved[]> {
   const describe = (volume: string, bytes: number | null = null): Unsaved => ({
     volume,
     node: swarm.nameOf(node),
     bytes,
-    ...usageOf(volume, node, look),
+    ...usageOf(volume, node, snapshot),
   });
   if (failure !== undefined) {
-    const inUse = statefulServices(look).flatMap((stateful) => (stateful.nodes.includes(node) ? stateful.volumes : []));
+    const inUse = statefulServices(snapshot).flatMap((stateful) =>
+      stateful.nodes.includes(node) ? stateful.volumes : [],
+    );
     return [...new Set(inUse)].map((volume) => describe(volume));
   }
   const named = volumes.filter(({ Name }) => isListed(Name));
@@ -125,21 +127,21 @@ async function copiesOn(
   ];
 }
 
-function usageOf(volume: string, node: ApiNode, look: SwarmSnapshot): Pick<VolumeCopy, 'services' | 'state'> {
-  const users = look.services
-    .filter((service) => mounts(service.Spec, volume) && nodesWithDataOf(service, look).includes(node))
+function usageOf(volume: string, node: ApiNode, snapshot: SwarmSnapshot): Pick<VolumeCopy, 'services' | 'state'> {
+  const users = snapshot.services
+    .filter((service) => mounts(service.Spec, volume) && nodesWithDataOf(service, snapshot).includes(node))
     .map(({ Spec }) => Spec);
   const services = users.map(({ Name }) => Name).sort();
   if (users.length === 0) {
-    const live = liveNodes(volume, look);
+    const live = liveNodes(volume, snapshot);
     return { services, state: live.length === 0 || live.includes(node) ? 'unused' : 'old copy' };
   }
   if (users.some((spec) => disposableOf(spec).includes(volume))) return { services, state: 'disposable' };
   return { services, state: users.every((spec) => pinOf(spec)?.kind === 'pinned') ? 'pinned' : 'not pinned' };
 }
 
-function lostCopies(look: SwarmSnapshot): Unsaved[] {
-  return statefulServices(look).flatMap(({ service: { Spec }, volumes, nodes }) => {
+function lostCopies(snapshot: SwarmSnapshot): Unsaved[] {
+  return statefulServices(snapshot).flatMap(({ service: { Spec }, volumes, nodes }) => {
     const hostnames = nodes.length === 0 ? (pinOf(Spec)?.hostnames ?? []) : [];
     return hostnames.flatMap((node) =>
       volumes.map((volume): Unsaved => ({ volume, node, bytes: null, services: [Spec.Name], state: 'lost' })),

@@ -23,33 +23,33 @@ export interface Move {
 
 /** @throws StepError; if the copying fails, the services run on the old copy again */
 export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move): Promise<void> {
-  const look = await swarm.look();
-  const target = swarm.nodeNamed(to, look);
-  const found = await swarm.volumesOn(look.nodes);
-  const copies = nodesWithCopy(volume, found, look);
-  const source = from === undefined ? sourceOf(look, volume, copies) : swarm.nodeNamed(from, look);
+  const snapshot = await swarm.snapshot();
+  const target = swarm.nodeNamed(to, snapshot);
+  const found = await swarm.volumesOn(snapshot.nodes);
+  const copies = nodesWithCopy(volume, found, snapshot);
+  const source = from === undefined ? sourceOf(snapshot, volume, copies) : swarm.nodeNamed(from, snapshot);
   // If several copies are live, one of them moves. Any other copy that is chosen replaces them all.
-  const movesLiveCopy = source !== target && liveNodes(volume, look).includes(source);
-  const handover = planHandover(look, volume, target, (node) => !movesLiveCopy || node === source);
+  const movesLiveCopy = source !== target && liveNodes(volume, snapshot).includes(source);
+  const handover = planHandover(snapshot, volume, target, (node) => !movesLiveCopy || node === source);
   const originals = handover.volumes.map((name) => copyOn(swarm, source, name, found));
   if (source === target) {
     swarm.context.info(`is on ${to}`);
-    if (handover.moving.length > 0) await stopUsers(swarm, handover, look);
+    if (handover.moving.length > 0) await stopUsers(swarm, handover, snapshot);
   } else {
-    const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, look).includes(target));
+    const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, snapshot).includes(target));
     if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
     const [sender, receiver] = await Promise.all([swarm.connect(source), swarm.connect(target)]);
-    await stopAndCopy(swarm, { sender, receiver, originals }, handover, look);
+    await stopAndCopy(swarm, { sender, receiver, originals }, handover, snapshot);
   }
   await switchCopies(swarm, handover);
   await startUsers(swarm, handover);
 }
 
 /** @throws StepError if there is no such volume, or it isn't local */
-function nodesWithCopy(volume: string, found: readonly NodeVolumes[], look: SwarmSnapshot): ApiNode[] {
+function nodesWithCopy(volume: string, found: readonly NodeVolumes[], snapshot: SwarmSnapshot): ApiNode[] {
   const all = found.flatMap(({ node, volumes }) => volumes.map((copy) => ({ ...copy, node })));
   const copies = all.filter(({ Name }) => Name === volume);
-  if (copies.length + usersOf([volume], look).length + liveNodes(volume, look).length === 0) {
+  if (copies.length + usersOf([volume], snapshot).length + liveNodes(volume, snapshot).length === 0) {
     const meant = nearest(
       volume,
       all.map(({ Name }) => Name),
@@ -81,7 +81,7 @@ async function stopAndCopy(
   swarm: VolumeSwarm,
   transfer: Transfer,
   handover: Handover,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
 ): Promise<void> {
   const { sender, receiver, originals } = transfer;
   const { context } = swarm;
@@ -90,7 +90,7 @@ async function stopAndCopy(
   const stage = `${(await receiver.api.info({ signal })).DockerRootDir}/moving`;
   const bytes = await assertRoom(transfer, stage, signal);
   try {
-    await stopUsers(swarm, handover, look);
+    await stopUsers(swarm, handover, snapshot);
     context.info(`copying ${handover.volumes.join(', ')} from ${sender.name} to ${receiver.name}, ${sizeText(bytes)}`);
     for (const { Name, Mountpoint } of originals) {
       for (const machine of [sender, receiver]) await assertUnused(machine, Name, signal);

@@ -35,9 +35,9 @@ export interface Removal {
 /** Changes nothing. @throws StepError if there is nothing to remove, or it is in use */
 export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): Promise<Removal[]> {
   const { volume, kept = false, declared } = request;
-  const look = await swarm.look();
-  const named = request.node === undefined ? undefined : swarm.nodeNamed(request.node, look);
-  const found = await swarm.volumesOn(look.nodes);
+  const snapshot = await swarm.snapshot();
+  const named = request.node === undefined ? undefined : swarm.nodeNamed(request.node, snapshot);
+  const found = await swarm.volumesOn(snapshot.nodes);
   const chosen = found.filter(({ node }) => node === (named ?? node));
   const unknown = chosen.find(({ failure }) => failure !== undefined);
   if (unknown) {
@@ -45,8 +45,8 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
     throw refusal(volume, cause, 'bring it back, or name another node');
   }
   const copies = found.filter((one) => has(one, volume)).map(({ node }) => node);
-  if (kept) assertSettled(volume, look);
-  else if (chosen.some((one) => has(one, volume))) assertUnused({ volume, copies, named, declared }, look);
+  if (kept) assertSettled(volume, snapshot);
+  else if (chosen.some((one) => has(one, volume))) assertUnused({ volume, copies, named, declared }, snapshot);
   const planned = chosen.filter((one) => kept || has(one, volume)).map((one) => planOn(swarm, one, request));
   const removals = (await Promise.all(planned)).filter((one) => one.includesVolume || one.folders.length > 0);
   if (removals.length > 0) return removals.sort((one, other) => one.node.localeCompare(other.node));
@@ -84,9 +84,9 @@ async function planOn(
 export async function removeCopies(swarm: VolumeSwarm, volume: string, removals: readonly Removal[]): Promise<void> {
   const { context } = swarm;
   const { signal } = context;
-  const look = await swarm.look();
+  const snapshot = await swarm.snapshot();
   for (const { node: name, includesVolume, folders, containers } of removals) {
-    const node = swarm.nodeNamed(name, look);
+    const node = swarm.nodeNamed(name, snapshot);
     const { api, ssh } = await swarm.connect(node);
     for (const folder of folders) {
       await runOnFiles(ssh, 'discard', [folder], signal);
@@ -100,7 +100,7 @@ export async function removeCopies(swarm: VolumeSwarm, volume: string, removals:
     context.info(`removed on ${name}`);
   }
   // If only an old copy is gone, the live one still needs its image.
-  if (removals.some(({ includesVolume }) => includesVolume) && liveNodes(volume, await swarm.look()).length === 0)
+  if (removals.some(({ includesVolume }) => includesVolume) && liveNodes(volume, await swarm.snapshot()).length === 0)
     await swarm.onManager(({ api }) => endHandovers(api, [`volume ${volume}`], signal));
 }
 

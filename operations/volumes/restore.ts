@@ -34,7 +34,7 @@ export async function restoreVolume(
   const { signal } = context;
   // Refuses a mistyped name before it asks for a node.
   backupsOf(snapshots, request);
-  const { target, handover: planned } = await plan(swarm, await swarm.look(), request);
+  const { target, handover: planned } = await plan(swarm, await swarm.snapshot(), request);
   const node = swarm.nameOf(target);
   const backups = planned.volumes.map((volume) => chooseBackup(snapshots, { ...request, node }, volume));
   const { ssh } = await swarm.connect(target);
@@ -44,12 +44,12 @@ export async function restoreVolume(
     await fetchVolume(ssh, id, backup, signal);
   }
   // A download may take hours.
-  const look = await swarm.look();
-  const { handover } = await plan(swarm, look, { ...request, node });
+  const snapshot = await swarm.snapshot();
+  const { handover } = await plan(swarm, snapshot, { ...request, node });
   if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
     throw refusal(request.volume, 'its services have changed during the download', 'run it again');
   }
-  await stopUsers(swarm, handover, look);
+  await stopUsers(swarm, handover, snapshot);
   for (const backup of backups) {
     const kept = await placeVolume(ssh, id, backup, signal).catch((error: unknown) => {
       context.warn('its services stay stopped, as its files may be incomplete: run this command again');
@@ -66,15 +66,15 @@ export async function restoreVolume(
 
 async function plan(
   swarm: VolumeSwarm,
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   { volume, node }: VolumeRestore,
 ): Promise<{ target: ApiNode; handover: Handover }> {
-  const named = node === undefined ? undefined : swarm.nodeNamed(node, look);
-  const live = liveNodes(volume, look);
-  const copies = (await swarm.volumesOn(look.nodes)).flatMap(({ node: at, volumes }) =>
+  const named = node === undefined ? undefined : swarm.nodeNamed(node, snapshot);
+  const live = liveNodes(volume, snapshot);
+  const copies = (await swarm.volumesOn(snapshot.nodes)).flatMap(({ node: at, volumes }) =>
     volumes.filter(({ Name }) => Name === volume).map((copy) => ({ ...copy, at })),
   );
-  const stopping = usersOf([volume], look);
+  const stopping = usersOf([volume], snapshot);
   const declared = stopping.flatMap(({ Spec }) => volumeMounts(Spec)).filter((mount) => mount.volume === volume);
   if (!copies.every(isLocal) || !declared.every((mount) => mount.isLocal)) {
     // Elsewhere, the volume would get its options from the backup, which may be of a local one.
@@ -92,12 +92,12 @@ async function plan(
   // Among several live copies, the restored one only replaces those that are down.
   const isReplaced = (other: ApiNode): boolean =>
     !live.includes(target) && live.includes(other) && (live.length === 1 || !isReady(other));
-  const handover = planHandover(look, volume, target, isReplaced);
+  const handover = planHandover(snapshot, volume, target, isReplaced);
   if (stopping.length > 0 && !live.includes(target) && handover.moving.length === 0) {
     throw refusal(volume, `its services run on ${nodesText(live)}`, 'restore it on one of these');
   }
   const intact = handover.volumes.find(
-    (other) => other !== volume && liveNodes(other, look).filter(isReplaced).some(isReady),
+    (other) => other !== volume && liveNodes(other, snapshot).filter(isReplaced).some(isReady),
   );
   if (intact) {
     throw refusal(

@@ -33,7 +33,7 @@ export class VolumeSwarm {
     return new VolumeSwarm(this.access, this.machines, this.managers, context, this.environment);
   }
 
-  look(): Promise<SwarmSnapshot> {
+  snapshot(): Promise<SwarmSnapshot> {
     return readSwarm(this.onManager, this.context);
   }
 

@@ -12,7 +12,7 @@ type Declared = Partial<Parameters<typeof judgeSnapshot>[1] & Parameters<typeof 
 /** By default, the environment `home` declares the nodes of the snapshot, and no services. */
 export function healthOf(look: SwarmSnapshot, declared: Declared = {}, now = Date.now()): Health {
   const nodes = look.nodes.map((node) => ({ name: nameOf(node), address: addressOf(node), role: node.Spec.Role }));
-  const all = { name: 'home', nodes, services: [], stacks: [], isOff: false, hasOpenRun: false, ...declared };
+  const all = { name: 'home', nodes, services: [], stacks: [], isOff: false, hasPendingRun: false, ...declared };
   return verdictOn(all, judgeSnapshot(look, all, now), [], now);
 }
 

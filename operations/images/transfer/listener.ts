@@ -72,7 +72,7 @@ export async function listenOn(
   };
   const close = (): void => {
     listener.isOpen = false;
-    for (const open of [...connections.values(), stream]) open.destroy();
+    for (const channel of [...connections.values(), stream]) channel.destroy();
   };
   // The clients on the machine notice a failure, and report it.
   relay().then(close, close);

@@ -91,7 +91,7 @@ describe('a declared service', () => {
   it('whose fix is an up says first that this would end a rollback', () => {
     const observed = healthOf(web([]), { services: [declare('home_web', 1)] });
     const releases = [{ stack: 'home', state: 'rolled back', release: 1 } as const];
-    const declared = { name: 'home', stacks: [], isOff: false, hasOpenRun: false };
+    const declared = { name: 'home', stacks: [], isOff: false, hasPendingRun: false };
     expect(verdictOn(declared, { ...observed, releases }).findings[0]?.fix).toMatch(/^revert or fix the files of home/);
   });
 
@@ -260,7 +260,7 @@ describe('after a failed deployment or a rollback', () => {
     const stacks = [{ ...stack, hasFailed }];
     const notices = releaseNotices(stacks, new Map([['home', { releases, rolledBackTo }]]), steps);
     const unfinished = steps && { time: '', steps };
-    return deploymentFindings({ name: 'home', stacks, hasOpenRun: false }, notices, unfinished).map(findingText);
+    return deploymentFindings({ name: 'home', stacks, hasPendingRun: false }, notices, unfinished).map(findingText);
   };
 
   it('the services of the release that runs are the declared ones', () => {

@@ -45,7 +45,7 @@ beforeEach(async () => {
   }
   containers = [];
   const [name = ''] = app.copies();
-  const { api, ssh } = await swarm.connect(swarm.nodeNamed(name, await swarm.look()));
+  const { api, ssh } = await swarm.connect(swarm.nodeNamed(name, await swarm.snapshot()));
   const info = await api.info();
   api.info = () => Promise.resolve({ ...info, DockerRootDir: root });
   api.allContainers = () => Promise.resolve(containers);

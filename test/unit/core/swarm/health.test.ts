@@ -71,7 +71,7 @@ describe('a swarm', () => {
     expect(health.services).toMatchObject([{ running: 2, desired: 3, failedTask: failed.ID }]);
     const diagnosis = { log: ['no database', 'ending'], fix: 'start it' };
     const services = health.services.map((service) => ({ ...service, diagnosis }));
-    const declared = { name: 'home', stacks: [], isOff: false, hasOpenRun: false };
+    const declared = { name: 'home', stacks: [], isOff: false, hasPendingRun: false };
     expect(healthText('home', verdictOn(declared, { ...health, services }))).toContain(
       [
         'home_web: 2/3 running',
