@@ -8,7 +8,7 @@ import { withLogRotation } from '../../core/engine/daemon-file';
 import { StepError } from '../../core/errors';
 import { isRecord, mapValues } from '../../core/records';
 import { cluster } from '../../core/settings/cluster';
-import { DECLARING } from '../../core/state/import-source';
+import { COMPOSE_INPUTS } from '../../core/state/compose-inputs';
 import { childPath, containsUnknown, UNKNOWN, type PropertyMap, type Value } from '../../core/state/values';
 import { maskFor } from '../../provider/protocol/masking';
 import { type AnyResource, type Diff } from '../../provider/protocol/resource';
@@ -100,7 +100,7 @@ function askProvider(
   const { changes } = kind.diff(old, news, { urn, secretPaths, warn: () => undefined });
   // A setting of a service is unknown as a whole if it contains the digest of an image.
   if (Object.keys(changes).length === 0 && containsUnknown(later.model)) {
-    undecided.push(...DECLARING.filter((key) => !isDeepStrictEqual(earlier[key], later[key])));
+    undecided.push(...COMPOSE_INPUTS.filter((key) => !isDeepStrictEqual(earlier[key], later[key])));
   }
   const isReplaced = Object.values(changes).some(({ replace }) => replace);
   return {

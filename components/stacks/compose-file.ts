@@ -1,7 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import {
-  areEnvFilesOpen,
-  areMountsOpen,
+  areEnvFilesUnknown,
+  areMountsUnknown,
   besideCompose,
   type ComposeFiles,
   loadComposeFiles,
@@ -55,7 +55,7 @@ export function referencedTexts({ now, later }: ComposeSources, kind: TextKind):
       if ('failure' in read && read.kind === undefined) throw fileError(compose, file, read.failure);
     return ifAny(textsOf(referenced[kind]));
   };
-  return now.isOpen || (kind === 'envFiles' && areEnvFilesOpen(now)) ? later(textsIn) : textsIn(now);
+  return now.isUnknown || (kind === 'envFiles' && areEnvFilesUnknown(now)) ? later(textsIn) : textsIn(now);
 }
 
 /** Lists the mounted files; undefined if there are none. @throws RunError if a path can't be listed */
@@ -68,7 +68,7 @@ export function mountedFilesOf({
       throw new pulumi.RunError(problems.map(formatProblem).join('\n'));
     return ifAny(listingsOf(mounted));
   };
-  return now.isOpen || areMountsOpen(now) ? later(filesIn) : filesIn(now);
+  return now.isUnknown || areMountsUnknown(now) ? later(filesIn) : filesIn(now);
 }
 
 /** Returns undefined for an empty object, so that the stack resource doesn't store it. */
@@ -82,14 +82,14 @@ export function ifAny<Given extends object>(given: Given): Given | undefined {
  * @throws RunError if a file can't be read
  */
 export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi.Input<Texts> {
-  const open = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
+  const unknownPlaces = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
   const objectsOf = ({ model }: Parsed): Record<string, FileObjectModel> => model?.[kind] ?? {};
-  if (open.some((place) => place.length < 2) || areMountsOpen(now))
+  if (unknownPlaces.some((place) => place.length < 2) || areMountsUnknown(now))
     return later((whole) => contentsIn(whole.compose, objectsOf(whole)));
-  const openKeys = new Set(open.filter(([, , part = 'file']) => part === 'file').map(([, key]) => key));
+  const unknownKeys = new Set(unknownPlaces.filter(([, , part = 'file']) => part === 'file').map(([, key]) => key));
   const objects = Object.entries(objectsOf(now));
   const unknown = objects
-    .filter(([key]) => openKeys.has(key))
+    .filter(([key]) => unknownKeys.has(key))
     .map(([key]): [string, pulumi.Output<string>] => [
       key,
       later((whole) => {
@@ -97,7 +97,7 @@ export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi
         return file === undefined ? '' : contentOf(whole.compose, key, file);
       }),
     ]);
-  const known = Object.fromEntries(objects.filter(([key]) => !openKeys.has(key)));
+  const known = Object.fromEntries(objects.filter(([key]) => !unknownKeys.has(key)));
   return { ...contentsIn(now.compose, known), ...Object.fromEntries(unknown) };
 }
 
@@ -120,11 +120,11 @@ function fileError({ file }: ComposeFile, ...parts: string[]): pulumi.RunError {
 
 /** Lists the images of a compose file, which may depend on variables. For an invalid file, the result is empty. */
 export function imagesOf({ now, later }: ComposeSources): pulumi.Input<string[]> {
-  const open = now.dependents(now.compose.unknown ?? []);
-  const isOpen = open.some(
+  const unknownPlaces = now.dependents(now.compose.unknown ?? []);
+  const isUnknown = unknownPlaces.some(
     ([section, service, key]) => (section ?? 'services') === 'services' && (!service || !key || key === 'image'),
   );
-  return isOpen ? later(imagesIn) : imagesIn(now);
+  return isUnknown ? later(imagesIn) : imagesIn(now);
 }
 
 function imagesIn({ model }: Parsed): string[] {

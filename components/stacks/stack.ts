@@ -133,8 +133,8 @@ export class ComposeStack extends pulumi.ComponentResource {
     // Whoever has read the files already has warned too.
     const unread = args.files ? undefined : unreadVariables(sources.now.compose, sources.now, readSource);
     if (unread !== undefined) void pulumi.log.warn(unread, this);
-    const { model, isOpen, dependents, compose } = sources.now;
-    this.outline = isOpen ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
+    const { model, isUnknown, dependents, compose } = sources.now;
+    this.outline = isUnknown ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
     const own = { [name]: this.outline };
     const outlines = args.outlines ?? (args.stacks && { ...mapValues(args.stacks, () => null), ...own });
     const claims = (args.claims ?? []).map((claimed) => {

@@ -116,7 +116,7 @@ function modelsOf({ stacks, images, build }: EnvironmentFile, load: LoadCompose)
     Object.entries(stacks).map(([name, entry]): [string, Model] => {
       const read = composeOf(name, entry, { load, images, builds: build !== undefined });
       if ('failure' in read || !read.parsed.model) return [name, 'invalid'];
-      return [name, read.parsed.isOpen ? 'open' : read.parsed.model];
+      return [name, read.parsed.isUnknown ? 'unknown' : read.parsed.model];
     }),
   );
 }

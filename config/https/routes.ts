@@ -5,8 +5,8 @@ import { PROXY_SERVICE, type Route, type Site } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { hintAt } from '../../core/suggest';
 
-/** `invalid`: the stack's problems are reported elsewhere. `open`: its services are only known later. */
-export type Model = StackModel | 'invalid' | 'open';
+/** `invalid`: the stack's problems are reported elsewhere. `unknown`: its services are only known later. */
+export type Model = StackModel | 'invalid' | 'unknown';
 
 /** By name of the stack. */
 export type Models = ReadonlyMap<string, Model>;

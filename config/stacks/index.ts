@@ -117,7 +117,7 @@ export function inspectStacks(
     const unread = unreadVariables(compose, parsed, readSource);
     // Warnings aren't shown beside problems, of which this may be the cause.
     if (unread !== undefined) (model ? unused : problems).push({ path: `stacks.${name}`, message: unread });
-    if (!model || parsed.isOpen) return [];
+    if (!model || parsed.isUnknown) return [];
     const stack = { name, model, root };
     const contents = contentProblems(stack, compose, knownTexts(entry.secrets), inFile);
     problems.push(...contents.problems);

@@ -1,5 +1,5 @@
 /** Finds settings of an environment file that nothing uses, most likely because of a typo. */
-import { areMountsOpen } from '../../core/compose/files';
+import { areMountsUnknown } from '../../core/compose/files';
 import { ALL_PROFILES } from '../../core/compose/load/profiles';
 import { textsOf } from '../../core/compose/load/reading';
 import { normalPath, pathMounts } from '../../core/compose/mounted';
@@ -37,7 +37,7 @@ export function unusedProfiles(stack: string, { profiles = [] }: StackEntry, dec
 
 /** Lists the paths under `mounts` that no service mounts. */
 export function unusedMounts({ name: stack, root }: ParsedStack, { mounts = {} }: StackEntry): Problem[] {
-  if (Object.keys(mounts).length === 0 || areMountsOpen({ root })) return [];
+  if (Object.keys(mounts).length === 0 || areMountsUnknown({ root })) return [];
   const mounted = [...new Set(pathMounts(root.at('services')).map(({ path }) => path))];
   return Object.keys(mounts)
     .filter((path) => !mounted.includes(normalPath(path)))
@@ -56,10 +56,10 @@ function mistypedVariables(stack: string, { variables, images }: StackEntry, com
   const text = [compose.text, ...layers.map((layer) => layer.text), ...Object.values(textsOf(files))].join('\n');
   const isIn = (name: string): boolean => new RegExp(`(?<!\\w)${name}(?!\\w)`).test(text);
   const wanted = new Set([...text.matchAll(/\$\{?([a-z_]\w*)/gi)].map(([, name = '']) => name));
-  const open = [...wanted].filter((name) => !Object.hasOwn(variables, name) && !Object.hasOwn(images, name));
+  const unset = [...wanted].filter((name) => !Object.hasOwn(variables, name) && !Object.hasOwn(images, name));
   return Object.entries({ variables, images }).flatMap(([kind, given]) =>
     Object.keys(given).flatMap((name) => {
-      const near = /^\w+$/.test(name) && !isIn(name) ? suggest(name, open) : undefined;
+      const near = /^\w+$/.test(name) && !isIn(name) ? suggest(name, unset) : undefined;
       if (near === undefined) return [];
       const message = `has no effect: no \${${name}} in the compose file; did you mean ${near}?`;
       return [{ path: `stacks.${stack}.${kind}.${name}`, message }];

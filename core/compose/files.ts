@@ -68,7 +68,7 @@ export function parseWithFiles(compose: ComposeFile, readText: (file: string) =>
 }
 
 /** Returns true if the list of env files may change, because it depends on values that are still unknown. */
-export function areEnvFilesOpen({ root }: ParsedCompose): boolean {
+export function areEnvFilesUnknown({ root }: ParsedCompose): boolean {
   const services = root.at('services');
   const entries = isRecord(services.value) ? services.entries() : [];
   const places = [services, ...entries.map(([, service]) => service.at('env_file'))];
@@ -76,7 +76,7 @@ export function areEnvFilesOpen({ root }: ParsedCompose): boolean {
 }
 
 /** Returns true if mounted files may be added, because the source of a mount depends on a value that is still unknown. */
-export function areMountsOpen({ root: { source } }: Pick<ParsedCompose, 'root'>): boolean {
+export function areMountsUnknown({ root: { source } }: Pick<ParsedCompose, 'root'>): boolean {
   return source.uses.some(({ path: [section, , key, , part], names, written = '' }) => {
     const isSource = section === 'services' && key === 'volumes' && ['source', undefined].includes(part?.toString());
     return isSource && /^[.$]/.test(written) && names.some((name) => source.unknown.has(name));

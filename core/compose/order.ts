@@ -9,19 +9,19 @@ type Services = Readonly<Record<string, Pick<ServiceModel, 'depends_on'>>>;
  * cycle are left out; see {@link findCycle}.
  */
 export function wavesOf(services: Services): string[][] {
-  const needs = Object.keys(services).map((name) => ({ name, open: new Set(needsOf(services, name)) }));
+  const needs = Object.keys(services).map((name) => ({ name, pending: new Set(needsOf(services, name)) }));
   const waitingFor = grouped(
-    needs.flatMap((service) => [...service.open].map((need) => ({ need, service }))),
+    needs.flatMap((service) => [...service.pending].map((need) => ({ need, service }))),
     ({ need }) => need,
   );
   const waves: string[][] = [];
-  for (let ready = needs.filter(({ open }) => open.size === 0); ready.length > 0;) {
+  for (let ready = needs.filter(({ pending }) => pending.size === 0); ready.length > 0;) {
     const wave = ready.map(({ name }) => name).sort();
     waves.push(wave);
     ready = [];
     for (const { need, service } of wave.flatMap((name) => waitingFor.get(name) ?? [])) {
-      service.open.delete(need);
-      if (service.open.size === 0) ready.push(service);
+      service.pending.delete(need);
+      if (service.pending.size === 0) ready.push(service);
     }
   }
   return waves;

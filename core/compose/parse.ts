@@ -72,7 +72,7 @@ interface Parsed extends Hidden {
   /** All profiles that services name. */
   profiles: Profiles['declared'];
   /** True if unknown values decide which files are read, or which services there are. The model is then empty. */
-  isOpen: boolean;
+  isUnknown: boolean;
   /** Returns the paths in the model that depend on the given names, which are of the same kinds as in `unknown`. */
   dependents: (names: Iterable<string>) => string[][];
 }
@@ -95,7 +95,7 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
   const written = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
   if (profiles) checkStack(root, written, profiles, compose, reading);
   const { model = written, excess = loaded.excess } = replaceMounts(written, root, compose, reading);
-  const { isOpen, referenced, sources } = reading;
+  const { isUnknown, referenced, sources } = reading;
   const hidden = { hiddenValues: hiddenValuesOf(root), readable: readableOf(compose.stack, model) };
   const parsed: Parsed = {
     warnings: withHidden(joinRepeated(sources.flatMap(({ warnings }) => warnings)), [hidden]),
@@ -103,11 +103,11 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
     root,
     referenced,
     profiles: profiles?.declared ?? new Set(),
-    isOpen,
+    isUnknown,
     dependents: (names) => dependentPaths(root.source.uses, new Set(names)),
   };
-  // With parts of an open stack missing, its problems may be none.
-  const problems = excess ? [excess] : joinRepeated(isOpen ? [] : sources.flatMap((source) => source.problems));
+  // Parts of an unknown stack are missing, so its problems may be false alarms.
+  const problems = excess ? [excess] : joinRepeated(isUnknown ? [] : sources.flatMap((source) => source.problems));
   return problems.length > 0
     ? { problems: withHidden(problems, [hidden]), ...parsed }
     : { model, problems: [], ...parsed };
@@ -119,7 +119,7 @@ function load(compose: ComposeFile, reading: Reading): { root: Cursor; profiles?
   try {
     const stack = loadStack(compose, reading);
     if (stack) return { root: new Cursor(stack.source, [], stack.value), profiles: stack.profiles };
-    if (reading.isOpen) empty.use([], [...reading.unknown]);
+    if (reading.isUnknown) empty.use([], [...reading.unknown]);
     return { root: new Cursor(empty, [], null) };
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;

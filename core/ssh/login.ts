@@ -27,7 +27,7 @@ export function withoutLogin<T extends Login>(connection: T): T {
 }
 
 /** Returns the connection without its credentials and its jump host. */
-export function withoutRoute<T extends Login & { proxy?: unknown }>(connection: T): T {
+export function withoutLoginAndProxy<T extends Login & { proxy?: unknown }>(connection: T): T {
   const rest = withoutLogin(connection);
   delete rest.proxy;
   return rest;

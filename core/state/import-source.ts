@@ -3,6 +3,7 @@ import { StepError } from '../errors';
 import { type StackInputs } from '../settings/values';
 import { type Connection } from '../ssh/connection';
 import { type ManagerEndpoint } from '../swarm/endpoints';
+import { type COMPOSE_INPUTS } from './compose-inputs';
 
 /** The parts of an environment that an import needs. */
 export interface ImportSource {
@@ -11,7 +12,7 @@ export interface ImportSource {
   /** By name. */
   stacks: Record<
     string,
-    Pick<StackInputs, (typeof DECLARING)[number] | 'file' | 'overrides' | 'overridesPlace'> & { compose: string }
+    Pick<StackInputs, (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace'> & { compose: string }
   >;
 }
 
@@ -26,17 +27,3 @@ export type ReadSource = (configuration: string | undefined, what: string) => Im
 export function refused(machine: string, cause: string, fix: string): StepError {
   return new StepError({ machine, step: 'import', cause, fix });
 }
-
-/** The inputs with the compose files and what they are read with. */
-export const DECLARING = [
-  'compose',
-  'layers',
-  'files',
-  'profiles',
-  'variables',
-  'variablesFrom',
-  'envFiles',
-  'envFileFormat',
-  'mounts',
-  'mountedFiles',
-] as const;

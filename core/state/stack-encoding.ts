@@ -36,13 +36,17 @@ const DEFAULTS = {
 export const stackEncoding: StateEncoding = {
   encode(properties, secretPaths) {
     const places = secretPlaces(secretPaths);
-    const open = new Set(places.flatMap((place) => place.map((_, length) => JSON.stringify(place.slice(0, length)))));
+    const parentsOfSecrets = new Set(
+      places.flatMap((place) => place.map((_, length) => JSON.stringify(place.slice(0, length)))),
+    );
     const encodeService = (service: PropertyMap, name: string): PropertyMap => {
       const declared = Object.entries(service).filter(
         ([key, value]) => !(Object.hasOwn(DEFAULTS, key) && isEmpty(value)),
       );
       return mapKeys(Object.fromEntries(declared), (value, ...keys) =>
-        open.has(JSON.stringify(['services', name, ...keys])) || containsUnknown(value) ? value : encodeValue(value),
+        parentsOfSecrets.has(JSON.stringify(['services', name, ...keys])) || containsUnknown(value)
+          ? value
+          : encodeValue(value),
       );
     };
     return mapParts(properties, encodeService, encodeValue);

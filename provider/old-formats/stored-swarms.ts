@@ -4,7 +4,7 @@
  */
 import { messageOf, StepError } from '../../core/errors';
 import { grouped } from '../../core/records';
-import { withoutRoute } from '../../core/ssh/login';
+import { withoutLoginAndProxy } from '../../core/ssh/login';
 import { withoutConnectionLines } from '../../core/state/connection-encoding';
 import { environmentOf, nameOf, projectOf } from '../../core/state/urn';
 import { SIGNATURE_KEY, type PropertyMap } from '../../core/state/values';
@@ -71,6 +71,6 @@ function managersIn({ type, inputs = {}, outputs }: ExportedResource): ManagerEn
   const managers = [isNode ? complete : (complete.managers ?? [])].flat() as unknown as ManagerEndpoint[];
   return managers
     .filter((manager) => !(SIGNATURE_KEY in manager))
-    .map(({ name, address, connection }) => ({ name, address, connection: withoutRoute(connection) }))
+    .map(({ name, address, connection }) => ({ name, address, connection: withoutLoginAndProxy(connection) }))
     .filter((manager) => !JSON.stringify(manager).includes(SIGNATURE_KEY));
 }

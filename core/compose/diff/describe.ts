@@ -7,7 +7,7 @@ import { MASK } from '../../mask';
 import { isRecord } from '../../records';
 import { byText } from '../yaml/cursor';
 import { overlap } from '../yaml/paths';
-import { asWhole, type Change, diffTrees, effectOf, type StackChange } from '.';
+import { collapseBelow, type Change, diffTrees, effectOf, type StackChange } from '.';
 
 /** Context for the description of changes. */
 export interface ChangeContext {
@@ -87,7 +87,7 @@ export function driftLines(
     inside.length === (SECTIONS.includes(section) ? 1 : 0);
   const drift = diffTrees(observed, deployed, isOne).map((change) => ({ ...change, effect: effectOf(change) }));
   const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
-  const reverted = asWhole(drift, secret).sort((one, other) => byText(one.keys.join('.'), other.keys.join('.')));
+  const reverted = collapseBelow(drift, secret).sort((one, other) => byText(one.keys.join('.'), other.keys.join('.')));
   return reverted.flatMap((change) => {
     const { keys, kind } = change;
     if (changes.some((other) => overlap(keys, other.keys))) return [];

@@ -39,7 +39,7 @@ export function diffStacks(old: object, next: object): StackChange[] {
 const BY_WEIGHT: readonly Effect[] = ['inPlace', 'notApplied', 'moves', 'restartsTasks', 'replacesService'];
 
 /** Merges all changes below each of the given paths into one, because even the keys there are secret. */
-export function asWhole(changes: readonly StackChange[], places: readonly (readonly string[])[]): StackChange[] {
+export function collapseBelow(changes: readonly StackChange[], places: readonly (readonly string[])[]): StackChange[] {
   const folded = new Map<string, StackChange>();
   for (const change of changes) {
     const around = places.filter((place) => startsWith(change.keys, place));

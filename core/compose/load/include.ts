@@ -109,13 +109,13 @@ function scopeOf(entry: Cursor, first: string, reading: Reading): Scope {
 
 /** Sets the default context of builds, which is the folder of the included application, whoever adds to them later. */
 function withBuildContexts(layer: Layer, own: Source): Layer {
-  const open = new Cursor(layer.source, [], layer.value)
+  const withoutContext = new Cursor(layer.source, [], layer.value)
     .at('services')
     .records()
     .filter(([, service]) => isRecord(service.at('build').value) && !service.at('build').at('context').present);
-  if (open.length === 0) return layer;
+  if (withoutContext.length === 0) return layer;
   const root = { source: own, path: [] };
-  const defaults = open.map(([name, service]): [string, Tree] => {
+  const defaults = withoutContext.map(([name, service]): [string, Tree] => {
     return [name, leaf(own, service.path, { build: { context: '.' } })];
   });
   const tree = inheritFile(treeOf(root, { services: treeOf(root, defaults) }), treeOfLayer(layer));

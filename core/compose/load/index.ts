@@ -21,12 +21,12 @@ const STAND_IN = '?';
 export const VARIABLES_FROM = 'variablesFrom';
 
 /**
- * Returns the content of a stack; undefined if it is open, or if a problem leaves a part of it missing.
+ * Returns the content of a stack; undefined if it is unknown, or if a problem leaves a part of it missing.
  * @throws LimitError
  */
 export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { profiles: Profiles }) | undefined {
   const { text, file, layers = [], given = [], overrides = {}, overridesPlace } = compose;
-  const isComplete = (): boolean => reading.isWhole && !reading.isOpen;
+  const isComplete = (): boolean => reading.isWhole && !reading.isUnknown;
   const scope = scopeOf(compose, reading);
   if (!isComplete()) return undefined;
   const documents = [{ text, file }, ...layers].map((layer, index) => {

@@ -57,7 +57,7 @@ export function applyProfiles(
 }
 
 function profilesOfVariable({ scope }: Cursor, reading: Reading): string[] {
-  reading.isOpen ||= [PROFILES_VARIABLE, ...(scope.origins.get(PROFILES_VARIABLE) ?? [])].some((name) =>
+  reading.isUnknown ||= [PROFILES_VARIABLE, ...(scope.origins.get(PROFILES_VARIABLE) ?? [])].some((name) =>
     reading.unknown.has(name),
   );
   return (ownValue(scope.variables, PROFILES_VARIABLE) ?? '').split(',').map((profile) => profile.trim());

@@ -76,7 +76,7 @@ export class Reading {
   /** By service, the names of all services that it extends. */
   readonly bases = new Map<string, Set<string>>();
   /** True if unknown values decide which files are read, or which services there are. */
-  isOpen = false;
+  isUnknown = false;
   /** False if content is missing because of a problem. Further problems would then be misleading. */
   isWhole = true;
   /** Number of files that have been included. */
@@ -126,10 +126,10 @@ export class Reading {
     this.isWhole = false;
   }
 
-  /** Returns true if a value is known. If it isn't, the stack is open. */
+  /** Returns true if a value is known. If it isn't, the stack is unknown. */
   isKnown({ source, path: at }: Cursor): boolean {
     const isUnknown = source.dependsOnUnknown(at, { orInside: true });
-    this.isOpen ||= isUnknown;
+    this.isUnknown ||= isUnknown;
     return !isUnknown;
   }
 
@@ -187,7 +187,7 @@ export class Reading {
   /** Parses the compose file that a value names. Returns undefined if it is unknown or can't be read. */
   documentAt(at: Cursor, file: string, scope: Scope): Document | undefined {
     const read = this.read('files', file);
-    if (!read) this.isOpen = true;
+    if (!read) this.isUnknown = true;
     else if ('failure' in read) this.failAt(at, `${this.nameOf(file)}: ${read.failure}`);
     if (!read || 'failure' in read) return undefined;
     this.budget.spend(at, 1, this.parsed.has(read.text) ? 0 : read.text.length);

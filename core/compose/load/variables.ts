@@ -21,7 +21,7 @@ export const NO_VALUE =
 export function withVariableFiles(scope: Scope, files: readonly VariableFile[], reading: Reading): Scope {
   const texts = files.flatMap(({ path, at, required }) => {
     const read = reading.envFile(path);
-    if (!read) reading.isOpen = true;
+    if (!read) reading.isUnknown = true;
     else if ('failure' in read && (required || read.kind === undefined))
       reading.failAt(at, `${reading.nameOf(path)}: ${read.failure}`);
     return read && 'text' in read ? [{ path, text: read.text }] : [];

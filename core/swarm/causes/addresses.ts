@@ -16,14 +16,14 @@ export function usableAddresses(prefixes: readonly number[]): number {
 export function fullNetwork(
   service: ApiService,
   networks: readonly ApiNetwork[],
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
 ): Cause | undefined {
   const targets = (service.Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target);
   const isInMesh = service.Spec.EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== 'host') ?? false;
   for (const network of networks.filter(({ Id, Ingress }) => (Ingress ? isInMesh : targets.includes(Id)))) {
     const subnets = (network.IPAM?.Config ?? []).flatMap(({ Subnet, IPRange }) => IPRange ?? Subnet ?? []);
     const usable = usableAddresses(subnets.flatMap((subnet) => parseNetwork(subnet)?.prefix ?? []));
-    const { tasks, services, nodes } = usersOf(network, look);
+    const { tasks, services, nodes } = usersOf(network, snapshot);
     if (usable === 0 || tasks + services + nodes < usable) continue;
     return {
       cause:
@@ -38,13 +38,13 @@ export function fullNetwork(
 }
 
 /** Each node has an address in the ingress network, and in each network of its tasks. */
-function usersOf({ Id, Ingress }: ApiNetwork, look: SwarmSnapshot): Record<'tasks' | 'services' | 'nodes', number> {
-  const tasks = look.tasks.filter(
+function usersOf({ Id, Ingress }: ApiNetwork, snapshot: SwarmSnapshot): Record<'tasks' | 'services' | 'nodes', number> {
+  const tasks = snapshot.tasks.filter(
     (task) => !isEnded(task) && task.NetworksAttachments?.some(({ Network }) => Network.ID === Id),
   );
-  const services = look.services.filter(({ Endpoint }) =>
+  const services = snapshot.services.filter(({ Endpoint }) =>
     Endpoint?.VirtualIPs?.some(({ NetworkID }) => NetworkID === Id),
   );
-  const nodes = Ingress ? look.nodes.length : new Set(tasks.flatMap(({ NodeID }) => NodeID ?? [])).size;
+  const nodes = Ingress ? snapshot.nodes.length : new Set(tasks.flatMap(({ NodeID }) => NodeID ?? [])).size;
   return { tasks: tasks.length, services: services.length, nodes };
 }

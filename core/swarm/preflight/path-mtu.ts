@@ -38,9 +38,9 @@ export function pathsAmong<T>(members: readonly T[]): { from: T; to: T }[] {
 
 /** Returns the sizes to try next, none if the MTU is found. The largest possible one is always among them. */
 export function sizesToTry({ fits, tooLarge }: MtuRange): number[] {
-  const open = tooLarge - fits - 1;
-  const count = Math.min(SIZES_PER_ROUND, open);
-  return Array.from({ length: count }, (_, step) => fits + Math.ceil(((step + 1) * open) / count));
+  const untested = tooLarge - fits - 1;
+  const count = Math.min(SIZES_PER_ROUND, untested);
+  return Array.from({ length: count }, (_, step) => fits + Math.ceil(((step + 1) * untested) / count));
 }
 
 /** Returns the range after a round. A lost packet that is smaller than an answered one was lost for another reason. */

@@ -121,10 +121,10 @@ export interface FreshPlaces {
 }
 
 /** Returns where a fresh container may run. @param named the user's choice @throws Error if there is no such node */
-export function freshPlaces(service: ApiService, look: SwarmSnapshot, named?: ApiNode): FreshPlaces {
+export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?: ApiNode): FreshPlaces {
   const { ID, Spec } = service;
   const volumes = localNames(volumeMounts(Spec)).filter((volume) => !disposableOf(Spec).includes(volume));
-  const homes = volumes.length === 0 ? look.nodes : nodesWithVolumes(service, volumes, look);
+  const homes = volumes.length === 0 ? snapshot.nodes : nodesWithVolumes(service, volumes, snapshot);
   const isUnlocated = homes.length === 0 && !pinOf(Spec);
   const refuse = (cause: string, fix: string): Error =>
     new Error(withFix(`no fresh container of ${Spec.Name} can start: ${cause}`, fix));
@@ -149,7 +149,7 @@ export function freshPlaces(service: ApiService, look: SwarmSnapshot, named?: Ap
     throw refuse(waiting ? `it ${waiting}` : unfit, 'the command status shows the nodes');
   }
   const rankOf = (node: ApiNode): number => {
-    const tasks = look.tasks.filter(({ ServiceID, NodeID }) => ServiceID === ID && NodeID === node.ID);
+    const tasks = snapshot.tasks.filter(({ ServiceID, NodeID }) => ServiceID === ID && NodeID === node.ID);
     return tasks.some(isWanted) ? 0 : 2 - Math.sign(tasks.length);
   };
   const nodes = allowed
@@ -159,9 +159,9 @@ export function freshPlaces(service: ApiService, look: SwarmSnapshot, named?: Ap
 }
 
 /** A job that isn't pinned may last have run before its volume was moved. */
-function nodesWithVolumes(service: ApiService, volumes: readonly string[], look: SwarmSnapshot): ApiNode[] {
-  const own = nodesWithDataOf(service, look);
+function nodesWithVolumes(service: ApiService, volumes: readonly string[], snapshot: SwarmSnapshot): ApiNode[] {
+  const own = nodesWithDataOf(service, snapshot);
   if (pinOf(service.Spec) || (own.length > 0 && !isAnyJob(service.Spec))) return own;
-  const live = look.nodes.filter((node) => volumes.every((volume) => liveNodes(volume, look).includes(node)));
+  const live = snapshot.nodes.filter((node) => volumes.every((volume) => liveNodes(volume, snapshot).includes(node)));
   return live.length > 0 ? live : own;
 }

@@ -24,7 +24,7 @@ export class Progress {
   private readonly runningSince = new Map<string, number>();
   private mostRunning = -1;
   private furtherAt = 0;
-  private goodLooks = 0;
+  private convergedPolls = 0;
 
   constructor(private readonly options: ProgressOptions) {}
 
@@ -51,16 +51,16 @@ export class Progress {
     });
     // The wait for a running successor has a bound of its own, so it doesn't count towards the time limit.
     if (trials.length > 0) this.furtherAt = now;
-    this.goodLooks = convergence.converged ? this.goodLooks + 1 : 0;
-    const open = convergence.services.filter((service) => !service.converged || this.isOnTrial(service, now));
-    if (this.goodLooks > 1 && open.length === 0 && trials.length === 0) return { done: convergence };
+    this.convergedPolls = convergence.converged ? this.convergedPolls + 1 : 0;
+    const pending = convergence.services.filter((service) => !service.converged || this.isOnTrial(service, now));
+    if (this.convergedPolls > 1 && pending.length === 0 && trials.length === 0) return { done: convergence };
     const pauses = convergence.services.map(({ delay, monitor }) => delay + monitor);
     const patience = this.options.limitSeconds + Math.max(...pauses, 0);
-    if (open.length > 0 && now - this.furtherAt > patience * 1000) {
+    if (pending.length > 0 && now - this.furtherAt > patience * 1000) {
       const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
-      return { done: withFailures(convergence, (service) => (open.includes(service) ? reason : undefined)) };
+      return { done: withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined)) };
     }
-    const missing = open.filter(({ converged }) => !converged).map(({ line }) => line);
+    const missing = pending.filter(({ converged }) => !converged).map(({ line }) => line);
     return { pending: [...missing, ...trials].join('; ') || 'all tasks running, monitoring them for failures' };
   }
 

@@ -16,8 +16,8 @@ export interface SwarmSnapshot {
 export type ReplicaVerdict = { done: true } | { done: false; missing: string };
 
 /** Returns the ids of fully replicated services. Leaves out jobs, because nothing depends on their number of tasks. */
-export function fullyReplicatedServices(look: SwarmSnapshot): Set<string> {
-  const judged = judge(look, new Set(look.services.map(({ ID }) => ID)));
+export function fullyReplicatedServices(snapshot: SwarmSnapshot): Set<string> {
+  const judged = judge(snapshot, new Set(snapshot.services.map(({ ID }) => ID)));
   return new Set(judged.filter((service) => service.desired > 0 && isFull(service)).map(({ id }) => id));
 }
 
@@ -25,10 +25,10 @@ export function fullyReplicatedServices(look: SwarmSnapshot): Set<string> {
  * Returns the names of services whose replicas, at least two, all run on this node: they are interrupted when it is
  * drained.
  */
-export function servicesOnlyOn(look: SwarmSnapshot, nodeId: string): string[] {
-  return look.services
+export function servicesOnlyOn(snapshot: SwarmSnapshot, nodeId: string): string[] {
+  return snapshot.services
     .filter(({ ID, Spec }) => {
-      const running = look.tasks.filter((task) => task.ServiceID === ID && task.Status.State === 'running');
+      const running = snapshot.tasks.filter((task) => task.ServiceID === ID && task.Status.State === 'running');
       const replicas = Spec.Mode.Replicated?.Replicas ?? 0;
       return replicas > 1 && !isAnyJob(Spec) && running.length > 0 && running.every(({ NodeID }) => NodeID === nodeId);
     })
@@ -42,19 +42,21 @@ export function servicesOnlyOn(look: SwarmSnapshot, nodeId: string): string[] {
  * isn't Ready: it doesn't report them any more, and swarm has replaced them.
  * @param replicated see {@link fullyReplicatedServices}, from before the drain
  */
-export function judgeDrained(look: SwarmSnapshot, nodeId: string, replicated: ReadonlySet<string>): ReplicaVerdict {
-  const isReporting = look.nodes.some((node) => node.ID === nodeId && isReady(node));
-  const left = look.tasks.filter((task) => isReporting && task.NodeID === nodeId && !isEnded(task));
+export function judgeDrained(snapshot: SwarmSnapshot, nodeId: string, replicated: ReadonlySet<string>): ReplicaVerdict {
+  const isReporting = snapshot.nodes.some((node) => node.ID === nodeId && isReady(node));
+  const left = snapshot.tasks.filter((task) => isReporting && task.NodeID === nodeId && !isEnded(task));
   if (left.length > 0) return { done: false, missing: `${left.length} of its tasks still running` };
-  return verdict(judge(look, replicated).filter((service) => !isFull(service) && !isUnplaceable(look, service)));
+  return verdict(
+    judge(snapshot, replicated).filter((service) => !isFull(service) && !isUnplaceable(snapshot, service)),
+  );
 }
 
 /**
  * Checks whether services that were fully replicated are so again.
  * @param replicated see {@link fullyReplicatedServices}, from before the change
  */
-export function judgeRestored(look: SwarmSnapshot, replicated: ReadonlySet<string>): ReplicaVerdict {
-  return verdict(judge(look, replicated).filter((service) => !isFull(service)));
+export function judgeRestored(snapshot: SwarmSnapshot, replicated: ReadonlySet<string>): ReplicaVerdict {
+  return verdict(judge(snapshot, replicated).filter((service) => !isFull(service)));
 }
 
 function judge({ services, tasks, nodes }: SwarmSnapshot, ids: ReadonlySet<string>): ServiceConvergence[] {

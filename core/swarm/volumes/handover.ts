@@ -34,7 +34,7 @@ export function refusal(volume: string, cause: string, fix: string): StepError {
  * @throws StepError if a service can't follow
  */
 export function planHandover(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   volume: string,
   target: ApiNode,
   isReplaced: (node: ApiNode) => boolean,
@@ -42,14 +42,14 @@ export function planHandover(
   if (!takesTasks(target)) {
     throw refusal(volume, `${nameOf(target)} takes no tasks`, 'choose a node that is ready and active');
   }
-  if (usersOf([volume], look).some(({ Spec }) => disposableOf(Spec).includes(volume))) {
+  if (usersOf([volume], snapshot).some(({ Spec }) => disposableOf(Spec).includes(volume))) {
     const fix = `set ${policyLine(volume, 'pinned')} in the environment file, and run up`;
     throw refusal(volume, 'it is disposable, so its service may start on any node', fix);
   }
   const after = (nodes: readonly ApiNode[]): ApiNode[] => [
     ...new Set([...nodes.filter((node) => !isReplaced(node)), target]),
   ];
-  const displaced = statefulServices(look).filter(
+  const displaced = statefulServices(snapshot).filter(
     ({ service, nodes }) =>
       nodes.some((node) => node !== target && isReplaced(node)) || lacksNode(service, nodes, target),
   );
@@ -61,9 +61,9 @@ export function planHandover(
   const volumes = [...new Set([volume, ...moving.flatMap((stateful) => stateful.volumes)])];
   return {
     volumes,
-    stopping: usersOf(volumes, look),
+    stopping: usersOf(volumes, snapshot),
     moving: moving.map((stateful) => ({ ...stateful, nodes: after(stateful.nodes) })),
-    live: new Map(volumes.map((name) => [name, after(liveNodes(name, look))])),
+    live: new Map(volumes.map((name) => [name, after(liveNodes(name, snapshot))])),
   };
 }
 
@@ -108,9 +108,9 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
  * @param copies the nodes that have a volume of this name
  * @throws StepError unless that is clear
  */
-export function sourceOf(look: SwarmSnapshot, volume: string, copies: readonly ApiNode[]): ApiNode {
-  const live = liveNodes(volume, look);
-  const candidates = live.length > 0 ? live : candidatesWithoutLabel(usersOf([volume], look), copies);
+export function sourceOf(snapshot: SwarmSnapshot, volume: string, copies: readonly ApiNode[]): ApiNode {
+  const live = liveNodes(volume, snapshot);
+  const candidates = live.length > 0 ? live : candidatesWithoutLabel(usersOf([volume], snapshot), copies);
   const [only, ...others] = candidates;
   if (only && others.length === 0) return only;
   const cause = only ? `${nodesText(candidates)} each have a copy` : 'no node of the swarm has its live copy';

@@ -16,11 +16,11 @@ export interface StatefulService {
   nodes: ApiNode[];
 }
 
-export function statefulServices(look: SwarmSnapshot): StatefulService[] {
-  const specs = look.services.map(({ Spec }) => Spec);
-  return look.services.flatMap((service) => {
+export function statefulServices(snapshot: SwarmSnapshot): StatefulService[] {
+  const specs = snapshot.services.map(({ Spec }) => Spec);
+  return snapshot.services.flatMap((service) => {
     const volumes = dataVolumes(service.Spec, specs);
-    return volumes.length === 0 ? [] : [{ service, volumes, nodes: nodesWithDataOf(service, look) }];
+    return volumes.length === 0 ? [] : [{ service, volumes, nodes: nodesWithDataOf(service, snapshot) }];
   });
 }
 
@@ -49,13 +49,13 @@ function lastStarted(tasks: readonly ApiTask[]): ApiTask | undefined {
 }
 
 /** Returns the nodes with a live copy: where services write to it, else where it was pinned, else where a job wrote. */
-export function liveNodes(volume: string, look: SwarmSnapshot): ApiNode[] {
-  const writers = look.services.filter(({ Spec }) => writesTo(Spec, volume));
+export function liveNodes(volume: string, snapshot: SwarmSnapshot): ApiNode[] {
+  const writers = snapshot.services.filter(({ Spec }) => writesTo(Spec, volume));
   const lasting = writers.filter(({ Spec }) => !isAnyJob(Spec));
   const answers = [
-    lasting.flatMap((service) => nodesWithDataOf(service, look)),
-    look.nodes.filter(({ Spec }) => Spec.Labels?.[liveLabel(volume)] !== undefined),
-    writers.flatMap((service) => nodesWithDataOf(service, look)),
+    lasting.flatMap((service) => nodesWithDataOf(service, snapshot)),
+    snapshot.nodes.filter(({ Spec }) => Spec.Labels?.[liveLabel(volume)] !== undefined),
+    writers.flatMap((service) => nodesWithDataOf(service, snapshot)),
   ];
   return [...new Set(answers.find(({ length }) => length > 0))];
 }
@@ -69,8 +69,8 @@ export function mayBeRescheduled(spec: ServiceSpec): boolean {
  * Returns the services that can't do without these nodes. Each copy of a pinned service counts, as its replicas may have
  * different data; a job only counts if it is pinned.
  */
-export function servicesWithDataOnlyOn(nodeIds: readonly string[], look: SwarmSnapshot): StatefulService[] {
-  return statefulServices(look).filter(({ service: { Spec }, nodes }) => {
+export function servicesWithDataOnlyOn(nodeIds: readonly string[], snapshot: SwarmSnapshot): StatefulService[] {
+  return statefulServices(snapshot).filter(({ service: { Spec }, nodes }) => {
     const { length } = nodes.filter(({ ID }) => nodeIds.includes(ID));
     return length > 0 && (pinOf(Spec) !== undefined || (length === nodes.length && !isAnyJob(Spec)));
   });

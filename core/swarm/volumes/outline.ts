@@ -34,16 +34,17 @@ export type StackOutlines = Readonly<Record<string, StackOutline | null>>;
 
 /**
  * @param model of a stack, in which any part may be unknown or encrypted
- * @param open further places in it whose values must not be used
+ * @param unknownPlaces further places in it whose values must not be used
  */
 export function outlineOf(
   stack: string,
   model: unknown,
-  open: readonly (readonly string[])[] = [],
+  unknownPlaces: readonly (readonly string[])[] = [],
 ): StackOutline | null {
   if (!isRecord(model) || !isRecord(model.services)) return null;
-  if (open.some(([section = 'services', service]) => section === 'services' && service === undefined)) return null;
-  const isOpen = (...place: string[]): boolean => open.some((one) => overlap(one, place));
+  if (unknownPlaces.some(([section = 'services', service]) => section === 'services' && service === undefined))
+    return null;
+  const isUnknownAt = (...place: string[]): boolean => unknownPlaces.some((one) => overlap(one, place));
   const volumes = isRecord(model.volumes) ? model.volumes : {};
   const isKnown = (mount: unknown): mount is MountModel => {
     if (!isRecord(mount) || typeof mount.type !== 'string') return false;
@@ -51,7 +52,7 @@ export function outlineOf(
     if (typeof mount.source !== 'string' || typeof mount.target !== 'string') return false;
     const volume = volumes[mount.source];
     const isNamed = isRecord(volume) && typeof volume.external === 'boolean' && typeof (volume.name ?? '') === 'string';
-    return isNamed && !isOpen('volumes', mount.source, 'name');
+    return isNamed && !isUnknownAt('volumes', mount.source, 'name');
   };
   const outlineMount = (mount: MountModel): MountOutline[] =>
     mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> }).flatMap((one) =>
@@ -59,8 +60,8 @@ export function outlineOf(
     );
   return mapValues(model.services, (service, name): ServiceOutline => {
     const { image, volumes: mounts } = isRecord(service) ? service : {};
-    const hasImage = typeof image === 'string' && !isOpen('services', name, 'image');
-    const hasMounts = Array.isArray(mounts) && mounts.every(isKnown) && !isOpen('services', name, 'volumes');
+    const hasImage = typeof image === 'string' && !isUnknownAt('services', name, 'image');
+    const hasMounts = Array.isArray(mounts) && mounts.every(isKnown) && !isUnknownAt('services', name, 'volumes');
     return { ...(hasImage && imageOutline(stack, image)), ...(hasMounts && { mounts: mounts.flatMap(outlineMount) }) };
   });
 }

@@ -55,9 +55,9 @@ export interface StackToPin {
 }
 
 /** True if the plan depends on the volumes on the machines. It doesn't for services that stay pinned as they are. */
-export function needsCopies(stack: StackToPin, look: SwarmSnapshot): boolean {
-  const all = look.services.map(({ Spec }) => Spec);
-  return new Planner(stack, look, new Map()).demands.some(
+export function needsCopies(stack: StackToPin, snapshot: SwarmSnapshot): boolean {
+  const all = snapshot.services.map(({ Spec }) => Spec);
+  return new Planner(stack, snapshot, new Map()).demands.some(
     ({ spec, volumes, running }) =>
       !running ||
       !pinOf(running.Spec) ||
@@ -68,10 +68,10 @@ export function needsCopies(stack: StackToPin, look: SwarmSnapshot): boolean {
 
 /**
  * Pins each service to the nodes where it runs; a new one to those with its volumes; else to the best ones.
- * @param look the whole swarm, as stacks can share volumes
+ * @param snapshot the whole swarm, as stacks can share volumes
  */
-export function planPins(stack: StackToPin, look: SwarmSnapshot, copies: Copies): PinPlan {
-  return new Planner(stack, look, copies).plan();
+export function planPins(stack: StackToPin, snapshot: SwarmSnapshot, copies: Copies): PinPlan {
+  return new Planner(stack, snapshot, copies).plan();
 }
 
 class Planner {
@@ -83,17 +83,17 @@ class Planner {
 
   constructor(
     { name, specs, policies, predecessors = [] }: StackToPin,
-    private readonly look: SwarmSnapshot,
+    private readonly snapshot: SwarmSnapshot,
     private readonly copies: Copies,
   ) {
     const isFree = (volume: string): boolean => policyOf(volume, policies) === 'disposable' || this.isShared(volume);
     this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
     const stays = (spec: ServiceSpec): boolean => stackOf(spec) !== name && !predecessors.includes(spec.Name);
-    this.future = [...this.specs, ...look.services.map(({ Spec }) => Spec).filter(stays)];
+    this.future = [...this.specs, ...snapshot.services.map(({ Spec }) => Spec).filter(stays)];
     this.demands = this.specs.flatMap((spec): Demand[] => {
       const volumes = dataVolumes(spec, this.future);
       if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
-      const running = look.services.find(({ Spec }) => Spec.Name === spec.Name);
+      const running = snapshot.services.find(({ Spec }) => Spec.Name === spec.Name);
       const demand = { spec, volumes, running };
       if (volumes.some((volume) => policyOf(volume, policies) === 'pinned')) return [{ ...demand, kind: 'pinned' }];
       const added = volumes.filter((volume) => !running || !mounts(running.Spec, volume));
@@ -124,10 +124,10 @@ class Planner {
 
   /** True for a volume in a known place whose service has been removed, or is about to be. */
   private losesWriter(volume: string): boolean {
-    const writers = this.look.services.filter(({ Spec }) => writesTo(Spec, volume) && !isAnyJob(Spec));
+    const writers = this.snapshot.services.filter(({ Spec }) => writesTo(Spec, volume) && !isAnyJob(Spec));
     const goes = ({ Spec }: ApiService): boolean =>
       !this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume));
-    return (writers.length === 0 || writers.some(goes)) && liveNodes(volume, this.look).length > 0;
+    return (writers.length === 0 || writers.some(goes)) && liveNodes(volume, this.snapshot).length > 0;
   }
 
   /** Returns the pin to nodes that have left the swarm with the service's data. Other copies are older. */
@@ -135,15 +135,15 @@ class Planner {
     const isLost = (volume: string, service: ApiService): boolean =>
       mounts(service.Spec, volume) &&
       pinOf(service.Spec) !== undefined &&
-      nodesWithDataOf(service, this.look).length === 0 &&
-      (service === running || liveNodes(volume, this.look).length === 0);
-    const lost = this.look.services.find((service) => volumes.some((volume) => isLost(volume, service)));
+      nodesWithDataOf(service, this.snapshot).length === 0 &&
+      (service === running || liveNodes(volume, this.snapshot).length === 0);
+    const lost = this.snapshot.services.find((service) => volumes.some((volume) => isLost(volume, service)));
     return lost && pinOf(lost.Spec);
   }
 
   private nodesFor(demand: Demand): ApiNode[] | PinRefusal {
     const { spec, volumes } = demand;
-    const fitting = this.look.nodes.filter((node) => fits(node, spec));
+    const fitting = this.snapshot.nodes.filter((node) => fits(node, spec));
     let withData: ApiNode[] | undefined;
     for (const volume of volumes) {
       const { nodes, usedBy } = this.locate(volume, demand);
@@ -169,15 +169,15 @@ class Planner {
   /** Returns the nodes with the data of a volume, and which services use it there. None for a new volume. */
   private locate(volume: string, { spec, running }: Demand): { nodes: ApiNode[]; usedBy?: 'itself' | 'others' } {
     const hasUsedIt = running && mounts(running.Spec, volume) && !isAnyJob(spec);
-    const own = hasUsedIt ? nodesWithDataOf(running, this.look) : [];
+    const own = hasUsedIt ? nodesWithDataOf(running, this.snapshot) : [];
     if (own.length > 0) return { nodes: own, usedBy: 'itself' };
     const placed = this.placements.filter(({ volumes }) => volumes.includes(volume));
     const writers = placed.filter((other) => writesTo(other.spec, volume));
     const planned = new Set((writers.length > 0 ? writers : placed).flatMap(({ nodes }) => nodes));
     if (planned.size > 0) return { nodes: [...planned], usedBy: 'others' };
-    const live = liveNodes(volume, this.look);
-    if (live.length === 0) return { nodes: this.look.nodes.filter((node) => this.hasCopy(node, volume)) };
-    const isUsed = this.look.services.some(
+    const live = liveNodes(volume, this.snapshot);
+    if (live.length === 0) return { nodes: this.snapshot.nodes.filter((node) => this.hasCopy(node, volume)) };
+    const isUsed = this.snapshot.services.some(
       ({ Spec }) =>
         Spec.Name !== spec.Name && this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume)),
     );
@@ -196,8 +196,8 @@ class Planner {
   }
 
   private load(): Load {
-    const specs = new Map(this.look.services.map(({ ID, Spec }) => [ID, Spec]));
-    const tasks = grouped(this.look.tasks.filter(isWanted), ({ NodeID = '' }) => NodeID);
+    const specs = new Map(this.snapshot.services.map(({ ID, Spec }) => [ID, Spec]));
+    const tasks = grouped(this.snapshot.tasks.filter(isWanted), ({ NodeID = '' }) => NodeID);
     return (node) => [
       ...(tasks.get(node.ID) ?? []).flatMap(({ ServiceID }) => specs.get(ServiceID) ?? []),
       ...this.placements.filter(({ nodes, running }) => !running && nodes.includes(node)).map(({ spec }) => spec),

@@ -22,15 +22,15 @@ export interface RemovalChoice {
  * Throws unless no service mounts the volume, running or not; or the named node has an old copy, and all its services
  * are known to have their data elsewhere.
  */
-export function assertUnused({ volume, copies, named, declared }: RemovalChoice, look: SwarmSnapshot): void {
-  const users = look.services.filter(({ Spec }) => mounts(Spec, volume));
+export function assertUnused({ volume, copies, named, declared }: RemovalChoice, snapshot: SwarmSnapshot): void {
+  const users = snapshot.services.filter(({ Spec }) => mounts(Spec, volume));
   const names = users.map(({ Spec }) => Spec.Name).sort(compareNames);
   const fix = 'take it out of the compose file, and run up';
   const absent = declared.filter((name) => !names.includes(name));
   if (absent.length > 0) throw refusal(volume, `it is declared for ${absent.join(', ')}`, fix);
   if (users.length === 0) return;
-  const homes = users.map((service) => nodesWithDataOf(service, look));
-  const inUse = [...new Set([...homes.flat(), ...liveNodes(volume, look)])];
+  const homes = users.map((service) => nodesWithDataOf(service, snapshot));
+  const inUse = [...new Set([...homes.flat(), ...liveNodes(volume, snapshot)])];
   const isLocated = homes.every(({ length }) => length > 0);
   const old = isLocated ? copies.filter((node) => !inUse.includes(node)) : [];
   if (!named || !old.includes(named)) {

@@ -1,5 +1,5 @@
 /** Compares stacks: as property changes for the Pulumi engine, and as lines for the preview. */
-import { asWhole, diffStacks, diffTrees, type StackChange } from '../../../core/compose/diff';
+import { collapseBelow, diffStacks, diffTrees, type StackChange } from '../../../core/compose/diff';
 import {
   changeLines,
   contentLine,
@@ -38,7 +38,7 @@ export function stackChanges(
   const declared =
     model === UNKNOWN
       ? [{ keys: [], kind: 'update' as const }]
-      : asWhole(diffStacks(inputs.model ?? {}, model), secret);
+      : collapseBelow(diffStacks(inputs.model ?? {}, model), secret);
   const drift = diffTrees(outputs.observed ?? outputs.deployed, outputs.deployed, (keys) => keys.length === 1);
   const propertiesOf = (property: string, changes: readonly { keys: readonly string[] }[], more: object) =>
     Object.fromEntries(
@@ -83,7 +83,7 @@ export function describeStack(
   const { inputs, outputs } = old;
   const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
-  const changes = asWhole(diffStacks(inputs.model ?? {}, model), secret);
+  const changes = collapseBelow(diffStacks(inputs.model ?? {}, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
   const { rolledBackTo } = outputs;
   const lines = [

@@ -8,7 +8,7 @@ import { asRead, type ComposeFile, parseCompose, type ParsedCompose } from '../.
 import { withStartFirst } from '../../../core/compose/start-first';
 import { type ComposeProblem } from '../../../core/compose/yaml/source';
 import { isRecordOrList, mapValues } from '../../../core/records';
-import { type DECLARING } from '../../../core/state/import-source';
+import { type COMPOSE_INPUTS } from '../../../core/state/compose-inputs';
 import { childPath, pathSegments, UNKNOWN, type PropertyPath, type Value } from '../../../core/state/values';
 import { type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
@@ -17,7 +17,7 @@ import { type StackInputs } from './properties';
 /** The inputs that determine the model. */
 export type Declared = Pick<
   StackInputs,
-  (typeof DECLARING)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'
+  (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'
 > & {
   name?: string;
 };

@@ -1,4 +1,4 @@
-import { asWhole, diffStacks } from '../../../../core/compose/diff';
+import { collapseBelow, diffStacks } from '../../../../core/compose/diff';
 import { modelOf, serviceWith } from './read';
 
 const changes = (old: string, next: string) => diffStacks(modelOf(old), modelOf(next));
@@ -46,10 +46,10 @@ describe('the difference of two stacks', () => {
 
   it('merges the changes below a hidden place into one, with their strongest effect', () => {
     const [old, next] = ['labels: {a: b}', 'labels: {c: d}'].map((line) => modelOf(serviceWith(line, 'init: true')));
-    const found = old && next ? asWhole(diffStacks(old, next), [['services', 'web', 'labels']]) : [];
+    const found = old && next ? collapseBelow(diffStacks(old, next), [['services', 'web', 'labels']]) : [];
     expect(found).toEqual([{ keys: ['services', 'web', 'labels'], kind: 'update', effect: 'restartsTasks' }]);
     const scaled = changes(serviceWith('deploy: {replicas: 3}'), serviceWith('init: true'));
-    expect(asWhole(scaled, [[]])).toEqual([{ keys: [], kind: 'update', effect: 'restartsTasks' }]);
-    expect(asWhole(scaled, [])).toEqual(scaled);
+    expect(collapseBelow(scaled, [[]])).toEqual([{ keys: [], kind: 'update', effect: 'restartsTasks' }]);
+    expect(collapseBelow(scaled, [])).toEqual(scaled);
   });
 });

@@ -182,8 +182,8 @@ describe('a stack is unknown as a whole, and has no problems, while an unknown v
     ['its variables', of(WEB, {}, { variablesFrom: ['later'] })],
   ])('%s', (_, application) => {
     const unknown = ['LATER', envFileName('later')];
-    const { problems, isOpen, dependents } = parseApplication({ ...application, unknown });
-    expect([problems, isOpen, dependents(unknown)]).toEqual([[], true, [[]]]);
+    const { problems, isUnknown, dependents } = parseApplication({ ...application, unknown });
+    expect([problems, isUnknown, dependents(unknown)]).toEqual([[], true, [[]]]);
   });
 });
 
