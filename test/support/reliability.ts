@@ -39,7 +39,7 @@ export function renderReliability(reports: readonly FaultReport[], measured: str
 /** Writes the section to RELIABILITY_FILE, which `make reliability` sets. Does nothing in other test runs. */
 export function writeReliability(reports: readonly FaultReport[], file = process.env.RELIABILITY_FILE): void {
   if (file === undefined) return;
-  const measured = `Measured ${new Date().toISOString().slice(0, 16)}Z.`;
+  const measured = `Measured on ${new Date().toISOString().slice(0, 10)}.`;
   writeFileSync(file, withSection(readFileSync(file, 'utf8'), renderReliability(reports, measured)));
 }
 

@@ -1,6 +1,6 @@
 /** Measures the same commands with both SSH clients, on five machines of the lab. */
 import { mkdtempSync, rmSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { labKeyFile } from '../../test/support/lab';
 import { SshConfig } from '../../test/support/ssh-config';
@@ -40,7 +40,7 @@ export async function measureClients(context: Context, rounds: number): Promise<
         const seconds = await withNewState(context, environmentOf(client), config, (options) =>
           measureRun(context, options),
         );
-        figures.runs.push({ client, seconds, load: loadavg()[0] ?? 0 });
+        figures.runs.push({ client, seconds });
         context.say(
           `${client}: ${Object.values(seconds)
             .map((value) => value.toFixed(1))

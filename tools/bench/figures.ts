@@ -8,7 +8,7 @@ export type PhaseSeconds = Record<Phase, number>;
 
 /** Computer and time of a measurement. */
 export interface Origin {
-  /** ISO 8601, to the minute. */
+  /** The day, as in 2026-12-31. */
   date: string;
   processor: string;
   cores: number;
@@ -16,8 +16,6 @@ export interface Origin {
   kernel: string;
   pulumi: string;
   node: string;
-  /** Load average of the minute before, as a measure of other activity on the computer. */
-  load: number;
 }
 
 /** From nothing to a working service in both ways, and later changes. */
@@ -154,8 +152,6 @@ export type ClientStep = 'adopt' | 'refresh' | 'status' | 'run';
 export interface ClientRun {
   client: Client;
   seconds: Record<ClientStep, number>;
-  /** Load average of the minute before its end. */
-  load: number;
 }
 
 export interface ClientFigures {

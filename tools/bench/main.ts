@@ -6,6 +6,7 @@
  * each way (default 5). BENCH_NODES: numbers of simulated nodes (default 5,200,1000).
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { Installation } from '../../test/support/installation';
@@ -41,7 +42,8 @@ async function measureService(context: Context, rounds: number): Promise<Service
     providerBytes: [],
     again: { empty: [], idle: [], up: [], command: [], preview: [], upSkipPreview: [] },
   };
-  if (figures.origin.load > 0.5) context.say(`this computer is busy (load ${figures.origin.load.toFixed(1)})`);
+  const [load = 0] = loadavg();
+  if (load > 0.5) context.say(`this computer is busy (load ${load.toFixed(1)})`);
   await removeLab(root);
   const order = orderOf(rounds);
   for (const [index, way] of order.entries()) {

@@ -1,22 +1,12 @@
 /** Shared parts of the sections in docs/measurements.md. */
 import { type Origin } from './figures';
 
-/** Describes computer and time of a measurement in a sentence. */
-export function originLine({ date, processor, cores, memoryGigabytes, kernel, pulumi, node, load }: Origin): string {
+/** Describes the computer and the day of a measurement in a sentence. */
+export function originLine({ date, processor, cores, memoryGigabytes, kernel, pulumi, node }: Origin): string {
   return (
-    `Measured ${date}: ${cores} cores of ${processor}, ${memoryGigabytes.toFixed(0)} GB, Linux ${kernel}, ` +
-    `Pulumi ${pulumi}, Node.js ${node}, initial load ${load.toFixed(1)}.`
+    `Measured on ${date} with ${cores} cores of ${processor}, ${memoryGigabytes.toFixed(0)} GB, Linux ${kernel}, ` +
+    `Pulumi ${pulumi}, Node.js ${node}.`
   );
-}
-
-/** Formats a value with its target, an upper limit, and whether it was met. Without a unit, it is a ratio. */
-export function judged(value: number, target: number, unit = '', digits = unit === '' ? 2 : 1): string {
-  return `${value.toFixed(digits)}${unit} (target ${target}${unit}: ${value <= target ? 'met' : '**missed**'})`;
-}
-
-/** Lists the seconds of single runs. */
-export function each(seconds: readonly number[]): string {
-  return seconds.map((value) => value.toFixed(1)).join(', ');
 }
 
 export function list(items: readonly string[]): string {

@@ -2,9 +2,7 @@
 import { mapValues } from '../../core/records';
 import { median, medianPhases, phases, type Again, type Phase, type ServiceFigures } from './figures';
 import { section } from './page';
-import { each, judged, originLine, table } from './report-parts';
-
-const TARGETS = { ratio: 1.1, againRatio: 1.25, labelSeconds: 1.5, workerSeconds: 10, providerMegabytes: 150 };
+import { originLine, table } from './report-parts';
 
 const PHASE_TITLES: Record<Phase, string> = {
   machines: 'SSH answers',
@@ -31,18 +29,15 @@ function creation({ origin, script, pulumi, providerBytes }: ServiceFigures): st
   const [hand, up] = [medianPhases(script), medianPhases(pulumi)];
   const rows = phases.map((phase) => {
     const ratio = up[phase] / hand[phase];
-    const ratioCell = phase === 'service' ? judged(ratio, TARGETS.ratio) : ratio.toFixed(2);
-    return [PHASE_TITLES[phase], hand[phase].toFixed(1), up[phase].toFixed(1), ratioCell];
+    return [PHASE_TITLES[phase], hand[phase].toFixed(1), up[phase].toFixed(1), ratio.toFixed(2)];
   });
   const megabytes = Math.max(...providerBytes) / 1e6;
   return [
     'Five lab machines boot, get Docker, form a swarm and deploy a stack, by a parallel shell script or by `pulumi up`. Only ' +
       '`pulumi up` previews, checks the machines, sets kernel parameters, and finally watches the services for five seconds.',
-    originLine(origin),
+    `${originLine(origin)} Medians of ${pulumi.length} alternating rounds.`,
     table(['seconds until', 'script', '`pulumi up`', 'ratio'], rows),
-    `Medians of alternating runs: script ${each(script.map(({ service }) => service))}; Pulumi ` +
-      `${each(pulumi.map(({ service }) => service))}. The provider’s memory peaked at ` +
-      `${judged(megabytes, TARGETS.providerMegabytes, ' MB', 0)}.`,
+    `The provider’s memory peaked at ${megabytes.toFixed(0)} MB.`,
   ];
 }
 
@@ -50,17 +45,16 @@ function laterRuns({ again, changes }: ServiceFigures): string[] {
   const seconds = mapValues(again, median);
   const rows = (Object.keys(AGAIN_TITLES) as Again[]).map((what) => {
     const ratio = seconds[what] / seconds.empty;
-    const ratioCell = what === 'up' ? judged(ratio, TARGETS.againRatio) : ratio.toFixed(2);
-    return [AGAIN_TITLES[what], seconds[what].toFixed(1), ratioCell];
+    return [AGAIN_TITLES[what], seconds[what].toFixed(1), ratio.toFixed(2)];
   });
   const paragraphs = [
     `Medians of ${again.empty.length} runs without changes. The first two rows are \`pulumi up\` of other programs: the empty ` +
       'one never loads the whole SDK, and the idle components show the least that this many resources cost. ' +
       '`pulumi-swarm up` skips the preview.',
-    table(['run', 'seconds', 'ratio'], rows),
+    table(['run', 'seconds', 'ratio to the empty program'], rows),
   ];
   if (!changes) return paragraphs;
-  const label = judged(median(changes.label) - seconds.upSkipPreview, TARGETS.labelSeconds, ' s');
-  const worker = judged(changes.workerSeconds, TARGETS.workerSeconds, ' s');
-  return [...paragraphs, `A changed label adds ${label}. A sixth node takes ${worker} once Docker is installed.`];
+  const label = (median(changes.label) - seconds.upSkipPreview).toFixed(1);
+  const worker = changes.workerSeconds.toFixed(1);
+  return [...paragraphs, `A changed label adds ${label} s. A sixth node takes ${worker} s once Docker is installed.`];
 }

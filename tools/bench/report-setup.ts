@@ -1,9 +1,7 @@
 /** The section about the time from a fresh clone to a working service. */
 import { type SetupFigures } from './figures';
 import { section } from './page';
-import { judged, list, originLine } from './report-parts';
-
-const TARGETS = { coldMinutes: 8, warmMinutes: 2.5 };
+import { list, originLine } from './report-parts';
 
 export function setupSection({ origin, coldSeconds, warmSeconds }: SetupFigures): string {
   return section('A fresh clone', [
@@ -11,8 +9,8 @@ export function setupSection({ origin, coldSeconds, warmSeconds }: SetupFigures)
       'and the npm packages. The computer’s Debian packages are installed already.',
     originLine(origin),
     list([
-      `With empty caches, including npm’s: ${judged(coldSeconds / 60, TARGETS.coldMinutes, ' min')}.`,
-      `With filled caches: ${judged(warmSeconds / 60, TARGETS.warmMinutes, ' min')}.`,
+      `With empty caches, including npm’s: ${(coldSeconds / 60).toFixed(1)} min.`,
+      `With filled caches: ${(warmSeconds / 60).toFixed(1)} min.`,
     ]),
   ]);
 }

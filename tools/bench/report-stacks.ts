@@ -8,11 +8,8 @@ import {
   type StackFigures,
 } from './figures';
 import { section } from './page';
-import { each, judged, originLine, table } from './report-parts';
+import { originLine, table } from './report-parts';
 import { SERVICES } from './stacks';
-
-/** Targets: relative duration of a deployment, and additional seconds for a preview of the large stack. */
-const targets = { ratio: 1.1, preview: 1 };
 
 const previewTitles: Record<Previewed, string> = {
   none: 'no stack',
@@ -25,11 +22,9 @@ export function stacksSection({ origin, deploy, previews }: StackFigures): strin
   return section('Stacks', [
     'A stack is deployed on five lab machines that have its images, by `docker stack deploy` over SSH and a loop that ' +
       'waits for all replicas, or by `pulumi up --skip-preview`. Both then watch the tasks for five seconds. `pulumi up` ' +
-      'also checks all other resources, so the target is for the time that the stack adds to a run without changes.',
-    originLine(origin),
+      'also checks all other resources, so the second row has the time that the stack adds to a run without changes.',
+    `${originLine(origin)} Medians of ${deploy.pulumi.length} alternating rounds.`,
     table(['seconds', 'Docker', '`pulumi up`', 'ratio'], deployRows(deploy)),
-    `Medians of alternating runs: Docker ${each(deploy.script.map((run) => run.deploy))}; Pulumi ` +
-      `${each(deploy.pulumi.map((run) => run.deploy))}.`,
     `Medians of ${previews.none.length} previews, in which each service has a port, networks, a volume, a config, a ` +
       'health check and ten lines of `deploy`:',
     table(['preview', 'seconds', 'processor time of program and provider', 'added'], previewRows(previews)),
@@ -38,13 +33,13 @@ export function stacksSection({ origin, deploy, previews }: StackFigures): strin
 
 function deployRows(deploy: DeployFigures): string[][] {
   const of = medians(deploy);
-  const row = (title: string, hand: number, pulumi: number, target?: number): string[] => {
+  const row = (title: string, hand: number, pulumi: number): string[] => {
     const ratio = pulumi / hand;
-    return [title, hand.toFixed(1), pulumi.toFixed(1), target ? judged(ratio, target) : ratio.toFixed(2)];
+    return [title, hand.toFixed(1), pulumi.toFixed(1), ratio.toFixed(2)];
   };
   return [
     row('deployment: whole command', of.hand, of.whole),
-    row('deployment: whole command minus a run without changes', of.hand, of.net, targets.ratio),
+    row('deployment: whole command minus a run without changes', of.hand, of.net),
     row('deployment: only the stack resource', of.hand, of.resource),
     row('removal: until the network is gone', of.handRemove, of.remove),
   ];
@@ -53,7 +48,7 @@ function deployRows(deploy: DeployFigures): string[][] {
 function previewRows(previews: StackFigures['previews']): string[][] {
   return (Object.keys(previewTitles) as Previewed[]).map((what) => {
     const seconds = secondsOf(previews[what]);
-    const added = what === 'none' ? '' : judged(seconds - secondsOf(previews.none), targets.preview, ' s', 2);
+    const added = what === 'none' ? '' : `${(seconds - secondsOf(previews.none)).toFixed(2)} s`;
     return [previewTitles[what], seconds.toFixed(1), median(previews[what].map(cpuSecondsOf)).toFixed(1), added];
   });
 }

@@ -32,25 +32,31 @@ describe('the report of the benchmark', () => {
   it('compares both ways phase by phase, with medians and their ratio', () => {
     const text = serviceSection(service());
     expect(text).toContain('| 30.0 | 41.0 | 1.37 |');
-    expect(text).toContain('| 110.0 | 121.0 | 1.10 (target 1.1: met) |');
+    expect(text).toContain('| 110.0 | 121.0 | 1.10 |');
   });
 
   it('subtracts the time of a run without changes from that of a label', () => {
     const changes = { label: [2.1, 2.4, 9], workerSeconds: 11.5 };
-    expect(serviceSection(service({ changes }))).toContain('label adds 1.4 s (target 1.5 s: met)');
+    expect(serviceSection(service({ changes }))).toContain('label adds 1.4 s.');
   });
 
   it('divides each run without changes by that of the empty program', () => {
     const text = serviceSection(service());
-    expect(text).toContain('| 4.0 | 1.33 (target 1.25: **missed**) |');
+    expect(text).toContain('| 4.0 | 1.33 |');
     expect(text).toContain('| 2.4 | 0.80 |');
   });
 
-  it('compares a figure with its target by its exact value', () => {
-    expect(serviceSection(service({ providerBytes: [150.4e6] }))).toContain('150 MB (target 150 MB: **missed**)');
+  it('names the day, the computer and the number of rounds', () => {
+    expect(serviceSection(service()).split('\n')).toContain(
+      'Measured on 2026-01-02 with 2 cores of Some Processor 9, 16 GB, Linux 6.1.0, Pulumi v3.259.0, Node.js v20.20.0. Medians of 2 alternating rounds.',
+    );
+  });
+
+  it('gives the highest memory of the provider in any run', () => {
+    expect(serviceSection(service())).toContain('peaked at 128 MB.');
   });
 
   it('gives the times of a fresh clone in minutes', () => {
-    expect(setupSection({ origin, coldSeconds: 468, warmSeconds: 153 })).toContain('7.8 min (target 8 min: met)');
+    expect(setupSection({ origin, coldSeconds: 468, warmSeconds: 153 })).toContain('7.8 min.');
   });
 });

@@ -37,10 +37,10 @@ describe('the report about many nodes', () => {
   });
 
   it.each([
-    'state written once: 2.00 (target 1.5: **missed**) with 200 nodes',
-    '1000 relative to 200: new swarm 2.00 (target 1.25: **missed**), no changes 0.20 (target 1.25: met)',
-    'A new node adds 0.0 s (target 5 s: met)',
-  ])('compares with its target: %s', (comparison) => {
+    'writes the state once: 2.00 with 200 nodes',
+    '1000 nodes, relative to 200 nodes: new swarm 2.00, no changes 0.20',
+    'longer by 2.0 s with 5 nodes, and by 2.0 s with 1000 nodes.',
+  ])('compares the sizes: %s', (comparison) => {
     expect(text).toContain(comparison);
   });
 });

@@ -34,20 +34,20 @@ describe('the report about stacks', () => {
   it('compares the whole deployment, without the time of an unchanged run, and only the resource', () => {
     const text = stacksSection(stacks());
     expect(lineOf(text, 'deployment: whole command |')).toBe('| deployment: whole command | 5.0 | 7.4 | 1.48 |');
-    expect(lineOf(text, 'deployment: whole command minus')).toContain('| 5.0 | 5.4 | 1.08 (target 1.1: met) |');
+    expect(lineOf(text, 'deployment: whole command minus')).toContain('| 5.0 | 5.4 | 1.08 |');
     expect(lineOf(text, 'deployment: only the stack resource')).toContain('| 5.0 | 5.1 | 1.02 |');
     expect(lineOf(text, 'removal')).toContain('| 10.0 | 11.0 | 1.10 |');
   });
 
-  it('compares the time that the stack adds with the target', () => {
+  it('compares the time that the stack adds with the time of Docker', () => {
     const slow = stacks({ pulumi: [{ deploy: 8, remove: 9, resource: 5, again: 2 }] });
-    expect(lineOf(stacksSection(slow), 'deployment: whole command minus')).toContain('1.20 (target 1.1: **missed**)');
+    expect(lineOf(stacksSection(slow), 'deployment: whole command minus')).toContain('| 5.0 | 6.0 | 1.20 |');
   });
 
   it('subtracts the time of a preview without a stack', () => {
     const text = stacksSection(stacks());
-    expect(lineOf(text, '50 new services')).toBe('| 50 new services | 2.5 | 2.5 | 0.50 s (target 1 s: met) |');
-    expect(lineOf(text, '50 services with new images')).toContain('| 1.20 s (target 1 s: **missed**) |');
+    expect(lineOf(text, '50 new services')).toBe('| 50 new services | 2.5 | 2.5 | 0.50 s |');
+    expect(lineOf(text, '50 services with new images')).toContain('| 1.20 s |');
   });
 });
 
