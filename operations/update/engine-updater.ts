@@ -140,7 +140,8 @@ export class EngineUpdater {
     }
     if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
     if (isBack) await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
-    if (wasSplit && !(await isSplit(onManager, context))) await restartAfterSplit(onManager, context);
+    if (wasSplit && !(await isSplit(onManager, context)))
+      await restartAfterSplit(onManager, this.access.owner?.environment ?? '<environment>', context);
   }
 
   /**

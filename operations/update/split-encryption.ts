@@ -1,11 +1,16 @@
 /** Gets a rolling update through versions of Docker that exchange no traffic on encrypted networks. */
+import { subcommandLine } from '../../core/command-line';
+import { STACK_LABEL } from '../../core/compose/objects';
+import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import { currentRelease, historiesAmong, type History } from '../../core/swarm/releases/history';
 import { storageOf } from '../../core/swarm/services/change';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { isEnded } from '../../core/swarm/services/tasks';
 import { encryptedServices, splitAmong } from '../../core/swarm/split-encryption';
 import { type RunOnManager } from '../access/access';
-import { changeService } from '../access/services';
+import { changeService, readSwarm } from '../access/services';
 import { type StepContext } from '../context';
 
 export async function isSplit(onManager: RunOnManager, { signal }: StepContext): Promise<boolean> {
@@ -29,22 +34,57 @@ export async function servicesToAwait(
 }
 
 /**
- * A task that still waited for its health check when a manager restarted can end up running without an entry in DNS (seen with
- * 29.8.1). Services with data are left to the verdict: their new tasks could start on another node.
+ * Restarts the project's long-running services on encrypted networks. A task that was waiting for its health check when a
+ * manager restarted can end up running without an entry in DNS (seen with Docker 29.8.1). Other running services on these
+ * networks are only named, with the command that restarts them.
+ * @param environment for that command
  */
-export async function restartAfterSplit(onManager: RunOnManager, context: StepContext): Promise<void> {
+export async function restartAfterSplit(
+  onManager: RunOnManager,
+  environment: string,
+  context: StepContext,
+): Promise<void> {
   const { signal } = context;
-  const [services, networks] = await onManager(({ api }) =>
-    Promise.all([api.services({}, { signal }), api.networks({}, { signal })]),
+  const { services, tasks } = await readSwarm(onManager, context);
+  const [networks, configs] = await onManager(({ api }) =>
+    Promise.all([api.networks({}, { signal }), api.configs({ label: [STACK_LABEL] }, { signal })]),
   );
+  const histories = historiesAmong(configs);
+  const skipped: string[] = [];
   for (const service of encryptedServices(services, networks)) {
     const { ID, Spec } = service;
-    if (isAnyJob(Spec) || storageOf(Spec.TaskTemplate).length > 0) continue;
-    context.info(`restarting ${Spec.Name}, as the encrypted networks are whole again`);
-    const ForceUpdate = forceUpdateOf(service) + 1;
-    await changeService(onManager, ID, context, (spec) => ({
-      ...spec,
-      TaskTemplate: { ...spec.TaskTemplate, ForceUpdate },
-    }));
+    if (isAnyJob(Spec)) continue;
+    const reason = reasonNotToRestart(Spec, histories);
+    if (reason === undefined) await restart(onManager, service, context);
+    else if (tasks.some((task) => task.ServiceID === ID && !isEnded(task)))
+      skipped.push(`${Spec.Name} (${reason}): ${subcommandLine('restart', environment, Spec.Name)}`);
   }
+  if (skipped.length === 0) return;
+  const heading =
+    'these services were not restarted after the upgrade, and may be missing from swarm’s DNS; restart any that can’t be reached by name:';
+  context.warn([heading, ...skipped.sort()].join('\n  '));
+}
+
+/** @param histories the releases of each stack, by the stack's name */
+function reasonNotToRestart(
+  { Name, Labels, TaskTemplate }: ServiceSpec,
+  histories: ReadonlyMap<string, History>,
+): string | undefined {
+  // The stack's label alone proves nothing: `docker stack deploy` sets it too.
+  const history = histories.get(Labels?.[STACK_LABEL] ?? '');
+  const isReleased = history && currentRelease(history)?.services.some((spec) => spec.Name === Name);
+  if (!isReleased) return 'not in a release of this project';
+  // With `none` or `on-failure`, the service may be a migration, which a restart would run again.
+  if ((TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any') return 'may be a one-time service';
+  // A new task could start on another node, without the data. The command `restart` keeps it with its volumes.
+  return storageOf(TaskTemplate).length > 0 ? 'stores data' : undefined;
+}
+
+async function restart(onManager: RunOnManager, service: ApiService, context: StepContext): Promise<void> {
+  context.info(`restarting ${service.Spec.Name}, as the encrypted networks connect all nodes again`);
+  const ForceUpdate = forceUpdateOf(service) + 1;
+  await changeService(onManager, service.ID, context, (spec) => ({
+    ...spec,
+    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate },
+  }));
 }

@@ -130,7 +130,11 @@ it('status names the split if the upgrade stops after the first node', async () 
 });
 
 it('the next run completes the upgrade, and the new server joins', async () => {
-  expect(await command('up')).toContain('production: healthy');
+  const text = await command('up');
+  expect(text).toContain('production: healthy');
+  expect(text).toContain('shop_db (stores data): npx pulumi-swarm restart production shop_db');
+  const restarts = "docker service inspect --format '{{.Spec.TaskTemplate.ForceUpdate}}' shop_web shop_db";
+  expect((await machines.run(1, restarts)).map((count) => Number(count) > 0)).toEqual([true, false]);
   expect(await versions()).toEqual([DOCKER_29, DOCKER_29, DOCKER_29]);
   expect(await page()).toEqual(['two']);
 });
