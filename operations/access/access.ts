@@ -137,7 +137,7 @@ export class Access {
         }
         if (context.waitsForElectionsOnly) deadline = this.electionDeadline ??= Date.now() + patienceMs;
         if (!mayRetry || Date.now() > deadline) throw error;
-        context.status('waiting for a manager that answers and has quorum');
+        context.status(`waiting for a manager that answers${swarm.managers.length > 1 ? ' and has quorum' : ''}`);
         await sleep(MANAGER_RETRY_MS);
       }
     }

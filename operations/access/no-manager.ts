@@ -19,7 +19,7 @@ export class NoManager extends StepError {
     });
     super({
       machine: managers.map(({ name }) => name).join(', '),
-      step: 'looking for a manager that answers and has quorum',
+      step: `looking for a manager that answers${isAboutQuorum(errors) ? ' and has quorum' : ''}`,
       ...whyNone(errors),
       cause: causes.join('; '),
     });
@@ -60,9 +60,19 @@ export function isServerError(error: unknown): boolean {
   return error instanceof ApiError && error.status >= 500;
 }
 
+/**
+ * Returns false if the only manager doesn't answer. A server error may mean that the swarm has more managers than were asked.
+ * @param errors one for each manager
+ */
+function isAboutQuorum(errors: readonly unknown[]): boolean {
+  return errors.length !== 1 || errors.some(isServerError);
+}
+
 function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
-  const start = `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
+  const start = isAboutQuorum(errors)
+    ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
+    : `start the machine, or Docker on it; if the machine is lost for good, see ${page('recovery.md')}`;
   // One manager that let us in would do, unless the swarm has no leader.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
   const invalid = errors.find((error) => error instanceof InvalidCertificate);

@@ -164,6 +164,8 @@ export function activateCommand(environment: string, hostname: string): string {
 }
 
 export function quorumText({ total, reachable, spare }: Quorum): string {
+  // A single manager is the user's choice, and there is no majority to lose.
+  if (total === 1) return '1 manager';
   const margin = spare === 0 ? 'if one more fails, the swarm loses quorum' : `${spare} more can fail`;
   return `${reachable} of ${total} managers reachable, ${margin}`;
 }

@@ -140,7 +140,9 @@ function assertQuorumWithout(nodes: readonly ApiNode[], nodeId: string, machine:
   if (!members.some(({ id }) => id === nodeId)) return;
   if (members.length === 1) {
     context.warn(
-      `${machine} is the only manager: while its engine restarts, the swarm can’t be changed or replace failed tasks`,
+      nodes.length === 1
+        ? `${machine} is the only node: its services are down while its engine restarts`
+        : `${machine} is the only manager: while its engine restarts, the swarm can’t be changed or replace failed tasks`,
     );
     return;
   }

@@ -116,8 +116,14 @@ describe('a change of an engine', () => {
   it('on the only node says so, and doesn’t wait for tasks to move', async () => {
     const swarm = new FakeSwarm([manager('node1')], 'node1', 'node1');
     await swarm.change('node1');
-    expect(swarm.warnings).toEqual([expect.stringMatching(/^node1 is the only manager: while its engine restarts/)]);
+    expect(swarm.warnings).toEqual(['node1 is the only node: its services are down while its engine restarts']);
     expect(swarm.steps).toEqual(['prepare', 'node1 drain', 'change', 'node1 active']);
+  });
+
+  it('on the only manager of several nodes says that the swarm is unmanaged meanwhile', async () => {
+    const swarm = new FakeSwarm([manager('node1'), worker('node2')], 'node1', 'node2');
+    await swarm.change('node1');
+    expect(swarm.warnings).toEqual([expect.stringMatching(/^node1 is the only manager: while its engine restarts/)]);
   });
 
   it('says which services pause, as all their replicas are there', async () => {

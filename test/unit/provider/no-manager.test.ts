@@ -20,6 +20,12 @@ describe('a swarm without a working manager', () => {
     expect([error.parts.fix, mayComeBack(error)]).toEqual(['fix of login', true]);
   });
 
+  it('gets no message about quorum if its only manager is off', () => {
+    const { message } = new NoManager(managers.slice(0, 1), [failure('unreachable')]);
+    expect(message).toContain('fix: start the machine, or Docker on it');
+    expect(message).not.toContain('quorum');
+  });
+
   it('gets the fix to start its managers if it has no leader, even if one refuses the login', () => {
     const error = new NoManager(managers, [failure('login'), new ApiError('b', 'x', 500, 'no leader')]);
     expect(error.parts.fix).toContain('start the managers that are down');

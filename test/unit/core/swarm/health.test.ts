@@ -45,6 +45,12 @@ describe('a swarm', () => {
     );
   });
 
+  it('with one server gets no warning about quorum', () => {
+    const health = healthOf({ nodes: managers.slice(0, 1), services: [], tasks: [] });
+    expect(health).toMatchObject({ managers: { total: 1, reachable: 1, spare: 0 }, findings: [] });
+    expect(healthText('home', health).split('\n')[0]).toBe('home: healthy; 1 manager');
+  });
+
   it('isn’t while a node is down, or a manager isn’t reached by the others', () => {
     const down = aNode({ name: 'node5', state: 'down' });
     down.Status.Message = 'heartbeat failure';
