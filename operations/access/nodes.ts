@@ -110,7 +110,7 @@ export async function waitReady(
     machine: name,
     step: 'the swarm to report it as Ready',
     limitSeconds,
-    fix: 'check that 2377/tcp, 7946/tcp+udp and 4789/udp are open between the machines, and see `journalctl -u docker` on this one',
+    fix: 'check that 2377/tcp, 7946/tcp+udp and 4789/udp are open between the machines, and see `journalctl -u docker` on this node',
   };
   return waitUntil(wait, context, async (): Promise<Observation<ApiNode>> => {
     const node = await onManager(({ api }) => findNode(api, nodeId, context));

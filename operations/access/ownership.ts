@@ -27,7 +27,7 @@ export class ForeignSwarm extends Error {
           `not of ${ownerName(owner)}; nothing was changed`,
         `give ${environment} machines of its own. A second copy of an application on the same swarm is a second ` +
           `stack in the file of ${other ?? ''}.`,
-        `To hand the swarm over, run \`down --leave\` for ${mark}; if that was renamed or is gone: ${take}`,
+        `To hand the swarm over, run \`down --leave\` for ${mark}; if that environment was renamed or is gone: ${take}`,
         `To forget ${environment} and change nothing on the machines: ${leaveCommand(environment)}`,
       ),
     );
@@ -62,18 +62,19 @@ export function allowsServiceLoss(environment: string): boolean {
  * @param action the refused command
  */
 export function serviceLossError(environment: string, foreign: readonly string[], action: 'up' | 'down'): Error {
+  const count = foreign.length === 1 ? '1 object' : `${foreign.length} objects`;
   const [keep, again] =
     action === 'down'
       ? [
-          `forget ${environment} and leave it all running: ${leaveCommand(environment)}`,
+          `forget ${environment} and leave the swarm running: ${leaveCommand(environment)}`,
           commandLine('down', environment),
         ]
-      : ['save what you need of that, and remove it by hand', commandLine('up', environment)];
+      : ['save the data that you need, and remove each listed object by hand', commandLine('up', environment)];
   return new Error(
     withFix(
-      `the swarm has what ${environment} did not make, and that would end with it: ${foreign.join(', ')}; no node was removed`,
+      `removing the swarm would delete ${count} that ${environment} didn’t create: ${foreign.join(', ')}; no node was removed`,
       keep,
-      `or give that up: ${SERVICE_LOSS}=${environment} ${again}`,
+      `or accept the loss: ${SERVICE_LOSS}=${environment} ${again}`,
     ),
   );
 }

@@ -67,7 +67,7 @@ async function unlockAndWait(
     machine: machine.name,
     step: 'the unlocked manager to be in the swarm again',
     limitSeconds,
-    fix: 'start the managers that are down: a majority of them is needed; see also `journalctl -u docker` on this one',
+    fix: 'start the managers that are down: a majority of them is needed; see also `journalctl -u docker` on this manager',
   };
   return waitUntil(wait, context, async (): Promise<Observation<boolean>> => {
     const { Swarm: swarm } = await machine.api.info({ signal: context.signal });
@@ -116,7 +116,7 @@ async function faultAfterUnlock(
  */
 function lacksNetworks({ name, api }: ConnectedMachine, limitSeconds: number, context: Context): Promise<boolean> {
   const { signal } = context;
-  const fix = 'check its log on the machine: journalctl -u docker --no-pager -n 50';
+  const fix = 'check Docker’s log on the machine: journalctl -u docker --no-pager -n 50';
   const wait = { machine: name, step: 'the unlocked manager to join the overlay networks', limitSeconds, fix };
   let lacksSince: number | undefined;
   return waitUntil(wait, context, async (): Promise<Observation<boolean>> => {

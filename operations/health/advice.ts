@@ -45,7 +45,7 @@ export function adviceOn(
     findings.push({
       severity: 'advice',
       kind: 'alarms',
-      message: 'no alarms are set up, so nobody is told of a failure',
+      message: 'no alarms are set up, so nobody is notified of a failure',
       fix,
     });
   }

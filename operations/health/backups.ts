@@ -56,7 +56,7 @@ export function backupHealthOf(node: string, output: string): BackupHealth {
   if (program !== 'current') {
     return health(
       'outdated',
-      'the program of an earlier release keeps only one backup a day, and can miss data silently',
+      'the backup program of an earlier pulumi-swarm keeps only one backup a day, and can miss data silently',
     );
   }
   return health(result ? 'complete' : 'scheduled');

@@ -86,7 +86,7 @@ export function certificateFindings(
 function problemOf({ state, issuer, reason }: CertificateHealth): string {
   const what = {
     valid: 'the certificate is valid',
-    ending: 'the certificate ends soon',
+    ending: 'the certificate expires soon',
     expired: 'the certificate has expired',
     missing: 'no certificate',
     unknown: 'the certificate is unknown',

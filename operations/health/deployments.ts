@@ -53,7 +53,7 @@ export function deploymentFindings(
       const message = `stack ${stack} is rolled back to ${name}; ${up} deploys what the files say`;
       return { severity: 'intended', kind: 'deployment', message };
     }
-    const good = release === undefined ? '' : `; the last good one is ${name}`;
+    const good = release === undefined ? '' : `; the last good deployment is ${name}`;
     return problem(`stack ${stack}: its last deployment has failed${good}`, fix, error === undefined ? [] : [error]);
   });
   const failedUrns = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
@@ -62,7 +62,7 @@ export function deploymentFindings(
   if (others.length > 0) findings.push(problem(`the last deployment has left undone: ${listOf(others)}`, fix, errors));
   if (unfinished?.steps.length === 0) findings.push(problem('the last deployment was interrupted', up));
   if (hasPendingRun)
-    findings.push(problem('a deployment is running now, or was killed', `unless it is running: ${up}`));
+    findings.push(problem('a deployment is running now, or was killed', `if no deployment is running: ${up}`));
   return findings;
 }
 

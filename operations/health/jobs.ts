@@ -69,17 +69,17 @@ export function jobHealthOf(
       : health('suspended', 'by a shutdown, or by a move or restore of its volumes');
   }
   if (due !== undefined && now - due > LATE_SECONDS) {
-    return health('overdue', isRunning ? 'the run before it has not ended' : 'no manager has started it');
+    return health('overdue', isRunning ? 'the previous run has not ended' : 'no manager has started it');
   }
   if (result === 'failed') {
     return { ...health(result, reason), failedTask: lastOf(tasksOfLastRun(service, tasks).filter(isFailed))?.ID };
   }
   if (missed !== undefined) {
     const time = wallTime(rfc3339(missed), timeZone) ?? '';
-    return health('missed', `at ${time}, the run before it had not ended, or no manager could start it`);
+    return health('missed', `at ${time}, the previous run had not ended, or no manager could start the job`);
   }
   const state = result === 'complete' ? result : 'scheduled';
-  return due === undefined ? health(state, 'its next time is unknown') : health(state);
+  return due === undefined ? health(state, 'the time of its next run is unknown') : health(state);
 }
 
 export function tasksOfLastRun(service: ApiService, tasks: readonly ApiTask[]): ApiTask[] {

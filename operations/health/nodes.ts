@@ -128,8 +128,8 @@ export function nodeFindings(environment: string, nodes: readonly NodeHealth[]):
     }
     if (warning !== undefined) findings.push({ severity: 'warning', kind: 'machine', message: `${name}: ${warning}` });
     if (hostname !== undefined) {
-      const message = `${name} has the host name ${hostname}, which constraints on node.hostname go by`;
-      findings.push({ severity: 'warning', kind: 'machine', message, fix: `set it again: ${refresh}` });
+      const message = `${name} has the host name ${hostname}, so constraints on node.hostname no longer match ${name}`;
+      findings.push({ severity: 'warning', kind: 'machine', message, fix: `restore the host name: ${refresh}` });
     }
     if (inactiveBy === 'hand' || inactiveBy === 'update') findings.push(maintenanceFinding(environment, node));
     return findings;
@@ -154,8 +154,8 @@ function maintenanceFinding(
   const state = availability === 'drain' ? 'drained' : 'paused';
   const message =
     inactiveBy === 'update'
-      ? `${name} is ${state} for an update of its machine; if that was interrupted, run it again`
-      : `${name} was ${state} by hand; to end that: ${activateCommand(environment, hostname)}`;
+      ? `${name} is ${state} for an update of its machine; if the update was interrupted, run it again`
+      : `${name} was ${state} by hand; to activate the node: ${activateCommand(environment, hostname)}`;
   return { severity: 'intended', kind: 'node', message };
 }
 

@@ -42,6 +42,6 @@ export function pendingFindings(environment: string, changes: readonly PendingCh
     severity: 'problem',
     kind: 'deployment',
     message: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
-    fix: `with the machine running: ${commandLine('up', environment)}`,
+    fix: `once the machine is running: ${commandLine('up', environment)}`,
   }));
 }

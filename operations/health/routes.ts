@@ -204,5 +204,5 @@ export function routeState(routes: readonly RouteHealth[]): string | undefined {
   if (routes.some(({ state }) => state === 'stopped')) return 'the service has no running task';
   const reached = routes.filter(({ state }) => state === 'ok').length;
   if (routes.some(({ state }) => state === 'broken')) return `${reached} of ${routes.length} proxies reach the service`;
-  return reached === routes.length && reached > 0 ? undefined : 'the service was not tried';
+  return reached === routes.length && reached > 0 ? undefined : 'the connection to the service was not tested';
 }

@@ -38,7 +38,8 @@ function missingStack(environment: string, stack: string, services: readonly Ser
 
 function problemOf(environment: Environment, service: ServiceHealth): Finding {
   const { name, state, problems, changed, diagnosis } = service;
-  const [first, ...details] = state === 'stopped' && environment.isOff ? ['was stopped by off'] : problems;
+  const [first, ...details] =
+    state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
   return {
     severity: 'problem',
     kind: 'service',

@@ -202,7 +202,7 @@ function stoppedJobProblem(tasks: readonly ApiTask[]): Pick<ServiceHealth, 'prob
   const failed = last && isFailed(last) ? last : undefined;
   const reason = failed && reasonOf(failed);
   return {
-    problems: ['stopped after its deployment failed; the next one runs it again', ...(reason ? [reason] : [])],
+    problems: ['stopped after its deployment failed; the next deployment runs it again', ...(reason ? [reason] : [])],
     failedTask: hasContainer(failed) ? failed?.ID : undefined,
   };
 }

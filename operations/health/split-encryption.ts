@@ -16,7 +16,7 @@ export async function readSplitFindings(
   const services = encryptedServices(snapshot.services, networks).map(({ Spec }) => Spec.Name);
   if (services.length === 0) return [];
   const message = `encrypted networks pass no traffic between Docker ${sides.sort().join(' and ')}`;
-  const fix = `${SAME_VERSION_FIX}; if the file has them already, run up with --refresh`;
+  const fix = `${SAME_VERSION_FIX}; if the environment file has these settings already, run up with --refresh`;
   return [{ severity: 'problem', kind: 'machine', services, message, fix }];
 }
 

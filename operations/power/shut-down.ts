@@ -102,7 +102,7 @@ async function powerOff(
     machine: machine.name,
     step: 'it to be off',
     limitSeconds: SHUT_DOWN_SECONDS,
-    fix: 'see on its screen or console what keeps it running',
+    fix: 'check the machine’s screen or console for what blocks the shutdown',
   };
   // More tries for each check would only take time.
   const once = { ...machine, connection: { ...machine.connection, dialErrorLimit: 1 } };

@@ -8,7 +8,7 @@ const EVERYBODY_ON_THIS_NETWORK = '255.255.255.255';
 /** Returns the "magic packet" that a network card waits for: six bytes of ones, then its address sixteen times. */
 export function magicPacket(hardwareAddress: string): Buffer {
   const address = Buffer.from(hardwareAddress.replaceAll(':', ''), 'hex');
-  if (address.length !== 6) throw new RangeError(`${hardwareAddress} is no hardware address`);
+  if (address.length !== 6) throw new RangeError(`${hardwareAddress} is not a hardware address`);
   return Buffer.concat([Buffer.alloc(6, 0xff), ...Array<Buffer>(16).fill(address)]);
 }
 

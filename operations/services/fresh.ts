@@ -126,7 +126,12 @@ async function withService(
       endWatch('removed');
     } catch (error) {
       endWatch('left');
-      context.warn(withFix(`${name} may be left: ${messageOf(error)}`, `on a manager: docker service rm ${name}`));
+      context.warn(
+        withFix(
+          `the temporary service ${name} may still exist: ${messageOf(error)}`,
+          `on a manager: docker service rm ${name}`,
+        ),
+      );
     }
   }
 }

@@ -136,8 +136,8 @@ export async function provideBuiltImages(
     if (holders.size === 0) {
       throw new StepError({
         machine: image,
-        step: 'finding it',
-        cause: 'no node that answers has this image any more; nothing was changed',
+        step: 'finding the image',
+        cause: 'no reachable node has this image any more; nothing was changed',
         fix: 'choose another release, or check out its commit and run up, which builds it again',
       });
     }

@@ -50,7 +50,7 @@ export async function applyDaemonFile(
     machine: ssh.machine,
     step: action === 'restart' ? 'restarting Docker' : 'changing daemon.json',
     cause: stderr,
-    fix: 'check its log on the machine: journalctl -u docker --no-pager -n 50; then run it again',
+    fix: 'check Docker’s log on the machine: journalctl -u docker --no-pager -n 50; then run it again',
   });
 }
 

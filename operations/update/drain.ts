@@ -130,8 +130,8 @@ function assertServicesCanReturn(
   throw new StepError({
     machine,
     step: 'draining it',
-    cause: `it is paused, so ${stranded.map(({ service }) => service.Spec.Name).join(', ')} could not return to the volumes there`,
-    fix: 'give it `availability: active` in a run of its own, or move the volumes',
+    cause: `the node is paused, so ${stranded.map(({ service }) => service.Spec.Name).join(', ')} could not return to the volumes there`,
+    fix: 'first give the node `availability: active` in a separate run, or move the volumes',
   });
 }
 

@@ -21,7 +21,7 @@ export async function waitForEngine(
     machine: machine.name,
     step: 'the engine to answer',
     limitSeconds,
-    fix: 'check its log on the machine: journalctl -u docker --no-pager -n 50',
+    fix: 'check Docker’s log on the machine: journalctl -u docker --no-pager -n 50',
   };
   return waitUntil(wait, context, async (): Promise<Observation<{ engine: ConnectedMachine; info: ApiInfo }>> => {
     try {

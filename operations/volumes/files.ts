@@ -90,7 +90,7 @@ export async function copyFolder(
     [from, to].map(({ ssh, path }) => runOnFiles(ssh, 'digest', [path], signal)),
   );
   if (original === copy) return;
-  const fix = `stop what else writes to ${from.path}, then run it again`;
+  const fix = `stop any other program that writes to ${from.path}, then run it again`;
   throw new StepError({ ...failure, cause: 'the copy differs from the original', fix });
 }
 

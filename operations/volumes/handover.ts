@@ -63,7 +63,7 @@ export async function startUsers(swarm: VolumeSwarm, handover: Handover): Promis
       machine: failed.map(({ name }) => name).join(', '),
       step: 'starting again',
       cause: failed.flatMap(({ line, errors }) => [line, ...errors]).join('; '),
-      fix: 'the command logs shows why; the former data is kept, see above',
+      fix: 'find the cause with the command `logs`; the previous data is kept, see above',
     });
   }
   await release(onManager, among(handover), context);

@@ -57,7 +57,11 @@ function nodesWithCopy(volume: string, found: readonly NodeVolumes[], snapshot: 
     throw refusal(volume, 'no node has it', meant ? `the nearest name is ${meant}` : 'deploy its stack first');
   }
   if (!copies.every(isLocal)) {
-    throw refusal(volume, 'it is no local volume, but has a driver or a device', 'move its service by a constraint');
+    throw refusal(
+      volume,
+      'it is not a local volume: it has a driver or a device',
+      'move its service with a placement constraint',
+    );
   }
   return copies.map(({ node }) => node);
 }
@@ -65,9 +69,9 @@ function nodesWithCopy(volume: string, found: readonly NodeVolumes[], snapshot: 
 function copyOn(swarm: VolumeSwarm, source: ApiNode, volume: string, found: readonly NodeVolumes[]): ApiVolume {
   const { volumes = [], failure } = found.find(({ node }) => node === source) ?? {};
   const name = swarm.nameOf(source);
-  if (failure) throw refusal(volume, `${name} can't be read: ${failure}`, 'bring it back, or restore the volume');
+  if (failure) throw refusal(volume, `${name} can't be read: ${failure}`, 'bring the node back, or restore the volume');
   const copy = volumes.filter(isLocal).find(({ Name }) => Name === volume);
-  if (!copy) throw refusal(volume, `${name} has no local copy of it`, 'the command volumes lists all copies');
+  if (!copy) throw refusal(volume, `${name} has no local copy of it`, 'the command `volumes` lists all copies');
   return copy;
 }
 
@@ -103,7 +107,7 @@ async function stopAndCopy(
   for (const original of originals) {
     const { Name, Mountpoint } = await receiver.api.volumeCreate(original, { signal });
     const kept = await runOnFiles(receiver.ssh, 'place', [`${stage}/${Name}`, Mountpoint], signal);
-    if (kept) context.info(`what ${receiver.name} had in ${Name} is kept in ${kept}`);
+    if (kept) context.info(`the previous content of ${Name} on ${receiver.name} is kept in ${kept}`);
   }
   await runOnFiles(receiver.ssh, 'discard', [stage], signal);
   context.info(`copied and compared; the old copy stays on ${sender.name}`);
@@ -136,14 +140,19 @@ async function assertUnused({ name, api }: ConnectedMachine, volume: string, sig
   const containers = await api.containerNames({ volume: [volume] }, { signal });
   if (containers.length === 0) return;
   const cause = `it is in use by the container ${containers.join(', ')}`;
-  throw new StepError({ machine: name, step: `copying ${volume}`, cause, fix: 'stop that, then run it again' });
+  throw new StepError({
+    machine: name,
+    step: `copying ${volume}`,
+    cause,
+    fix: 'stop the container, then run this command again',
+  });
 }
 
 /** Reports its own failures as warnings, so that the user sees the first error last. */
 async function undo(swarm: VolumeSwarm, handover: Handover, { ssh }: ConnectedMachine, stage: string): Promise<void> {
   const { context } = swarm;
   const { signal } = context;
-  context.info('is not moved: starting its services where they were');
+  context.info('was not moved: starting its services on their previous nodes');
   const results = await Promise.allSettled([startUsers(swarm, handover), runOnFiles(ssh, 'discard', [stage], signal)]);
   for (const result of results) if (result.status === 'rejected') context.warn(messageOf(result.reason));
 }

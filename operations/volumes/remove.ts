@@ -42,7 +42,7 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
   const unknown = chosen.find(({ failure }) => failure !== undefined);
   if (unknown) {
     const cause = `${swarm.nameOf(unknown.node)} can't be read: ${unknown.failure ?? ''}`;
-    throw refusal(volume, cause, 'bring it back, or name another node');
+    throw refusal(volume, cause, 'bring the node back, or name another node');
   }
   const copies = found.filter((one) => has(one, volume)).map(({ node }) => node);
   if (kept) assertSettled(volume, snapshot);
@@ -53,7 +53,7 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
   const names = found.flatMap(({ volumes }) => volumes.map(({ Name }) => Name));
   const meant = names.includes(volume) ? undefined : nearest(volume, names);
   const cause = `${request.node === undefined ? 'no node has a' : `${request.node} has no`} ${kept ? 'kept ' : ''}copy of it`;
-  throw refusal(volume, cause, meant ? `the nearest name is ${meant}` : 'the command volumes lists all copies');
+  throw refusal(volume, cause, meant ? `the nearest name is ${meant}` : 'the command `volumes` lists all copies');
 }
 
 function has({ volumes }: NodeVolumes, volume: string): boolean {
@@ -70,13 +70,17 @@ async function planOn(
   const folders = (await keptFolders(machine, signal)).filter((one) => one.volume === volume).map(({ path }) => path);
   if (kept) return { node: machine.name, includesVolume: false, folders, containers: [] };
   if (volumes.some((one) => one.Name === volume && !isLocal(one))) {
-    const cause = 'it is no local volume, but has a driver or a device, whose data other nodes may use';
+    const cause = 'it is not a local volume: it has a driver or a device, so other nodes may use its data';
     throw refusal(volume, cause, `run \`docker volume rm\` on ${machine.name}`);
   }
   const containers = await machine.api.allContainers({ volume: [volume] }, { signal });
   const users = containers.filter((one) => !isEndedTask(one)).map(({ Names: [name = ''] }) => name.slice(1));
   if (users.length > 0) {
-    throw refusal(volume, `it is used by the container ${users.join(', ')} on ${machine.name}`, 'remove that first');
+    throw refusal(
+      volume,
+      `it is used by the container ${users.join(', ')} on ${machine.name}`,
+      'remove the container first',
+    );
   }
   return { node: machine.name, includesVolume: true, folders, containers: containers.map(({ Id }) => Id) };
 }

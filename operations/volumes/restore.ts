@@ -57,8 +57,10 @@ export async function restoreVolume(
     });
     context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)}`);
     if (!kept) continue;
-    context.info(`what it replaces is kept in ${kept}`);
-    context.info(`to delete that: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`);
+    context.info(`the previous content is kept in ${kept}`);
+    context.info(
+      `to delete the previous content: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`,
+    );
   }
   await switchCopies(swarm, handover);
   await startUsers(swarm, handover);
@@ -94,7 +96,7 @@ async function plan(
     !live.includes(target) && live.includes(other) && (live.length === 1 || !isReady(other));
   const handover = planHandover(snapshot, volume, target, isReplaced);
   if (stopping.length > 0 && !live.includes(target) && handover.moving.length === 0) {
-    throw refusal(volume, `its services run on ${nodesText(live)}`, 'restore it on one of these');
+    throw refusal(volume, `its services run on ${nodesText(live)}`, 'restore the volume on one of these nodes');
   }
   const intact = handover.volumes.find(
     (other) => other !== volume && liveNodes(other, snapshot).filter(isReplaced).some(isReady),
@@ -130,12 +132,12 @@ function backupsOf(snapshots: readonly Snapshot[], request: VolumeRestore, volum
   if (backups.length > 0) return backups;
   const none = `has no backup${from ? ` from ${from}` : ''}${before ? ` until ${formatTime(before)}` : ''}`;
   if (volume !== request.volume) {
-    const fix = `to let that start empty, set ${policyLine(volume, 'disposable')}, and run up`;
+    const fix = `to let ${volume} start empty, set ${policyLine(volume, 'disposable')}, and run up`;
     throw refusal(request.volume, `its service also needs ${volume}, which ${none}`, fix);
   }
   const meant = nearest(volume, [...new Set(snapshots.flatMap((snapshot) => tagValues(snapshot, 'volume')))]);
   const hint = meant === undefined || meant === volume ? '' : `; the nearest name is ${meant}`;
-  throw refusal(volume, `it ${none}${hint}`, `see which there are (backup ${isPackaged() ? '--list' : 'LIST=1'})`);
+  throw refusal(volume, `it ${none}${hint}`, `list the backups (backup ${isPackaged() ? '--list' : 'LIST=1'})`);
 }
 
 function chooseBackup(snapshots: readonly Snapshot[], request: VolumeRestore, volume: string): Restoration {

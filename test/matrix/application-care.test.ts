@@ -266,7 +266,7 @@ describe('the password of the database, with the commands of the manual', () => 
 
   it('is the old one after a restore, until the last step is repeated', async () => {
     expect(await command('restore', '--volume', 'shop_dbdata')).toContain(
-      'to delete that: npx pulumi-swarm volumes remove production shop_dbdata --node node2 --kept',
+      'to delete the previous content: npx pulumi-swarm volumes remove production shop_dbdata --node node2 --kept',
     );
     succeeded(await oldLogin());
     expect(await siteFailures()).toHaveLength(1);

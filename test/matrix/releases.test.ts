@@ -173,7 +173,7 @@ it('a broken page, with a health check', async () => {
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(await versions()).toEqual(['v2', 'v2']);
   expect(await command('status')).toMatch(
-    /^stack shop: its last deployment has failed; the last good one is release 2 \(\w+ Release v2\)$/m,
+    /^stack shop: its last deployment has failed; the last good deployment is release 2 \(\w+ Release v2\)$/m,
   );
   installation.write('public/index.php', good);
 }, 900_000);

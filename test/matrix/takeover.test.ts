@@ -190,7 +190,7 @@ it('a new state takes the swarm over again after the state is lost', async () =>
 
 it('down is refused for the service that was made by hand, and down --leave forgets the environment', async () => {
   expect(await refused('down', 'production', '--yes')).toContain(
-    'would end with it: service notes, secret pw, config blog_site;',
+    'didn’t create: service notes, secret pw, config blog_site;',
   );
   const before = await settings();
   const text = await succeeding('down', 'production', '--leave', '--yes');

@@ -190,7 +190,7 @@ it('a second environment is refused, also with the names of the first and leave 
 it('down is refused while the swarm has services of others', async () => {
   production.configure(fileOf(CAREFUL, { stacks: { web: WEB } }));
   const text = await refusal(failing(production, 'down'));
-  expect(text).toContain('would end with it: service blog_front, service data_db;');
+  expect(text).toContain('didn’t create: service blog_front, service data_db;');
   expect(text).toContain('down e2e-production --leave');
 });
 

@@ -79,7 +79,7 @@ export class Original {
     await target.load(this.image, imageArchive(this.image, forTarget, blobs), limits);
     const bytes = blobs.reduce((sum, { size }) => sum + size, 0);
     const fetched =
-      this.blobs.size > bytes + MANIFEST_BYTES ? `; ${sizeText(this.blobs.size)} came to this computer` : '';
+      this.blobs.size > bytes + MANIFEST_BYTES ? `; ${sizeText(this.blobs.size)} downloaded to this computer` : '';
     context.info(`copied ${partAbove(kept.length)}: ${sizeText(bytes)}${fetched}`);
   }
 

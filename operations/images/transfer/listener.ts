@@ -58,7 +58,7 @@ export async function listenOn(
   const stream = await ssh.converse('opening a port for its images', LISTENER_COMMAND, signal);
   const frames = framesOf(stream);
   const { value: first } = await frames.next();
-  if (!first) throw new Error('the process for the port has ended');
+  if (!first) throw new Error('the process that relays the image has ended');
   const listener = { port: Number(first.bytes.toString()), isOpen: true };
   const connections = new Map<number, RelayedConnection>();
   const relay = async (): Promise<void> => {
@@ -93,7 +93,8 @@ export async function* framesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<F
     rest = Buffer.concat([rest, chunk]);
     while (rest.length >= HEADER_BYTES) {
       const length = rest.readUInt32BE(4);
-      if (length > FRAME_BYTES) throw new RangeError('the process for the port has printed something unexpected');
+      if (length > FRAME_BYTES)
+        throw new RangeError('the process that relays the image has printed something unexpected');
       if (rest.length < HEADER_BYTES + length) break;
       yield { number: rest.readUInt32BE(), bytes: rest.subarray(HEADER_BYTES, HEADER_BYTES + length) };
       rest = rest.subarray(HEADER_BYTES + length);

@@ -78,7 +78,7 @@ it('a service that takes connections and never answers is not well', async () =>
 
 it('a proxy that can’t be asked is not taken for one that works', async () => {
   expect(await routesWith({ node2: 'ok' })).toEqual([
-    'the service was not tried',
+    'the connection to the service was not tested',
     'warning: it is unknown whether the proxy on node1 can reach shop_web:8080: there is no login for node1',
   ]);
 });

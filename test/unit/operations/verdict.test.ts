@@ -106,8 +106,8 @@ describe('a declared service', () => {
     const agent = aService({ name: 'home_agent', mode: { Global: {} } });
     const look = { ...web([]), services: [...web([]).services, { ...agent, Spec: stopped(agent.Spec) }] };
     expect(texts(healthOf(look, { services: [declare('home_web', 2), declare('home_agent')], isOff: true }))).toEqual([
-      'home_agent: was stopped by off\n  fix: make on ENV=home',
-      'home_web: was stopped by off\n  fix: make on ENV=home',
+      'home_agent: was stopped by the command `off`\n  fix: make on ENV=home',
+      'home_web: was stopped by the command `off`\n  fix: make on ENV=home',
     ]);
   });
 
@@ -276,7 +276,7 @@ describe('after a failed deployment or a rollback', () => {
     ]);
     expect(findings(true, 1)).toEqual([expect.stringMatching(/^on purpose: stack home is rolled back to release 1;/)]);
     expect(findings(true, 1, [{ urn: stack.urn, error: 'no such table' }])).toEqual([
-      expect.stringMatching(/^stack home: .* the last good one is release 1\n {2}no such table\n/),
+      expect.stringMatching(/^stack home: .* the last good deployment is release 1\n {2}no such table\n/),
     ]);
   });
 

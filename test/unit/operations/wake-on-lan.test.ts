@@ -13,5 +13,5 @@ it('Wake-on-LAN sends each network card its own address, sixteen times after six
 });
 
 it('Wake-on-LAN refuses an invalid hardware address', () => {
-  expect(() => magicPacket('00:1e')).toThrow('00:1e is no hardware address');
+  expect(() => magicPacket('00:1e')).toThrow('00:1e is not a hardware address');
 });

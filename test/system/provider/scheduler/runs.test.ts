@@ -156,7 +156,12 @@ describe('status', () => {
       601,
       /running since 2026-12-21 11:59[^]*not ended\n.*STOP=1$/,
     ],
-    ['a next time that it cannot find', JOB, 0, /none yet +scheduled +unknown\n[^]*its next time is unknown/],
+    [
+      'a next time that it cannot find',
+      JOB,
+      0,
+      /none yet +scheduled +unknown\n[^]*the time of its next run is unknown/,
+    ],
     ['a job that off has suspended', suspended(JOB), 0, /suspended +none\n[^]*fix: .*--refresh$/],
   ])('shows %s', (_, spec, now, wanted) => {
     expect(textOf(spec, now)).toMatch(wanted);

@@ -128,7 +128,7 @@ it('removes a node whose global service also runs elsewhere', async () => {
 it('does not drain a paused node, to which its service could not return', async () => {
   await app.up();
   await app.setWorkers({ n4: { availability: 'pause' }, n5: {} });
-  await expect(drainAndReturn('n4')).rejects.toThrow('it is paused, so app_db could not return');
+  await expect(drainAndReturn('n4')).rejects.toThrow('the node is paused, so app_db could not return');
   expect(app.runsOn()).toEqual(['n4']);
 });
 
