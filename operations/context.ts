@@ -1,4 +1,4 @@
-/** What work on machines gets from its caller, be that a command or a resource of the provider. */
+/** The context that an operation gets from its caller, which is a command or a resource of the provider. */
 
 export interface StepContext {
   /** Aborted when the user cancels, or the time is up. */

@@ -1,4 +1,4 @@
-/** What has failed in a run, so that other resources don't wait for what can no longer happen. */
+/** Records the failures of a run, so that no resource waits for another resource that has failed. */
 import { StepError } from '../core/errors';
 import { appendNote, readNotes, type FailureNote } from '../core/failure-notes';
 import { NoManager } from './access/no-manager';
@@ -12,10 +12,10 @@ export class Failures {
   /** Messages by kind and name. */
   private readonly known = new Map<Kind, Map<string, string>>();
   private notes?: { file: string; provider: string };
-  /** True once an operation of this process has failed. Pulumi starts no others then, unless it is told to. */
+  /** True once an operation of this process has failed. Without --continue-on-error, Pulumi then starts no others. */
   isRunEnding = false;
 
-  /** Takes over the failures of earlier passes, and notes new ones for the next. */
+  /** Reads the failures of earlier Pulumi passes from `file`, and appends new failures to it for the next pass. */
   shareThrough(file: string, provider: string): void {
     for (const { kind, name } of readNotes(file).filter((note) => note.provider === provider)) this.record(kind, name);
     this.notes = { file, provider };
@@ -28,8 +28,8 @@ export class Failures {
   }
 
   /**
-   * Records that a release has failed or was refused for a cause of its own, such as a build or a task. After any other
-   * error, such as a lost connection, only a refresh shows what has to be repaired.
+   * Records a failed or refused release whose cause is within the release, such as a failed build or task. The next run
+   * then needs no refresh. After other errors, such as a lost connection, only a refresh shows the damage.
    */
   recordContained(urn: string, error: unknown): void {
     if (error instanceof StepError && error.kind === 'failed' && !(error instanceof NoManager))

@@ -24,7 +24,7 @@ export interface SwarmTarget {
   limits?: Partial<Limits>;
 }
 
-/** A swarm as far as connecting to it goes, which needs no advertise addresses. */
+/** The part of a swarm's description that is needed to connect: its managers, without their advertise addresses. */
 interface ReachableSwarm extends Omit<SwarmTarget, 'managers'> {
   managers: readonly MachineEndpoint[];
 }
@@ -46,7 +46,7 @@ const HEAD_START_MS = 1000;
 
 const MANAGER_RETRY_MS = 500;
 
-/** Milliseconds for which the manager that answered last is used again unasked, as it would answer the same. */
+/** Milliseconds for which the last manager that answered is reused without another check of its quorum. */
 const REUSE_MS = 250;
 
 /**
@@ -79,10 +79,13 @@ export class Access {
   private readonly pool = new ConnectionPool();
   /** The manager that answered last, and when. */
   private last: { manager: LiveManager; at: number } | undefined;
-  /** Timestamp until which those wait who only wait for elections. They share it. */
+  /** End of the wait for an election, in milliseconds since 1970. All callers with `waitsForElectionsOnly` share it. */
   private electionDeadline: number | undefined;
 
-  /** @param owner the environment that acts: a manager of another one's swarm is refused with {@link ForeignSwarm} */
+  /**
+   * @param owner the calling environment. A manager of another environment's swarm is refused with
+   * {@link ForeignSwarm}.
+   */
   constructor(public owner?: Owner) {}
 
   async ssh({ name, connection }: MachineEndpoint, context: AccessContext): Promise<SshConnection> {
@@ -107,9 +110,9 @@ export class Access {
   }
 
   /**
-   * Runs work on a manager. If that manager fails or is demoted meanwhile, the work runs again on another one, so it
-   * must be repeatable. Waits up to `limits.quorumSeconds` for elections and for managers that restart. Callers that wait
-   * for elections only do so once, together.
+   * Runs work on a manager. If that manager fails or is demoted meanwhile, the work runs again on another manager, so
+   * it must be repeatable. Waits up to `limits.quorumSeconds` for elections and for managers that restart. Callers with
+   * `waitsForElectionsOnly` share one such wait.
    * @param avoid name of a manager to ask last, because it is about to leave
    */
   async onManager<T>(
@@ -169,8 +172,8 @@ export class Access {
   }
 
   /**
-   * Returns a manager that answers and has quorum. Asks the one that answered last; if that takes longer than
-   * {@link HEAD_START_MS}, also all others, so that an unreachable manager costs no more time than this.
+   * Returns a manager that answers and has quorum. The manager that answered last is asked first. After
+   * {@link HEAD_START_MS}, all others are asked too, so an unreachable manager causes only that delay.
    * @throws NoManager with the cause for each manager
    */
   async liveManager(swarm: ReachableSwarm, context: AccessContext): Promise<LiveManager> {
@@ -178,8 +181,8 @@ export class Access {
   }
 
   /**
-   * Refuses the swarm of another environment, for work that needs no manager itself. That work goes on if none answers,
-   * as it may be what brings them back.
+   * Refuses the swarm of another environment, before work that needs no manager. Succeeds if no manager answers, as the
+   * work may be the repair that brings the managers back.
    * @returns the manager that has answered, if any
    * @throws ForeignSwarm
    */

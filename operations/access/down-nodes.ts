@@ -1,4 +1,4 @@
-/** Asks the swarm which machines are Down, so that work which can do without a machine doesn't wait for its login. */
+/** Asks the swarm which nodes are Down, so that a run doesn't wait for a login to a machine that it can skip. */
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
@@ -7,7 +7,10 @@ import { addressOf, hostnameOf, isReady } from '../../core/swarm/membership/node
 import { pause, whenAborted } from '../../core/time-limit';
 import { type Access, type AccessContext } from './access';
 
-/** Seconds that a login gets before the swarm is asked. A node with a stopped Docker is Down too, and has to be reached. */
+/**
+ * Seconds to try a login before asking the swarm. A node whose Docker is stopped is Down too, but can still be reached
+ * and repaired over SSH.
+ */
 const LOGIN_SECONDS = 5;
 
 /** Milliseconds for which callers share one list of the nodes. */

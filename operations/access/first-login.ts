@@ -14,7 +14,7 @@ export interface Visited extends ConnectedMachine {
   info: ApiInfo;
 }
 
-/** @param machine without a `hostKey`, the key is trusted that the machine shows, unless known_hosts contradicts it */
+/** @param machine if it has no `hostKey`, the key that it presents is trusted, unless known_hosts has a different key */
 export async function firstLogin(access: Access, machine: MachineEndpoint, context: AccessContext): Promise<Visited> {
   const hostKey = machine.connection.hostKey ?? formatHostKey(await access.hostKeyOf(machine, context));
   const connected = await access.connect({ ...machine, connection: { ...machine.connection, hostKey } }, context);

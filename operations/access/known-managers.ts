@@ -25,7 +25,7 @@ export class KnownManagers {
     this.former.set(clusterId, known);
   }
 
-  /** Returns all of them, the declared ones first. */
+  /** Returns the declared managers, followed by the former managers. */
   all(clusterId: string | undefined): ManagerEndpoint[] {
     return [...this.declared(clusterId), ...(this.former.get(clusterId ?? '')?.values() ?? [])];
   }

@@ -30,7 +30,10 @@ export class NoManager extends StepError {
   }
 }
 
-/** An engine that can't start its part in the swarm only answers that it is no manager. Its state has the reason. */
+/**
+ * Replaces the error "not a swarm manager" by the real cause from `docker info`. An engine also gives that error if it
+ * is a manager whose swarm component has failed to start.
+ */
 export async function withEngineError(error: unknown, api: EngineApi, signal: AbortSignal): Promise<unknown> {
   if (!(error instanceof ApiError && error.parts.cause.includes('not a swarm manager'))) return error;
   const reason = (await api.info({ signal }).catch(() => undefined))?.Swarm.Error;
@@ -73,7 +76,7 @@ function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   const start = isAboutQuorum(errors)
     ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
     : `start the machine, or Docker on it; if the machine is lost for good, see ${page('recovery.md')}`;
-  // One manager that let us in would do, unless the swarm has no leader.
+  // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
   const invalid = errors.find((error) => error instanceof InvalidCertificate);
   const fix = invalid?.parts.fix ?? refusal?.parts.fix ?? start;

@@ -1,4 +1,4 @@
-/** Keeps an environment away from the swarm of another one, and from harming what it didn't make. */
+/** Keeps an environment from changing another environment's swarm, and from deleting objects that it didn't create. */
 import { commandLine, subcommandLine } from '../../core/command-line';
 import { type ApiSwarm } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
@@ -8,7 +8,7 @@ import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
 /** Set to the name of a swarm's owner, `project/environment`, to take the swarm from it. */
 const TAKE_FROM = 'SWARM_TAKE_FROM';
 
-/** Set to the name of the environment to let its swarm end with services that it didn't make. */
+/** Set to the name of the environment to remove its swarm even if that deletes services that it didn't create. */
 const SERVICE_LOSS = 'SWARM_ALLOW_SERVICE_LOSS';
 
 /** A swarm has the mark of another environment. */
@@ -52,13 +52,13 @@ export function isTakingFromOwner(): boolean {
   return Boolean(process.env[TAKE_FROM]);
 }
 
-/** Returns true if the user lets the swarm end with all that is in it. */
+/** Returns true if the user allows removing the swarm together with objects that the environment didn't create. */
 export function allowsServiceLoss(environment: string): boolean {
   return process.env[SERVICE_LOSS] === environment;
 }
 
 /**
- * @param foreign what isn't the environment's, such as `service notes`
+ * @param foreign the objects that the environment didn't create, such as `service notes`
  * @param action the refused command
  */
 export function serviceLossError(environment: string, foreign: readonly string[], action: 'up' | 'down'): Error {

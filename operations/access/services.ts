@@ -18,7 +18,10 @@ import { type ConnectedMachine, type RunOnManager } from './access';
 
 type Context = Pick<StepContext, 'signal'>;
 
-/** Leaves out fresh containers: nothing is to wait for them, keep them on a node, or report them. */
+/**
+ * Reads all services, tasks and nodes. Leaves out the temporary services of `exec --fresh`, which callers must not wait
+ * for, pin or report.
+ */
 export function readSwarm(onManager: RunOnManager, { signal }: Partial<Context> = {}): Promise<SwarmSnapshot> {
   return onManager(async ({ api }) => {
     const [services, tasks, nodes] = await Promise.all([
@@ -102,7 +105,10 @@ export async function changeVersioned(change: () => Promise<void>): Promise<void
   }
 }
 
-/** Returns true if another run was faster, or this run itself through a manager that failed before its answer. */
+/**
+ * Returns true if the object was changed in the meantime: by another run, or by an earlier attempt of this run whose
+ * manager failed before it could answer.
+ */
 export function isRace(error: unknown): boolean {
   if (!(error instanceof ApiError)) return false;
   const { status, parts } = error;
@@ -110,7 +116,8 @@ export function isRace(error: unknown): boolean {
 }
 
 /**
- * Ignores a conflict: another run has created the object, or this run through a manager that failed before its answer.
+ * Ignores the error that an object exists already. Another run has created it, or an earlier attempt of this run whose
+ * manager failed before it could answer.
  */
 export function ignoreConflict(error: unknown): void {
   if (!(error instanceof ApiError && error.status === 409)) throw error;

@@ -1,13 +1,24 @@
 /**
- * Finds the live copy of a volume that several machines have backed up, by the tags of its snapshots (`usage_tags` in
- * scripts/program/volumes.sh):
+ * Finds the live copy of a volume: the copy with the current data. A service that moves leaves an old copy behind, and
+ * each machine backs up its own copy, so the newest snapshot may have old data. The snapshots' tags decide
+ * (`usage_tags` in program/volumes.sh):
  * - `live:<slot>` for each container that ran on the copy. A task keeps its slot when it moves to another node.
- * - `written:<seconds since 1970>` if none ran: the last change of a file.
- * - `shared` if the files are on a server, so that all copies are the same one.
+ * - `written:<seconds since 1970>` if no container ran: the last change of a file.
+ * - `shared` if the files are on a server, so that all machines see the same copy.
+ *
+ * Example: shop_db has one replica, and moves from node1 to node2 on Monday at noon.
+ *
+ *     Monday  03:00  node1  live:shop_db.1
+ *     Tuesday 03:00  node2  live:shop_db.1
+ *     Tuesday 03:05  node1  written:<Monday noon>
+ *
+ * A restore takes node2's snapshot, although node1's is newer: node2's copy was used last, and has taken over the slot.
+ * If node1's last snapshot had `live:shop_db.2` instead, two replicas would each have their own data, and both copies
+ * would be live.
  */
 import { oldestFirst, type Restoration, restorationOf, type Snapshot, snapshotsUntil, tagValues } from './snapshots';
 
-/** Machines start together, but may take hours to get to a volume. */
+/** Snapshots this close count as one backup run: machines start together, but may take hours to reach a volume. */
 const SAME_BACKUP_MILLISECONDS = 12 * 3_600_000;
 
 /** The slot of a global service ends with the id of its node. */
@@ -16,7 +27,7 @@ const GLOBAL_SLOT = /\.[a-z0-9]{25}$/;
 /** One machine's copy of a volume. Times are milliseconds since 1970; 0 for never. */
 interface Copy {
   newest: Snapshot;
-  /** Slots that used it last, without those that have run on another machine since. */
+  /** The slots that last used this copy, except for slots that have run on another machine since. */
   slots: string[];
   /** When a backup last saw a container on it. */
   liveAt: number;
@@ -25,9 +36,11 @@ interface Copy {
 }
 
 /**
- * Returns the newest backup of a volume's live copy, whichever machine made it; none if the volume has no backup. If its
- * service was stopped, that is the copy that was used last. Returns several, oldest first, if several copies were live at
- * once, or if they are of an earlier release, which didn't record it (see `Restoration.usage`).
+ * Returns the newest backup of a volume's live copy, whichever machine made it; an empty list if the volume has no
+ * backup. If the service was stopped, the copy that was used last counts as live.
+ *
+ * Returns several backups, oldest first, if several copies were live at once, or if the backups are from an earlier
+ * pulumi-swarm, which didn't record usage (see `Restoration.usage`).
  * @param before later backups don't count
  */
 export function liveBackupsOf(snapshots: readonly Snapshot[], volume: string, before?: Date): Restoration[] {
@@ -50,7 +63,7 @@ export function backupFor(node: string | undefined, backups: readonly Restoratio
   return backups.find(({ machine, usage }) => backups.length === 1 || (machine === node && usage !== 'unknown'));
 }
 
-/** Prefers a machine with a container, as only that one has paused it and run the hooks. */
+/** Prefers the backup of a machine that ran a container: only that machine paused the container and ran the hooks. */
 function sharedBackup(history: readonly Snapshot[], newest: Snapshot): Snapshot {
   const live = history.findLast(isLive);
   return live && Date.parse(newest.time) - Date.parse(live.time) < SAME_BACKUP_MILLISECONDS ? live : newest;
@@ -84,7 +97,11 @@ function liveCopies(copies: readonly Copy[]): Copy[] {
   });
 }
 
-/** True if a copy belongs to another task than `last`, the copy that was used last. */
+/**
+ * Returns true if `copy` is live too, because it belongs to another replica than `last`, the most recently used copy.
+ * Example: replica 1 ran on `last`, and replica 2 on `copy`. If both replicas still run, or both were stopped together,
+ * `copy` is live. If the service was scaled down and only replica 1 still runs, `copy` is old.
+ */
 function isLiveBeside(copy: Copy, last: Copy): boolean {
   if (copy.slots.length === 0) return false;
   if (isGlobal(copy) && (isGlobal(last) || last.slots.length === 0)) return true;

@@ -13,7 +13,7 @@ import save from './program/save.sh';
 import volumes from './program/volumes.sh';
 import { parseSnapshots, type Restoration, type Snapshot } from './snapshots';
 
-/** Where it is installed. Sudo on Red Hat's systems doesn't look in this folder. */
+/** Path of the installed program. On Red Hat's systems, this folder isn't in sudo's PATH. */
 export const BACKUP_PROGRAM = '/usr/local/sbin/swarm-backup';
 
 export const PROGRAM_TEXT = [common, repository, definition, volumes, hooks, save, run, restore, main]
@@ -27,7 +27,7 @@ export type BackupMachine = Pick<SshConnection, 'run' | 'machine'>;
 const RESTORE_SECONDS = 86_400;
 const LIST_SECONDS = 600;
 
-/** The commands of scripts/program/restore.sh, and how messages name them. */
+/** The commands of program/restore.sh, and how messages name them. */
 const STEPS = {
   require_no_swarm: 'restoring',
   fetch_volume: 'downloading',
@@ -44,7 +44,7 @@ export async function listSnapshots(ssh: BackupMachine, signal: AbortSignal): Pr
   return parseSnapshots(await runProgram(ssh, 'listing the backups', ['snapshots'], LIST_SECONDS, signal));
 }
 
-/** Runs a command of scripts/program/restore.sh. @returns its output @throws StepError if it fails */
+/** Runs a command of program/restore.sh. @returns its output @throws StepError if it fails */
 export function restoreStep(
   ssh: BackupMachine,
   command: keyof typeof STEPS,
@@ -56,7 +56,7 @@ export function restoreStep(
   return runProgram(ssh, `${STEPS[command]} the ${kind} ${name}`, words, RESTORE_SECONDS, signal);
 }
 
-/** Sends the program along: the installed one may be of an earlier release, and a restore shouldn't need an `up` first. */
+/** Sends the program with the call: the installed version may be older, and a restore shouldn't need an `up` first. */
 async function runProgram(
   ssh: BackupMachine,
   step: string,

@@ -41,7 +41,7 @@ export function parseSnapshots(json: string): Snapshot[] {
     tags: Array.isArray(entry.tags) ? entry.tags.map(String) : [],
     paths: Array.isArray(entry.paths) ? entry.paths.map(String) : [],
   }));
-  // See `reject_incomplete` in scripts/program/save.sh. Older versions of restic give only the start of an id.
+  // See `reject_incomplete` in program/save.sh. Older versions of restic give only the start of an id.
   const rejected = all.flatMap((snapshot) => tagValues(snapshot, 'rejects'));
   return all.filter(({ id, tags }) => !tags.includes('unfinished') && !rejected.some((start) => id.startsWith(start)));
 }

@@ -1,4 +1,4 @@
-/** Names what is no problem today, and will hurt later. */
+/** Advises on risks that aren't problems yet: volumes without backups, unlimited logs, and missing alarms. */
 import { page, subcommandLine } from '../../core/command-line';
 import { type ServiceSpec } from '../../core/docker/types';
 import { hasUnlimitedLog, type LogDefault } from '../../core/swarm/services/log-limit';

@@ -19,7 +19,10 @@ export interface CertificateHealth {
   reason?: string;
 }
 
-/** Caddy renews with a third of the lifetime left. Half of that is left when this counts as failed; at most two weeks. */
+/**
+ * Caddy renews a certificate when a third of its lifetime is left. The renewal counts as failed when only a sixth is
+ * left, but not before the last two weeks.
+ */
 const ENDING = { share: 1 / 6, mostMs: 14 * 24 * 3600 * 1000 };
 
 const LONGEST_REASON = 300;
@@ -43,7 +46,7 @@ export function lastOrderError(log: string, name: string): string | undefined {
   const entries = log.split('\n').filter((line) => line.includes(name));
   const error = entries
     .map(parseEntry)
-    // Such an entry is about a request, as for the challenge of another proxy's order.
+    // Entries with a remote address are about incoming requests, such as the challenge for another proxy's order.
     .filter((entry) => entry.remote_addr === undefined)
     .findLast((entry) => entry.identifier === name && typeof entry.error === 'string')?.error;
   // The text comes from another computer, and goes to a terminal.

@@ -37,8 +37,9 @@ export class CrashWatch {
 }
 
 /**
- * The last crash from before the watch has to be outlasted too, but doesn't add up with later ones: the user may just have
- * removed its cause, while its successor was already running.
+ * Drops the crashes from before the watch, unless such a crash is the latest of all: the new task still has to run for
+ * longer than that crashed task did. Old and new crashes aren't added up, as the user may have fixed the cause while
+ * the next task was already running.
  */
 function withoutOldCrashes(tasks: readonly ApiTask[], earlier: ReadonlySet<string>): ApiTask[] {
   const last = lastOf(tasks.filter(isCrash));

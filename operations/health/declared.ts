@@ -1,4 +1,7 @@
-/** What an environment has declared in its deployments. A swarm doesn't know that, and the files may have changed since. */
+/**
+ * The environment as it was last deployed, according to the state. The swarm doesn't store this declaration, and the
+ * files may have changed since.
+ */
 import { type PortModel, type StackModel } from '../../core/compose/model';
 import { type ServiceSpec } from '../../core/docker/types';
 import { type Exposure } from '../../core/hosts/published-ports';

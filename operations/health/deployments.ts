@@ -30,10 +30,10 @@ export function releaseNotices(
     const history = histories.get(stack) ?? { releases: [] };
     const isRolledBack = history.rolledBackTo !== undefined;
     const { error } = undone.find((step) => step.urn === urn) ?? {};
-    // The state still has the failure that a rollback has answered.
+    // After a rollback, the state still records the failure that led to it.
     const isFailed = error !== undefined || (hasFailed && !isRolledBack);
     if (!isFailed && !isRolledBack) return [];
-    // Otherwise the current release may be the one that has failed.
+    // If the state records neither a failure nor a rollback, the current release may be the failed release itself.
     const { number: release, commit } = (hasFailed || isRolledBack ? currentRelease(history) : undefined) ?? {};
     return [{ stack, state: isFailed ? 'failed' : 'rolled back', release, commit, error }];
   });

@@ -1,10 +1,12 @@
-/** What the verdict on an environment consists of. */
+/** The findings that make up the verdict on an environment. */
 import { withFix } from '../../core/errors';
 
 export interface Finding {
   /**
-   * `problem`: makes the environment unhealthy. `warning`: isn't right, or is unknown. `intended`: differs from normal
-   * operation on purpose. `advice`: will hurt later.
+   * - `problem`: makes the environment unhealthy.
+   * - `warning`: something is wrong or unknown, but the environment still counts as healthy.
+   * - `intended`: differs from normal operation on purpose.
+   * - `advice`: a risk, such as a volume without a backup.
    */
   severity: 'problem' | 'warning' | 'intended' | 'advice';
   /** `membership`: a declared node isn't in the swarm. `node`: a declared node is down. `machine`: its disk, clock or name. */
@@ -22,7 +24,7 @@ export interface Finding {
     | 'backup'
     | 'logs'
     | 'alarms';
-  /** Names of the services whose work it disturbs. Absent if the reason is a user's maintenance. */
+  /** Names of the affected services. Absent if the cause is the user's own maintenance. */
   services?: string[];
   /** One line, with the subject and the cause. */
   message: string;

@@ -19,7 +19,7 @@ interface HandChanges {
 }
 
 export function handChanges(declared: DeclaredService, { Spec }: ApiService): HandChanges {
-  // A service that a command has stopped for its volumes has that as its problem.
+  // A stop for a move or restore of volumes is no change by hand. services.ts reports it.
   if (replicasBeforeStop(Spec) !== undefined) return { problems: [] };
   const { replicas, ports = [], released } = declared;
   const scaled = Spec.Mode.Replicated?.Replicas;

@@ -54,7 +54,10 @@ export async function readDeployments(declared: DeclaredEnvironment, access: Swa
   };
 }
 
-/** Judges nodes and services by a snapshot alone, which asks no machine. @param now milliseconds since 1970 */
+/**
+ * Judges nodes and services from a snapshot, without contacting any machine.
+ * @param now milliseconds since 1970
+ */
 export function judgeSnapshot(
   snapshot: SwarmSnapshot,
   declared: { nodes: Parameters<typeof judgeNodes>[1]; services: readonly DeclaredService[] },

@@ -1,4 +1,4 @@
-/** Asks the machines of a swarm what swarm doesn't know: their disks, their clocks, and why an engine is out. */
+/** Reads facts from the machines that swarm doesn't report: disk usage, clocks, and why a node is down. */
 import { messageOf } from '../../core/errors';
 import { isNearlyFull, type Usage } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
@@ -34,7 +34,7 @@ export async function withMachines(
   return withUsageProblems(await Promise.all(asked));
 }
 
-/** For a node that is down, but whose machine may run. */
+/** Looks up why a node is down, if its machine still answers over SSH. */
 async function withEngineProblem(node: NodeHealth, machine: NodeEndpoint, access: SwarmAccess): Promise<NodeHealth> {
   const { signal } = access;
   const ssh = await within({ signal, seconds: DOWN_SECONDS }, () => access.logIn(machine));

@@ -65,7 +65,7 @@ export function judgeNodes(entries: readonly ApiNode[], declared: readonly Decla
   ].sort((one, other) => compareNames(one.name, other.name));
 }
 
-/** A machine may have lost its host name, or have a stale entry besides its own. */
+/** Finds a node's entry by address or name: its host name may have changed, or the swarm may also have a stale entry. */
 function entryOf(node: Declared, entries: readonly ApiNode[]): ApiNode | undefined {
   const own = [...entries.filter((entry) => isAt(entry, node)), ...entries.filter((entry) => isNamed(entry, node))];
   return own.find(isReady) ?? own.find((entry) => isNamed(entry, node)) ?? own[0];

@@ -13,7 +13,7 @@ export interface PausedTask {
   container: string;
 }
 
-/** A node that doesn't answer has a finding of its own. */
+/** Skips nodes that don't answer, as another finding reports them. */
 export async function readPausedTasks(
   { nodes, tasks, services }: SwarmSnapshot,
   { machineOf, signal }: Pick<Investigation, 'machineOf' | 'signal'>,

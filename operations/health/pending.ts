@@ -1,4 +1,4 @@
-/** Names what nodes have missed while they were down. */
+/** Lists the changes and images that nodes have missed while they were down. */
 import { commandLine } from '../../core/command-line';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { grouped } from '../../core/records';

@@ -1,4 +1,4 @@
-/** Says who may reach the ports that a running swarm publishes, and puts their problems into words. */
+/** Reports who may reach the published ports of a running swarm, and the problems of these ports. */
 import { align } from '../../core/columns';
 import { commandLine } from '../../core/command-line';
 import { isBefore, type Release, releaseOf } from '../../core/engine/release';

@@ -15,7 +15,7 @@ import { isJob } from '../../core/swarm/services/mode';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
 
-/** For each node, where every connection takes a process. */
+/** Limits for one node, as each test connection starts a process there. */
 const MOST_PORTS = 50;
 const MOST_TASK_NODES = 10;
 const MOST_TASKS_OF_PORT = 3;
@@ -23,7 +23,7 @@ const MOST_TASKS_OF_PORT = 3;
 export interface Port extends ServicePort, PortTarget {
   /** The rule that lets other nodes in; undefined if they are kept out on purpose. */
   openTo?: 'anybody' | 'members';
-  /** False for UDP, which has no answer to wait for, and inside a range. */
+  /** False for UDP, which has no answer to wait for, and for the ports in the middle of a range. */
   canBeTried: boolean;
   tasks: PortTask[];
 }
@@ -36,12 +36,12 @@ export interface PortTask extends RunningTask {
 /** What to try for one node. */
 export interface Plan {
   node: ApiNode;
-  /** All that the node publishes. */
+  /** All ports that the node publishes. */
   ports: Port[];
   tried: Port[];
-  /** Connects from outside, as a node's connection to itself passes none of its filters. */
+  /** The node that tests this node from outside, as a node's connection to itself bypasses its filters. */
   neighbour?: ApiNode;
-  /** A task on each other node, as swarm's balancer would hide a node that is cut off. */
+  /** One task on each other node, to connect to directly: swarm's load balancer would hide a node that is cut off. */
   direct: { port: Port; task: PortTask }[];
 }
 
@@ -85,7 +85,7 @@ function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonl
   // In host mode, a port without a number has another one on each node.
   const all = runningPorts([service]).filter(({ published }) => published !== undefined);
   const tcp = all.filter(({ protocol }) => protocol === 'tcp');
-  // Up to three neighbours, such as 8080 and 8081, are all tried.
+  // Of consecutive ports, the first two and the last are tried: 8000, 8001 and 8010 of 8000-8010.
   const sampled = inRanges(tcp, ({ mode }) => mode).flatMap(({ numbers }) => {
     const [first = 0, last = first] = numbers.split('-').map(Number);
     return [first, Math.min(first + 1, last), last];

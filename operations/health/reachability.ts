@@ -53,14 +53,15 @@ type Results = (target: string) => PortResult | undefined;
 type Verdicts = [Port, PortVerdict][];
 
 /**
- * The first try shares a slow node with the other checks of the verdict; a port that works ends it at once. Linux sends a SYN
- * again after 1 and 3 s (RFC 6298), so the patient try survives two lost packets.
+ * Timeouts of the test connections. The first try needs a margin, as the other health checks load the node at the same
+ * time; a working port answers at once. Linux resends a SYN after 1 and 3 s (RFC 6298), so the patient retry survives
+ * two lost packets.
  */
 const FIRST_SECONDS = 3;
 const QUICK_SECONDS = 1;
 const PATIENT_SECONDS = 5;
 
-/** The balancer takes the tasks in turn, so one that is just ending can't fail all of these. */
+/** The load balancer uses round robin, so a single task that is stopping can't fail this many connections. */
 const PATIENT_CONNECTIONS = 3;
 
 /**
@@ -91,7 +92,7 @@ export async function readReachability(
     const verdicts = new Map(
       typeof own === 'string' ? allUnknown(plan.tried, own) : await judgeOwn(plan, own, probing),
     );
-    // A neighbour that can't be asked is reported for its own ports.
+    // If the neighbour is unreachable, only the neighbour's own ports are reported as unknown.
     const keptOut = plan.tried.filter((port) => {
       const target = outsideTarget(plan, port);
       return verdicts.get(port)?.state === 'ok' && target && typeof outside === 'function' && outside(target) !== 'ok';
@@ -108,7 +109,7 @@ export async function readReachability(
   return (await Promise.all(byNode)).flat();
 }
 
-/** All nodes ask about the same few tasks, at about the same time. */
+/** Caches the sockets of tasks, as the checks of all nodes need the same few tasks at about the same time. */
 function sharedListeners(ways: Ways): Probing['listenersOf'] {
   const readings = new Map<string, { at: number; listeners: ReturnType<Probing['listenersOf']> }>();
   return (task, since) => {
@@ -142,7 +143,7 @@ async function judgeOwn(plan: Plan, quick: Results, probing: Probing): Promise<V
   return [...plain, ...(await again.catch((error: unknown) => allUnknown([...suspects.keys()], firstLine(error))))];
 }
 
-/** Tries ports again with patience, and also the given tasks behind each. */
+/** Retries ports with a longer timeout, and also connects directly to the given tasks behind each port. */
 async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing: Probing): Promise<Verdicts> {
   const targets = [...suspects].flatMap(([port, tasks]) => [
     ...Array<string>(PATIENT_CONNECTIONS).fill(ownTarget(port)),
@@ -172,8 +173,8 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
 }
 
 /**
- * Tries ports again from the neighbour. The counters are the evidence, so there is no need for patience. A drop has to
- * show twice, as the node may have dropped a banned client's packet just then.
+ * Retries ports from the neighbour. The packet counters show a drop at once, so a short timeout is enough. A drop has
+ * to be seen twice, as the counters may have included a packet of a banned client.
  */
 async function judgeFilter(plan: Plan, ports: readonly Port[], ways: Ways, isRepeated = false): Promise<Verdicts> {
   if (!plan.neighbour || ports.length === 0) return [];
@@ -200,7 +201,8 @@ async function startCounting(
     const container =
       task && (await onNode(node, ways, ({ api }, signal) => api.container(task.container, { signal })));
     const pid = container?.State.Pid;
-    // A container has no counter for one port. Broadcasts add to one of these, and health checks to the other.
+    // A container has no counter per port, so the smaller rise of two counters is used: broadcasts also raise the
+    // interface's counter, and health checks the TCP counter.
     return [port, pid === undefined ? [`mesh/${port.published}`] : [`interface/${pid}`, `tcp/${pid}`]];
   });
   const entered = new Map(await Promise.all(named));

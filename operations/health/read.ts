@@ -1,4 +1,4 @@
-/** Asks the machines for what the other files here judge. The certificates have read-certificates.ts. */
+/** Reads the data that the other files of this folder judge. For certificates, see read-certificates.ts. */
 import { type ApiService, type ApiTask } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { EARLIER_RULES_FILE } from '../../core/hosts/published-ports';
@@ -51,7 +51,7 @@ export async function readJobHealth(snapshot: SwarmSnapshot, access: SwarmAccess
   );
 }
 
-/** Returns the next time of a job. Until a timer has stored it, asks the program that will. */
+/** Returns the time of a job's next run. If no timer has stored that time yet, the scheduler program computes it. */
 async function dueOf(
   { ssh }: ConnectedMachine,
   { Spec, UpdatedAt }: ApiService,

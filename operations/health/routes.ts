@@ -23,7 +23,7 @@ export interface RouteHealth {
   target: string;
   /** Name of the proxy's node. */
   node: string;
-  /** `stopped`: the service has no running task, which is reported as that. `unknown`: it couldn't be tried. */
+  /** `stopped`: the service has no running task, which another finding reports. `unknown`: the test couldn't be run. */
   state: 'ok' | 'broken' | 'stopped' | 'unknown';
   cause?: string;
   fix?: string;
@@ -35,7 +35,7 @@ type Ways = Pick<Investigation, 'machineOf' | 'signal'>;
 /** Three tries of five seconds at most, and a login. */
 const NODE_SECONDS = 30;
 
-/** For each service. Every connection takes three processes on the proxy's node. */
+/** Maximum number of nodes to test for each service. Every connection takes three processes on the proxy's node. */
 const MOST_NODES = 10;
 
 /** @param isWanted by the name of a service. Default: all */
@@ -91,7 +91,10 @@ interface Probe {
   task: RunningTask;
 }
 
-/** Returns a task on each node, as swarm's balancer would hide a node that is cut off, and then the service's name. */
+/**
+ * Returns the connections to test: one task on each node, then the service's name. With the name alone, swarm's load
+ * balancer would hide a node that is cut off.
+ */
 function probesOf(
   route: LabelledRoute,
   tasks: readonly RunningTask[],
@@ -199,7 +202,7 @@ export function serviceOf(target: string): string {
   return target.replace(/:.*/, '');
 }
 
-/** Returns what the routes to one target have in common; undefined if all proxies reach it. */
+/** Summarizes the routes to one target in a few words; undefined if all proxies reach the target. */
 export function routeState(routes: readonly RouteHealth[]): string | undefined {
   if (routes.some(({ state }) => state === 'stopped')) return 'the service has no running task';
   const reached = routes.filter(({ state }) => state === 'ok').length;

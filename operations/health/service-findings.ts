@@ -1,4 +1,4 @@
-/** Puts the health of services into words: their table, and their findings with a fix each. */
+/** Formats the health of services as a table, and as findings with a fix each. */
 import { align } from '../../core/columns';
 import { commandLine, subcommandLine } from '../../core/command-line';
 import { grouped } from '../../core/records';

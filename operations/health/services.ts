@@ -38,7 +38,7 @@ export interface ServiceHealth {
   nodes: string[];
   /** One problem per line; empty if the service is as declared. */
   problems: string[];
-  /** What would end its problems without a command: new tasks, or the return of a node that is down. */
+  /** The event that would solve its problems without a command: new tasks start, or a node that is down returns. */
   waitsFor?: 'tasks' | 'node';
   /** Names of the drained or paused nodes that it waits for. */
   drainedNodes?: string[];
@@ -124,7 +124,7 @@ function judgeTasks(
   return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
 }
 
-/** The run of a global job on a node that has left the swarm counts no more. */
+/** Ignores the tasks of a global job on nodes that have left the swarm. */
 function convergenceOf(service: ApiService, tasks: readonly ApiTask[], { nodes }: SwarmSnapshot): ServiceConvergence {
   const isOnMember = ({ NodeID }: ApiTask): boolean => !NodeID || nodes.some(({ ID }) => ID === NodeID);
   const onMembers = tasks.filter(isOnMember);
@@ -150,7 +150,7 @@ function hasDoneItsWork(
 ): boolean {
   if (isJob(Spec.Mode)) return desired > 0 && running >= desired;
   const mayEnd = (Spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any';
-  // Also on a node that has gone down since.
+  // A completed task counts even if its node has gone down since.
   const replicas = groupTasks(tasks, ({ Slot, NodeID }) => String(Slot ?? NodeID));
   const ended = [...replicas.values()].flatMap((history) => lastOf(history) ?? []).filter(isComplete).length;
   return mayEnd && running < desired && running + ended >= desired;
@@ -180,7 +180,7 @@ function inMaintenance(
   };
 }
 
-/** Returns what a diagnosis begins with; undefined if the problem isn't one of its tasks, or has its own explanation. */
+/** Returns the input for `diagnose`; undefined if the service's tasks aren't the problem, or the cause is known already. */
 export function failingService(health: ServiceHealth, snapshot: SwarmSnapshot): FailingService | undefined {
   const { name, failedTask, restarts, problems, state } = health;
   if (state !== undefined || (problems.length === 0 && !restarts)) return undefined;

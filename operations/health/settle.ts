@@ -16,16 +16,22 @@ import { type Health, type Observations } from './verdict';
 /** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
 const RECOVERY_SECONDS = 120;
 
-/** Time for a server that listens on some port to open the wanted one, and for nodes to learn of a new task. */
+/**
+ * Time for a server that already listens on another port to open the expected port, and for nodes to learn of a new
+ * task.
+ */
 const CONNECTION_SECONDS = 30;
 
 /** Time for proxies that have just started to get their certificates. */
 const CERTIFICATE_SECONDS = 30;
 
-/** Ends the watch of crashes in any case: three tasks in a row take less. */
+/** Longest time to watch for repeated crashes. Three crashes in a row take less time. */
 const TRIAL_SECONDS = 600;
 
-/** The part of an environment that a command answers for. It reports the other problems, but doesn't fail for them. */
+/**
+ * The part of an environment that a command is responsible for. Problems elsewhere are reported, but don't fail the
+ * command.
+ */
 export interface Scope {
   /** Returns true for the name and stack of a declared service that has to work. */
   hasService: (name: string, stack: string) => boolean;
@@ -135,7 +141,7 @@ async function crashFinding(
   return { severity: 'problem', kind: 'service', services: [name], message, details: diagnosisLines({ log }), fix };
 }
 
-/** These findings replace the others about the tasks of their services. */
+/** Adds the findings about crashes, in place of the other service findings for the same services. */
 function withCrashes(health: Health, crashes: readonly Finding[]): Health {
   if (crashes.length === 0) return health;
   const names = crashes.flatMap(({ services = [] }) => services);

@@ -83,7 +83,10 @@ export function verdictOn(
   return { isHealthy: !findings.some(isProblem), ...observed, findings };
 }
 
-/** A fix by `up` would bring back the releases that the user has taken back. @param rolledBack names of stacks */
+/**
+ * Adds a caution to each fix that runs `up`, as `up` would deploy the releases again that the user has rolled back.
+ * @param rolledBack names of stacks
+ */
 function mindingRollbacks(finding: Finding, up: string, rolledBack: readonly string[]): Finding {
   if (rolledBack.length === 0 || !finding.fix?.includes(up)) return finding;
   const first = `revert or fix the files of ${rolledBack.join(', ')}, as up ends a rollback`;

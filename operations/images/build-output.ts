@@ -94,7 +94,10 @@ function withoutRepetitions(error: string): string {
     .replace(/^(".*"):? not found.*/, '$1 is not found; is it missing, or listed in .dockerignore?');
 }
 
-/** The older builder tells the number of the instruction, and the BuildKit of Docker 20.10 only its text. */
+/**
+ * Finds the failed instruction by its line. The legacy builder prints only its number, and the BuildKit of Docker 20.10
+ * only its text.
+ */
 function failedInstruction(output: string, title: string, dockerfile: string): Instruction | undefined {
   const instructions = parseInstructions(dockerfile);
   const [, line] = [...output.matchAll(/^Dockerfile:(\d+)$/gm)].at(-1) ?? PARSE_ERROR.exec(output) ?? [];

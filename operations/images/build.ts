@@ -166,7 +166,11 @@ function assertNeedsNoBuildKit(machine: string, { context, dockerfile, secrets =
   });
 }
 
-/** The program has made the tag minutes ago, and a tag must always stand for the same content. @throws StepError */
+/**
+ * Checks that the build context still matches the image's tag. The Pulumi program computed the tag from the files,
+ * maybe minutes ago, and a tag must always stand for the same content.
+ * @throws StepError
+ */
 export function assertUnchanged(build: ImageSource & Pick<Build, 'image'>): void {
   const { image, context, dockerfile = DOCKERFILE } = build;
   if (!isBuiltOnNodes(image) || image.endsWith(`:${tagOfSource(build)}`)) return;
@@ -205,7 +209,7 @@ export async function limitCache(
     .pruneBuildCache(cacheGigabytes * 1e9, { signal, timeoutSeconds: seconds })
     .catch((error: unknown) => {
       signal.throwIfAborted();
-      // The build or the copy reports a builder that has gone.
+      // A lost connection to the builder is reported by the build or the copy.
       if (!isConnectionFailure(error)) context.warn(messageOf(error));
     });
 }

@@ -17,7 +17,10 @@ import { pipe } from './streams';
 /** Enough for the list of a million files. */
 const LIST_BYTES = 256 * 2 ** 20;
 
-/** Outdated digests that are always allowed, so that a small context with large files is seldom hashed anew. */
+/**
+ * Number of outdated digests that the builder may keep, so that a small context with large files is seldom hashed
+ * again.
+ */
 const SPARE_DIGESTS = 1000;
 
 /**

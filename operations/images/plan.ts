@@ -1,10 +1,10 @@
-/** Decides who builds an image, and what travels to a machine. */
+/** Decides which machine builds an image, and which layers and files are sent to a machine. */
 import { repositoryOf } from '../../core/compose/image';
 import { type Entries, type Entry } from '../../core/docker/build-context';
 import { type ApiListedImage } from '../../core/docker/types';
 import { grouped } from '../../core/records';
 
-/** What a machine's engine runs, and whether it has an image. */
+/** The platform of a machine's engine, and whether the engine has an image. */
 export interface Stock {
   /** Such as `linux/arm64` or `linux/arm/v7`. Machines with the same platform run the same image. */
   platform: string;
@@ -52,8 +52,9 @@ export interface Closest<Image> {
 }
 
 /**
- * Returns how many of an image's layers a machine has, and in which image. An engine knows a layer only on top of the same
- * lower layers, so these are the longest beginning that the image shares with one of the machine's.
+ * Returns the machine's image that shares the most layers with a new image, and the number of shared layers. An engine
+ * reuses a layer only on top of the same lower layers, so only a common prefix counts: A B C D and A B X D share two
+ * layers.
  * @param layers digests, the lowest first
  */
 export function closestImage<Image extends { layers: readonly string[] }>(

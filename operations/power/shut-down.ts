@@ -30,7 +30,7 @@ export function shutDownGroups<Machine extends { name: string; role: string }>(
   return groups.filter(({ length }) => length > 0);
 }
 
-/** The machines that this run or an earlier one has told to power off. */
+/** The machines that have received the command to power off, in this run or an earlier one. */
 export interface PowerLog {
   switchedOff: readonly string[];
   noteSwitchedOff: (name: string) => void;

@@ -8,14 +8,18 @@ import { failedPullOf } from '../../core/swarm/services/failure-signs';
 import { tasksOfLastRun } from '../health/jobs';
 import { diagnose, type Investigation } from '../services/diagnose';
 
-/** Returns the message, with a cause and a fix if a node couldn't get the image. A job that has started has its log. */
+/**
+ * Returns the message, with a cause and a fix if a node couldn't get the image. For other failures, the job's log has
+ * the cause.
+ */
 export async function describeFailedRun(job: ApiService, investigation: Investigation): Promise<string> {
   const { onManager, signal } = investigation;
   const { Name: name } = job.Spec;
   const { reason = 'the reason is unknown' } = jobStateOf(job.Spec);
   const failure = `${name} failed: ${reason}`;
   const image = imageOf(job.Spec);
-  // Needs no task, which swarm may have removed by now. Every error of such a pull names the image or its registry.
+  // Uses the stored reason, as swarm may have removed the task. Every error of such a pull names the image or its
+  // registry.
   if (isBuiltOnNodes(image) && reason.includes(NO_REGISTRY)) {
     const { cause, fix } = explainPullFailure(image, reason, false);
     return withFix([failure, cause], fix);

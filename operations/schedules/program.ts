@@ -12,7 +12,7 @@ export const PROGRAM_TEXT = ['#!/bin/bash\n# Written by Pulumi.', calendar, serv
 const STEP_SECONDS = 130;
 
 /**
- * Runs a command of scripts/program/main.sh. Sends the program along, so that it works on a manager without a timer.
+ * Runs a command of program/main.sh. Sends the program along, so that it works on a manager without a timer.
  * @returns its output
  * @throws StepError if it fails
  */

@@ -27,14 +27,14 @@ export interface FreshRequest {
   original: ServiceSpec;
   node: ApiNode;
   machine: ConnectedMachine;
-  /** Those of the service's stack. */
+  /** The registry logins of the service's stack. */
   logins: Logins;
   user?: string;
 }
 
 export interface FreshContainer {
   id: string;
-  /** False if the image has none. */
+  /** False if the image has no shell. */
   hasShell: boolean;
 }
 
@@ -45,7 +45,7 @@ const REMOVAL_SECONDS = 30;
 
 class NoShell extends Error {}
 
-/** Runs `work` with a fresh container, and removes that afterwards, also after the signal. */
+/** Runs `work` with a fresh container, and removes the container afterwards, even if the command is cancelled. */
 export async function withFreshContainer(
   onManager: RunOnManager,
   request: FreshRequest,
@@ -99,9 +99,9 @@ async function withService(
   try {
     const hasLogin = await onManager(async (manager) => {
       const authentication = authenticationFor(image, await loginsFor(manager, request.logins, context));
-      // Not interrupted, or the removal could overtake it.
+      // This call gets no signal: after a cancellation, the removal could otherwise run before the creation.
       await manager.api.serviceCreate(spec, authentication).catch((error: unknown) => {
-        // A manager that failed before its answer has created it.
+        // An earlier attempt has created the service, and its manager failed before it could answer.
         if (!(error instanceof ApiError && error.status === 409)) throw error;
       });
       return authentication !== undefined;

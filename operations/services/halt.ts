@@ -50,7 +50,8 @@ export async function drainWithoutOverlap(
 ): Promise<void> {
   const snapshot = await readSwarm(onManager, context);
   const services = servicesToHaltForDrain(snapshot, node.id);
-  // The halts come first: a run that is interrupted while they last finds the node not drained yet, and comes here again.
+  // Halt before draining. If the run is interrupted during a halt, the next run finds the node not drained yet, and
+  // repeats this step.
   await Promise.all(services.map((service) => halt(onManager, service, context, node.id)));
   try {
     await setDrained();
@@ -94,8 +95,9 @@ export async function resume(onManager: RunOnManager, id: string, context: StepC
 }
 
 /**
- * Overwrites a previous spec that is halted, as `docker service rollback` would stop the service with it. The version
- * before can't be put there, as swarm would start it meanwhile. Restarts no task, but ends swarm's watch over an update.
+ * Overwrites a halted `PreviousSpec` with the current spec, as `docker service rollback` would otherwise stop the
+ * service. The real previous version can't be stored there: swarm would start it in between. This restarts no task, but
+ * swarm stops monitoring a running update.
  */
 export async function forgetHalt(onManager: RunOnManager, id: string, { signal }: StepContext): Promise<void> {
   await onManager(({ api }) =>

@@ -21,7 +21,7 @@ import { waitForServices } from './wait';
 /**
  * Raises the service's ForceUpdate, which is neither drift nor a change in a preview. Swarm then follows its update_config.
  * @param limitSeconds longest time without another running task
- * @param investigation the ways to the nodes, for lost images and the cause of a crash
+ * @param investigation access to the nodes, to copy lost images and find the cause of a crash
  * @returns the final state, in which it has converged or failed; undefined if it was removed meanwhile
  */
 export async function restartService(

@@ -38,7 +38,7 @@ export async function stopServices(
 }
 
 /**
- * Waits until tasks that were told to stop have ended.
+ * Waits until stopping tasks have ended.
  * @param subject the services or the node, for messages
  * @param graces the seconds that the tasks may take
  * @param readTasks lists the tasks that are left

@@ -1,4 +1,7 @@
-/** Reads the images that have had data, and passes them from a removed stack to its successor (core/swarm/releases/data-images.ts). */
+/**
+ * Reads which images have run on each volume or folder, and passes these records from a removed stack to its successor
+ * (core/swarm/releases/data-images.ts).
+ */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { type EngineApi } from '../../core/docker/engine-api';
 import {
@@ -21,7 +24,10 @@ export async function readDataImages(api: EngineApi, signal: AbortSignal): Promi
   );
 }
 
-/** To be called before a stack is removed with its releases. Like its volumes, the records stay for a later stack. */
+/**
+ * Records which images have run on a stack's volumes and folders. Call it before the stack and its releases are
+ * removed. Like the volumes, the records stay for a later stack.
+ */
 export async function handOverDataImages(api: EngineApi, stack: string, signal: AbortSignal): Promise<void> {
   const filter = stackFilter(stack);
   const [services, configs] = await Promise.all([api.services(filter, { signal }), api.configs(filter, { signal })]);
@@ -37,7 +43,10 @@ export async function handOverDataImages(api: EngineApi, stack: string, signal: 
   }
 }
 
-/** @param taken volumes and folders that a release has now, or that are gone, such as `volume shop_data` */
+/**
+ * Removes the records of {@link handOverDataImages} that are no longer needed.
+ * @param taken volumes and folders that were deleted, or that a new release uses, such as `volume shop_data`
+ */
 export async function endHandovers(api: EngineApi, taken: readonly string[], signal: AbortSignal): Promise<void> {
   if (taken.length === 0) return;
   const configs = await api.configs({ label: [HANDOVER_LABEL] }, { signal });

@@ -44,7 +44,10 @@ export async function beginHistory(
   await store(manager, stack, { number: 1, time, waves: [specs.map(({ Name }) => Name)], services: specs }, context);
 }
 
-/** Adds the deployment that has just succeeded, and ends a rollback. @returns the releases that stay, and those that went */
+/**
+ * Records a successful deployment as a release, and ends a rollback.
+ * @returns the kept releases, and the old releases that were dropped
+ */
 export async function recordRelease(
   manager: ConnectedMachine,
   stack: string,
@@ -90,7 +93,7 @@ async function historyConfigs({ api }: ConnectedMachine, stack: string, { signal
   return (await api.configs(stackFilter(stack), { signal })).filter(isOfHistory);
 }
 
-/** A stack that is too large for a config is deployed all the same. */
+/** Only warns if the release is too large for a swarm config, so that the deployment still succeeds. */
 async function store(manager: ConnectedMachine, stack: string, release: Release, context: StepContext): Promise<void> {
   await create(manager, releaseConfig(stack, release), context).catch((error: unknown) => {
     if (!(error instanceof ApiError && error.status === 400)) throw error;

@@ -1,4 +1,4 @@
-/** Leaves no job of a failed deployment behind unnoticed. */
+/** Stops the unfinished jobs of a failed deployment, or warns that they still run. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { subcommandLine } from '../../core/command-line';
 import { messageOf } from '../../core/errors';
@@ -14,8 +14,9 @@ import { type Wave } from './services';
 type Jobs = Pick<Wave, 'environment' | 'stack' | 'specs' | 'waiting'>;
 
 /**
- * Seconds that the other tasks of a failed job get to end their first attempt, so that the job can be stopped: two
- * failing tasks make swarm repeat each other for ever. The stack's rollback waits meanwhile.
+ * Seconds to wait for the other tasks of a failed job to end their first attempt, so that the job can be stopped. Swarm
+ * retries a failed task whenever another task ends, so two failing tasks would be retried for ever. The stack's
+ * rollback waits meanwhile.
  */
 const OTHER_TASKS_SECONDS = 30;
 

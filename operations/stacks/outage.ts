@@ -16,7 +16,7 @@ interface ToPlace {
   /** For commands in messages. */
   environment: string;
   stack: string;
-  /** With their pins, whose labels the nodes have already. */
+  /** The specs include their pin constraints, and the nodes already have the matching labels. */
   specs: readonly ServiceSpec[];
   /** All nodes, as they were read before. */
   nodes: readonly ApiNode[];
@@ -31,7 +31,7 @@ interface Placed {
   waiting: [string, string][];
 }
 
-/** A service can't be deployed without a node. No service has been changed. */
+/** A service needs a node that is down, so it can't be deployed. No service has been changed. */
 export class OutageRefusal extends StepError {}
 
 /** @throws OutageRefusal */

@@ -37,7 +37,7 @@ export async function readRunningStack(
     api.secrets({}, { signal }),
     api.services(stackFilter(HTTPS_STACK), { signal }),
   ]);
-  // That constraint is no difference between releases.
+  // The constraint that avoids nodes without the image must not count as a difference between releases.
   const services = view.services.map((service) => ({ ...service, Spec: withoutMissingImageConstraint(service.Spec) }));
   const released = historiesAmong(configs).get(stack)?.releases[0]?.services ?? [];
   return { ...view, services, configs, secrets, released, routes: routesAmong(proxies) };
@@ -78,14 +78,14 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
     context.warn(`${Spec.Name} ${reason}`);
     waiting.add(nameInStack(stack, Spec));
   }
-  // The holds are part of the specs.
+  // Plan again, as the holds have changed the specs.
   const { specs: held, removed } = await plan();
   const toPlace = { environment, stack, specs: held, nodes: snapshot.nodes };
   const { specs } = await placeDuringOutage(toPlace, onManager, context);
   const waves = to.waves.filter((wave) => specs.some(({ Name }) => wave.includes(Name)));
   const isUnwanted = ({ Spec }: { Spec: { Name: string } }): boolean => removed.includes(Spec.Name);
   const found = await onManager(({ api }) => viewStack(api, stack, signal));
-  // Before the first change, as swarm goes on with it if this command is interrupted.
+  // Mark the stack before the first change, as swarm continues an update even if this command is interrupted.
   await mark(to === history.releases[0] ? undefined : to.number);
   try {
     await deployWaves(

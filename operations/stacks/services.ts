@@ -191,8 +191,8 @@ export async function createService(
 }
 
 /**
- * Waits until tasks of removed services have stopped that write to the same volumes or folders, such as those of a
- * database.
+ * Waits until no task of a removed service still writes to this service's volumes or folders. Otherwise, a renamed
+ * database would start on files that its old task still uses.
  */
 async function waitForStorage(
   manager: ConnectedMachine,

@@ -57,12 +57,12 @@ export async function undoDeployment(
     const back = [...plan.reverted.map(({ Spec }) => Spec.Name), ...plan.restored.map(({ Name }) => Name)];
     const returning = new Set([...back, ...selfReverted.map(({ Spec }) => Spec.Name), ...slow.map(({ Name }) => Name)]);
     const wasHalted = (id: string): boolean => found.services.some(({ ID, Spec }) => ID === id && isHalted(Spec));
-    // A service that didn't run before won't now.
+    // Only wait for services that ran before the deployment: the rollback won't repair the others.
     const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
       .services.filter(({ converged, id, name }) => (converged || wasHalted(id)) && returning.has(name))
       .map(({ name }) => name);
     const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), onManager, context);
-    // Not for a service that stays although it has failed: swarm would go on with its paused update.
+    // Skip failed services that aren't rolled back: any change would make swarm continue their paused update.
     const settled = services.filter(
       (service) => isAmong(slow, service) || (wave.halted.has(service.ID) && !failed.has(service.ID)),
     );
@@ -85,8 +85,9 @@ function runOf(job: ApiService, tasks: readonly ApiTask[]): string[] {
 }
 
 /**
- * Returns the specs to go back to for the services that swarm's own rollback can't take back: it would start their old
- * version too early, or return to a halt. Also lists the services that are halted now, such as after that rollback.
+ * Returns the previous specs of the services that need an ordinary update instead of swarm's own rollback. Swarm's
+ * rollback would start the old version before the new one has stopped, or would restore a halted spec. Also includes
+ * services that are halted now, as after such a rollback.
  */
 function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): ServiceSpec[] {
   return services.flatMap((service) => {

@@ -30,7 +30,7 @@ export async function viewServices(api: EngineApi, stack: string, signal: AbortS
   return { ...view, networkNames: namesOf(await withHostNetworks(api, view, signal)) };
 }
 
-/** Has no name for the network of the host: stored fingerprints have its id. */
+/** Reads the services of a stack. `networkNames` omits the network `host`, because stored fingerprints contain its id. */
 export async function listServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
   const [services, networks] = await Promise.all([
     api.services(stackFilter(stack), { signal }),

@@ -1,4 +1,7 @@
-/** Gets a rolling update through versions of Docker that exchange no traffic on encrypted networks. */
+/**
+ * Handles a split during a rolling update: the time in which old and new versions of Docker exchange no traffic on
+ * encrypted networks.
+ */
 import { subcommandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
 import type { ApiService, ServiceSpec } from '../../core/docker/types';

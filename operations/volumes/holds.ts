@@ -1,4 +1,10 @@
-/** Holds services on the nodes with their volumes during a drain or a stop, whether or not a setting pins them. */
+/**
+ * Holds services on the nodes with their volumes during a drain or a stop, even if no setting pins them. A hold is a
+ * temporary placement constraint.
+ *
+ * Example: shop_db has its volume on node2, which is drained for an update. Swarm would start shop_db on node3, with a
+ * new, empty volume. With a hold, the task waits until node2 is back. The hold is released once the task runs there.
+ */
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { nameOf, takesTasks } from '../../core/swarm/membership/nodes';
 import { judgeConvergence } from '../../core/swarm/services/convergence';
@@ -65,7 +71,7 @@ export async function hold(
 ): Promise<void> {
   await labelNodes(onManager, pinLabelsOf(services), context);
   for (const { service, volumes, nodes } of services) {
-    // A change would run a job again. A pinned one follows its labels.
+    // Updating a job would run it again. A pinned job needs no update, as it follows the node labels.
     if (!mayBeRescheduled(service.Spec)) continue;
     await changeService(onManager, service.ID, context, (spec) => held(spec, volumes, nodes));
   }

@@ -7,7 +7,7 @@ import { type StepContext } from '../context';
 /** Key of the mutex for reading where volumes are and labelling the nodes accordingly. */
 export const VOLUME_LABELS = 'volume labels';
 
-/** The only nodes that are to have each label, by its key. */
+/** For each label key, the nodes that must have the label. All other nodes lose it. */
 export type LabelledNodes = ReadonlyMap<string, readonly Pick<ApiNode, 'ID'>[]>;
 
 /** Removes labels first: after an interruption, a service may wait, but can't alternate between two copies. */

@@ -28,7 +28,8 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   const found = await swarm.volumesOn(snapshot.nodes);
   const copies = nodesWithCopy(volume, found, snapshot);
   const source = from === undefined ? sourceOf(snapshot, volume, copies) : swarm.nodeNamed(from, snapshot);
-  // If several copies are live, one of them moves. Any other copy that is chosen replaces them all.
+  // Example: replicas use copies on node1 and node2, and node3 has an old copy. A move from node1 to node4 moves only
+  // node1's replica. A move from node3 to node4 makes that old copy the only live one, for both replicas.
   const movesLiveCopy = source !== target && liveNodes(volume, snapshot).includes(source);
   const handover = planHandover(snapshot, volume, target, (node) => !movesLiveCopy || node === source);
   const originals = handover.volumes.map((name) => copyOn(swarm, source, name, found));

@@ -1,4 +1,4 @@
-/** Removes an unused volume, or the files that restores and moves have kept of one. */
+/** Removes an unused volume, or the previous contents that restores and moves have kept. */
 import { type ApiNode } from '../../core/docker/types';
 import { nearest } from '../../core/suggest';
 import { refusal } from '../../core/swarm/volumes/handover';
@@ -21,11 +21,11 @@ export interface RemovalRequest {
   declared: readonly string[];
 }
 
-/** What goes on one node. */
+/** The objects to remove on one node. */
 export interface Removal {
   /** Name of the node. */
   node: string;
-  /** False if only kept folders go. */
+  /** False if only kept folders are removed. */
   includesVolume: boolean;
   folders: string[];
   /** Ids of the containers of ended tasks, which would keep Docker from removing the volume. */
@@ -97,7 +97,7 @@ export async function removeCopies(swarm: VolumeSwarm, volume: string, removals:
       context.info(`removed ${folder} on ${name}`);
     }
     if (!includesVolume) continue;
-    // First, as the command finds nothing to do once the volume is gone.
+    // Remove the labels first: once the volume is gone, a repeated command would find nothing to do.
     await removeLabels(swarm, node, volume);
     for (const id of containers) await api.containerRemove(id, { signal });
     await api.volumeRemove(volume, { signal, timeoutSeconds: Infinity });

@@ -91,7 +91,9 @@ async function plan(
     return { target, handover: { volumes: [volume], stopping, moving: [], live: new Map() } };
   }
   const target = named ?? onlyLiveNode(volume, live);
-  // Among several live copies, the restored one only replaces those that are down.
+  // A restore on a node without a live copy replaces the only live copy. Of several live copies, it replaces only those
+  // on nodes that are down. Example: replicas use node1 and node2, and node2 is down. A restore on node3 moves node2's
+  // replica there, and leaves node1's data alone.
   const isReplaced = (other: ApiNode): boolean =>
     !live.includes(target) && live.includes(other) && (live.length === 1 || !isReady(other));
   const handover = planHandover(snapshot, volume, target, isReplaced);

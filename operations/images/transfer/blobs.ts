@@ -12,7 +12,7 @@ export class BlobFile {
 
   constructor(private readonly file: fs.FileHandle) {}
 
-  /** Of the bytes that have arrived, so a blob can't be found under a digest that isn't its own. */
+  /** Computed from the received bytes, so that a blob is never found under a wrong digest. */
   get digest(): string {
     return `sha256:${this.hash.copy().digest('hex')}`;
   }

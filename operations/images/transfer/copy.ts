@@ -12,10 +12,10 @@ import { imageArchive, type Manifest } from './archive';
 import { Blobs } from './blobs';
 import { ImageStore, type StoredImage, type TransferLimits } from './store';
 
-/** More than the manifests of a download have. */
+/** Upper bound for the size of the manifests in one download. */
 const MANIFEST_BYTES = 1e6;
 
-/** An image on the machine that others get it from. */
+/** An image on its source machine, from which it is copied to other machines. */
 export class Original {
   private readonly source: ImageStore;
   /** A layer is downloaded once for all targets. */
@@ -89,8 +89,9 @@ export class Original {
     const isComplete = (manifest: Manifest): boolean =>
       digestsAbove(shared, manifest).every((digest) => blobs.find(digest));
     return this.downloads.run(limits.signal, async () => {
-      // Only the manifest tells which digest is which layer, and it comes last. In the older store, the id is the digest of
-      // the configuration, and new layers come unasked, so this push is usually the only one.
+      // Only the manifest maps digests to layers, and a push sends it last, so a second push may be needed. With the
+      // older image store, one push is usually enough: the image's id is the digest of its configuration, and the
+      // engine uploads new layers without asking whether the registry has them.
       this.manifest ??= await source.push(stored, blobs, (digest) => shared === 0 || digest === stored.id, limits);
       if (isComplete(this.manifest)) return this.manifest;
       const needed = digestsAbove(shared, this.manifest);

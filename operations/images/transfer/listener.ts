@@ -102,7 +102,7 @@ export async function* framesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<F
   }
 }
 
-/** Only what arrives has flow control, as the answers are a few headers. */
+/** Only incoming data has flow control, as the responses consist of a few HTTP headers. */
 class RelayedConnection extends Duplex {
   private wantsMore?: () => void;
 

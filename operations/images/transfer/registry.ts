@@ -1,5 +1,5 @@
 /**
- * A registry for one `docker push`. It hands nothing out, and answers only the engine that has its token. Source: OCI
+ * A registry for one `docker push`. It serves no downloads, and answers only the engine that has its token. Source: OCI
  * Distribution Specification 1.1, "Push".
  */
 import { randomUUID } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Tells which layers a machine's engine has, and gets single layers in and out. */
+/** Finds out which layers a machine's engine has, and exports and imports single layers. */
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { repositoryOf } from '../../../core/compose/image';
@@ -18,7 +18,7 @@ import { PushRegistry, REPOSITORY } from './registry';
 /** Lets `docker image prune --all` spare these images, which can't be pulled again. */
 export const BUILT_LABEL = 'pulumi-swarm.built';
 
-/** The same for each push, so that the next push removes the name which a killed run has left. */
+/** All pushes use this temporary tag, so the next push removes a tag that a killed run has left behind. */
 const TAG = 'copy';
 
 export interface StoredImage {
@@ -55,7 +55,7 @@ export class ImageStore {
     this.api = new EngineApi(ssh);
   }
 
-  /** Returns the same store to all who use the connection. */
+  /** Returns the store of a connection. All callers share it. */
   static of(ssh: SshConnection): ImageStore {
     const store = stores.get(ssh) ?? new ImageStore(ssh);
     stores.set(ssh, store);
@@ -78,8 +78,8 @@ export class ImageStore {
   }
 
   /**
-   * Notes an image whose layers the next ones are likely to use, such as the version that runs. Does nothing if it is gone.
-   * A caller that waits for a build saves the copy these requests.
+   * Caches the layers of an image that new images probably share, such as the running version. Does nothing if the
+   * image is gone. Calling this during a build makes the later copy faster.
    */
   async remember(name: string, limits: TransferLimits): Promise<void> {
     const image = await this.inspect(name, limits.signal).catch(ignoreNotFound);
@@ -90,7 +90,8 @@ export class ImageStore {
 
   /** Returns how many of an image's lowest layers the engine has, and in which of its images. */
   async closestTo({ name, layers }: StoredImage, signal: AbortSignal): Promise<Closest<StoredImage>> {
-    // The last version nearly always has the most in common. With containerd, a list takes the lab 0.1 s for each image.
+    // The previous version nearly always shares the most layers. Listing all images is slow with containerd: 0.1 s for
+    // each image on the lab.
     const likely = closestImage(layers, this.known);
     const hasVersion = this.known.some((image) => repositoryOf(image.name) === repositoryOf(name));
     if (hasVersion && likely.shared > 0) return likely;
@@ -105,9 +106,11 @@ export class ImageStore {
   }
 
   /**
-   * containerd keeps each layer in the compressed form in which it arrived, and another engine may have another form. An
-   * image that names the other form would run, but could not be copied on to a new node.
-   * @returns undefined for the older store, which keeps no such form; no layers if the image is incomplete itself
+   * Returns the compressed layers of an image, as this engine stores them. containerd keeps each layer as it arrived,
+   * and another engine may have compressed the same layer differently. An image whose manifest names the other engine's
+   * form would run, but could not be copied on to a new node.
+   * @returns undefined for the older image store, which keeps no compressed layers; an empty list if the image is
+   * incomplete
    */
   async compressedLayers(image: StoredImage, limits: TransferLimits): Promise<Descriptor[] | undefined> {
     if (image.compressed || !(await this.usesContainerd(limits.signal))) return image.compressed;
