@@ -11,6 +11,8 @@ import { withEnvironment } from '../open';
 import { UsageError } from '../project/project';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
+import { printInOrder } from './log-order';
+import type { TimedLine } from './log-sorter';
 import { noSuchService, serviceCommand } from './services';
 
 interface LogsOptions {
@@ -23,7 +25,7 @@ export function addLogs(program: Command): void {
   serviceCommand(
     program,
     'logs',
-    'print the logs of a service or a stack, with the node of each line',
+    'print the logs of a service or a stack in the order of time, with the node of each line',
     ', or of a stack',
   )
     .option('--follow', 'keep printing new lines')
@@ -65,12 +67,16 @@ export async function printLog(
     console.error(`error: the log lacks the lines of nodes that are down: ${down.map(hostnameOf).join(', ')}`);
     process.exitCode = 1;
   }
-  const print = async ({ ID, Spec }: ApiService): Promise<void> => {
+  const read = async ({ ID, Spec }: ApiService, add: (line: TimedLine) => void): Promise<void> => {
     const isOfStack = Spec.Name !== name;
     const service = isOfStack ? `${Spec.Name.padEnd(nameWidth)}  ` : '';
     try {
-      for await (const line of api.serviceLog(ID, options, signal))
-        console.log(`${service}${placeOf(line, names, slots).padEnd(width)}  ${line.text}`);
+      let time = '';
+      for await (const line of api.serviceLog(ID, options, signal)) {
+        // A line without a time stays behind the line before it.
+        time = line.time ?? time;
+        add({ time, text: `${service}${placeOf(line, names, slots).padEnd(width)}  ${line.text}` });
+      }
     } catch (error) {
       // After Ctrl-C, errors of the closed connection don't matter.
       if (signal.aborted) return;
@@ -80,8 +86,13 @@ export async function printLog(
       process.exitCode = 1;
     }
   };
-  if (options.follow) await Promise.all(services.map(print));
-  else for (const service of services) await print(service);
+  await printInOrder(
+    async (add) => {
+      if (options.follow) await Promise.all(services.map((service) => read(service, add)));
+      else for (const service of services) await read(service, add);
+    },
+    { follow: options.follow, signal },
+  );
 }
 
 /** Returns the service of that name, else those of the stack. @throws UsageError with the existing names */

@@ -7,11 +7,13 @@ export interface LogLine {
   task?: string;
   /** Id of its node. */
   node?: string;
+  /** When the line began, by its node's clock: in UTC with nine decimals. */
+  time?: string;
   text: string;
 }
 
 /**
- * @param chunks the answer to `GET /services/<id>/logs?details=true`, split anywhere: frames, or plain text if the
+ * @param chunks the answer to `GET /services/<id>/logs?details=true&timestamps=true`, split anywhere: frames, or plain text if the
  * service has a terminal
  * @throws Error after the last line if the engine reports that the log is incomplete
  */
@@ -24,11 +26,11 @@ export async function* logLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<L
     rest = Buffer.concat([rest, chunk]);
     for (let piece = firstPiece(rest); piece; piece = firstPiece(rest)) {
       if (rest[0] === ERROR_STREAM) errors.push(piece.text.trim());
-      else yield* completed(parseDetails(piece.text), begun);
+      else yield* completed(parseLine(piece.text), begun);
       rest = rest.subarray(piece.end);
     }
   }
-  if (rest.length > 0) yield { text: rest.toString('utf8').replace(/\r?\n$/, '') };
+  if (rest.length > 0) yield parseLine(rest.toString('utf8').replace(/\r?\n$/, ''));
   yield* begun.values();
   if (!errors.every(lacksNoLines)) throw new Error(`the log is incomplete: ${errors.join('; ')}`);
 }
@@ -44,6 +46,12 @@ function firstPiece(bytes: Buffer): { text: string; end: number } | undefined {
   const end = isText ? bytes.indexOf('\n') + 1 : (frameEnd(bytes, 0) ?? 0);
   if (end === 0 || end > bytes.length) return undefined;
   return { text: bytes.toString('utf8', isText ? 0 : HEADER_BYTES, end), end };
+}
+
+/** With `timestamps`, the time and a space come before the details. */
+function parseLine(text: string): LogLine {
+  const time = /^\d{4}-\d\d-\d\dT[\d:]{8}\.\d{9}Z(?= )/.exec(text)?.[0];
+  return time === undefined ? parseDetails(text) : { ...parseDetails(text.slice(time.length + 1)), time };
 }
 
 /** With `details`, a line starts with comma-separated `name=value` pairs and a space. */
@@ -66,6 +74,6 @@ function* completed(line: LogLine, begun: Map<string, LogLine>): Generator<LogLi
   const before = begun.get(key);
   const text = (before?.text ?? '') + line.text;
   begun.delete(key);
-  if (text.endsWith('\n')) yield { ...line, text: text.replace(/\r?\n$/, '') };
-  else begun.set(key, { ...line, text });
+  if (text.endsWith('\n')) yield { ...(before ?? line), text: text.replace(/\r?\n$/, '') };
+  else begun.set(key, { ...(before ?? line), text });
 }

@@ -122,7 +122,7 @@ export class WorkloadApi {
 
   /** Streams the output of all tasks of a service; with `follow`, continues until the signal is aborted. */
   serviceLog(id: string, { tail, since, follow }: ServiceLogOptions, signal?: AbortSignal): AsyncGenerator<LogLine> {
-    const query = { stdout: true, stderr: true, details: true, tail, since, follow };
+    const query = { stdout: true, stderr: true, details: true, timestamps: true, tail, since, follow };
     return logLines(this.client.stream({ step: 'reading a log', path: `/services/${id}/logs`, query }, signal));
   }
 

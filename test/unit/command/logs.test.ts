@@ -1,3 +1,5 @@
+import fc from 'fast-check';
+import { LogSorter } from '../../../command/services/log-sorter';
 import { printLog } from '../../../command/services/logs';
 import type { EngineApi } from '../../../core/docker/engine-api';
 import type { LogLine } from '../../../core/docker/service-log';
@@ -7,14 +9,15 @@ const service = (stack: string, name: string) => ({
   Spec: { Name: `${stack}_${name}`, Labels: { 'com.docker.stack.namespace': stack } },
 });
 
-/** Returns what is printed, and the exit status. @param logs by service */
+/** Returns what is printed, and the exit status. @param logs by service; a leading year is the time of a line */
 async function printed(name: string, logs: Record<string, () => AsyncGenerator<string>>, follow?: true) {
   const api = {
     services: () => [service('shop', 'web'), service('shop', 'db'), service('blog', 'page')],
     nodes: () => [{ ID: 'n', Description: { Hostname: 'node1' }, Status: { State: 'ready' } }],
     tasks: () => [{ ID: 't', NodeID: 'n', Slot: 1 }],
     async *serviceLog(id: string): AsyncGenerator<LogLine> {
-      for await (const text of logs[id]?.() ?? []) yield { task: 't', node: 'n', text };
+      for await (const text of logs[id]?.() ?? [])
+        yield { task: 't', node: 'n', text, time: /^\d{4}/.exec(text)?.[0].concat('-01-01T00:00:00.000000000Z') };
     },
   } as unknown as EngineApi;
   const lines: unknown[] = [];
@@ -54,4 +57,55 @@ it('a service whose log cannot be read is named, and the others are printed', as
 
 it('an unknown name is answered with the stacks and services', async () => {
   await expect(printed('shp', {})).rejects.toThrow('use one of: blog, blog_page, shop, shop_db, shop_web');
+});
+
+describe('the order of time', () => {
+  const wait = (ms: number) => () => jest.advanceTimersByTimeAsync(ms);
+  const soFar = (): string[] => jest.mocked(console.log).mock.calls.map(([line]) => String(line).slice(-4));
+  const expectSoFar =
+    (...years: string[]) =>
+    () => {
+      expect(soFar()).toEqual(years);
+    };
+
+  beforeEach(() => jest.useFakeTimers({ now: new Date('2020-06-01') }));
+  afterEach(() => jest.useRealTimers());
+
+  it.each([undefined, true] as const)('holds across tasks and services (follow: %s)', async (follow) => {
+    await printed('shop', { db: saying('2004', wait(600), '2001'), web: saying('2003', '2002') }, follow);
+    expect(soFar()).toEqual(['2001', '2002', '2003', '2004']);
+  });
+
+  it('--follow prints the backlog when no more old lines arrive, and then new lines without that wait', async () => {
+    const backlog = [wait(3000), '2002', wait(800), '2001', wait(800), '2021', expectSoFar(), wait(200)];
+    const web = saying(...backlog, '2022', wait(200), expectSoFar('2001', '2002', '2021', '2022'));
+    expect(await printed('shop_web', { web }, true)).toHaveLength(5);
+  });
+
+  it('--follow does not wait for ever for a busy node whose clock is slow', async () => {
+    const years = Array<string>(60).fill('2001');
+    const web = saying(...years.flatMap((year) => [year, wait(500)]), expectSoFar(...years));
+    expect(await printed('shop_web', { web }, true)).toHaveLength(61);
+  });
+
+  it('a log that stalls or fails is printed as far as it has arrived', async () => {
+    const web = saying('2002', '2001', wait(10_000), expectSoFar('2001', '2002'), '2003', () =>
+      Promise.reject(new Error('incomplete')),
+    );
+    await expect(printed('shop_web', { web })).rejects.toThrow('incomplete');
+    expect(soFar()).toEqual(['2001', '2002', '2003']);
+  });
+
+  it('a log that exceeds the memory limit is sorted too, and lines of the same time keep their order', () => {
+    const line = fc.record({ time: fc.nat(9).map(String), text: fc.string({ unit: 'binary' }) });
+    fc.assert(
+      fc.property(fc.array(line, { maxLength: 1000, size: 'max' }), fc.nat(5000), (lines, limit) => {
+        const sorter = new LogSorter(limit);
+        for (const one of lines) sorter.add(one);
+        const expected = lines.toSorted((one, other) => Number(one.time) - Number(other.time));
+        expect([...sorter.sorted()]).toEqual(expected.map(({ text }) => text));
+      }),
+      { seed: 1, numRuns: 30 },
+    );
+  });
 });

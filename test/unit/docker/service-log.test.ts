@@ -69,3 +69,13 @@ it('lacks nothing if the engine only misses tasks that never had a node', async 
   expect(await linesIn([LOG, warning('')])).toEqual(LINES);
   await expect(linesIn([LOG, warning('node n2 is not available, ')])).rejects.toThrow('the log is incomplete');
 });
+
+it('a line has the time of its first piece, also with a terminal', async () => {
+  const [time, later] = ['2026-01-31T12:00:00.000000001Z', '2026-01-31T12:00:01.000000000Z'];
+  const pieces = [frame(`${time} ${details('t1')} half of `), frame(`${later} ${details('t1')} a line\n`)];
+  expect(await linesIn(pieces)).toEqual([{ task: 't1', node: 'n1', time, text: 'half of a line' }]);
+  expect(await linesIn([Buffer.from(`${time} one\r\n${later} two`)])).toEqual([
+    { time, text: 'one' },
+    { time: later, text: 'two' },
+  ]);
+});

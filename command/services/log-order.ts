@@ -1,0 +1,53 @@
+/** Prints log lines in the order of time. The engine sends the lines of tasks mixed, as they arrive from the nodes. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LogSorter, type TimedLine } from './log-sorter';
+
+/** With --follow, new lines are collected, sorted and printed at this interval. */
+const BATCH_MS = 200;
+/** The engine doesn't mark where the backlog of --follow ends. It counts as complete after this time without an old line. */
+const BACKLOG_GAP_MS = 1000;
+/** Limits the wait for the backlog, as all lines of a node whose clock is slow seem to be old. */
+const BACKLOG_LIMIT_MS = 30_000;
+/** Without --follow, a log that stalls for this time is printed as far as it has arrived: a node may be unreachable. */
+const STALL_MS = 10_000;
+/** Printing is synchronous, so Ctrl-C and the connections get a turn after this many lines. */
+const LINES_PER_TURN = 1000;
+
+/** @param read reads the logs, and passes each line to `add`. If it fails, the lines so far are still printed. */
+export async function printInOrder(
+  read: (add: (line: TimedLine) => void) => Promise<void>,
+  { follow, signal }: { follow?: boolean; signal: AbortSignal },
+): Promise<void> {
+  const start = Date.now();
+  let sorter = new LogSorter();
+  let lastBacklogLine: number | undefined;
+  const reading = read((line) => {
+    sorter.add(line);
+    if (lastBacklogLine === undefined || !follow || Date.parse(line.time) < start) lastBacklogLine = Date.now();
+  });
+  const isDue = (): boolean => {
+    const gap = Date.now() - (lastBacklogLine ?? Date.now());
+    return follow ? gap >= BACKLOG_GAP_MS || Date.now() - start >= BACKLOG_LIMIT_MS : gap >= STALL_MS;
+  };
+  const printBatch = async (): Promise<void> => {
+    const batch = sorter;
+    sorter = new LogSorter();
+    let count = 0;
+    for (const text of batch.sorted()) {
+      console.log(text);
+      if (++count % LINES_PER_TURN > 0) continue;
+      await nextTurn();
+      if (signal.aborted) return;
+    }
+  };
+  let printing = Promise.resolve();
+  const timer = setInterval(() => {
+    printing = printing.then(() => (isDue() ? printBatch() : undefined));
+  }, BATCH_MS);
+  try {
+    await reading;
+  } finally {
+    clearInterval(timer);
+    await printing.then(printBatch);
+  }
+}
