@@ -71,13 +71,17 @@ function adviceFor(system: string, settings: WorkflowSettings): string {
   ];
   return [
     ...(secrets.length > 0
-      ? [`Add these secrets to the repository: ${secrets.join(', ')} (${page('teams.md#pull-requests-and-ci')})`]
+      ? [
+          'Add these secrets to the repository:',
+          ...secrets.map((name) => `  ${name}`),
+          `See ${page('teams.md#pull-requests-and-ci')}`,
+        ]
       : []),
-    ...(system === 'gitlab'
-      ? ['Merge requests only get the variables for which you turn off "Protect variable".']
-      : []),
+    ...(system === 'gitlab' ? ['Merge requests only get a variable if you turn off its "Protect variable".'] : []),
     ...(settings.backend === undefined
-      ? [`Jobs that deploy and find drift need a shared state: ${subcommandLine('state move <url>')}, then this again.`]
+      ? [
+          `Jobs that deploy and find drift need a shared state. Move the state:\n  ${subcommandLine('state move <url>')}\nThen run init --ci again.`,
+        ]
       : []),
   ].join('\n');
 }

@@ -11,5 +11,5 @@ export function allowPackageSource(folder: string): void {
   const text = existsSync(file) ? requireBytes(file).toString() : '';
   if (new RegExp(`^\\s*${key}\\s*=`, 'm').test(text)) return;
   appendFileSync(file, `${/(^|\n)$/.test(text) ? '' : '\n'}${key}=root\n`);
-  console.log(`wrote ${key}=root to .npmrc, without which npm 12 doesn’t install the package`);
+  console.log(`wrote ${key}=root to .npmrc: npm 12 needs it to install the package`);
 }

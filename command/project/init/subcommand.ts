@@ -1,13 +1,11 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import * as path from 'node:path';
-import { createInterface } from 'node:readline/promises';
 import { Option, type Command } from 'commander';
 import { commandLine, PACKAGE, page, subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireBytes } from '../../../core/read-text';
-import { configuredUsers, hasOpenSsh } from '../local-ssh';
 import { type NewFile, writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
@@ -15,12 +13,9 @@ import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { completeGitignore } from './gitignore';
 import { allowPackageSource } from './npmrc';
 import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
+import { askForMachines, EXAMPLE_MANAGER, EXAMPLE_WORKERS, listed } from './questions';
 import { keepTarballIn } from './tarball';
 import { CI_SYSTEMS } from './workflows';
-
-/** Example addresses (RFC 5737), used if none are given. */
-const MANAGERS = '192.0.2.11';
-const WORKERS = '192.0.2.12, 192.0.2.13';
 
 interface InitOptions {
   from?: string;
@@ -33,7 +28,7 @@ interface InitOptions {
   ci?: (typeof CI_SYSTEMS)[number];
 }
 
-/** The answer for a state in the project's folder. */
+/** The value of --state for a state in the project's folder. */
 const LOCAL_STATE = 'local';
 
 export function addInit(program: Command): void {
@@ -93,7 +88,7 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   const { from } = options;
   const { backend, files, needed, notice, next } =
     from === undefined
-      ? await draftFromAnswers(projectFolder, environment, isNew ? options : { state: LOCAL_STATE, ...options })
+      ? await draftFromAnswers(projectFolder, environment, options)
       : await draftFromSwarm(projectFolder, environment, { ...options, from });
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
     throw new UsageError(withFix('this project has a place for its state already', subcommandLine('state move <url>')));
@@ -105,7 +100,7 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) console.log(notice);
   if (!isNew && new Project(folder).environments.length > 1 && !kept.includes(`Pulumi.${environment}.yaml`))
     console.log(
-      `\nEnvironments can take their common settings from one file, by extends: ${page('teams.md#staging-shared-settings')}`,
+      `\nEnvironments can take their common settings from one file, by extends:\n  ${page('teams.md#staging-shared-settings')}`,
     );
   if (!isNew || backend === undefined) return next;
   const needsFile = !hasPassphrase(folder);
@@ -126,10 +121,11 @@ interface Draft {
 }
 
 async function draftFromAnswers(folder: ProjectFolder, environment: string, options: InitOptions): Promise<Draft> {
-  const settings = { environment, key: options.key, ...(await ask(options)) };
+  const backend = sharedBackend(options.state);
+  const settings = { environment, backend, key: options.key, ...(await askForMachines(options)) };
   checkManagers(settings);
-  const { kind, managers, workers, backend } = settings;
-  const examples = listed(`${MANAGERS} ${WORKERS}`);
+  const { kind, managers, workers } = settings;
+  const examples = listed(`${EXAMPLE_MANAGER} ${EXAMPLE_WORKERS}`);
   return {
     backend,
     files: projectFiles(settings, folder),
@@ -142,13 +138,13 @@ async function draftFromAnswers(folder: ProjectFolder, environment: string, opti
 async function draftFromSwarm(
   projectFolder: ProjectFolder,
   environment: string,
-  { from, managers = '', workers = '', user, key, state = LOCAL_STATE }: InitOptions & { from: string },
+  { from, managers = '', workers = '', user, key, state }: InitOptions & { from: string },
 ): Promise<Draft> {
   const folder = process.cwd();
   const file = `Pulumi.${environment}.yaml`;
   if (existsSync(path.join(folder, file)))
     throw new UsageError(withFix(`${file} exists already`, 'name another environment, or move that file away'));
-  const backend = state === LOCAL_STATE ? undefined : backendUrl(state);
+  const backend = sharedBackend(state);
   const project = (isProject(folder) ? readProjectFile(folder).name : undefined) ?? projectFolder.project;
   // Loaded on demand, as it includes the schema of environments.
   const { describeSwarm } = await import('./from');
@@ -163,53 +159,8 @@ async function draftFromSwarm(
   };
 }
 
-/** Asks for missing options. Without a terminal, uses example values that the user can edit later. */
-async function ask(options: InitOptions): Promise<Omit<ProjectSettings, 'environment'>> {
-  const terminal = process.stdin.isTTY ? createInterface(process.stdin, process.stdout) : undefined;
-  const answer: Answer = async (given, question, otherwise) => {
-    if (given !== undefined || !terminal) return given ?? otherwise;
-    return (await terminal.question(`${question} [${otherwise}]: `)).trim() || otherwise;
-  };
-  try {
-    const machines = await askForMachines(options, answer);
-    // A command line that names the machines asks nothing else.
-    const given = options.state ?? ((options.managers ?? options.kind) && LOCAL_STATE);
-    const state = await answer(
-      given,
-      `Place of the state: ${LOCAL_STATE}; or for a team, ${BACKEND_HELP}`,
-      LOCAL_STATE,
-    );
-    return { ...machines, backend: state === LOCAL_STATE ? undefined : backendUrl(state) };
-  } finally {
-    terminal?.close();
-  }
-}
-
-type Answer = (given: string | undefined, question: string, otherwise: string) => Promise<string>;
-
-async function askForMachines(
-  { kind, managers, workers, user }: InitOptions,
-  answer: Answer,
-): Promise<Omit<ProjectSettings, 'environment'>> {
-  const chosen = await answer(kind ?? (managers && KINDS[0]), `Kind of machines, ${KINDS.join(' or ')}`, KINDS[0]);
-  const known = KINDS.find((one) => one === chosen);
-  if (known === undefined) throw new UsageError(`unknown kind of machines '${chosen}'; use ${KINDS.join(' or ')}`);
-  if (known !== 'existing') return { kind: known, managers: [], workers: [], sudo: false, hasOpenSsh: false };
-  // If managers are given, but no workers, there are none.
-  const others = managers === undefined ? WORKERS : '';
-  const hosts = {
-    managers: listed(await answer(managers, 'Addresses of the managers, an odd number', MANAGERS)),
-    workers: listed(await answer(workers ?? (managers && ''), 'Addresses of the workers', others)),
-  };
-  const settings = { kind: known, ...hosts, hasOpenSsh: hasOpenSsh() };
-  const users = settings.hasOpenSsh && user === undefined && configuredUsers([...hosts.managers, ...hosts.workers]);
-  if (users) return { ...settings, sudo: users.some((one) => one !== 'root') };
-  const login = await answer(user ?? (managers && 'root'), 'Login user', 'root');
-  return { ...settings, user: login, sudo: login !== 'root' };
-}
-
-function listed(text: string): string[] {
-  return text.split(/[\s,]+/).filter(Boolean);
+function sharedBackend(state = LOCAL_STATE): string | undefined {
+  return state === LOCAL_STATE ? undefined : backendUrl(state);
 }
 
 function checkManagers({ kind, managers }: ProjectSettings): void {
@@ -217,7 +168,7 @@ function checkManagers({ kind, managers }: ProjectSettings): void {
   throw new UsageError(
     withFix(
       `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
-      'use an odd number',
+      'use an odd number of managers, and make the other servers workers',
     ),
   );
 }
@@ -291,13 +242,13 @@ function checkKept(folder: string, kept: readonly string[], words: Record<string
 function portsNotice(kind: ProjectSettings['kind']): string | undefined {
   if (kind === 'virtualbox') return undefined;
   const list = kind === 'aws' ? 'machines.publish' : 'hosts.firewall.allow';
-  return `\nServices only answer on port 80. To open another port, add a line like \`- port: 8080\` under ${list}.`;
+  return `\nServices only answer on port 80. To open another port, add a line like\n\`- port: 8080\` under ${list}.`;
 }
 
 /** @param verb what to do with the environment file */
 function nextSteps(environment: string, verb: string, { kind, sudo }: Pick<ProjectSettings, 'kind' | 'sudo'>): string {
   const aws = kind === 'aws' ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
-  const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword   # if sudo asks for one\n` : '';
+  const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword  # if sudo needs one\n` : '';
   return `
 Next: ${verb} Pulumi.${environment}.yaml, then
 ${aws}${password}  npx ${PACKAGE} preview ${environment}

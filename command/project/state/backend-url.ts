@@ -31,7 +31,7 @@ export function isPulumiCloud(url: string): boolean {
 export function backendNeeds(url: string, hasPassphrase: boolean): string {
   const login = isPulumiCloud(url)
     ? 'a login to Pulumi Cloud (PULUMI_ACCESS_TOKEN, or pulumi login)'
-    : "the backend's credentials (for S3: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)";
-  const passphrase = '\n  and the file .state/passphrase; keep it in a password manager, and never commit it';
+    : "the backend's credentials (for S3: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY)";
+  const passphrase = '\n  and the file .state/passphrase; keep it in a password manager, not in git';
   return `Everybody who works on the swarm needs\n  ${login}${hasPassphrase ? passphrase : ''}`;
 }

@@ -1,0 +1,49 @@
+/** Asks for the servers of a new project. Choices that need knowledge of Pulumi or of this package are only options. */
+import { createInterface } from 'node:readline/promises';
+import { configuredUsers, hasOpenSsh } from '../local-ssh';
+import type { ProjectSettings } from './project-files';
+
+/** Example addresses (RFC 5737), which the user replaces in the environment file. */
+export const EXAMPLE_MANAGER = '192.0.2.11';
+export const EXAMPLE_WORKERS = '192.0.2.12, 192.0.2.13';
+
+const QUESTIONS = {
+  managers: `Which server should manage the swarm? It also runs services, so one is enough.
+Name three, with commas, if the swarm must survive the loss of one.
+IP address or host name [fill in later]: `,
+  workers: `
+Which further servers should only run services, as workers?
+IP addresses or host names [none]: `,
+  user: `
+As which user do you log in with SSH? That must be root, or a user with sudo.
+User [root]: `,
+};
+
+type MachineOptions = Partial<Pick<ProjectSettings, 'kind'> & Record<keyof typeof QUESTIONS, string>>;
+
+/** Asks for the missing options. Asks nothing without a terminal, or if the command line names the managers. */
+export async function askForMachines(options: MachineOptions): Promise<Omit<ProjectSettings, 'environment'>> {
+  const { kind = 'existing' } = options;
+  if (kind !== 'existing') return { kind, managers: [], workers: [], sudo: false, hasOpenSsh: false };
+  const lacksManagers = options.managers === undefined;
+  const terminal = lacksManagers && process.stdin.isTTY ? createInterface(process.stdin, process.stdout) : undefined;
+  const answer = async (option: keyof typeof QUESTIONS, otherwise: string): Promise<string> =>
+    options[option] ?? (((await terminal?.question(QUESTIONS[option])) ?? '').trim() || otherwise);
+  try {
+    const managers = listed(await answer('managers', EXAMPLE_MANAGER));
+    const named = await answer('workers', lacksManagers && !terminal ? EXAMPLE_WORKERS : '');
+    const workers = terminal && /^(n|no|none)$/i.test(named) ? [] : listed(named);
+    const settings = { kind, managers, workers, hasOpenSsh: hasOpenSsh() };
+    const users = settings.hasOpenSsh && options.user === undefined && configuredUsers([...managers, ...workers]);
+    if (users) return { ...settings, sudo: users.some((one) => one !== 'root') };
+    const user = await answer('user', 'root');
+    return { ...settings, user, sudo: user !== 'root' };
+  } finally {
+    terminal?.close();
+  }
+}
+
+/** Splits a list of addresses at commas and spaces. */
+export function listed(text: string): string[] {
+  return text.split(/[\s,]+/).filter(Boolean);
+}
