@@ -27,7 +27,7 @@ import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
-import { dataNotes, portNotes, section } from './notes';
+import { dataNotes, pauseNotes, portNotes, section } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
 import { variablesFor } from './variables';
 
@@ -135,6 +135,11 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ),
     ...portNotes(settings, stack, parsed.model),
     ...dataNotes(settings, stack, parsed.model),
+    ...pauseNotes(
+      stack,
+      parsed.model,
+      buildsOf(parsed.root).map(({ service }) => service),
+    ),
     ...passwordNotes({ ...passwords, environment, stack, isEncrypted: encrypted !== undefined, inProject }),
     ...section(
       `Git doesn't ignore these files. Add those with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,

@@ -3,6 +3,7 @@ import { valueAt } from '../../../../config/file/edit';
 import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
 import { dataVolumeKey } from '../../../../core/compose/mounted';
+import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../../core/compose/start-first';
 import { networkName } from '../../../../core/compose/swarm-spec';
 import {
   describePort,
@@ -81,6 +82,31 @@ export function dataNotes(settings: unknown, stack: string, model: StackModel): 
         `For a volume instead, call a folder data under stacks.${stack}.mounts:`,
       onNodes.sort(),
     ),
+  ];
+}
+
+/**
+ * Names the services that only a volume keeps from being released without a pause. It leaves out pulled images that
+ * have no port or that other services depend on: those are mostly databases, which a release doesn't restart.
+ * @param built names of the services with `build`
+ */
+export function pauseNotes(stack: string, model: StackModel, built: readonly string[]): string[] {
+  const dependencies = Object.values(model.services).flatMap(({ depends_on = {} }) => Object.keys(depends_on));
+  const pausing = Object.entries(model.services).flatMap(([name, service]) => {
+    const isApplication = built.includes(name) || (hasMeshPort(service) && !dependencies.includes(name));
+    const stopsFirstWith = (...volumes: typeof service.volumes): boolean =>
+      reasonToStopFirst({ ...service, volumes }, model) !== undefined;
+    if (!isApplication || !isAwayDuringUpdate(service) || stopsFirstWith()) return [];
+    return service.volumes.filter((mount) => stopsFirstWith(mount)).map(({ target }) => `${stack}_${name}: ${target}`);
+  });
+  if (pausing.length === 0) return [];
+  return [
+    ...section('These volumes pause their service, and its site, at each release of the service:', pausing),
+    'The old version stops before the new one starts, so that they share no files.',
+    'Two versions can share a folder of uploads. If a service has only such folders,',
+    'avoid the pause with this setting of the service in the compose file:',
+    '  deploy: { update_config: { order: start-first } }',
+    "Never do that with a database's files, including SQLite: they can be damaged.",
   ];
 }
 
