@@ -91,6 +91,7 @@ export const DURATIONS: Durations = {
   ubuntu: 1200,
   update: 430,
   upgrade: 700,
+  'upgrade-releases': 700,
   verdict: 1500,
   'virtualbox-boot': 1390,
   volumes: 1530,
