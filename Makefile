@@ -117,7 +117,7 @@ override CMD := $(value CMD)
 export CMD
 
 run: ## run a command as root on all nodes or some: CMD='uptime' NODES='node1 worker'
-	@exec setup/command run --nodes "$$NODES" -- '$(ENV)' "$$CMD"
+	@exec setup/command run --nodes "$$NODES" '$(ENV)' -- "$$CMD"
 
 exec: ## open a shell in a task of a service, or run CMD='ls /' there: SERVICE=home_httpd; FRESH=1 uses a new container
 	@exec setup/command exec '$(ENV)' "$$SERVICE" $(if $(FRESH),--fresh) $(if $(NODE),--node "$$NODE") -- $(CMD)

@@ -32,8 +32,10 @@ import { addRestart } from './services/restart';
 import { addStatus } from './services/status';
 import { addTasks } from './services/tasks';
 import { addTunnel } from './services/tunnel';
+import { withEnvironmentName } from './target-name';
 import { addCompletion } from './terminal/completion';
 import { ProgramFailure } from './terminal/process';
+import { separateRemoteCommand } from './terminal/remote-command';
 
 /** The subcommands under their headings in `--help`, by the pages of the manual that explain them. */
 const GROUPS = [
@@ -82,7 +84,8 @@ export function createProgram(): Command {
 /** Runs the command. @param words arguments after the command's name */
 export async function main(words: readonly string[]): Promise<void> {
   try {
-    await createProgram().parseAsync(words, { from: 'user' });
+    const program = createProgram();
+    await program.parseAsync(separateRemoteCommand(withEnvironmentName(program, words)), { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) {
       // Commander has already printed the message. Requested help has exit code 0.

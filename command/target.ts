@@ -1,4 +1,4 @@
-/** Subcommands for an environment. They take its name first, then options for Pulumi. */
+/** Subcommands for an environment. They take its name first, which is optional if the project has only one. */
 import type { Command } from 'commander';
 import { withFix } from '../core/errors';
 import { Project, UsageError } from './project/project';
@@ -39,13 +39,13 @@ export function collect(value: string, earlier: string[] = []): string[] {
 export function targetOf(first: string | undefined, rest: readonly string[] = []): Target {
   const project = Project.find();
   const isName = first !== undefined && !first.startsWith('-');
-  const environment = isName ? first : onlyEnvironment(project);
+  const environment = isName ? first : onlyEnvironment(project.environments);
   const options = first === undefined || isName ? rest : [first, ...rest];
   return { project, environment, options: [...options] };
 }
 
-function onlyEnvironment(project: Project): string {
-  const [only, ...others] = project.environments;
+/** @throws UsageError unless there is exactly one name */
+export function onlyEnvironment([only, ...others]: readonly string[]): string {
   if (only !== undefined && others.length === 0) return only;
   if (only === undefined)
     throw new UsageError(withFix('there is no environment yet', 'create one: npx pulumi-swarm init'));

@@ -10,7 +10,7 @@ import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '..
 import { type VolumeSwarm } from '../../operations/volumes/swarm';
 import { type RunningEnvironment } from '../open';
 import { stacksAmong, type StoredResource } from '../stored';
-import { targetOf } from '../target';
+import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { endInterruption } from '../terminal/process';
 import { confirm } from '../terminal/question';
 import { backupNodesAmong } from './backup-nodes';
@@ -22,7 +22,7 @@ export function addRemove(volumes: Command): void {
   volumes
     .command('remove')
     .description('delete a volume that nothing uses, or the files that a restore or move has kept, after a question')
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
     .option('--node <name>', 'only on this node; needed for the old copy of a volume that is in use')
     .option('--kept', 'only the files that restores and moves have replaced; the volume stays')

@@ -5,7 +5,7 @@ import { grouped } from '../../core/records';
 import { sizeText } from '../../core/sizes';
 import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { type Move, moveVolume } from '../../operations/volumes/move';
-import { environmentCommand, targetOf } from '../target';
+import { ENVIRONMENT_HELP, environmentCommand, targetOf } from '../target';
 import { addRemove } from './remove-volume';
 import { changeVolume, listWithBackups, withVolumes } from './volume-swarm';
 
@@ -21,7 +21,7 @@ export function addVolumes(program: Command): void {
   volumes
     .command('move')
     .description('take a volume to another node, with its services, which pause meanwhile; the old copy is kept')
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
     .requiredOption('--to <node>', 'the node to take it to')
     .option('--from <node>', 'the node whose copy to take, if not the live one; the same as --to uses the copy there')

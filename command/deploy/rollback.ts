@@ -13,7 +13,7 @@ import { readEnvironment, settingsIn } from '../project/environment-file';
 import { UsageError } from '../project/project';
 import { exclusively } from '../project/state/exclusive';
 import { stacksAmong, type StoredStack } from '../stored';
-import { type NamedEnvironment, targetOf } from '../target';
+import { ENVIRONMENT_HELP, type NamedEnvironment, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
 import { requireServices } from '../verdict';
@@ -30,7 +30,7 @@ export function addRollback(program: Command): void {
   program
     .command('rollback')
     .description('return a stack to the release before, without a build or a migration')
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<stack>', 'name of the stack')
     .option('--list', 'only list its last releases')
     .option('--to <release>', 'number of another release in that list', releaseNumber)

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { quote } from '../../core/ssh/shell';
 import { withEnvironment } from '../open';
-import { targetOf } from '../target';
+import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { runWithStdio, type TtyOptions, withTtyOption } from '../terminal/stdio';
 import { nodeNamed } from './run-on';
@@ -14,7 +14,7 @@ interface DockerOptions extends TtyOptions {
 export function addDocker(program: Command): void {
   withTtyOption(program.command('docker'))
     .description('run docker on a manager that answers, with this input and output')
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<arguments...>', 'arguments of docker, after --; files that they name are those of the node')
     .option('--node <name>', 'run it on this node, also on a worker or without quorum')
     .action(async (environment: string, words: string[], { node: name, tty }: DockerOptions) => {

@@ -3,6 +3,7 @@ import { commandLine, isPackaged } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { withEnvironment } from '../open';
 import { Project, UsageError } from '../project/project';
+import { ENVIRONMENT_HELP } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { remoteCommand, SPLIT_WARNING } from '../terminal/remote-command';
 import { selectNodes, textOf, runOnNode } from './run-on';
@@ -17,7 +18,7 @@ export function addRun(program: Command): void {
   program
     .command('run')
     .description('run a command as root on all or some nodes of an environment, in parallel')
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<command...>', "command for the node's shell; after --, no word is taken for an option of run")
     .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
     .option('--json', 'print the results as JSON')

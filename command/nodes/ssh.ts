@@ -1,7 +1,7 @@
 /** Opens a shell on a node. */
 import type { Command } from 'commander';
 import { withEnvironment } from '../open';
-import { targetOf } from '../target';
+import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { remoteCommand, SPLIT_WARNING } from '../terminal/remote-command';
 import { runWithStdio, type TtyOptions, withTtyOption } from '../terminal/stdio';
@@ -17,7 +17,7 @@ interface SshOptions extends TtyOptions {
 export function addSsh(program: Command): void {
   withTtyOption(program.command('ssh'))
     .description('open a root shell on a node, or run a command there with this input and output')
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<node>', 'name of the node')
     .argument('[command...]', "command for the node's shell, after --")
     .option('--literal', "pass each word as one argument, without the node's shell splitting or expanding it")

@@ -4,13 +4,14 @@ import type { ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { UsageError } from '../project/project';
+import { ENVIRONMENT_HELP } from '../target';
 
 /** Adds a subcommand for a service of an environment. */
 export function serviceCommand(program: Command, name: string, description: string, alternative = ''): Command {
   return program
     .command(name)
     .description(description)
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<service>', `name of the service, including its stack, as in home_httpd${alternative}`);
 }
 

@@ -6,7 +6,7 @@ import { type ContainerNetwork, listenersOf, networkOf, portsOf, relay } from '.
 import { Listener, LOOPBACK } from '../../operations/tunnel/listener';
 import { withEnvironment } from '../open';
 import { UsageError } from '../project/project';
-import { targetOf } from '../target';
+import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { type ReachedTask, reachTask, type TaskChoice, withTaskChoice } from './reach-task';
 
@@ -22,7 +22,7 @@ export interface TunnelEnd {
 export function addTunnel(program: Command): void {
   withTaskChoice(program.command('tunnel'))
     .description("make a service's TCP port available on this computer's loopback address, published or not")
-    .argument('<environment>', 'name of the environment')
+    .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<service:port>', 'the service and the port in its container, as in shop_db:5432', parseServicePort)
     .option('--port <number>', 'port on this computer; default: the same one if it is free, or else any', (text) =>
       parsePort(text, 0),

@@ -7,7 +7,7 @@ const TITLES: Record<ClientStep, string> = {
   adopt: '`pulumi up`, empty state',
   refresh: '`pulumi up --refresh`',
   status: '`pulumi-swarm status`',
-  run: '`pulumi-swarm run true`',
+  run: '`pulumi-swarm run -- true`',
 };
 
 export function clientsSection({ origin, runs }: ClientFigures): string {

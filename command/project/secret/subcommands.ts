@@ -1,6 +1,6 @@
 /** `secret set|list|show|remove`. Their code is loaded on demand, as it includes the schema of environments. */
 import type { Command } from 'commander';
-import { environmentCommand, targetOf } from '../../target';
+import { ENVIRONMENT_HELP, environmentCommand, targetOf } from '../../target';
 import type { Secrets } from './secrets';
 import { generatedValue, readValue } from './value';
 
@@ -9,11 +9,7 @@ const NAME = 'STACK/SECRET for a secret of a stack, or a key such as backup.pass
 export function addSecret(program: Command): void {
   const secret = program.command('secret').description("keep passwords and keys encrypted in an environment's file");
   const forOne = (name: string, description: string): Command =>
-    secret
-      .command(name)
-      .description(description)
-      .argument('<environment>', 'name of the environment')
-      .argument('<name>', NAME);
+    secret.command(name).description(description).argument('[environment]', ENVIRONMENT_HELP).argument('<name>', NAME);
   forOne('set', 'encrypt a value, from a prompt or standard input')
     .option('--generate', 'make a random value, for a secret that has none yet')
     .action(async (environment: string, name: string, { generate }: { generate?: true }) => {

@@ -22,6 +22,7 @@ describe('a wrong command line', () => {
     [['exec', 'home', 'shop_db', '--fresh', '--replica', '1'], /'--fresh' cannot be used with option '--replica/],
     [['up'], /no Pulumi.yaml in .*\n {2}fix: create a project here: npx pulumi-swarm init/],
   ])('%j ends with 2 and says why', async (words, message) => {
+    if (words.includes('home')) for (const file of ['Pulumi.yaml', 'Pulumi.home.yaml']) write(file, '');
     expect(await run(...words)).toBe(2);
     expect(said.join('\n')).toMatch(message);
   });

@@ -3,12 +3,19 @@ import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Command } from 'commander';
 import { createProgram } from '../../../command/main';
+import { withEnvironmentName } from '../../../command/target-name';
 import { separateRemoteCommand } from '../../../command/terminal/remote-command';
 import { projectRoot } from '../../support/plugin';
 import { commandLinesIn, textsIn } from '../../support/printed-commands';
 import { filesIn } from '../../support/project-files';
 
 const SOURCES = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
+
+/** The names in messages and examples. */
+const ENVIRONMENTS = {
+  names: ['production'],
+  hasState: (name: string) => ['x', 'home', 'staging', 'dev'].includes(name),
+};
 
 /** Returns the paths and texts of the files with this ending. */
 function filesOf(ending: string, ...folders: string[]): [string, string][] {
@@ -26,7 +33,7 @@ function objection(words: readonly string[], mayBeIncomplete: boolean): string |
   };
   silence(program);
   try {
-    program.parse(separateRemoteCommand(words), { from: 'user' });
+    program.parse(separateRemoteCommand(withEnvironmentName(program, words, () => ENVIRONMENTS)), { from: 'user' });
     return undefined;
   } catch (error) {
     const { code, exitCode, message } = error as Error & { code?: string; exitCode?: number };
@@ -58,6 +65,9 @@ it('the parser accepts the command lines in the manual', () => {
   expect(filesOf('.md', '.').flatMap(([file, text]) => refused(file, text))).toEqual([]);
 });
 
-it.each(['up home --force', 'secret set home', 'volume move home data'])('the check refuses %s', (line) => {
-  expect(refused('message', `fix: npx pulumi-swarm ${line}`)).toHaveLength(1);
-});
+it.each(['up home --force', 'secret set production', 'exec shop_db psql', 'volume move home data'])(
+  'the check refuses %s',
+  (line) => {
+    expect(refused('message', `fix: npx pulumi-swarm ${line}`)).toHaveLength(1);
+  },
+);
