@@ -48,7 +48,7 @@ interface DeclaredMachines {
 
 /**
  * @param loadReader loads the reader of environment files, for `pulumi import`
- * @param access connections to the machines. Default: new ones
+ * @param run what the resources share; tests pass a run with simulated machines
  */
 export function provider(version: string, loadReader: () => Promise<ReadSource>, run = new Run()): ProviderDefinition {
   const importer = new Importer(loadReader);
@@ -90,7 +90,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
       },
       'swarm:index:tellMachines': (args) => {
         const { machines, found } = args as unknown as DeclaredMachines;
-        if (found) run.members ??= membersAmong(machines, found);
+        if (found) run.environment.recordFallbackMembers(membersAmong(machines, found));
       },
     },
     configurationKeys: ['login'],
@@ -140,7 +140,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
         .catch((error: unknown) => {
           const seen = lastKnownState(resource, error, old);
           context.warn(
-            run.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${LAST_KNOWN_STATE}` : LAST_KNOWN_STATE,
+            run.notices.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${LAST_KNOWN_STATE}` : LAST_KNOWN_STATE,
           );
           return seen;
         });
@@ -148,7 +148,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
     delete: async (old, context) => {
       // Each layer of resources would wait for a quorum until its time is up.
       if (areMachinesDeleted(context.urn) && (await power.areMostOff(managersOf(old), context))) {
-        if (run.isFirstTime(MANAGERS_OFF)) context.info(MANAGERS_OFF);
+        if (run.notices.isFirstTime(MANAGERS_OFF)) context.info(MANAGERS_OFF);
         return;
       }
       await resource.delete(old, context).catch((error: unknown) => {
@@ -156,7 +156,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
           run.failures.isRunEnding = true;
           throw error;
         }
-        context.warn(run.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${SKIPPED}` : SKIPPED);
+        context.warn(run.notices.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${SKIPPED}` : SKIPPED);
       });
     },
   } satisfies Pick<AnyResource, 'create' | 'update' | 'read' | 'delete'>);

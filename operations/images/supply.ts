@@ -46,8 +46,8 @@ export function lacks(stock: Stock, { platform }: Pick<Build, 'platform'>): bool
 /** The images of one run. */
 export class ImageSupply {
   private readonly machines = new Map<string, Machine>();
-  /** How each image is built, by its name and tag. */
-  private readonly declared = new Map<string, WantedImage>();
+  /** How each image is built, by its name and tag; undefined while a preview knows only the name. */
+  private readonly declared = new Map<string, WantedImage | undefined>();
   private readonly sources = new Map<string, Promise<Source>>();
   private readonly buildKits = new Map<string, Promise<string | undefined>>();
 
@@ -62,9 +62,14 @@ export class ImageSupply {
     for (const machine of machines) this.machines.set(machine.name, { ...this.machines.get(machine.name), ...machine });
   }
 
-  /** Adds an image that others may be built on. */
-  declareImage(wanted: WantedImage): void {
-    this.declared.set(wanted.image, wanted);
+  /** Adds an image of the program. Other images may be built on it. */
+  declareImage(image: string, wanted: WantedImage | undefined): void {
+    this.declared.set(image, wanted ?? this.declared.get(image));
+  }
+
+  /** The images that were declared so far. Their stacks may not be deployed yet. */
+  get declaredSoFar(): string[] {
+    return [...this.declared.keys()];
   }
 
   /** Makes sure that a machine has an image, unless that is for another platform. @throws StepError */

@@ -4,7 +4,7 @@ import { type PropertyMap } from '../../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
 import { type AnyResource, type OperationContext } from '../protocol/resource';
 import { withLogins } from './inputs';
-import { type Run } from './run';
+import { type RunParts } from './run';
 
 const tokensOf = (...types: string[]): string[] => types.map((type) => `swarm:index:${type}`);
 
@@ -15,7 +15,7 @@ const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight');
 const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];
 
 /** Wraps a resource, so that it leaves the machines of another environment's swarm alone. */
-export function withOwnerCheck(resource: AnyResource, run: Run): AnyResource {
+export function withOwnerCheck(resource: AnyResource, run: RunParts<'access' | 'firstContact'>): AnyResource {
   const guarded = async <T>(
     exempt: readonly string[],
     inputs: PropertyMap,
@@ -39,7 +39,11 @@ export function withOwnerCheck(resource: AnyResource, run: Run): AnyResource {
 }
 
 /** @throws ForeignSwarm */
-async function checkOnce(run: Run, inputs: PropertyMap, context: OperationContext): Promise<void> {
+async function checkOnce(
+  run: RunParts<'access' | 'firstContact'>,
+  inputs: PropertyMap,
+  context: OperationContext,
+): Promise<void> {
   const { firstContact } = run;
   const ask = async (machines: readonly MachineEndpoint[]): Promise<void> => {
     const manager = await run.access.checkOwner(machines, context);

@@ -8,7 +8,7 @@ import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type Diff, type OperationContext } from '../protocol/resource';
 import { valueDiff } from './inputs';
-import { type Run } from './run';
+import { type RunParts } from './run';
 
 export interface Checked {
   /** True if the last attempt to check the resource has not reached its machine, or for a stack, a manager. */
@@ -34,7 +34,7 @@ export function isOnlyUnchecked({ changes }: Diff): boolean {
  * may even have given its last address to somebody else.
  */
 export async function connectForRefresh(
-  { downNodes }: Run,
+  { downNodes }: RunParts<'downNodes'>,
   { name, connection }: MachineEndpoint,
   context: OperationContext,
 ): Promise<SshConnection | undefined> {

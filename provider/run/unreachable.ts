@@ -4,7 +4,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type OperationContext } from '../protocol/resource';
-import { type Run } from './run';
+import { type RunParts } from './run';
 
 /** A machine that has just booted is still Down, and busy: with a load of 24 on one processor, a login took 10 s. */
 const REQUIRED_LOGIN_SECONDS = 15;
@@ -17,7 +17,7 @@ export const UNREACHABLE_KINDS: readonly FailureKind[] = ['unreachable', 'droppe
  * @param consequence what this means for the resource, for the warning
  */
 export async function isUnreachable(
-  run: Run,
+  run: RunParts<'downNodes' | 'failures' | 'notices'>,
   machine: MachineEndpoint,
   consequence: string,
   context: OperationContext,
@@ -30,15 +30,15 @@ export async function isUnreachable(
 
 /** Warns that a machine is skipped, with its failure the first time. Later resources don't try the machine again. */
 export function warnOfUnreachable(
-  run: Run,
+  run: RunParts<'failures' | 'notices'>,
   machine: string,
   failure: string,
   consequence: string,
   context: OperationContext,
 ): void {
   run.failures.record('machine', machine, failure);
-  run.busyMachines.add(machine);
-  context.warn(run.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
+  run.notices.markBusy(machine);
+  context.warn(run.notices.isFirstTime(failure) ? `${failure}\n  ${consequence}` : consequence);
 }
 
 /** True for the failure of a machine that doesn't answer. */
@@ -52,7 +52,7 @@ function isUnreachableError(error: unknown): error is StepError {
  * @throws StepError with the ways out if the machine's node is Down
  */
 export async function requireMachine(
-  run: Run,
+  run: RunParts<'downNodes'>,
   machine: MachineEndpoint,
   step: string,
   context: OperationContext,
@@ -74,7 +74,7 @@ export async function requireMachine(
 
 /** Connects to a machine that may be gone; logs a warning and returns undefined if it can't be reached. */
 export async function connectIfReachable(
-  run: Run,
+  run: RunParts<'access' | 'downNodes' | 'failures' | 'notices'>,
   { name, connection }: MachineEndpoint,
   consequence: string,
   context: OperationContext,
@@ -85,7 +85,7 @@ export async function connectIfReachable(
 
 /** Returns why a machine can't be reached; undefined if it can. */
 export async function connectionFailure(
-  run: Run,
+  run: RunParts<'downNodes'>,
   machine: MachineEndpoint,
   context: OperationContext,
 ): Promise<string | undefined> {

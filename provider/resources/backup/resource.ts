@@ -29,7 +29,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
 import { connectIfReachable, isUnreachable } from '../../run/unreachable';
 import { readSettings } from '../host/read-settings';
@@ -74,7 +74,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   /** The machines that have backups in this run's program; none in a destroy. */
   private readonly declared = new Set<string>();
 
-  constructor(private readonly run: Run) {}
+  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices'>) {}
 
   check({ connection, limits, ...inputs }: PreviewInputs<BackupInputs>): CheckResult {
     this.declared.add(machineOf(getResolved(connection)));
@@ -190,7 +190,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));
     await setUp(ssh, [backupPart(inputs)], installSeconds, context);
     if (request && request.id !== restored) {
-      const { members } = this.run;
+      const { members } = this.run.environment;
       const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;
       await restoreMachine(ssh, inputs, request, machines, context);
     }

@@ -13,7 +13,7 @@ import {
   type WithUnknowns,
 } from '../../protocol/resource';
 import { getResolved, isResolved, isPresent, valueDiff } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 
 /** Milliseconds for Pulumi to begin the deletion of a stack. It never does after a failure in another provider. */
 const START_MS = 30_000;
@@ -41,19 +41,22 @@ export interface ClaimInputs extends ClaimOutputs {
 export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   readonly token = 'swarm:index:Claim';
 
-  constructor(private readonly run: Run) {}
+  constructor(private readonly run: RunParts<'failures' | 'handOver' | 'stacks'>) {}
 
   check({ name, stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
-    if (isResolved(name)) this.run.claims.add(name);
-    if (isPresent(stacks)) this.run.declareStacks(stacks);
+    if (isResolved(name)) this.run.stacks.addClaim(name);
+    if (isPresent(stacks)) {
+      this.run.stacks.addDependencies(stacks);
+      this.run.handOver.expect(Object.keys(stacks));
+    }
     // The old stack is deleted before its successor is checked.
-    this.run.declareOutlines(getResolved(outlines) ?? {});
+    this.run.stacks.addList(getResolved(outlines) ?? {});
     return { failures: [], derived: { outlines: undefined } };
   }
 
   diff({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { stack, stacks }: PreviewInputs<ClaimInputs>): Diff {
     const isHolderGone = isResolved(stacks) && !Object.hasOwn(stacks, outputs.stack);
-    if (isHolderGone && isResolved(stack)) this.run.handOver(outputs.stack, stack);
+    if (isHolderGone && isResolved(stack)) this.run.handOver.addSuccessor(outputs.stack, stack);
     return { changes: valueDiff('stack', outputs.stack, stack, { replace: isHolderGone }), deleteBeforeReplace: true };
   }
 
@@ -88,23 +91,23 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     context: OperationContext,
   ): Promise<void> {
     const { run } = this;
-    if (!run.hasSuccessor(stack)) return;
+    if (!run.handOver.hasSuccessor(stack)) return;
     const wait = { machine: name, step: `the removal of the stack ${stack}` };
     const deadline = Date.now() + START_MS;
     await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
-      const isPending = run.leavingStacks.has(stack);
-      const isLate = isPending && !run.isOpen(stack) && (run.failures.isRunEnding || Date.now() > deadline);
+      const isLeaving = run.handOver.isLeaving(stack);
+      const isLate = isLeaving && !run.handOver.isPending(stack) && (run.failures.isRunEnding || Date.now() > deadline);
       if (isLate || run.failures.names('stack').includes(stack)) {
         run.failures.isRunEnding = true;
         run.failures.abandonWaitIfEnding(wait, context);
       }
-      return Promise.resolve(isPending ? { pending: 'not removed yet' } : { done: true });
+      return Promise.resolve(isLeaving ? { pending: 'not removed yet' } : { done: true });
     });
   }
 
   /** @throws StepError if the stack that uses it is updated after the new one, which would wait forever */
   private assertPasses({ name, stack: holder }: ClaimOutputs, stack: string): void {
-    if (!this.run.dependsOn(holder, stack)) return;
+    if (!this.run.stacks.dependsOn(holder, stack)) return;
     throw new StepError({
       machine: `stack ${stack}`,
       step: `taking over ${name}`,

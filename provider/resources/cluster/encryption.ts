@@ -26,7 +26,7 @@ import {
   type PreviewInputs,
 } from '../../protocol/resource';
 import { valueDiff } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/stored-stacks';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { NetworkReplacement } from './replace-networks';
@@ -67,7 +67,7 @@ export function encryptionLines(old: ExistingCluster, declared: Wanted): string[
 
 export class Encryption {
   constructor(
-    private readonly run: Run,
+    private readonly run: RunParts<'access' | 'firstContact'>,
     private readonly stored = new StoredStacks(),
   ) {}
 

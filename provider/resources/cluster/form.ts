@@ -7,7 +7,7 @@ import { type Access } from '../../../operations/access/access';
 import { lockedAmong, survey } from '../../../operations/access/survey';
 import { unlockManagers } from '../../../operations/access/unlock';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { assertAdoptable, fixedOf, poolsOf } from './fixed-settings';
 import { fitNewSwarm, readMtu } from './mtu';
 import { type ClusterInputs } from './properties';
@@ -16,7 +16,11 @@ import { type ClusterInputs } from './properties';
  * Adopts the swarm that the managers are in, or creates one if they are in none.
  * @throws StepError if they are in different swarms, or one that can't be reached may be in one
  */
-export async function formSwarm(run: Run, inputs: ClusterInputs, context: OperationContext): Promise<void> {
+export async function formSwarm(
+  run: RunParts<'access' | 'firstContact'>,
+  inputs: ClusterInputs,
+  context: OperationContext,
+): Promise<void> {
   context.status(`checking whether the ${inputs.managers.length} managers are already in a swarm`);
   const candidates = await survey(run.access, inputs.managers, context);
   const formation = decideFormation(candidates);
@@ -29,7 +33,7 @@ export async function formSwarm(run: Run, inputs: ClusterInputs, context: Operat
 }
 
 async function adopt(
-  run: Run,
+  run: RunParts<'access' | 'firstContact'>,
   inputs: ClusterInputs,
   clusterId: string,
   locked: string[],

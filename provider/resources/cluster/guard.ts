@@ -4,7 +4,7 @@ import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
 import { planTransition } from '../../../core/swarm/membership/transition';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { allowsQuorumLoss, overrideHint } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { listNodes } from '../node/observe';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
@@ -15,7 +15,7 @@ import { type ClusterInputs, type ClusterOutputs } from './properties';
  * @throws StepError with the calculation; in that case no node leaves in this run
  */
 export async function assertTransition(
-  run: Run,
+  run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
   { inputs: old, outputs: { clusterId } }: Existing<ClusterInputs, ClusterOutputs>,
   { name, managers }: ClusterInputs,
   context: OperationContext,
@@ -33,7 +33,7 @@ export async function assertTransition(
   if (canGiveUp && allowsQuorumLoss(cause, context)) return;
   const back = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';
   const parts = { machine: node, step: `changing the managers of ${name}`, cause };
-  run.refuseManagerChange(clusterId, cause);
+  run.membership.refuseManagerChange(clusterId, cause);
   throw new StepError({ ...parts, fix: canGiveUp ? back + overrideHint(context.urn) : back });
 }
 

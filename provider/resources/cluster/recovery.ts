@@ -15,7 +15,7 @@ import { survey } from '../../../operations/access/survey';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type OperationContext } from '../../protocol/resource';
 import { allowsQuorumLoss, overrideHint } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { swarmIdOf } from '../node/certificate';
 import { listNodes } from '../node/observe';
 import raftState from './raft-state.sh';
@@ -28,20 +28,29 @@ type KnownSwarm = SwarmTarget & { clusterId: string };
  * with the newest data, if the user has allowed that.
  * @throws StepError with the calculation and the fix; in that case no node leaves in this run
  */
-export async function ensureQuorum(run: Run, swarm: KnownSwarm, context: OperationContext): Promise<void> {
+export async function ensureQuorum(
+  run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
+  swarm: KnownSwarm,
+  context: OperationContext,
+): Promise<void> {
   try {
     await listNodes(run, swarm, context);
   } catch (error) {
     if (!(error instanceof NoManager) || !error.mayBeElection) throw error;
     await recover(run, swarm, error, context).catch((reason: unknown) => {
-      run.refuseManagerChange(swarm.clusterId, 'the swarm has no quorum');
+      run.membership.refuseManagerChange(swarm.clusterId, 'the swarm has no quorum');
       throw reason;
     });
   }
 }
 
 /** @param failure why no manager works */
-async function recover(run: Run, swarm: KnownSwarm, failure: NoManager, context: OperationContext): Promise<void> {
+async function recover(
+  run: RunParts<'access' | 'environment' | 'notices'>,
+  swarm: KnownSwarm,
+  failure: NoManager,
+  context: OperationContext,
+): Promise<void> {
   const candidates = await surveyAll(run.access, swarm, context);
   const [first, ...others] = await findSurvivors(run.access, swarm, candidates, context);
   if (!first) throw failure;
@@ -147,7 +156,12 @@ docker swarm init --force-new-cluster --advertise-addr "$ADDRESS" >/dev/null`;
  * Waits for the other managers: they notice by themselves that they were removed, and join again within two minutes
  * (measured).
  */
-async function waitForManagers(count: number, run: Run, swarm: SwarmTarget, context: OperationContext): Promise<void> {
+async function waitForManagers(
+  count: number,
+  run: RunParts<'access' | 'environment' | 'notices'>,
+  swarm: SwarmTarget,
+  context: OperationContext,
+): Promise<void> {
   const wait = {
     machine: swarm.managers.map(({ name }) => name).join(', '),
     step: 'the remaining managers to join the swarm again',

@@ -34,7 +34,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import {
   addressesOf,
   everyKey,
@@ -74,7 +74,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   readonly token = 'swarm:index:Cluster';
 
   constructor(
-    private readonly run: Run,
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
     private readonly importer: Importer,
     private readonly encryption = new Encryption(run),
   ) {}
@@ -96,11 +96,11 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   diff(old: Existing<ClusterInputs, ClusterOutputs>, news: PreviewInputs<ClusterInputs>, context: DiffContext): Diff {
     const { inputs, outputs } = old;
     this.run.firstContact.isStored = true;
-    this.run.registerResource(outputs.clusterId, context.urn);
+    this.run.checked.addResource(outputs.clusterId, context.urn);
     this.run.access.knownManagers.addFormer(outputs.clusterId, everyManager(inputs, outputs));
     const fixed = this.rebuildingChanges(old, news, context);
     const isRebuilt = Object.keys(fixed).length > 0;
-    if (isRebuilt) this.run.markAsReplaced(outputs.clusterId);
+    if (isRebuilt) this.run.membership.markAsReplaced(outputs.clusterId);
     warnOfMtu(outputs, news, context);
     const changes = {
       ...valueDiff('name', outputs.name, news.name),
@@ -160,7 +160,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     await this.encryption.create(inputs, context);
     const outputs = await this.converge(inputs, undefined, context);
     warnOfMtu(outputs, inputs, context);
-    this.run.registerResource(outputs.clusterId, context.urn);
+    this.run.checked.addResource(outputs.clusterId, context.urn);
     return { id: outputs.clusterId, outputs };
   }
 
@@ -221,7 +221,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
 
   async delete({ inputs, outputs }: Existing<ClusterInputs, ClusterOutputs>, context: OperationContext): Promise<void> {
     // If the resource was renamed in the program, the new one manages the swarm now.
-    if (this.run.belongsToOtherResource(outputs.clusterId, context.urn)) return;
+    if (this.run.checked.belongsToOtherResource(outputs.clusterId, context.urn)) return;
     await removeSwarm(this.run.access, inputs, context);
   }
 

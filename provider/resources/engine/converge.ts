@@ -8,7 +8,7 @@ import { type EngineUpdater } from '../../../operations/update/engine-updater';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { requireMachine } from '../../run/unreachable';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type MachineFacts } from './facts';
@@ -41,7 +41,7 @@ interface EngineWork {
  * @throws StepError; everything that can be checked in advance is checked before containers stop
  */
 export async function convergeEngine(
-  run: Run,
+  run: RunParts<'access' | 'downNodes' | 'firstContact'>,
   updater: EngineUpdater,
   inputs: EngineInputs,
   context: OperationContext,
@@ -78,7 +78,7 @@ export async function convergeEngine(
 
 /** Preflight has compared the engine too, unless the program didn't tell it the settings, or the file has changed since. */
 async function assertCareful(
-  run: Run,
+  run: RunParts<'access' | 'firstContact'>,
   inputs: EngineInputs,
   harms: readonly Harm[],
   context: OperationContext,

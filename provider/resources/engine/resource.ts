@@ -29,7 +29,7 @@ import {
   withLogins,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { isUnreachable } from '../../run/unreachable';
 import { convergeEngine } from './converge';
 import { describeEngine, splitWarning } from './describe';
@@ -50,7 +50,9 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   private readonly rollingUpdate: RollingUpdate;
   private readonly updater: EngineUpdater;
 
-  constructor(private readonly run: Run) {
+  constructor(
+    private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'notices'>,
+  ) {
     this.rollingUpdate = new RollingUpdate(run.failures);
     this.updater = new EngineUpdater(run.access, this.rollingUpdate);
   }
@@ -86,7 +88,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     else if (isResolved(news.version) && matchesPin(installedVersion, news.version))
       for (const fault of this.newFaultsOf(installedVersion, origin)) context.warn(fault);
     const changes = engineChanges(old, news);
-    if (Object.keys(changes).length > 0) this.run.busyMachines.add(old.outputs.name);
+    if (Object.keys(changes).length > 0) this.run.notices.markBusy(old.outputs.name);
     const rank = expectedRank(old.outputs, news, changes);
     if (rank && isResolved(news.name)) this.rollingUpdate.announce(news.name, rank);
     return { changes };
@@ -190,16 +192,16 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   }
 
   private warnOfSplit(context: DiffContext): void {
-    const { machineCount, hasEncryptedNetworks } = this.run;
+    const { machineCount = 1, hasEncryptedNetworks } = this.run.environment.declaration ?? {};
     const warning = splitWarning(machineCount);
-    if (hasEncryptedNetworks && machineCount > 1 && this.run.isFirstTime(warning)) context.warn(warning);
+    if (hasEncryptedNetworks && machineCount > 1 && this.run.notices.isFirstTime(warning)) context.warn(warning);
   }
 
   /** Returns known problems of a Docker version, once in a run instead of for every machine. */
   private newFaultsOf(version: string, origin: EngineOrigin): string[] {
     const { run } = this;
-    const fault = faultOf(version, run.machineCount, origin);
-    return fault !== undefined && run.isFirstTime(fault) ? [fault] : [];
+    const fault = faultOf(version, run.environment.declaration?.machineCount ?? 1, origin);
+    return fault !== undefined && run.notices.isFirstTime(fault) ? [fault] : [];
   }
 
   private async converge(

@@ -5,7 +5,7 @@ import { swarmPorts } from '../../../core/hosts/firewalls';
 import { namesPort, type PortRule, type RuledPort, runningPorts } from '../../../core/hosts/published-ports';
 import { DATA_PATH_PORT } from '../../../core/settings/cluster';
 import { type Existing, type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { connectionFailure, warnOfUnreachable } from '../../run/unreachable';
 import { formatTraffic } from './describe';
 import { type HostInputs, type HostOutputs } from './properties';
@@ -21,7 +21,7 @@ export function isRuleChange(path: string): boolean {
  * @throws StepError if a removed rule would still let others reach a program of the machine when it is back
  */
 export async function postponeRules(
-  run: Run,
+  run: RunParts<'access' | 'downNodes' | 'failures' | 'notices'>,
   old: Existing<HostInputs, HostOutputs>,
   inputs: HostInputs,
   context: OperationContext,
@@ -63,7 +63,10 @@ function opensProgram(rule: PortRule, { firewall }: HostInputs): boolean {
   );
 }
 
-async function publishedPorts({ access, downNodes }: Run, context: OperationContext): Promise<RuledPort[]> {
+async function publishedPorts(
+  { access, downNodes }: RunParts<'access' | 'downNodes'>,
+  context: OperationContext,
+): Promise<RuledPort[]> {
   if (downNodes.managers.length === 0) return [];
   return runningPorts(await access.onManager(downNodes, context, ({ api }) => api.services({}, context)));
 }

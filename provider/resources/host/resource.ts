@@ -13,7 +13,7 @@ import {
   type WithUnknowns,
 } from '../../protocol/resource';
 import { assertNotImported, getResolved } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { connectForRefresh, UNCHECKED } from '../../run/unchecked';
 import { isUnreachable, requireMachine } from '../../run/unreachable';
 import { hostFailures } from './check';
@@ -39,11 +39,11 @@ const HOST_NOT_CHECKED = 'the next run checks its host, as long as the machine i
 export class HostResource implements Resource<HostInputs, HostOutputs> {
   readonly token = 'swarm:index:Host';
 
-  constructor(private readonly run: Run) {}
+  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices'>) {}
 
   check(inputs: PreviewInputs<HostInputs>): CheckResult {
     const [name = '', sysctl] = [getResolved(inputs.name), getResolved(inputs.sysctl)];
-    const probesMtu = sysctl && this.run.sendingTooLarge.has(name);
+    const probesMtu = sysctl && this.run.environment.sendsTooLarge(name);
     return { failures: hostFailures(inputs), ...(probesMtu && { derived: { sysctl: { ...MTU_PROBING, ...sysctl } } }) };
   }
 
@@ -75,7 +75,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
    */
   async create(inputs: HostInputs, context: OperationContext): Promise<{ id: string; outputs: HostOutputs }> {
     const { name: id } = inputs;
-    const mayBeUnreachable = this.run.foundBefore.has(id);
+    const mayBeUnreachable = this.run.environment.hasPassedEarlier(id);
     if (mayBeUnreachable && (await isUnreachable(this.run, inputs, HOST_NOT_CHECKED, context))) {
       return { id, outputs: { name: id, found: {}, isUnchecked: true } };
     }
@@ -146,7 +146,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   }
 
   private digestOfOthers(inputs: PreviewInputs<HostInputs>): string | Unknown | undefined {
-    return otherHostsDigest(inputs, inputs.members ?? this.run.members);
+    return otherHostsDigest(inputs, inputs.members ?? this.run.environment.members);
   }
 
   private async converge(inputs: HostInputs, context: OperationContext): Promise<HostOutputs> {
@@ -160,7 +160,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
 
   /** @throws StepError if the host needs data about other hosts and these are unknown */
   private partsOf(inputs: HostInputs): Part[] {
-    const members = inputs.members ?? this.run.members;
+    const members = inputs.members ?? this.run.environment.members;
     if (members !== undefined && members !== UNKNOWN) return partsOf(inputs, members);
     if (otherHostsDigest(inputs, []) === undefined) return partsOf(inputs, []);
     throw new StepError({

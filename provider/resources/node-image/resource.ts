@@ -31,7 +31,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
 import { connectionFailure, isUnreachable, UNREACHABLE_KINDS, warnOfUnreachable } from '../../run/unreachable';
 
@@ -45,17 +45,16 @@ type Built = Existing<NodeImageInputs, NodeImageOutputs>;
 export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOutputs> {
   readonly token = 'swarm:index:NodeImage';
 
-  constructor(private readonly run: Run) {}
+  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'failures' | 'images' | 'notices'>) {}
 
   check(inputs: PreviewInputs<NodeImageInputs>): CheckResult {
     const { connection, limits, image, secrets, cacheGigabytes } = inputs;
     const known = getResolved(inputs);
-    if (known) this.run.images.declareImage(wantedBy(known));
+    if (isPresent(image)) this.run.images.declareImage(image, known && wantedBy(known));
     const failures = [...connectionFailures(connection, 'connection'), ...limitFailures(limits)];
     if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
       failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
     }
-    if (isPresent(image)) this.run.declaredImages.add(image);
     const ids = typeof secrets === 'object' ? Object.keys(secrets) : [];
     for (const id of ids.filter((one) => !SECRET_ID.test(one)))
       failures.push({ property: 'secrets', reason: `${id}: ${SECRET_ID_RULE}` });
@@ -145,7 +144,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       if (await this.postpone(inputs, error, context)) return { name, image, isPending: true };
       this.run.failures.recordContained(context.urn, error);
       // All machines of a platform wait for the same build.
-      if (!(error instanceof StepError) || this.run.isFirstTime(error.message)) throw error;
+      if (!(error instanceof StepError) || this.run.notices.isFirstTime(error.message)) throw error;
       throw new StepError({ ...error.parts, cause: SEE_OTHER_NODE, details: [], fix: undefined });
     }
     // Only earlier runs can have set the label, so any list of this run will do.

@@ -13,7 +13,7 @@ import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { holdOnNode, release, withDataOn } from '../../../operations/volumes/holds';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { identityDiff } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { isUnreachable } from '../../run/unreachable';
 import { allowedSteps, isLost, wantedNode } from './decide';
 import { executeSteps } from './execute';
@@ -24,7 +24,7 @@ import { cleanUpAfterFailedJoin } from './stale-entries';
 
 /** Updates a node. @returns its id; a new one if the machine had to join again */
 export async function changeMember(
-  run: Run,
+  run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'membership' | 'notices'>,
   old: Existing<NodeInputs, NodeOutputs>,
   inputs: NodeInputs,
   context: OperationContext,
@@ -64,7 +64,7 @@ export async function changeMember(
  * stays Down although its engine answers, restarts the engine once.
  */
 async function isStillMember(
-  run: Run,
+  run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices'>,
   old: Existing<NodeInputs, NodeOutputs>,
   inputs: NodeInputs,
   entry: ApiNode | undefined,
@@ -102,7 +102,7 @@ async function isStillMember(
 
 /** Restarts the engine of a node that answers but is Down in the swarm. Managers are restarted one at a time. */
 async function restartIfStuck(
-  run: Run,
+  run: RunParts<'access' | 'environment' | 'notices'>,
   machine: ConnectedMachine,
   nodeId: string,
   inputs: NodeInputs,
@@ -118,7 +118,11 @@ async function restartIfStuck(
 }
 
 /** Waits before a demotion until the new managers have joined, so that the number of managers never gets too small. */
-async function waitForManagers(run: Run, inputs: NodeInputs, context: OperationContext): Promise<void> {
+async function waitForManagers(
+  run: RunParts<'access' | 'environment' | 'failures' | 'notices'>,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<void> {
   const wait = {
     machine: inputs.name,
     step: 'the managers that replace it',

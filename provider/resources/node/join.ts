@@ -14,7 +14,7 @@ import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { IncompleteError, type OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode, withDefaults } from './decide';
 import { executeSteps } from './execute';
@@ -25,7 +25,7 @@ import { prepareDeparture, restorePins } from './volumes';
 
 /** Makes a machine a node with the wanted settings. Managers join one at a time. @returns the node id */
 export async function joinSwarm(
-  run: Run,
+  run: RunParts<'access' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
   inputs: NodeInputs,
   context: OperationContext,
   formerly: readonly string[] = [],
@@ -41,11 +41,11 @@ export async function joinSwarm(
     if (!isOutside && !own) {
       const swarm = await swarmIdOf(machine, context);
       // A machine that was off while the swarm was replaced is still in the old one.
-      if (!run.isBeingReplaced(swarm ?? '')) refuseOtherSwarm(inputs, swarm);
+      if (!run.membership.isBeingReplaced(swarm ?? '')) refuseOtherSwarm(inputs, swarm);
     }
     if (own && run.firstContact.mayBeInUse(inputs.name, context.urn))
       await assertCareful(run.access, own, inputs, context);
-    if (!own && run.hasEncryptedNetworks) await assertCanEncrypt(machine, observed, context);
+    if (!own && run.environment.declaration?.hasEncryptedNetworks) await assertCanEncrypt(machine, observed, context);
     const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
     const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
     const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));

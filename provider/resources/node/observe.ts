@@ -10,12 +10,16 @@ import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { findNode } from '../../../operations/access/nodes';
 import { type OperationContext } from '../../protocol/resource';
 import { warnAboutDownNodes } from '../../run/down-nodes';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { outputsOf } from './decide';
 import { type NodeInputs, type NodeOutputs } from './properties';
 
 /** Lists all nodes. */
-export async function listNodes(run: Run, swarm: SwarmTarget, context: OperationContext): Promise<ApiNode[]> {
+export async function listNodes(
+  run: RunParts<'access' | 'environment' | 'notices'>,
+  swarm: SwarmTarget,
+  context: OperationContext,
+): Promise<ApiNode[]> {
   const nodes = await run.access.onManager(swarm, context, (manager) => listFrom(manager, {}, context));
   warnAboutDownNodes(run, nodes, context);
   return nodes;
@@ -25,7 +29,7 @@ export async function listNodes(run: Run, swarm: SwarmTarget, context: Operation
  * Lists all managers and one other node, which is enough to change it. With many nodes, a list of all would be slow.
  */
 export async function listManagersAndNode(
-  run: Run,
+  run: RunParts<'access' | 'environment' | 'notices'>,
   nodeId: string,
   swarm: SwarmTarget,
   context: OperationContext,
@@ -45,8 +49,12 @@ export async function listManagersAndNode(
  * from a join that never finished. Checks for conflicts in a node list that is read once for all joins of a run, as
  * nothing else creates such nodes.
  */
-export async function listBeforeJoin(run: Run, inputs: NodeInputs, context: OperationContext): Promise<ApiNode[]> {
-  const all = await run.firstList(inputs.clusterId, () => listNodes(run, inputs, context));
+export async function listBeforeJoin(
+  run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<ApiNode[]> {
+  const all = await run.membership.firstList(inputs.clusterId, () => listNodes(run, inputs, context));
   const isInItsWay = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isNameless(node);
   if (all.some(isInItsWay)) return listNodes(run, inputs, context);
   return run.access.onManager(inputs, context, (manager) => listFrom(manager, MANAGERS, context));

@@ -17,7 +17,7 @@ import { allowsServiceLoss, serviceLossError } from '../../../operations/access/
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type Existing, type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/stored-stacks';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersFirst } from './decide';
@@ -35,7 +35,9 @@ export class Removals {
   /** Shared by all removals, as the last ones find no swarm to ask. */
   private foreignCheck: Promise<void> | undefined;
 
-  constructor(private readonly run: Run) {}
+  constructor(
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
+  ) {}
 
   async leave(old: Existing<NodeInputs, NodeOutputs>, context: OperationContext): Promise<void> {
     const { nodeId, address } = old.outputs;
@@ -60,21 +62,21 @@ export class Removals {
   ): Promise<void> {
     // The remaining nodes may only know the new managers, which have not joined yet.
     this.run.access.knownManagers.addFormer(inputs.clusterId, inputs.managers);
-    const refusal = this.run.refusalOf(inputs.clusterId);
+    const refusal = this.run.membership.refusalOf(inputs.clusterId);
     if (refusal) throw refusedChangeError(inputs.name, refusal);
     const { machine, ended } = await this.checkMachine(inputs, nodeId, context);
     if (ended) return;
     const { run } = this;
-    if (!inputs.isMade && (!run.isUpdate || this.run.firstContact.isRepairingSwarm)) {
+    if (!inputs.isMade && (!run.checked.isUpdate || this.run.firstContact.isRepairingSwarm)) {
       await (this.foreignCheck ??= assertNothingForeign(
         this.run.access,
         inputs,
-        run.isUpdate ? 'up' : 'down',
+        run.checked.isUpdate ? 'up' : 'down',
         context,
       ));
     }
     const target = { ...inputs, machine, nodeId };
-    if (this.run.isBeingReplaced(inputs.clusterId)) {
+    if (this.run.membership.isBeingReplaced(inputs.clusterId)) {
       if (machine) await executeSteps(this.run.access, [{ kind: 'leave', force: true }], target, context);
       return;
     }

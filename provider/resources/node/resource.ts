@@ -28,7 +28,7 @@ import {
   withLogins,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { changeMember } from './change';
 import { isLost, outputsOf, addressChangeError, withDefaults } from './decide';
 import { describeNode } from './describe';
@@ -45,7 +45,9 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   private readonly removals: Removals;
 
   constructor(
-    private readonly run: Run,
+    private readonly run: RunParts<
+      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'membership' | 'notices'
+    >,
     private readonly duplicates: Duplicates,
     private readonly importer: Importer,
   ) {
@@ -55,12 +57,12 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   check(given: PreviewInputs<NodeInputs>, { urn }: CheckContext): CheckResult {
     const inputs = withLogins(given);
     const { name, address, labels = {}, role, availability, clusterId, managers, connection } = inputs;
-    this.run.isUpdate = true;
+    this.run.checked.markAsUpdate();
     if (isPresent(address) && isPresent(name) && isPresent(connection)) {
-      this.run.nodesByAddress.set(canonicalAddress(address), { name, connection });
+      this.run.checked.addNode(canonicalAddress(address), { name, connection });
     }
     if (isPresent(clusterId) && isPresent(managers)) this.run.access.knownManagers.declare(clusterId, managers);
-    if (isPresent(address)) this.run.registerResource(nodeAt(address), urn);
+    if (isPresent(address)) this.run.checked.addResource(nodeAt(address), urn);
     const problems = [
       ...(isResolved(name) ? [...checkNodeName(name, 'name'), ...this.duplicates.check(urn, 'name', name)] : []),
       ...(isPresent(address)
@@ -81,7 +83,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
 
   /** @throws StepError for a new address of a running manager */
   diff({ inputs, outputs }: Existing<NodeInputs, NodeOutputs>, news: PreviewInputs<NodeInputs>): Diff {
-    this.run.isUpdate = true;
+    this.run.checked.markAsUpdate();
     const wanted = withDefaults(news);
     const identity = {
       ...valueDiff('clusterId', outputs.clusterId, news.clusterId, { replace: true }),
@@ -94,9 +96,9 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
       throw addressChangeError(outputs.name, outputs.address, news.address);
     }
     this.run.access.knownManagers.addFormer(outputs.clusterId, formerManagers({ inputs, outputs }));
-    if (isLost(outputs)) this.run.busyMachines.add(outputs.name);
+    if (isLost(outputs)) this.run.notices.markBusy(outputs.name);
     // The node was not reachable when the swarm was replaced.
-    if ('clusterId' in identity && isPresent(news.clusterId)) this.run.markAsReplaced(outputs.clusterId);
+    if ('clusterId' in identity && isPresent(news.clusterId)) this.run.membership.markAsReplaced(outputs.clusterId);
     const changes = {
       ...identity,
       ...valueDiff('name', outputs.name, news.name),
@@ -183,7 +185,9 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
    */
   private isRenamed({ address, name }: NodeOutputs, urn: string): boolean {
     const { run } = this;
-    return run.belongsToOtherResource(nodeAt(address), urn) || (run.machineAt(address) ?? name) !== name;
+    return (
+      run.checked.belongsToOtherResource(nodeAt(address), urn) || (run.environment.machineAt(address) ?? name) !== name
+    );
   }
 }
 

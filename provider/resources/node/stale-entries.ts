@@ -5,7 +5,7 @@ import { isNameless, isStaleJoin } from '../../../core/swarm/membership/nodes';
 import { type Access } from '../../../operations/access/access';
 import { removeEntry } from '../../../operations/access/nodes';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { type NodeInputs } from './properties';
 
 /** Longest time in milliseconds of a join without a failed manager: an election takes longer than this. */
@@ -17,15 +17,15 @@ const LONGEST_UNDISTURBED_JOIN = 10_000;
  * without a name. After a failed join, the plan of the next join removes it.
  */
 export async function joinAndCleanUp<T>(
-  run: Run,
+  run: RunParts<'access' | 'membership'>,
   inputs: NodeInputs,
   context: OperationContext,
   join: () => Promise<T>,
 ): Promise<T> {
   const begun = Date.now();
-  const joined = await run.trackJoin(inputs.clusterId, join);
+  const joined = await run.membership.trackJoin(inputs.clusterId, join);
   // Machines that are still joining have no name either. The last of them removes the stale entries.
-  if (Date.now() - begun > LONGEST_UNDISTURBED_JOIN && !run.isJoining(inputs.clusterId)) {
+  if (Date.now() - begun > LONGEST_UNDISTURBED_JOIN && !run.membership.isJoining(inputs.clusterId)) {
     await removeStaleEntries(run.access, inputs, context, isNameless);
   }
   return joined;
@@ -35,9 +35,13 @@ export async function joinAndCleanUp<T>(
  * Removes the stale entries of a failed join that no plan has removed: the machine's engine has completed the join by
  * itself, or they weren't Down yet when the next join was planned.
  */
-export async function cleanUpAfterFailedJoin(run: Run, inputs: NodeInputs, context: OperationContext): Promise<void> {
+export async function cleanUpAfterFailedJoin(
+  run: RunParts<'access' | 'membership'>,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<void> {
   const isStale = (node: ApiNode): boolean =>
-    isStaleJoin(node) || (isNameless(node) && isOld(node) && !run.isJoining(inputs.clusterId));
+    isStaleJoin(node) || (isNameless(node) && isOld(node) && !run.membership.isJoining(inputs.clusterId));
   await removeStaleEntries(run.access, inputs, context, isStale);
 }
 

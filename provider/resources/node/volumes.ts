@@ -10,7 +10,7 @@ import { readSwarm } from '../../../operations/access/services';
 import { hold, pinLabelsOf, release, withDataOn } from '../../../operations/volumes/holds';
 import { labelNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { assertNoVolumeLeaves, type Departure } from '../../run/volume-guard';
 import { type NodeInputs } from './properties';
 
@@ -19,16 +19,16 @@ import { type NodeInputs } from './properties';
  * @param nodeIds of all nodes that are being removed
  */
 export async function prepareRemoval(
-  run: Run,
+  run: RunParts<'access' | 'checked' | 'environment'>,
   inputs: NodeInputs,
   nodeIds: readonly string[],
   context: OperationContext,
 ): Promise<void> {
-  if (!run.isUpdate) return;
+  if (!run.checked.isUpdate) return;
   // An existing machine that gets another address leaves and joins again.
   const joinsAgain =
     !inputs.isMade &&
-    [...run.nodesByAddress.values()].some(
+    [...run.checked.nodesSoFar.values()].some(
       ({ name, connection }) => name === inputs.name && connection.hostKey === inputs.connection.hostKey,
     );
   await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', returns: () => joinsAgain }, context);
@@ -36,7 +36,7 @@ export async function prepareRemoval(
 
 /** Holds the services with data on leaving nodes. @throws StepError if the only copy of a volume would leave */
 export async function prepareDeparture(
-  run: Run,
+  run: RunParts<'access' | 'environment'>,
   inputs: NodeInputs,
   departure: Omit<Departure, 'policies'>,
   context: OperationContext,
@@ -44,7 +44,8 @@ export async function prepareDeparture(
   if (departure.nodeIds.length === 0) return;
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work, inputs.name);
   const look = await readSwarm(onManager, context);
-  const services = assertNoVolumeLeaves(look, { ...departure, policies: run.volumePolicies }, context);
+  const policies = run.environment.declaration?.volumePolicies;
+  const services = assertNoVolumeLeaves(look, { ...departure, policies }, context);
   await hold(onManager, services, context);
 }
 

@@ -4,7 +4,7 @@
  */
 import { EARLIER_RULES_FILE as FILE } from '../../../core/hosts/published-ports';
 import { type SshConnection } from '../../../core/ssh/session';
-import { type FilterState } from '../../run/run';
+import { type FilterState } from '../../run/checked-resources';
 
 const SECONDS = 60;
 

@@ -4,7 +4,8 @@ import { StepError } from '../../../core/errors';
 import { inRanges, portName, type Sources, sourcesOf } from '../../../core/hosts/published-ports';
 import { type FilteredPort } from '../../../core/settings/values';
 import { type OperationContext } from '../../protocol/resource';
-import { type FilterState, type Run } from '../../run/run';
+import { type FilterState } from '../../run/checked-resources';
+import { type RunParts } from '../../run/run';
 import { connectionFailure } from '../../run/unreachable';
 
 /**
@@ -27,7 +28,7 @@ export function portsLeftOpen(applied: FilterState, wanted: FilterState, isProxi
 
 /** @throws StepError if an unreachable machine can't keep its applied filter */
 export async function assertCanWait(
-  run: Run,
+  run: RunParts<'downNodes' | 'failures' | 'notices'>,
   machine: string,
   filters: { applied: FilterState; wanted: FilterState },
   context: OperationContext,
@@ -46,7 +47,7 @@ export async function assertCanWait(
       'or remove the port from its compose file for now, as `tunnel` also reaches unpublished ports',
   });
   run.failures.recordContained(context.urn, refusal);
-  if (run.isFirstTime(refusal.message)) throw refusal;
+  if (run.notices.isFirstTime(refusal.message)) throw refusal;
   throw new StepError({ ...refusal.parts, cause: 'see the error of another node’s rules', fix: undefined });
 }
 
@@ -56,7 +57,7 @@ export async function assertCanWait(
  * @throws StepError
  */
 export async function assertOthersCanWait(
-  run: Run,
+  run: RunParts<'downNodes' | 'environment' | 'failures' | 'notices'>,
   machine: string,
   { applied, wanted: all }: { applied: FilterState; wanted: FilterState },
   context: OperationContext,
@@ -64,7 +65,8 @@ export async function assertOthersCanWait(
   const wanted = { ...all, ports: all.ports.filter(({ mode }) => mode === 'ingress') };
   if (portsLeftOpen(applied, wanted, true).length === 0) return;
   const nodes = await run.downNodes.byMachine(context);
-  const down = run.endpoints.filter(
+  const machines = run.environment.declaration?.machines ?? [];
+  const down = machines.filter(
     ({ name }) => name !== machine && nodes.get(name.toLowerCase())?.Status.State === 'down',
   );
   for (const other of down) {

@@ -27,7 +27,8 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type FilterState, type Run } from '../../run/run';
+import { type FilterState } from '../../run/checked-resources';
+import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
 import { connectionFailure, isUnreachable, warnOfUnreachable } from '../../run/unreachable';
 import { allowedTrafficFailures } from '../host/check';
@@ -68,7 +69,11 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   /** Machines whose filter this run has left pending. */
   private readonly pending = new Set<string>();
 
-  constructor(private readonly run: Run) {}
+  constructor(
+    private readonly run: RunParts<
+      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'notices'
+    >,
+  ) {}
 
   check(inputs: PreviewInputs<PortFilterInputs>): CheckResult {
     const settings = settingsOf(inputs);
@@ -76,7 +81,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     if (!settings) return { failures };
     const { name, rules, ports } = settings;
     this.declared.set(name, inputs);
-    this.run.portFilters.set(name, { rules, ports });
+    this.run.checked.addPortFilter(name, { rules, ports });
     if (!['open', 'closed'].includes(rules.policy))
       failures.push({ property: 'rules.policy', reason: 'must be open or closed' });
     for (const [index, { published, protocol }] of ports.entries()) {
@@ -177,7 +182,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const { name } = inputs;
     if (this.pending.has(name)) return;
     const successor = this.declared.get(name) as PortFilterInputs | undefined;
-    const isInUse = getResolved(this.run.members)?.some((member) => member.name === name) ?? false;
+    const isInUse = getResolved(this.run.environment.members)?.some((member) => member.name === name) ?? false;
     const ssh = await connectForRefresh(this.run, successor ?? inputs, context);
     if (!ssh) {
       // Nothing would ever remove the rules from a machine that stays in use, so there this has to succeed.
@@ -201,7 +206,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   /** Returns the addresses of the nodes, if the rules need them; undefined if this run doesn't know them. */
   private membersFor(all: readonly FilterState[], given: PreviewInputs<PortFilterInputs>['members']) {
     if (!all.some(({ rules }) => rules.allow.some(({ from }) => from?.includes('members')))) return [];
-    const members = given ?? this.run.members;
+    const members = given ?? this.run.environment.members;
     return members && (getResolved(members)?.map(({ address }) => address) ?? UNKNOWN);
   }
 

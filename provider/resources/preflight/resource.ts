@@ -47,17 +47,22 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   readonly stateEncoding = machineEncoding;
 
   constructor(
-    private readonly run: Run,
+    private readonly run: Pick<
+      Run,
+      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'images'
+    >,
     private readonly power = new PowerCheck(run.access),
   ) {}
 
   check({ machines, volumes, encryptedNetworks }: PreviewInputs<PreflightInputs>): CheckResult {
-    this.run.isUpdate = true;
-    this.run.hasEncryptedNetworks = encryptedNetworks === true;
-    this.run.volumePolicies = getResolved(volumes);
-    if (Array.isArray(machines)) this.run.machineCount = machines.length;
+    this.run.checked.markAsUpdate();
     const known = getResolved(machines) ?? [];
-    this.run.endpoints = known;
+    this.run.environment.recordDeclaration({
+      machines: known,
+      machineCount: Array.isArray(machines) ? machines.length : undefined,
+      hasEncryptedNetworks: encryptedNetworks === true,
+      volumePolicies: getResolved(volumes),
+    });
     this.run.firstContact.managers = managersAmong(known);
     this.run.downNodes.managers = managersAmong(known);
     this.run.images.declare(known);
@@ -65,8 +70,8 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 
   diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
-    this.run.isUpdate = true;
-    for (const name of Object.keys(old.outputs.found)) this.run.foundBefore.add(name);
+    this.run.checked.markAsUpdate();
+    this.run.environment.recordPassedEarlier(Object.keys(old.outputs.found));
     const changes = preflightChanges(old, news);
     if (Object.keys(changes).length === 0) this.declare(news.machines, old.outputs.found);
     return { changes };
@@ -79,8 +84,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const isSame = old !== undefined && Object.keys(preflightChanges(old, news)).length === 0;
     if (isSame) return old.outputs;
     const found = expectedToFind(news.machines, old?.outputs);
-    this.run.members = membersAmong(news.machines, found);
-    this.run.declareFindings(old?.outputs.found ?? {});
+    this.run.environment.recordExpectedFindings(old?.outputs.found ?? {}, membersAmong(news.machines, found));
     return { found, settings: knownSettings(news) ?? UNKNOWN };
   }
 
@@ -183,9 +187,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
 
   /** Tells the other resources of this run about the machines. */
   private declare(machines: PreviewInputs<PreflightInputs>['machines'], found: PreflightOutputs['found']): void {
-    this.run.declareMachines(found);
-    this.run.declareFindings(found);
-    this.run.members = membersAmong(machines, found);
+    this.run.environment.recordFindings(found, membersAmong(machines, found));
   }
 
   private judge(machines: readonly PreflightMachine[], findings: readonly Finding[], context: OperationContext): void {

@@ -16,7 +16,7 @@ import { assertOwnedBy } from '../../../operations/access/ownership';
 import { readRunningSwarm } from '../../../operations/access/services';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { collectFacts } from '../engine/facts';
 import { planFor } from '../engine/plan';
 import { engineHarms, engineLabelsOf } from '../engine/takeover';
@@ -48,7 +48,7 @@ export interface Encounter {
  * @throws ForeignSwarm if one of them manages the swarm of another environment
  */
 export async function meetMachines(
-  run: Run,
+  run: RunParts<'access' | 'firstContact'>,
   examined: readonly Examined[],
   before: Before,
   context: OperationContext,
@@ -85,7 +85,7 @@ export async function meetMachines(
  * @throws Error if the run would harm what is there, or if that can't be found out
  */
 export async function assertCarefulTakeover(
-  run: Run,
+  run: RunParts<'firstContact'>,
   encounter: Encounter,
   machines: readonly PreflightMachine[],
   context: OperationContext,
@@ -193,7 +193,7 @@ function assertComparable(
 }
 
 async function machineHarms(
-  { firstContact: { intent } }: Run,
+  { firstContact: { intent } }: RunParts<'firstContact'>,
   newcomer: Newcomer,
   swarm: RunningSwarm | undefined,
   { signal }: OperationContext,

@@ -25,7 +25,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
 import { connectIfReachable, isUnreachable } from '../../run/unreachable';
 import { readSettings } from '../host/read-settings';
@@ -44,7 +44,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
   /** The timers in this run's program; none in a destroy. */
   private readonly declared = new Set<string>();
 
-  constructor(private readonly run: Run) {}
+  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'failures' | 'notices'>) {}
 
   check({ connection, limits, stack, timeZones }: PreviewInputs<SchedulerInputs>): CheckResult {
     this.declared.add(placeOf({ connection: getResolved(connection), stack: getResolved(stack) }));

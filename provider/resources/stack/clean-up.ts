@@ -12,7 +12,7 @@ import { isScheduled } from '../../../core/swarm/schedules/marks';
 import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
 import { labelNodes } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { machineOf } from './pins';
 
 interface Past {
@@ -26,7 +26,7 @@ interface Past {
 /** A failure is a warning, as the stack runs. */
 export async function cleanUpNodes(
   { stack, dropped, tasks }: Past,
-  run: Run,
+  run: RunParts<'access' | 'checked' | 'images'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<void> {
@@ -50,7 +50,7 @@ export async function cleanUpNodes(
       stack,
       former: dropped.flatMap((release) => release.services.map(imageOf)),
       needed: [...new Set([...specs.map(imageOf), ...previous])],
-      built: [...run.declaredImages],
+      built: run.images.declaredSoFar,
       scheduled: services.flatMap(({ Spec }) => (isScheduled(Spec) ? [Spec.Name] : [])),
     };
     const current = new Set([...use.needed, ...use.built].map(missingImageLabel));

@@ -25,7 +25,7 @@ import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext, type PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
 import { allowsEmptyVolumes, EMPTY_VOLUMES_OVERRIDE } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { type StackInputs } from './properties';
 import { StoredStacks } from './stored-stacks';
 import { findData } from './volume-data';
@@ -33,7 +33,7 @@ import { findData } from './volume-data';
 /** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
 export class DataGuard {
   constructor(
-    private readonly run: Run,
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'stacks'>,
     private readonly stored = new StoredStacks(),
   ) {}
 
@@ -107,7 +107,8 @@ export class DataGuard {
     const look = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(look, name, inputs);
     const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
-    const switches = this.switchesOf({ name, volumes: this.run.volumePolicies ?? inputs.volumes }, before);
+    const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
+    const switches = this.switchesOf({ name, volumes: policies }, before);
     const found = await this.assertFilled(
       switches,
       { stack: name, step: 'removing it (it keeps running)' },
@@ -118,7 +119,7 @@ export class DataGuard {
   }
 
   private get declared(): StackOutlines {
-    return Object.fromEntries(this.run.outlines);
+    return this.run.stacks.outlinesSoFar;
   }
 
   /** True unless the program is known not to have this service. */
@@ -134,7 +135,7 @@ export class DataGuard {
 
   /** Without a list of all stacks, one that hasn't been checked yet may still be declared. */
   private async storedBeside(clusterId: string, { urn }: OperationContext): Promise<StackOutlines> {
-    return this.run.listedStacks.has(urn) ? this.stored.beside(urn, clusterId) : {};
+    return this.run.stacks.isCompleteFor(urn) ? this.stored.beside(urn, clusterId) : {};
   }
 
   private switchesOf({ name, volumes }: Pick<StackInputs, 'name' | 'volumes'>, before: StackOutlines): VolumeSwitch[] {

@@ -24,7 +24,7 @@ import { pruneServices } from '../../../operations/stacks/services';
 import { nameInStack } from '../../../operations/stacks/view';
 import { deployWaves } from '../../../operations/stacks/waves';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { type Deployment } from './deployment';
 import { findImages, type ServiceImage, withImage } from './images';
@@ -44,7 +44,13 @@ import { removeAbandonedNetworks } from './remove';
  */
 export async function deploy(
   deployment: Deployment,
-  { run, swarm }: { run: Run; swarm: SwarmTarget },
+  {
+    run,
+    swarm,
+  }: {
+    run: RunParts<'access' | 'checked' | 'engineLogs' | 'environment' | 'handOver' | 'images' | 'stacks'>;
+    swarm: SwarmTarget;
+  },
   context: OperationContext,
 ): Promise<Record<string, Fingerprint>> {
   const { name, model, contents, nameKey } = deployment;
@@ -60,7 +66,10 @@ export async function deploy(
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
   const resolved = declared.map(([service, spec]) =>
-    withImage(runningOnce(limitLogs(run.allowsKeepalive ? withKeepalive(spec) : spec, before)), images.get(service)),
+    withImage(
+      runningOnce(limitLogs(run.environment.allowsKeepalive ? withKeepalive(spec) : spec, before)),
+      images.get(service),
+    ),
   );
   const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs: pinned, placements } = await pinServices(toPin, run, onManager, context);

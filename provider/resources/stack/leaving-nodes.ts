@@ -9,25 +9,27 @@ import { type RunOnManager } from '../../../operations/access/access';
 import { type StackView } from '../../../operations/access/services';
 import { markImageMissing } from '../../../operations/images/labels';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 
 /** Labels these nodes as lacking the images. @returns the ids of the nodes; none if the stack has no built image */
 export async function labelLeavingNodes(
   specs: readonly ServiceSpec[],
   { nodes, tasks }: StackView,
-  run: Run,
+  run: RunParts<'environment' | 'images'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<string[]> {
-  const declared = new Set(run.endpoints.map(({ name }) => name.toLowerCase()));
+  const declared = new Set(run.environment.declaration?.machines.map(({ name }) => name.toLowerCase()));
   const running = tasks
     .filter(({ Status }) => Status.State === 'running')
     .map(({ Spec }) => imageOf({ TaskTemplate: Spec }));
-  const images = new Set(specs.map(imageOf).filter((image) => run.declaredImages.has(image)));
+  const images = new Set(specs.map(imageOf).filter((image) => run.images.declaredSoFar.includes(image)));
   // A program without Preflight doesn't say which machines it has.
   if (declared.size === 0 || images.size === 0) return [];
   const leaving = nodes.filter(
-    (node) => !isStaleJoin(node) && !declared.has((run.machineAt(addressOf(node)) ?? hostnameOf(node)).toLowerCase()),
+    (node) =>
+      !isStaleJoin(node) &&
+      !declared.has((run.environment.machineAt(addressOf(node)) ?? hostnameOf(node)).toLowerCase()),
   );
   for (const image of running) images.delete(image);
   for (const node of leaving) for (const image of images) await markImageMissing(onManager, node, image, context);

@@ -8,7 +8,7 @@ import { type ConnectedMachine, type RunOnManager } from '../../../operations/ac
 import { type StackView } from '../../../operations/access/services';
 import { readUsage } from '../../../operations/health/usage';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { machineOf } from './pins';
 
 /** Time for a node's answer. A node that has just failed still counts as Ready for about 15 s. */
@@ -23,20 +23,19 @@ type LimitLogs = (spec: ServiceSpec, before: StackView) => ServiceSpec;
  */
 export async function logLimiter(
   { services }: StackModel,
-  run: Run,
+  run: RunParts<'access' | 'checked' | 'engineLogs'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<LimitLogs> {
   if (Object.values(services).every(({ logging }) => logging?.driver !== undefined)) return (spec) => spec;
-  run.areLogsUnlimited ??= areLogsUnlimited(run, onManager, context).catch(() => undefined);
-  const isNeeded = await run.areLogsUnlimited;
+  const isNeeded = await run.engineLogs.areUnlimited(() => areLogsUnlimited(run, onManager, context));
   if (isNeeded === undefined)
     return (spec, before) => withLogLimitOf(before.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec, spec);
   return isNeeded ? withLogLimit : (spec) => spec;
 }
 
 async function areLogsUnlimited(
-  run: Run,
+  run: RunParts<'access' | 'checked'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<boolean | undefined> {

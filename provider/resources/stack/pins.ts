@@ -24,7 +24,7 @@ import { hold, release, servicesToHold } from '../../../operations/volumes/holds
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
 import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 
 /**
  * Labels the nodes, and returns the specs to deploy.
@@ -32,7 +32,7 @@ import { type Run } from '../../run/run';
  */
 export async function pinServices(
   stack: StackToPin,
-  run: Run,
+  run: RunParts<'access' | 'checked'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<Omit<PinPlan, 'refusals'>> {
@@ -121,7 +121,11 @@ function labelsOf(specs: readonly ServiceSpec[], placements: readonly Placement[
 }
 
 /** Asks the machines for their volumes: those of a restore or of an earlier swarm have no labels. */
-async function findCopies(run: Run, nodes: readonly ApiNode[], context: OperationContext): Promise<Copies> {
+async function findCopies(
+  run: RunParts<'access' | 'checked'>,
+  nodes: readonly ApiNode[],
+  context: OperationContext,
+): Promise<Copies> {
   const copies = new Map<string, ApiVolume[]>();
   await Promise.all(
     nodes.filter(isReady).map(async (node) => {
@@ -136,11 +140,11 @@ async function findCopies(run: Run, nodes: readonly ApiNode[], context: Operatio
 
 /** Connects to a node's machine. @returns undefined if the program doesn't declare it */
 export async function machineOf(
-  run: Run,
+  run: RunParts<'access' | 'checked'>,
   node: ApiNode,
   context: OperationContext,
 ): Promise<ConnectedMachine | undefined> {
-  const machine = run.nodesByAddress.get(addressOf(node));
+  const machine = run.checked.nodesSoFar.get(addressOf(node));
   if (!machine) return undefined;
   // Other timeouts would need another login.
   const timeouts = run.access.isLoggedIn(machine) ? {} : SHORT_TIMEOUTS;

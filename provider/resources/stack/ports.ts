@@ -21,7 +21,8 @@ import { type PropertyPath } from '../../../core/state/values';
 import { hostnameOf } from '../../../core/swarm/membership/nodes';
 import { type PreviewInputs } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
-import { type FilterState, type Run } from '../../run/run';
+import { type FilterState } from '../../run/checked-resources';
+import { type RunParts } from '../../run/run';
 import { type StackInputs } from './properties';
 
 type Inputs = Pick<PreviewInputs<StackInputs>, 'name' | 'model' | 'portRules'>;
@@ -77,10 +78,11 @@ export function newLoopbackPorts(old: Inputs | undefined, news: Inputs): Service
 export function assertFilterDeclared(
   stack: string,
   ports: readonly ServicePort[],
-  { portFilters }: Run,
+  run: RunParts<'checked'>,
   isProxied = false,
 ): void {
-  const open = ports.filter((port) => ![...portFilters.values()].some((filter) => mayClose(filter, port, isProxied)));
+  const filters = [...run.checked.portFiltersSoFar.values()];
+  const open = ports.filter((port) => !filters.some((filter) => mayClose(filter, port, isProxied)));
   if (open.length === 0) return;
   throw refusal(
     stack,
@@ -96,11 +98,11 @@ export function assertFiltered(
   stack: string,
   ports: readonly ServicePort[],
   nodes: readonly ApiNode[],
-  run: Run,
+  run: RunParts<'checked'>,
 ): void {
   const isProxied = nodes.some(({ Description }) => proxiesMeshPorts(Description.Engine.EngineVersion));
   assertFilterDeclared(stack, ports, run, isProxied);
-  const filtering = new Set([...run.portFilters.keys()].map((name) => name.toLowerCase()));
+  const filtering = new Set([...run.checked.portFiltersSoFar.keys()].map((name) => name.toLowerCase()));
   const unfiltered = nodes.map(hostnameOf).filter((name) => !filtering.has(name.toLowerCase()));
   if (ports.length === 0 || unfiltered.length === 0) return;
   throw refusal(

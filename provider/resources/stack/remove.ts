@@ -15,7 +15,7 @@ import { handOverDataImages } from '../../../operations/stacks/data-images';
 import { removeHistory } from '../../../operations/stacks/history';
 import { pruneServices } from '../../../operations/stacks/services';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { isConnected, removeIfFree } from './networks';
 import { removeUnused } from './objects';
@@ -29,7 +29,7 @@ const SHARED_NETWORK_SECONDS = 20;
  * services could be removed, this is a warning: after an error, Pulumi would assume that the stack still runs.
  */
 export async function removeStack(
-  run: Run,
+  run: RunParts<'access' | 'checked' | 'failures' | 'handOver' | 'images' | 'stacks'>,
   stack: string,
   swarm: SwarmTarget & Pick<StackInputs, 'convergeTimeoutSeconds' | 'model'>,
   context: OperationContext,
@@ -38,13 +38,13 @@ export async function removeStack(
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
   const dropped = await onManager(async (manager) => {
     // A destroy leaves nothing behind, and any version of the proxies can read their certificates.
-    if (run.isUpdate && stack !== HTTPS_STACK) await handOverDataImages(manager.api, stack, context.signal);
+    if (run.checked.isUpdate && stack !== HTTPS_STACK) await handOverDataImages(manager.api, stack, context.signal);
     await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
     return removeHistory(manager, stack, context);
   });
-  run.removedStacks.add(stack);
+  run.handOver.markRemoved(stack);
   const wait = {
     machine: `stack ${stack}`,
     step: 'its networks and tasks to be gone',
@@ -55,14 +55,18 @@ export async function removeStack(
   const check = async (): Promise<Observation<Held[]>> => {
     const found = await onManager((manager) => removeNetworks(manager, stack, context));
     // A stack that waits for this removal can't leave a network before it ends. Its own deployment removes the network.
-    const later = found.held.filter(({ holder }) => holder !== undefined && run.waitsForRemovalOf(holder, stack));
+    const later = found.held.filter(
+      ({ holder }) => holder !== undefined && run.handOver.waitsForRemovalOf(holder, stack),
+    );
     const held = found.held.filter((one) => !later.includes(one));
-    const needed = later.filter(({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.claims));
+    const needed = later.filter(
+      ({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.stacks.claimsSoFar),
+    );
     for (const one of needed) await disconnect(one, onManager, context);
     const left = [...found.left, ...needed.map(({ network }) => network.Name)];
-    const isOpen = ({ holder }: Held): boolean => holder !== undefined && run.canWaitFor(holder, stack);
+    const canWait = ({ holder }: Held): boolean => holder !== undefined && run.handOver.canWaitFor(holder, stack);
     const isPatient =
-      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!run.failures.isRunEnding && held.some(isOpen));
+      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!run.failures.isRunEnding && held.some(canWait));
     if (left.length === 0 && (held.length === 0 || !isPatient)) return { done: held };
     return { pending: [...left, ...held.map(({ network }) => network.Name)].join(', ') };
   };
@@ -74,7 +78,8 @@ export async function removeStack(
     context.warn(messageOf(error));
   }
   // A successor is about to start, most likely with the same images.
-  if (run.isUpdate && !run.hasSuccessor(stack)) await cleanUpNodes({ stack, dropped, tasks }, run, onManager, context);
+  if (run.checked.isUpdate && !run.handOver.hasSuccessor(stack))
+    await cleanUpNodes({ stack, dropped, tasks }, run, onManager, context);
 }
 
 /** A network that a service outside of the stack uses. `holder`: the stack of that service. */
@@ -106,11 +111,11 @@ function disconnect({ network, service }: Held, onManager: RunOnManager, context
 export async function removeAbandonedNetworks(
   stack: string,
   before: readonly ApiService[],
-  run: Run,
+  run: RunParts<'handOver' | 'stacks'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<void> {
-  if (before.length === 0 || (stack !== HTTPS_STACK && run.removedStacks.size === 0)) return;
+  if (before.length === 0 || (stack !== HTTPS_STACK && run.handOver.removedSoFar.size === 0)) return;
   const { signal } = context;
   const wait = {
     machine: `stack ${stack}`,
@@ -121,8 +126,8 @@ export async function removeAbandonedNetworks(
   const check = async ({ api }: ConnectedMachine): Promise<Observation<true>> => {
     const [networks, services] = await Promise.all([api.networks({}, { signal }), api.services({}, { signal })]);
     const isGone = (owner: string): boolean =>
-      (run.removedStacks.has(owner) || stack === HTTPS_STACK) &&
-      !run.outlines.has(owner) &&
+      (run.handOver.removedSoFar.has(owner) || stack === HTTPS_STACK) &&
+      !run.stacks.has(owner) &&
       !services.some(({ Spec }) => stackOf(Spec) === owner);
     const abandoned = networks.filter((network) => {
       const owner = stackOf(network);

@@ -39,7 +39,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { uncheckedDiff } from '../../run/unchecked';
 import { describeStack, stackChanges, volumeChanges } from './changes';
 import { commitOf } from './commit';
@@ -66,7 +66,18 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly mayTakeOver = true;
 
   constructor(
-    private readonly run: Run,
+    private readonly run: RunParts<
+      | 'access'
+      | 'checked'
+      | 'engineLogs'
+      | 'environment'
+      | 'failures'
+      | 'firstContact'
+      | 'handOver'
+      | 'images'
+      | 'notices'
+      | 'stacks'
+    >,
     private readonly importer: Importer,
     private readonly guard = new DataGuard(run),
   ) {}
@@ -76,7 +87,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 
   check(inputs: PreviewInputs<StackInputs>, { secretPaths, urn }: CheckContext): CheckResult {
-    if (isResolved(inputs.name)) this.run.registerResource(idOf(inputs.name), urn);
+    if (isResolved(inputs.name)) this.run.checked.addResource(idOf(inputs.name), urn);
     const { configs = {}, secrets = {}, managers } = inputs;
     const failures = [
       ...machineFailures(managers, 'managers'),
@@ -129,9 +140,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       // A failed deployment is repeated even without any change.
       ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
     };
-    if (news.claims === UNKNOWN) this.run.leavingStacks.add(old.outputs.name);
+    if (news.claims === UNKNOWN) this.run.handOver.markLeaving(old.outputs.name);
     // Unknown values may turn out to be changes.
-    if (isResolved(news) && Object.keys(changes).length === 0) this.run.markStackFinished(old.outputs.name);
+    if (isResolved(news) && Object.keys(changes).length === 0) this.run.handOver.markFinished(old.outputs.name);
     return { changes, deleteBeforeReplace: true };
   }
 
@@ -162,7 +173,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 
   async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
-    const outputs = await this.run.changeStack(inputs.name, async () => {
+    const outputs = await this.run.handOver.track(inputs.name, async () => {
       if (!(await takeOverStack(this.run, inputs, context))) await context.describe?.();
       noteBegunStack(context.urn);
       return this.converge(inputs, newNameKey(), context);
@@ -175,7 +186,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     inputs: StackInputs,
     context: OperationContext,
   ): Promise<StackOutputs> {
-    return this.run.changeStack(inputs.name, () =>
+    return this.run.handOver.track(inputs.name, () =>
       this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old),
     );
   }
@@ -215,8 +226,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
 
   async delete({ id, inputs }: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {
     // If the resource was renamed in the program, the new one manages the stack now.
-    if (this.run.belongsToOtherResource(idOf(id), context.urn)) return;
-    await this.run.changeStack(id, async () => {
+    if (this.run.checked.belongsToOtherResource(idOf(id), context.urn)) return;
+    await this.run.handOver.track(id, async () => {
       await this.guard.beforeRemoval(inputs, context);
       await removeStack(this.run, id, inputs, context);
     });
@@ -232,11 +243,11 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   /** Tells the other stacks of this run about this one, and about those that the program lists. */
   private declare({ name, outlines }: PreviewInputs<StackInputs>, model: unknown, urn: string): void {
     const { run } = this;
-    if (isResolved(name)) run.outlines.set(name, outlineOf(name, model));
+    if (isResolved(name)) run.stacks.add(name, outlineOf(name, model));
     const listed = getResolved(outlines);
     if (!listed) return;
-    run.declareOutlines(listed);
-    run.listedStacks.add(urn);
+    run.stacks.addList(listed);
+    run.stacks.markCompleteFor(urn);
   }
 
   private async converge(

@@ -10,7 +10,7 @@ import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type OperationContext } from '../../protocol/resource';
 import { warnAboutDownNodes } from '../../run/down-nodes';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { assertFiltered } from './ports';
 
 export interface Surveyed {
@@ -27,7 +27,10 @@ export interface Surveyed {
 /** @throws StepError with all causes */
 export async function assertDeployable(
   { name, model, root, limitSeconds, loopbackPorts = [] }: Surveyed,
-  { run, swarm }: { run: Run; swarm: SwarmTarget },
+  {
+    run,
+    swarm,
+  }: { run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices'>; swarm: SwarmTarget },
   context: OperationContext,
 ): Promise<void> {
   const wait = {
@@ -42,7 +45,7 @@ export async function assertDeployable(
     warnAboutDownNodes(run, contents.nodes, context);
     assertFiltered(name, loopbackPorts, contents.nodes, run);
     const found = refusalsOf(model, name, contents);
-    const passing = found.find(({ holder }) => holder !== undefined && run.canWaitFor(holder, name));
+    const passing = found.find(({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name));
     if (!passing) return { done: found };
     run.failures.abandonWaitIfEnding(wait, context);
     return { pending: passing.message };

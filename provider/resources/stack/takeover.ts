@@ -6,7 +6,7 @@ import { readRunningSwarm, stackFilter } from '../../../operations/access/servic
 import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { assertHarmless } from '../../run/override';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { type StackInputs } from './properties';
 
 /**
@@ -14,7 +14,7 @@ import { type StackInputs } from './properties';
  * @throws Error if the deployment would remove a service of it, or stop its tasks
  */
 export async function takeOverStack(
-  run: Run,
+  run: RunParts<'access' | 'firstContact'>,
   { name, model, configs = {}, ...swarm }: StackInputs,
   context: OperationContext,
 ): Promise<boolean> {

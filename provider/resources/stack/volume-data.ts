@@ -6,7 +6,7 @@ import { isReady } from '../../../core/swarm/membership/nodes';
 import { isLocal } from '../../../core/swarm/volumes/local';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { type OperationContext } from '../../protocol/resource';
-import { type Run } from '../../run/run';
+import { type RunParts } from '../../run/run';
 import { machineOf } from './pins';
 
 export interface VolumeData {
@@ -19,7 +19,7 @@ export interface VolumeData {
 export async function findData(
   volumes: readonly string[],
   nodes: readonly ApiNode[],
-  run: Run,
+  run: RunParts<'access' | 'checked'>,
   context: OperationContext,
 ): Promise<VolumeData> {
   const filled = new Map<string, ApiNode[]>();

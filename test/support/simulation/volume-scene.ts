@@ -30,7 +30,7 @@ export class VolumeScene {
   private constructor(readonly scene: Scene) {
     this.run = new StackRun(scene);
     for (const { name, address } of scene.simulation.machines) {
-      scene.run.nodesByAddress.set(address, { name, connection: { host: name, privateKey: 'a key' } });
+      scene.run.checked.addNode(address, { name, connection: { host: name, privateKey: 'a key' } });
     }
   }
 

@@ -283,7 +283,7 @@ describe('a cluster', () => {
         /^node1: changing the managers of dev failed: removing node1 would lose quorum: 4 managers, 2 reachable after this step, 3 needed\n\s+fix: bring node4, node5 back first, or .*SWARM_ALLOW_QUORUM_LOSS=dev/,
       );
       expect(swarm.rotations).toEqual([]);
-      expect(run.refusalOf('ours')).toMatch(/would lose quorum/);
+      expect(run.membership.refusalOf('ours')).toMatch(/would lose quorum/);
     });
 
     it('refuses it in any case when nobody that answers would be left', async () => {
@@ -297,7 +297,7 @@ describe('a cluster', () => {
       process.env.SWARM_ALLOW_QUORUM_LOSS = 'dev';
       const { run, change } = removeTwo();
       expect((await change()).clusterId).toBe('ours');
-      expect(run.refusalOf('ours')).toBeUndefined();
+      expect(run.membership.refusalOf('ours')).toBeUndefined();
       expect(context.said.join('\n')).toMatch(
         /continuing without the managers that can’t be reached, as requested: removing node1/,
       );

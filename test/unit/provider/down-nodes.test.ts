@@ -13,8 +13,11 @@ describe('machines that the swarm sees Down', () => {
   ];
   const run = (): Run => {
     const declared = new Run();
-    declared.declareMachines(
-      Object.fromEntries(Object.entries(addresses).map(([name, address]) => [name, { address }])),
+    declared.environment.recordFindings(
+      Object.fromEntries(
+        Object.entries(addresses).map(([name, address]) => [name, { address, kernelVersion: '6.1.0' }]),
+      ),
+      [],
     );
     return declared;
   };
@@ -34,7 +37,7 @@ describe('machines that the swarm sees Down', () => {
 
   it('are not reported if the run checks them anyway', () => {
     const one = run();
-    one.busyMachines.add('node2');
+    one.notices.markBusy('node2');
     expect(warningsOf(one)).toEqual([expect.stringContaining('down in the swarm: node3')]);
     expect(warningsOf(run(), true)).toEqual([]);
   });

@@ -110,7 +110,7 @@ describe('the images that a node has built', () => {
 it('a new node whose distribution has a Docker with a known fault is warned of in the same run', async () => {
   const warn = jest.fn();
   const run = new Run(withDocker('29.1.3-0ubuntu3').access);
-  run.machineCount = 3;
+  run.environment.recordDeclaration({ machines: [], machineCount: 3, hasEncryptedNetworks: false });
   await new EngineResource(run).create(machine, {
     ...contextOf('dev'),
     warn,

@@ -1,6 +1,6 @@
 /** Which ports a node would leave open if it came back with its old rules. */
 import { portsLeftOpen } from '../../../provider/resources/port-filter/outage';
-import { type FilterState } from '../../../provider/run/run';
+import { type FilterState } from '../../../provider/run/checked-resources';
 
 const filter = (policy: string, allow: object[], ...ports: object[]): FilterState =>
   ({

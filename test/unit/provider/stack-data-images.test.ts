@@ -31,7 +31,7 @@ it('a service with another tag or another folder gets the newest image', async (
 });
 
 it('the successor of a stack gets its image also in a later run, and removes the record', async () => {
-  scene.run.isUpdate = true;
+  scene.run.checked.markAsUpdate();
   await scene.remove();
   scene.beginRun();
   await scene.deploy(file('db'), { name: 'store' });

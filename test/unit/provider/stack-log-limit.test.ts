@@ -25,7 +25,7 @@ beforeEach(async () => {
 function up(web: object = {}, more = {}): Promise<string[]> {
   scene.beginRun();
   for (const { name, address } of scene.simulation.machines)
-    scene.run.nodesByAddress.set(address, { name, connection: { host: name, privateKey: 'a key' } });
+    scene.run.checked.addNode(address, { name, connection: { host: name, privateKey: 'a key' } });
   return run.up(JSON.stringify({ services: { web: { image: 'web:1', ...web }, db: { image: 'db:1' } } }), more);
 }
 

@@ -1,13 +1,17 @@
 import { type ApiNode } from '../../../core/docker/types';
 import { type ServicePort } from '../../../core/hosts/published-ports';
 import { assertFiltered } from '../../../provider/resources/stack/ports';
-import { type FilterState, Run } from '../../../provider/run/run';
+import { type FilterState } from '../../../provider/run/checked-resources';
+import { Run } from '../../../provider/run/run';
 
 describe('a port of the routing mesh on 127.0.0.1', () => {
   const port = { published: 3306, protocol: 'tcp', mode: 'ingress', loopback: true } as const;
   const deploy = (EngineVersion: string, listed: object[]) => (): void => {
     const run = new Run();
-    run.portFilters.set('n1', { rules: { policy: 'closed', allow: [] }, ports: listed } as unknown as FilterState);
+    run.checked.addPortFilter('n1', {
+      rules: { policy: 'closed', allow: [] },
+      ports: listed,
+    } as unknown as FilterState);
     const node = { Description: { Hostname: 'n1', Engine: { EngineVersion } } } as ApiNode;
     assertFiltered('shop', [{ ...port, service: 'shop_db' } as ServicePort], [node], run);
   };

@@ -94,7 +94,7 @@ describe('the stale entries of a join that failed here while the engine went on'
     };
     const context = operation('swarm:index:Node');
     const run = new Run(access as unknown as Access);
-    jest.spyOn(run, 'isJoining').mockReturnValue(isJoining);
+    jest.spyOn(run.membership, 'isJoining').mockReturnValue(isJoining);
     await cleanUpAfterFailedJoin(run, { name: 'node5' } as NodeInputs, context);
     return removed;
   };

@@ -36,7 +36,7 @@ beforeEach(async () => {
   app = await VolumeScene.start();
   await app.up(PINNED);
   const { run, context, simulation } = app.scene;
-  const machines = [...run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
+  const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
   swarm = new VolumeSwarm(run.access, machines, app.scene.swarm.managers, context, 'test');
   root = mkdtempSync(path.join(tmpdir(), 'docker root-'));
   for (const folder of [...KEPT, ...OTHERS]) {

@@ -27,7 +27,7 @@ it.each<[string, Snapshot[], string]>([
   app.services = { db: database(on('node.hostname == n4')) };
   await app.up(PINNED);
   const { run, context, swarm } = app.scene;
-  const machines = [...run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
+  const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
   const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
   const { copies } = await listVolumes(volumes, () => Promise.resolve(snapshots));
   expect(copies.map(lastBackupText)).toEqual([expected]);

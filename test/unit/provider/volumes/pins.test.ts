@@ -28,7 +28,7 @@ function plant(machine: string, volume = volumeNamed('app_data')): void {
 
 function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
   const { run, swarm, context } = app.scene;
-  const machines = [...run.nodesByAddress].map(([address, machine]) => ({ ...machine, address }));
+  const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
   return moveVolume(new VolumeSwarm(run.access, machines, swarm.managers, context, 'test'), {
     volume,
     from: node,

@@ -26,7 +26,8 @@ describe.each<[string, VolumePolicies | undefined]>([
   const move = (volume: object, more: object = {}): string => {
     const text = JSON.stringify({ services: { db: database({}, more) }, volumes: { data: volume } });
     stage.services = { web };
-    stage.scene.run.outlines.set('app', { web: {} }).set('other', outlineOf('other', modelOf(text)));
+    stage.scene.run.stacks.add('app', { web: {} });
+    stage.scene.run.stacks.add('other', outlineOf('other', modelOf(text)));
     return text;
   };
   const deployOther = (text: string): Promise<string[]> =>

@@ -1,0 +1,67 @@
+import { type StackOutline } from '../../core/swarm/volumes/outline';
+
+/** Outlines by stack name; null if only the name of a stack is known. */
+type Outlines = Readonly<Record<string, StackOutline | null>>;
+
+/**
+ * The stacks that the program declares. Claims and stacks fill this part in `check`.
+ *
+ * A program may give them a list of all its stacks, as the component Applications does. Without that list, a stack that is
+ * missing here may still be declared later in the run: see {@link isCompleteFor}.
+ */
+export class DeclaredStacks {
+  private readonly outlines = new Map<string, StackOutline | null>();
+  private readonly dependencies = new Map<string, readonly string[]>();
+  private readonly claims = new Set<string>();
+  private readonly urnsWithList = new Set<string>();
+
+  /** Adds a stack from its own `check`. */
+  add(stack: string, outline: StackOutline | null): void {
+    this.outlines.set(stack, outline);
+  }
+
+  /** Adds the program's list of stacks. Known outlines stay, as a stack's own `check` knows more than the program. */
+  addList(outlines: Outlines): void {
+    for (const [stack, outline] of Object.entries(outlines)) this.add(stack, this.outlines.get(stack) ?? outline);
+  }
+
+  /** Records that the stack with this URN came with the list of all stacks. */
+  markCompleteFor(urn: string): void {
+    this.urnsWithList.add(urn);
+  }
+
+  /** Returns true if all stacks that are declared beside the stack with this URN are known. */
+  isCompleteFor(urn: string): boolean {
+    return this.urnsWithList.has(urn);
+  }
+
+  get outlinesSoFar(): Outlines {
+    return Object.fromEntries(this.outlines);
+  }
+
+  has(stack: string): boolean {
+    return this.outlines.has(stack);
+  }
+
+  /** @param dependencies for each stack, the names of the stacks that it depends on */
+  addDependencies(dependencies: Readonly<Record<string, readonly string[]>>): void {
+    for (const [stack, needed] of Object.entries(dependencies)) this.dependencies.set(stack, needed);
+  }
+
+  /** Returns true if `stack` depends on `other`, directly or through further stacks. */
+  dependsOn(stack: string, other: string): boolean {
+    const needed = new Set(this.dependencies.get(stack));
+    // The loop also visits the names that it adds.
+    for (const one of needed) for (const next of this.dependencies.get(one) ?? []) needed.add(next);
+    return needed.has(other);
+  }
+
+  /** @param name an exclusive resource of a declared stack, such as `port 8080/tcp` */
+  addClaim(name: string): void {
+    this.claims.add(name);
+  }
+
+  get claimsSoFar(): ReadonlySet<string> {
+    return this.claims;
+  }
+}

@@ -1,0 +1,57 @@
+import { type ApiNode } from '../../core/docker/types';
+
+/**
+ * The changes to a swarm's members in this run, by swarm id. The cluster and the nodes fill this part, and nodes read it.
+ *
+ * A replacement is recorded in `diff`, and a refusal in the cluster's `update`: both before Pulumi deletes the nodes
+ * concerned. Joins are counted while they run.
+ */
+export class Membership {
+  private readonly firstLists = new Map<string, Promise<ApiNode[]>>();
+  private readonly joins = new Map<string, number>();
+  private readonly refusals = new Map<string, string>();
+  private readonly replaced = new Set<string>();
+
+  /** Returns the first node list of a swarm in this run. If another resource failed to read it, reads it again. */
+  async firstList(clusterId: string, list: () => Promise<ApiNode[]>): Promise<ApiNode[]> {
+    const first = this.firstLists.get(clusterId);
+    if (first) return first.catch(list);
+    const own = list();
+    this.firstLists.set(clusterId, own);
+    own.catch(() => this.firstLists.delete(clusterId));
+    return own;
+  }
+
+  /** Counts a join while it runs. A failed join stays counted, as the engine may continue with it by itself. */
+  async trackJoin<T>(clusterId: string, join: () => Promise<T>): Promise<T> {
+    const count = (more: number): unknown => this.joins.set(clusterId, (this.joins.get(clusterId) ?? 0) + more);
+    count(1);
+    const joined = await join();
+    count(-1);
+    return joined;
+  }
+
+  /** Returns true if any machine is joining a swarm. */
+  isJoining(clusterId: string): boolean {
+    return (this.joins.get(clusterId) ?? 0) > 0;
+  }
+
+  /** Records that a change of the managers was refused: then no node leaves the swarm in this run. */
+  refuseManagerChange(clusterId: string, cause: string): void {
+    this.refusals.set(clusterId, cause);
+  }
+
+  /** Returns why a change of the managers was refused; undefined if none was. */
+  refusalOf(clusterId: string): string | undefined {
+    return this.refusals.get(clusterId);
+  }
+
+  /** Records that a swarm is being replaced: its nodes leave in any order, without a check for quorum. */
+  markAsReplaced(clusterId: string): void {
+    this.replaced.add(clusterId);
+  }
+
+  isBeingReplaced(clusterId: string): boolean {
+    return this.replaced.has(clusterId);
+  }
+}
