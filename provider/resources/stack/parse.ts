@@ -26,7 +26,7 @@ export interface ParsedStack {
   /** Undefined if there are problems. */
   model?: WithUnknowns<StackModel>;
   /** The model with placeholders for unknown values, and a function that tells whether an entry contains any. */
-  complete?: { model: StackModel; isOpen(section: string, key: string): boolean };
+  complete?: { model: StackModel; isUnknown(section: string, key: string): boolean };
   problems: ComposeProblem[];
   warnings: ComposeProblem[];
   /** Paths of the secrets in the model. */
@@ -100,7 +100,7 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
   });
   const { model, problems, warnings, dependents, hiddenValues } = parsed;
   if (!model) return { problems, warnings, secretPaths: whole };
-  const open = dependents(unknown);
+  const unknownPlaces = dependents(unknown);
   const served = Object.keys(getResolved(declared.sites) ?? {});
   const secret = secretPlacesOf(namesAt(secretPaths, declared), parsed).map((place) =>
     place.reduce(childPath, 'model'),
@@ -108,13 +108,15 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
   return {
     problems,
     warnings,
-    model: withUnknowns(getResolved(declared.startFirst) ? withStartFirst(model, served) : model, open),
+    model: withUnknowns(getResolved(declared.startFirst) ? withStartFirst(model, served) : model, unknownPlaces),
     secretPaths: isSecret ? whole : secret,
     hiddenValues,
     complete: {
       model,
-      isOpen: (section, key) =>
-        open.some((place) => place.length <= 2 && [section, key].slice(0, place.length).join('.') === place.join('.')),
+      isUnknown: (section, key) =>
+        unknownPlaces.some(
+          (place) => place.length <= 2 && [section, key].slice(0, place.length).join('.') === place.join('.'),
+        ),
     },
   };
 }
@@ -183,9 +185,9 @@ function knownOverrides(overrides: Record<string, WithUnknowns<ServiceOverride>>
 } {
   const unknown: string[] = [];
   const known = Object.entries(overrides).map(([service, override]): [string, ServiceOverride] => {
-    const open = OVERRIDES.filter((key) => override === UNKNOWN || !isResolved(override[key]));
-    unknown.push(...open.map((key) => overrideName(service, key)));
-    const standIns = open.map((key) => [key, PLACEHOLDERS[key]]);
+    const unknownKeys = OVERRIDES.filter((key) => override === UNKNOWN || !isResolved(override[key]));
+    unknown.push(...unknownKeys.map((key) => overrideName(service, key)));
+    const standIns = unknownKeys.map((key) => [key, PLACEHOLDERS[key]]);
     return [service, { ...(override as ServiceOverride), ...(Object.fromEntries(standIns) as ServiceOverride) }];
   });
   return { known: Object.fromEntries(known), unknown };

@@ -102,7 +102,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (model === undefined) return { failures, warnings };
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
       const missing = missingContents(complete.model, { configs, secrets } as Contents);
-      const certain = missing.filter(({ kind, key }) => !complete.isOpen(`${kind}s`, key));
+      const certain = missing.filter(({ kind, key }) => !complete.isUnknown(`${kind}s`, key));
       failures.push(...certain.map(({ kind, key }) => missingContent(inputs.file as string, kind, key)));
       const unfit = contentsWithProblems(complete.model, { configs, secrets });
       failures.push(
