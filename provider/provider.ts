@@ -25,7 +25,7 @@ import { Duplicates } from './resources/node/duplicates';
 import { NodeResource } from './resources/node/resource';
 import { NodeImageResource } from './resources/node-image/resource';
 import { PortFilterResource } from './resources/port-filter/resource';
-import { type LookedAt, type PreflightMachine } from './resources/preflight/properties';
+import { type FoundMachine, type PreflightMachine } from './resources/preflight/properties';
 import { PreflightResource } from './resources/preflight/resource';
 import { SchedulerResource } from './resources/scheduler/resource';
 import { ScriptResource } from './resources/script/resource';
@@ -43,7 +43,7 @@ import { schema } from './schema';
 /** The machines of the environment, as the program passes them. `found` is missing until they have passed preflight. */
 interface DeclaredMachines {
   machines: PreflightMachine[];
-  found?: Record<string, LookedAt>;
+  found?: Record<string, FoundMachine>;
 }
 
 /**

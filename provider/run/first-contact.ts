@@ -1,4 +1,7 @@
-/** What one run knows about whose swarm it has found, and which machines it meets for the first time. */
+/**
+ * Who owns the swarm, and which machines are new to the environment. The program sends its intent, Preflight adds the
+ * machines, and the owner check and the cluster add the swarm. The part is complete once Pulumi has handled the cluster.
+ */
 import { type ApiSwarm } from '../../core/docker/types';
 import { CONTINUED } from '../../core/failure-notes';
 import { environmentOf, ownerOf } from '../../core/state/urn';
@@ -15,7 +18,7 @@ export class FirstContact {
   readonly newMachines = new Set<string>();
   /** The check of the owner, which all resources share. */
   ownerCheck: Promise<unknown> | undefined;
-  /** True if the state has the swarm. Earlier releases left no mark on it. */
+  /** True if the state has the swarm, which proves ownership: earlier versions of pulumi-swarm didn't mark their swarms. */
   isStored = false;
   /** True if the swarm is replaced without the user having asked for it. */
   isRepairingSwarm = false;
@@ -31,12 +34,15 @@ export class FirstContact {
     return this.isStored || !this.wasUnmarked;
   }
 
-  /** Returns true if what runs on a machine may be somebody else's work. */
+  /** Returns true if a machine may have containers or settings that this environment didn't create. */
   mayBeInUse(machine: string, urn: string): boolean {
     return !this.isContinued(urn) && (!this.isOwnSwarm || this.newMachines.has(machine));
   }
 
-  /** Returns true if what the state lacks is the work of a killed run of this environment. */
+  /**
+   * Returns true if this run continues a killed run, so objects that are missing in the state count as the environment's
+   * own.
+   */
   isContinued(urn: string): boolean {
     return this.isOwnSwarm && process.env[CONTINUED] === environmentOf(urn);
   }

@@ -1,4 +1,4 @@
-/** Asks whose swarm it is before the first change of a run, whichever resource makes it. */
+/** Checks who owns the swarm before the first change of a run, whichever resource makes that change. */
 import { ownerOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
@@ -8,10 +8,10 @@ import { type RunParts } from './run';
 
 const tokensOf = (...types: string[]): string[] => types.map((type) => `swarm:index:${type}`);
 
-/** These change no machine. Preflight asks for the owner itself, as its machines may still be booting. */
+/** Resources that change no machine. Preflight checks the owner itself, as its machines may still be booting. */
 const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight');
 
-/** What these have done stays when they are deleted. */
+/** Resources whose deletion changes nothing on the machines. */
 const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];
 
 /** Wraps a resource, so that it leaves the machines of another environment's swarm alone. */
@@ -51,6 +51,7 @@ async function checkOnce(
   };
   const { managers = firstContact.managers } = withLogins(inputs as { managers?: ManagerEndpoint[] });
   if (managers.length > 0) firstContact.ownerCheck ??= ask(managers);
-  // Without the managers, the answer of one machine says nothing about the others: it may be a worker.
+  // If no managers are known, each resource asks its own machine. The answer isn't shared, as that machine may be a
+  // worker.
   await (firstContact.ownerCheck ?? ask([inputs as unknown as MachineEndpoint]));
 }

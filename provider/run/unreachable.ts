@@ -9,7 +9,7 @@ import { type RunParts } from './run';
 /** A machine that has just booted is still Down, and busy: with a load of 24 on one processor, a login took 10 s. */
 const REQUIRED_LOGIN_SECONDS = 15;
 
-/** Not among them: a different host key or a refused login, which are errors. */
+/** The failures for which a machine is skipped. A different host key or a refused login is always an error. */
 export const UNREACHABLE_KINDS: readonly FailureKind[] = ['unreachable', 'dropped', 'time-limit'];
 
 /**

@@ -27,12 +27,12 @@ export interface Departure {
  * @throws StepError with the ways out if the only copy of a volume would leave, unless the user allows that
  */
 export function assertNoVolumeLeaves(
-  look: SwarmSnapshot,
+  snapshot: SwarmSnapshot,
   { nodeIds, step, policies, returns = () => false }: Departure,
   { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
 ): StatefulService[] {
   const matters = (volume: string): boolean => policyOf(volume, policies) !== 'disposable';
-  const affected = servicesWithDataOnlyOn(nodeIds, look).filter(({ volumes }) => volumes.some(matters));
+  const affected = servicesWithDataOnlyOn(nodeIds, snapshot).filter(({ volumes }) => volumes.some(matters));
   const losing = affected
     .map((one) => ({
       ...one,

@@ -11,7 +11,7 @@ import { sshFiles, sshOptions } from '../../components/images/ssh-options';
 import { EngineApi } from '../../core/docker/engine-api';
 import { ConnectionPool } from '../../core/ssh/pool';
 import { checkEngineAccess } from '../../provider/resources/preflight/examine';
-import { parseLook } from '../../provider/resources/preflight/machine-state';
+import { parseMachineState } from '../../provider/resources/preflight/machine-state';
 import { ROWS } from '../support/logins/rows';
 import { ALIAS, describeLogins, Scene } from '../support/logins/table';
 import { projectRoot } from '../support/plugin';
@@ -109,7 +109,7 @@ describe('preflight at a running engine', () => {
   it('names the docker client that a server without forwarding lacks', async () => {
     const script = 'mv /usr/bin/docker /usr/bin/docker.away; cp /bin/sleep /dockerd; /dockerd 600 >/dev/null 2>&1 &';
     scene.arrange({ sshd: 'DisableForwarding yes', script });
-    const state = parseLook('programs=dockerd\nuser=0', { sentAt: 0, answeredAt: 0 });
+    const state = parseMachineState('programs=dockerd\nuser=0', { sentAt: 0, answeredAt: 0 });
     const check = checkEngineAccess(await scene.connect('built-in'), state, new AbortController().signal);
     await expect(check.finally(() => machine.run('mv /usr/bin/docker.away /usr/bin/docker'))).rejects.toThrow(
       /docker: not found\)\n {2}fix: if Docker runs there, install its command line/,

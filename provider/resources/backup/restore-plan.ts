@@ -48,8 +48,11 @@ export interface RestorePlan {
 }
 
 /**
- * Returns what a machine gets: its folders, and the volumes of which it had a live copy.
- * @param machines names of all machines. The first also warns of volumes that no machine gets
+ * Returns the backups that a machine restores: its folders, and the volumes of which it had a live copy.
+ *
+ * For example, `shop_data` was moved from node1 to node2, and both have backups of it. node2 restores the volume. node1
+ * leaves out its old copy with a warning, so that the database can't start on old data.
+ * @param machines names of all machines. The first in the alphabet also warns of volumes that no machine gets
  */
 export function planRestore(
   machine: string,

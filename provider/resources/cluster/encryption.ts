@@ -74,7 +74,7 @@ export class Encryption {
   /** Names the stacks that a change of the setting pauses. */
   async announce(old: ExistingCluster, declared: Wanted, context: OperationContext): Promise<void> {
     if (!('encryptNetworks' in encryptionDiff(old, declared))) return;
-    // Without the state, the line of the change still says that all stacks pause.
+    // If the state can't be read, the preview still says that all stacks pause.
     const stacks = await this.stored.namesIn(context.urn, old.outputs.clusterId).catch((): string[] => []);
     if (stacks.length > 0)
       context.warn(`stacks that pause while their networks are replaced: ${stacks.sort().join(', ')}`);
@@ -90,9 +90,9 @@ export class Encryption {
     const { spec, networks } = await readNetworks(onManager, context);
     await replacement.finishInterrupted(spec);
     if (wanted === undefined) return;
-    const look = await readSwarm(onManager, context);
+    const snapshot = await readSwarm(onManager, context);
     const stacks = Object.keys(this.run.firstContact.intent?.stacks ?? {});
-    assertNoPause({ ...look, networks }, wanted, stacks, inputs.name);
+    assertNoPause({ ...snapshot, networks }, wanted, stacks, inputs.name);
     const change = await this.plan(inputs, wanted, stacks, context);
     await change.apply();
   }
@@ -108,7 +108,7 @@ export class Encryption {
     const wanted = settingOf(inputs.encryptNetworks, old) === true;
     const change = await this.plan(swarm, wanted, await this.stored.namesIn(context.urn, clusterId), context);
     await change.apply().catch((error: unknown) => {
-      // The next run has to look at the networks, even if the file is changed back.
+      // The next run has to check the networks, even if the file is changed back.
       const outputs = { ...old.outputs, encryptNetworks: wanted || undefined, networksToReplace: change.networks };
       throw new IncompleteError(clusterId, outputs, error as Error);
     });
@@ -121,9 +121,9 @@ export class Encryption {
     context: OperationContext,
   ): Promise<Pick<ClusterOutputs, 'encryptNetworks' | 'networksToReplace'>> {
     const isOn = encryptsNetworks(Spec);
-    // Reading the state takes time, so it is only asked if a network of a stack differs.
-    const isOpen = networks.some((network) => stackOf(network) !== undefined && differsFromSetting(network, isOn));
-    const stacks = !isOpen
+    // Reading the state takes time, so the state is only read if a stack's network differs from the setting.
+    const needsState = networks.some((network) => stackOf(network) !== undefined && differsFromSetting(network, isOn));
+    const stacks = !needsState
       ? []
       : await this.stored.namesIn(context.urn, ID).catch((error: unknown) => {
           context.warn(`it is unknown whether the networks of stacks follow encryptNetworks: ${messageOf(error)}`);
@@ -148,17 +148,17 @@ export class Encryption {
     const { spec, networks } = await readNetworks(onManager, context);
     const old = networksToReplace(networks, isOn, stacks);
     if (old.length > 0) await waitForNodeStates(onManager, swarm, context);
-    const look = await readSwarm(onManager, context);
+    const snapshot = await readSwarm(onManager, context);
     const withSetting = (current: SwarmSpec): SwarmSpec => withEncryptionSetting(current, isOn);
-    if (old.length > 0) await assertReplaceable(swarm.name, old, { look, stacks }, onManager, context);
-    const own = look.services.filter(({ Spec }) => isOfStacks(Spec, stacks));
+    if (old.length > 0) await assertReplaceable(swarm.name, old, { snapshot, stacks }, onManager, context);
+    const own = snapshot.services.filter(({ Spec }) => isOfStacks(Spec, stacks));
     const external = networks.filter(
       (one) => !old.includes(one) && isUnencrypted(one) && servicesOn([one], own).length > 0,
     );
     for (const network of isOn ? external : []) context.warn(externalNetworkWarning(network));
     const apply = async (): Promise<void> => {
       const successors = old.map((network) => replacementOf(network, isOn));
-      if (old.length > 0) await replacement.replace(old, successors, look, withSetting);
+      if (old.length > 0) await replacement.replace(old, successors, snapshot, withSetting);
       else if (encryptsNetworks(spec) !== isOn) await replacement.changeSwarm(withSetting);
     };
     return { networks: old.map(({ Name }) => Name).sort(), apply };
@@ -190,14 +190,14 @@ function readNetworks(
 async function assertReplaceable(
   swarm: string,
   networks: readonly ApiNetwork[],
-  { look, stacks }: { look: SwarmSnapshot; stacks: readonly string[] },
+  { snapshot, stacks }: { snapshot: SwarmSnapshot; stacks: readonly string[] },
   onManager: RunOnManager,
   { signal }: OperationContext,
 ): Promise<void> {
   const attachments = networks.some(({ Attachable }) => Attachable)
     ? await onManager(({ api }) => api.tasks({ runtime: ['attachment'] }, { signal }))
     : [];
-  const obstacles = obstaclesTo(networks, look, stacks, attachments);
+  const obstacles = obstaclesTo(networks, snapshot, stacks, attachments);
   if (obstacles.length === 0) return;
   throw new StepError({
     machine: swarm,

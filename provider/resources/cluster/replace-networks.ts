@@ -24,7 +24,7 @@ import { type OperationContext } from '../../protocol/resource';
 import { isConnected, removeIfFree } from '../stack/networks';
 
 export class NetworkReplacement {
-  /** @param swarm its name, and the seconds for a network to be removed or created */
+  /** @param swarm the swarm's name, and the time limit for removing or creating a network */
   constructor(
     private readonly onManager: RunOnManager,
     private readonly swarm: { name: string; limitSeconds: number },
@@ -32,20 +32,21 @@ export class NetworkReplacement {
   ) {}
 
   /**
-   * Replaces networks by others of the same names. If that fails, the services are resumed on the networks as they are.
-   * @param change of the swarm's spec, which is stored together with the record of this work
+   * Replaces networks by new networks with the same names. After a failure, the services resume on whichever networks
+   * exist.
+   * @param change changes the swarm's spec, in the same update that records the replacement for an interrupted run
    */
   async replace(
     old: readonly ApiNetwork[],
     networks: NetworkRequest[],
-    look: SwarmSnapshot,
+    snapshot: SwarmSnapshot,
     change: (spec: SwarmSpec) => SwarmSpec,
   ): Promise<void> {
-    const services = servicesOn(old, look.services);
-    const record = { networks, replicated: [...fullyReplicatedServices({ ...look, services })] };
+    const services = servicesOn(old, snapshot.services);
+    const record = { networks, replicated: [...fullyReplicatedServices({ ...snapshot, services })] };
     await this.changeSwarm((spec) => withRecord(change(spec), record));
     try {
-      await this.pause(services, look);
+      await this.pause(services, snapshot);
       await this.remove(old);
     } finally {
       await this.finish(record);
@@ -70,18 +71,19 @@ export class NetworkReplacement {
     );
   }
 
-  private async pause(services: readonly ApiService[], look: SwarmSnapshot): Promise<void> {
+  private async pause(services: readonly ApiService[], snapshot: SwarmSnapshot): Promise<void> {
     if (services.length === 0) return;
     const { onManager, context } = this;
     const names = services.map(({ Spec }) => Spec.Name).sort();
     context.info(`pausing ${names.join(', ')}`);
-    await hold(onManager, servicesToHold({ ...look, services }), context);
+    await hold(onManager, servicesToHold({ ...snapshot, services }), context);
     const networkNames = Object.fromEntries((await this.networks()).map(({ Id, Name }) => [Id, Name]));
     const pause = (spec: ServiceSpec): ServiceSpec => paused(spec, networkNames);
     for (const { ID } of services.filter(({ Spec }) => isJob(Spec.Mode))) {
       await changeService(onManager, ID, context, pause);
     }
-    // Swarm would let the ingress network go earlier, but a node with a container on it then never gets the new one.
+    // Swarm could remove the ingress network before the containers have stopped. But a node that still has a container on
+    // the old network never gets the new network.
     await stopServices(onManager, names, context, pause);
   }
 
@@ -105,8 +107,8 @@ export class NetworkReplacement {
     try {
       await this.waitUntilRestored(new Set(replicated));
     } finally {
-      // Jobs come last, as they run at once and may need a database. A service that fails must not keep the record:
-      // every later run would wait for it here, before its stack could be fixed.
+      // Jobs come last, as they run at once and may need a database. The record is removed even if a service fails.
+      // Otherwise every later run would wait here for that service, and never get to the stack that fixes it.
       await this.resume(jobs);
       await release(this.onManager, ({ service }) => replicated.includes(service.ID), this.context);
       await this.changeSwarm((spec) => withRecord(spec, undefined));
@@ -129,8 +131,8 @@ export class NetworkReplacement {
   }
 
   /**
-   * Updates each node without a change. Swarm connects a node to a new ingress network only then, or with its next task,
-   * and until then it refuses connections to published ports (swarmkit, manager/allocator/network.go).
+   * Sends an empty update for each node. Swarm connects a node to a new ingress network only when the node is updated or
+   * gets a task. Until then, the node refuses connections to published ports (swarmkit, manager/allocator/network.go).
    */
   private async attachNodes(): Promise<void> {
     const { signal } = this.context;
@@ -153,16 +155,19 @@ export class NetworkReplacement {
     await waitForReplicas(wait, this.onManager, this.context, (seen) => judgeRestored(seen, replicated));
   }
 
-  /** A deployment that follows must not stop a job halfway. It also decides what becomes of one that fails. */
+  /**
+   * Waits for the jobs, so that the next deployment doesn't stop a job halfway. A failed job is only a warning here, as
+   * that deployment handles it.
+   */
   private async waitForJobs(jobs: readonly ApiService[]): Promise<void> {
     const deadline = Date.now() + DEFAULT_CONVERGE_SECONDS * 1000;
     const wait = { step: 'the jobs to end', intervalMs: 500 };
     const incomplete = await pollUntilDone(wait, this.context, async (): Promise<Observation<ServiceConvergence[]>> => {
       const { services, tasks, nodes } = await readSwarm(this.onManager, this.context);
       const current = services.filter(({ ID }) => jobs.some((job) => job.ID === ID));
-      const open = judgeConvergence(current, tasks, nodes).services.filter(({ converged }) => !converged);
-      const running = open.filter(({ failed }) => !failed).map(({ name }) => name);
-      return running.length === 0 || Date.now() > deadline ? { done: open } : { pending: running.join(', ') };
+      const unfinished = judgeConvergence(current, tasks, nodes).services.filter(({ converged }) => !converged);
+      const running = unfinished.filter(({ failed }) => !failed).map(({ name }) => name);
+      return running.length === 0 || Date.now() > deadline ? { done: unfinished } : { pending: running.join(', ') };
     });
     for (const { name, line, errors } of incomplete) {
       const fix = `see its log: ${inspectCommand('logs', environmentOf(this.context.urn), name)}`;

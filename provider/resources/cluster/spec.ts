@@ -8,8 +8,8 @@ import { type Existing, type PreviewInputs, type WithUnknowns } from '../../prot
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
 /**
- * Returns the settings that a run sets: the declared ones, and the defaults of those that were declared before. All
- * others stay as they are in the swarm.
+ * Returns the declared settings, plus the default of each setting that was removed from the declaration. Settings that
+ * were never declared stay as they are in the swarm.
  */
 export function settingsToApply(declared: ClusterSpec = {}, formerly: ClusterSpec = {}): ClusterSpec {
   const named = (spec: ClusterSpec): [string, unknown][] =>
@@ -18,7 +18,7 @@ export function settingsToApply(declared: ClusterSpec = {}, formerly: ClusterSpe
   return Object.fromEntries([...defaults, ...named(declared)]) as ClusterSpec;
 }
 
-/** Returns all settings after a run, as far as they are known before it. A swarm that isn't in the state is taken for new. */
+/** Predicts all settings after the run. A swarm that isn't in the state is assumed to have the defaults. */
 export function expectedSpec(
   declared: PreviewInputs<ClusterInputs>['spec'],
   old?: Existing<ClusterInputs, ClusterOutputs>,

@@ -4,7 +4,10 @@ import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type MachineFacts } from './facts';
 import { changedDaemonKeys, type PlannedEngine } from './plan';
 
-/** Lists a restart, and the settings of daemon.json that would be lost. Values aren't shown: a proxy has a password. */
+/**
+ * Lists the harms: a restart of Docker, and settings of daemon.json that would be lost. Values aren't shown, as a proxy's
+ * address may contain a password.
+ */
 export function engineHarms(name: string, { plan, daemon }: PlannedEngine, facts: MachineFacts): Harm[] {
   const harm = (effect: string, keep: string): Harm => ({ entry: `node ${name}`, effect, keep: [keep] });
   const found = typeof facts.daemonFile === 'object' ? facts.daemonFile : {};

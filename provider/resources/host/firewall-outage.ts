@@ -55,7 +55,10 @@ export async function postponeRules(
   return { ...old.outputs, appliedRules: applied.filter(isKept), isPending: true };
 }
 
-/** Without the policy `drop`, the firewall only closes the swarm's own ports. */
+/**
+ * True if a rule opens a port that the host's firewall would otherwise close. Without the policy `drop`, the firewall
+ * closes only the swarm's own ports.
+ */
 function opensProgram(rule: PortRule, { firewall }: HostInputs): boolean {
   if (firewall?.policy === 'drop' || rule.port === undefined) return true;
   return Object.entries(swarmPorts(firewall?.dataPathPort ?? DATA_PATH_PORT)).some(([protocol, numbers]) =>

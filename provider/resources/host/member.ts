@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { containsUnknown, UNKNOWN, type Unknown } from '../../../core/state/values';
 import { type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
-import { type LookedAt, type PreflightMachine } from '../preflight/properties';
+import { type FoundMachine, type PreflightMachine } from '../preflight/properties';
 import { type MemberHost } from './member';
 import { type HostInputs } from './properties';
 
@@ -16,7 +16,7 @@ import { type HostInputs } from './properties';
  */
 export function membersAmong(
   machines: WithUnknowns<PreflightMachine[]>,
-  found: WithUnknowns<Record<string, LookedAt>>,
+  found: WithUnknowns<Record<string, FoundMachine>>,
 ): MemberHost[] | Unknown {
   if (machines === UNKNOWN || found === UNKNOWN) return UNKNOWN;
   const members = machines.map((machine) => {

@@ -41,9 +41,9 @@ import { sshKeys } from './ssh-keys';
 const firewallFunctions = firewallPaths + rulesUnits;
 
 export interface Part {
-  /** Begins the paths of its settings. */
+  /** The first segment of the paths of the part's settings, such as `sysctl` in `sysctl.vm.max_map_count`. */
   name: string;
-  /** Sets up the part, in this order. */
+  /** The scripts that set up the part, in the order in which they run. */
   setupScripts: HostScript[];
   /** Script that reads the current settings; runs after inspect/begin.sh, with the variables of the setup. */
   inspectScript: string;

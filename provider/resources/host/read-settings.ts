@@ -13,7 +13,7 @@ export interface HostState {
 }
 
 /** Timeout in seconds: on a busy small board each process is slow, and so may be network folders. */
-const LOOK_SECONDS = 120;
+const INSPECT_SECONDS = 120;
 
 /** Reads the settings with one command, which changes nothing. @throws StepError if that fails */
 export async function readSettings(
@@ -21,8 +21,8 @@ export async function readSettings(
   parts: readonly Part[],
   signal: AbortSignal,
 ): Promise<HostState> {
-  const { command, stdin } = hostCall(ssh.machine, inspectScripts(parts), LOOK_SECONDS);
-  const output = await ssh.run('checking the host', command, { stdin, timeoutSeconds: LOOK_SECONDS + 60, signal });
+  const { command, stdin } = hostCall(ssh.machine, inspectScripts(parts), INSPECT_SECONDS);
+  const output = await ssh.run('checking the host', command, { stdin, timeoutSeconds: INSPECT_SECONDS + 60, signal });
   return parseSettings(output);
 }
 

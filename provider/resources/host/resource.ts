@@ -140,7 +140,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     return hostname !== undefined;
   }
 
-  /** A machine that is off, and can't be told that a node leaves, mustn't keep that node from leaving. */
+  /** A machine that is off can't update its list of the other hosts. That must not keep another node from leaving. */
   blocksDeletions(inputs: PreviewInputs<HostInputs>): boolean {
     return this.isRequiredByOthers(inputs);
   }

@@ -111,11 +111,11 @@ async function errorAfterJoin(
   context: OperationContext,
 ): Promise<Error> {
   const { clusterId, name, address, role, availability = 'active' } = inputs;
-  const look = { ...context, signal: AbortSignal.timeout(CHECK_TIMEOUT_MS) };
+  const limited = { ...context, signal: AbortSignal.timeout(CHECK_TIMEOUT_MS) };
   try {
-    const machine = await access.connect(inputs, look);
-    const { NodeID: nodeId } = (await machine.api.info(look)).Swarm;
-    if (!nodeId || (await swarmIdOf(machine, look)) !== clusterId) return error;
+    const machine = await access.connect(inputs, limited);
+    const { NodeID: nodeId } = (await machine.api.info(limited)).Swarm;
+    if (!nodeId || (await swarmIdOf(machine, limited)) !== clusterId) return error;
     const outputs: NodeOutputs = {
       clusterId,
       name,
@@ -158,14 +158,14 @@ export async function waitForMembership(
     limitSeconds,
     fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${name}, then run this again`,
   };
-  const look = async (): Promise<Observation<ApiInfo['Swarm']>> => {
+  const check = async (): Promise<Observation<ApiInfo['Swarm']>> => {
     const { Swarm: swarm } = await api.info({ signal });
     const knowsManagers = Boolean(swarm.Cluster) || (swarm.RemoteManagers ?? []).length > 0;
     const isTrying = ['pending', 'error'].includes(swarm.LocalNodeState) && !knowsManagers;
     return isTrying ? { pending: swarm.Error || swarm.LocalNodeState } : { done: swarm };
   };
   try {
-    return await waitUntil(wait, context, look);
+    return await waitUntil(wait, context, check);
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof StepError) || (await swarmIdOf(machine, context)) !== undefined) throw error;

@@ -43,9 +43,9 @@ export async function prepareDeparture(
 ): Promise<void> {
   if (departure.nodeIds.length === 0) return;
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work, inputs.name);
-  const look = await readSwarm(onManager, context);
+  const snapshot = await readSwarm(onManager, context);
   const policies = run.environment.declaration?.volumePolicies;
-  const services = assertNoVolumeLeaves(look, { ...departure, policies }, context);
+  const services = assertNoVolumeLeaves(snapshot, { ...departure, policies }, context);
   await hold(onManager, services, context);
 }
 
@@ -64,10 +64,10 @@ export async function restorePins(
   const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
   const wait = withDefaultLimits(inputs.limits).readySeconds;
   await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
-    const look = await readSwarm(onManager, context);
-    const joined = look.nodes.filter(({ ID }) => ID === nodeId);
+    const snapshot = await readSwarm(onManager, context);
+    const joined = snapshot.nodes.filter(({ ID }) => ID === nodeId);
     const isJoined = (name: string): boolean => joined.some((node) => isNamed(node, { name }));
-    const returning = statefulServices(look)
+    const returning = statefulServices(snapshot)
       .filter(({ service }) => pinOf(service.Spec)?.hostnames.some(isJoined))
       .filter(({ volumes }) => volumes.every((volume) => found.has(volume)))
       .filter(({ service, nodes }) => nodes.length < (pinOf(service.Spec)?.hostnames.length ?? 0))

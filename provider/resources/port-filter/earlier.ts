@@ -1,6 +1,6 @@
 /**
- * The earlier settings that are still in force in a machine's filter, because a run hasn't finished its stacks yet. They
- * are stored on the machine: the deletion of the old resource ends them, and can't change the state of the new one.
+ * The earlier settings that stay in force in a machine's filter until a run has updated its stacks. Deleting the old
+ * resource ends these settings, and a delete can't change the new resource's state. So they are stored on the machine.
  */
 import { EARLIER_RULES_FILE as FILE } from '../../../core/hosts/published-ports';
 import { type SshConnection } from '../../../core/ssh/session';
@@ -8,7 +8,7 @@ import { type FilterState } from '../../run/checked-resources';
 
 const SECONDS = 60;
 
-/** @returns the newest first */
+/** Returns the earlier settings, the newest first. */
 export async function readEarlier(ssh: SshConnection, signal: AbortSignal): Promise<FilterState[]> {
   const command = `[ ! -e ${FILE} ] || cat ${FILE}`;
   const text = await ssh.run('reading its earlier rules for ports', command, { signal, timeoutSeconds: SECONDS });

@@ -1,4 +1,4 @@
-/** Refuses rules for published ports that a node would break when it comes back with its old ones. */
+/** Refuses a change of published ports if a node that is down would expose a port when it returns with its old rules. */
 import { proxiesMeshPorts } from '../../../core/engine/known-faults';
 import { StepError } from '../../../core/errors';
 import { inRanges, portName, type Sources, sourcesOf } from '../../../core/hosts/published-ports';
@@ -16,7 +16,7 @@ export function portsLeftOpen(applied: FilterState, wanted: FilterState, isProxi
   const listed = new Map(applied.ports.map((port) => [portName(port), port]));
   const sourcesBefore = (port: FilteredPort): Sources => {
     const own = listed.get(portName(port));
-    // Without its number, a port of docker-proxy stays open for IPv6.
+    // A port that docker-proxy serves stays open for IPv6 unless the filter lists its number.
     if (!own && (isProxied || port.mode === 'host')) return 'anybody';
     return sourcesOf({ ...port, loopback: own?.loopback }, applied.rules);
   };
@@ -70,7 +70,7 @@ export async function assertOthersCanWait(
     ({ name }) => name !== machine && nodes.get(name.toLowerCase())?.Status.State === 'down',
   );
   for (const other of down) {
-    // A node with a stopped Docker is Down too, but gets its rules.
+    // A node whose Docker is stopped is Down too, but can still get its rules over SSH.
     if ((await connectionFailure(run, other, context)) !== undefined)
       await assertCanWait(run, other.name, { applied, wanted }, context);
   }

@@ -55,9 +55,12 @@ type ExistingFilter = Existing<PortFilterInputs, PortFilterOutputs>;
 const NO_FILTER = { rules: NO_RULES, ports: [] } as unknown as FilterState;
 
 /**
- * A port filter. Pulumi creates and updates it before the stacks, and deletes it after them. So a change that would
- * open or cut off a port which a service may still publish is a replacement: the new filter includes the old settings, and
- * the deletion of the old resource ends them. After a failed release there is no deletion, so the old ports keep their rules.
+ * A port filter. Pulumi creates and updates filters before the stacks, and deletes filters after the stacks. So a change
+ * is a replacement if it would open or cut off a port that a service may still publish.
+ *
+ * For example, `web` moves from port 8080 to 9090, and its rule moves too. The new filter has the rules for both ports.
+ * Pulumi then updates the stack and deletes the old resource, which ends the rule for 8080. After a failed release,
+ * Pulumi deletes nothing, so 8080 keeps its rule.
  */
 export class PortFilterResource implements Resource<PortFilterInputs, PortFilterOutputs> {
   readonly token = 'swarm:index:PortFilter';
@@ -155,7 +158,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const pending = await this.postpone(inputs, appliedOf(old), context);
     if (pending) return pending;
     const ssh = await this.run.access.ssh(inputs, context);
-    // The machine was off when this filter was created, and may have an unknown one.
+    // The machine was off when this resource was created, so the machine may still have a filter that the state lacks.
     if (old.outputs.found === undefined) return this.installAlone(ssh, inputs, context);
     return this.install(ssh, inputs, await readEarlier(ssh, context.signal), context);
   }
@@ -172,7 +175,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     // The members are not known during a refresh, so this only detects changes since the setup.
     const { found } = await readSettings(ssh, [filterPart(inputs, [])], context.signal);
     if (found.publishedPorts === outputs.found) return { ...old, outputs };
-    // Only a replacement ends earlier settings, and the last one may have missed this machine.
+    // Only a replacement ends earlier settings, and the machine may have been off during the last replacement.
     const hasEarlier = (await readEarlier(ssh, context.signal)).length > 0;
     return { ...old, outputs: hasEarlier ? { ...outputs, isPending: true } : { ...outputs, installed: undefined } };
   }
@@ -185,12 +188,12 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const isInUse = getResolved(this.run.environment.members)?.some((member) => member.name === name) ?? false;
     const ssh = await connectForRefresh(this.run, successor ?? inputs, context);
     if (!ssh) {
-      // Nothing would ever remove the rules from a machine that stays in use, so there this has to succeed.
+      // No later run would remove the rules, so the delete has to fail if the machine stays in the environment.
       if (isInUse && !successor) throw this.notRemoved(name, context);
       const next = successor ? ' of earlier releases: run `up --refresh` when it is back' : '';
       context.warn(`the machine can’t be reached, and keeps its rules for published ports${next}`);
     } else if (successor) {
-      // Each failed release has left a resource to delete.
+      // Each failed release leaves an old resource, so Pulumi may delete several filters of this machine at once.
       const mutex = this.run.access.mutexes.get(`port filter of ${name}`);
       await mutex.run(context.signal, () => this.installAlone(ssh, successor, context));
     } else {
@@ -215,15 +218,15 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     if (!settings) return UNKNOWN;
     const members = this.membersFor([settings], inputs.members);
     if (members === undefined || members === UNKNOWN) return members;
-    // The rules are hashed without the members, as they would take time in the square of their number.
+    // The members are hashed separately: generating each machine's rules for all members would take quadratic time.
     return digestOf([filterPart(settings, []).setupScripts.map(({ variables }) => variables), members]);
   }
 
   /**
-   * Lets a change wait for an unreachable machine, so that the stacks can be released.
+   * Postpones the change if the machine can't be reached, so that the stacks can still be released.
    * @param applied the settings that the machine has
-   * @returns undefined if the machine can be reached
-   * @throws StepError if a port that is to be closed would answer on a node when that is back
+   * @returns the outputs of the pending filter; undefined if the machine can be reached
+   * @throws StepError if a node that is down would return with a port open that should be closed
    */
   private async postpone(
     { name, connection, rules, ports }: PortFilterInputs,
@@ -235,7 +238,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const failure =
       this.run.failures.ofMachine(name) ?? (await connectionFailure(this.run, { name, connection }, context));
     if (failure === undefined) {
-      // A new machine has no rules yet, which says nothing about those of the others.
+      // A new machine has no rules yet, so its filter doesn't show which rules the other machines have.
       if (!this.run.firstContact.newMachines.has(name)) await assertOthersCanWait(this.run, name, filters, context);
       return undefined;
     }

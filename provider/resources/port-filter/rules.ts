@@ -1,25 +1,27 @@
 /**
- * Generates the rules for published ports, in a table (nftables) or chains (iptables) of their own. They only drop, and
- * come before the table `filter`, so neither Docker's rules nor those of ufw or firewalld can let a packet past them.
+ * Generates the rules for published ports, in a separate table (nftables) or separate chains (iptables). The rules only
+ * drop packets, and run before the table `filter`, so no rule of Docker, ufw or firewalld can override them.
  *
- * A packet reaches a service in two ways. Docker translates its address and forwards it to `docker_gwbridge`, which only
- * the swarm uses: that finds every published port without a list, and no program of the machine. Or docker-proxy takes
- * the connection, as for IPv6 in host mode: only the number tells such a port from one of the machine's own.
+ * A packet reaches a service in one of two ways. Usually Docker translates its address and forwards it to
+ * `docker_gwbridge`. Only the swarm uses that bridge, so one rule matches all published ports and no other program.
+ *
+ * Otherwise docker-proxy accepts the connection, as for IPv6 in host mode. Such a port looks like the port of any other
+ * program on the machine, so the filter has to list its number.
  */
 import { inRanges, namesPort, type PortRule, type PortRules } from '../../../core/hosts/published-ports';
 import { type FilteredPort } from '../../../core/settings/values';
 import { type Family, ofFamily, SSH_PORT } from '../host/firewall-rules';
 
 export interface Filter {
-  /** Ends the names of its table and chains, so that a successor can be loaded before this filter is removed. */
+  /** Suffix of the names of the table and chains, so that a successor can be loaded before this filter is removed. */
   id: string;
   rules: PortRules;
   ports: readonly FilteredPort[];
   /** Addresses of all nodes. */
   members: readonly string[];
   /**
-   * Settings from before, the newest first, for services that haven't been updated yet. They decide on the ports that no
-   * newer settings name, and keep their ports on loopback closed. Default: none.
+   * Earlier settings, the newest first, for services that haven't been updated yet. They apply to the ports that no newer
+   * settings name. Ports that they bind to loopback stay closed. Default: none.
    */
   earlier?: readonly Settings[];
 }
@@ -32,7 +34,7 @@ const OWN_BRIDGES = [GATEWAY, 'docker0'];
 
 const CHAINS = ['input', 'forward', 'check'] as const;
 
-/** A rule for either tool. All of its conditions have to match. */
+/** A rule for nftables or iptables. All of its conditions have to match. */
 interface Rule {
   chain: (typeof CHAINS)[number];
   verdict: 'return' | 'drop' | 'check';
@@ -60,10 +62,10 @@ function rulesOf({ members, earlier = [], ...own }: Filter): Rule[] {
     ...each('input', 'check', matches(ports)),
     ...each('forward', 'check', [
       { outInterface: GATEWAY },
-      // A service whose network is a bridge has its ports there.
+      // A service on a bridge network publishes its ports through that bridge, not through the gateway.
       ...matches(ports).map((match) => ({ ...match, connection: 'translated' as const })),
     ]),
-    // Established connections get no exception: closing a port also ends those that strangers have open.
+    // Established connections get no exception, so closing a port also cuts off the clients that are connected to it.
     ...each('check', 'return', [{ connection: 'reply' }, { connection: 'related' }]),
     ...each('check', 'drop', matches(ports.filter(({ loopback }) => loopback))),
     ...each(
@@ -110,8 +112,9 @@ function matchOf({ port, protocol }: PortRule): Pick<Rule, 'protocol' | 'port'> 
 }
 
 /**
- * Returns what a filter keeps closed only because it lists it. Services publish their old ports until they are updated,
- * so settings in which this changes have to stay in force until the end of the run.
+ * Returns the policy, and the ports that are closed only because the filter lists their numbers. If this result changes,
+ * the old settings have to stay in force until the end of the run: services publish their old ports until they are
+ * updated.
  */
 export function listedClosures({ rules: { policy, allow }, ports }: Settings): string[] {
   const mayBeOpened = (port: FilteredPort): boolean =>

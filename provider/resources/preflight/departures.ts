@@ -28,8 +28,10 @@ export async function checkDepartures(
     .map(({ name, address = '', connection }) => ({ name, address, connection: { ...connection, ...SHORT_TIMEOUTS } }));
   const onManager: RunOnManager = async (work) => work(await access.liveManager({ managers }, context));
   // This run may be the one that restores quorum. Each node checks again before it leaves.
-  const look = await readSwarm(onManager, context).catch(() => undefined);
-  if (!look) return;
-  const nodeIds = look.nodes.filter((node) => leaving.some(([, machine]) => isAt(node, machine))).map(({ ID }) => ID);
-  assertNoVolumeLeaves(look, { nodeIds, step: 'removing the node', policies: inputs.volumes }, context);
+  const snapshot = await readSwarm(onManager, context).catch(() => undefined);
+  if (!snapshot) return;
+  const nodeIds = snapshot.nodes
+    .filter((node) => leaving.some(([, machine]) => isAt(node, machine)))
+    .map(({ ID }) => ID);
+  assertNoVolumeLeaves(snapshot, { nodeIds, step: 'removing the node', policies: inputs.volumes }, context);
 }

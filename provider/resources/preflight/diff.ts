@@ -6,7 +6,7 @@ import { deepDiff, identityDiff } from '../../run/inputs';
 import {
   knownSettings,
   settingsOf,
-  type LookedAt,
+  type FoundMachine,
   type PreflightInputs,
   type PreflightMachine,
   type PreflightOutputs,
@@ -66,7 +66,7 @@ export function expectedToFind(
   before: PreflightOutputs | undefined,
 ): WithUnknowns<PreflightOutputs['found']> {
   if (machines === UNKNOWN) return UNKNOWN;
-  const found: Record<string, WithUnknowns<LookedAt>> = {};
+  const found: Record<string, WithUnknowns<FoundMachine>> = {};
   for (const machine of machines) {
     if (machine === UNKNOWN || machine.name === UNKNOWN) return UNKNOWN;
     const known = before?.found[machine.name];
@@ -75,7 +75,7 @@ export function expectedToFind(
   return found;
 }
 
-function foundAs(name: WithUnknowns<string>, { found }: PreflightOutputs): LookedAt | undefined {
+function foundAs(name: WithUnknowns<string>, { found }: PreflightOutputs): FoundMachine | undefined {
   return name === UNKNOWN ? undefined : found[name];
 }
 
@@ -90,7 +90,7 @@ function instanceIdsOf(inputs: PreflightInputs | undefined): InstanceIds {
 function machineChanges(
   { name, address, role, connection }: PreviewInputs<PreflightMachine>,
   path: string,
-  before: LookedAt | undefined,
+  before: FoundMachine | undefined,
   ids: InstanceIds,
 ): Changes {
   if (!before) return { [path]: { kind: 'add' } };

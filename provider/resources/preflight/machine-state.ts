@@ -25,7 +25,7 @@ export async function readState(
   const { command, stdin } = scriptCall({ shell: 'sh', text, variables: variables(questions) });
   const sentAt = Date.now() / 1000;
   const output = await ssh.run('checking the machine', command, { stdin, timeoutSeconds: 60, signal });
-  return parseLook(output, { sentAt, answeredAt: Date.now() / 1000 });
+  return parseMachineState(output, { sentAt, answeredAt: Date.now() / 1000 });
 }
 
 function variables({
@@ -47,7 +47,7 @@ function variables({
  * Parses the `key=value` lines of the script.
  * @param times when the command was sent and answered, in seconds since the epoch by the clock of this computer
  */
-export function parseLook(output: string, times: { sentAt: number; answeredAt: number }): MachineState {
+export function parseMachineState(output: string, times: { sentAt: number; answeredAt: number }): MachineState {
   const lines = output.split('\n').map((line) => /^([^=]*)=(.*)$/.exec(line)?.slice(1) ?? ['', '']);
   const values = new Map(lines.map(([key = '', value = '']) => [key, value.trim()]));
   const get = (key: string): string => values.get(key) ?? '';

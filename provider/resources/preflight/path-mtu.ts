@@ -55,10 +55,10 @@ export async function measureMtus(ends: readonly PathEnd[]): Promise<Map<string,
 async function search(from: PathEnd, all: readonly Path[]): Promise<Path[]> {
   const addresses = new Map(all.map(({ to }) => [to.name, to.address]));
   let paths = [...all];
-  for (let round = 0; round < ROUNDS && paths.some(isOpen); round++) {
+  for (let round = 0; round < ROUNDS && paths.some(hasSizesToTry); round++) {
     const sizesOf = (path: Path): number[] => sizesToTry(path).slice(round === 0 ? -1 : 0);
     // The last packet always fits: without its answer, the others weren't lost for their size.
-    const probes = paths.filter(isOpen).flatMap((path) =>
+    const probes = paths.filter(hasSizesToTry).flatMap((path) =>
       [...sizesOf(path), LEAST_MTU].map((size) => ({
         from: from.name,
         to: path.to.name,
@@ -73,9 +73,9 @@ async function search(from: PathEnd, all: readonly Path[]): Promise<Path[]> {
       return [{ ...path, ...narrowed(path, sizesOf(path), lost) }];
     });
   }
-  return paths.filter((path) => !isOpen(path));
+  return paths.filter((path) => !hasSizesToTry(path));
 }
 
-function isOpen(range: MtuRange): boolean {
+function hasSizesToTry(range: MtuRange): boolean {
   return sizesToTry(range).length > 0;
 }

@@ -10,7 +10,7 @@ import { getResolved } from '../../run/inputs';
 export type { PreflightInputs, PreflightMachine } from '../../../core/settings/values';
 
 /** What was found on a machine. */
-export interface LookedAt {
+export interface FoundMachine {
   /** Advertise address, declared or chosen. */
   address: string;
   /** Port of its SSH server inside the network of the machines. Default 22. */
@@ -29,7 +29,7 @@ export interface LookedAt {
 
 export interface PreflightOutputs {
   /** What was found on each machine when it passed, by name. */
-  found: Record<string, LookedAt>;
+  found: Record<string, FoundMachine>;
   /** Settings that the machines were checked for. */
   settings: PreflightSettings;
   /** Set if a refresh found all managers off. The next update checks this first. */
@@ -37,7 +37,7 @@ export interface PreflightOutputs {
 }
 
 /** Records a measured MTU, but not the usual one. Without a measurement, the last known one stays. */
-export function withMeasuredMtu(machine: LookedAt, measured: MeasuredMtu | undefined): LookedAt {
+export function withMeasuredMtu(machine: FoundMachine, measured: MeasuredMtu | undefined): FoundMachine {
   if (!measured) return machine;
   const { mtu, ofInterface } = measured;
   return {

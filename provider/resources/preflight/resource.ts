@@ -33,7 +33,7 @@ import {
   knownSettings,
   settingsOf,
   withMeasuredMtu,
-  type LookedAt,
+  type FoundMachine,
   type PreflightInputs,
   type PreflightMachine,
   type PreflightOutputs,
@@ -118,7 +118,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       return { ...old, outputs: { found, settings, areOff: true } };
     }
     const answering: Candidate[] = [];
-    const checks = Object.entries(found).map(async ([name, before]): Promise<[string, LookedAt]> => {
+    const checks = Object.entries(found).map(async ([name, before]): Promise<[string, FoundMachine]> => {
       const machine = inputs.machines.find((one) => one.name === name);
       if (!machine) return [name, before];
       const connection = { ...machine.connection, ...SHORT_TIMEOUTS };
@@ -133,11 +133,14 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
         return [name, before];
       }
     });
-    const looks = await Promise.all(checks);
+    const results = await Promise.all(checks);
     const { findings, mtus } = await checkConnections(answering, { ...settings, setupOpensPorts: false }, context);
     const warnings = findings.filter(({ severity }) => severity === 'warning');
     this.judge(inputs.machines, warnings, context);
-    const measured = looks.map(([name, look]): [string, LookedAt] => [name, withMeasuredMtu(look, mtus.get(name))]);
+    const measured = results.map(([name, result]): [string, FoundMachine] => [
+      name,
+      withMeasuredMtu(result, mtus.get(name)),
+    ]);
     return { ...old, outputs: { found: Object.fromEntries(measured), settings } };
   }
 
@@ -218,7 +221,7 @@ export class PreflightRefusal extends Error {
  */
 function addressNow(
   { name, address, connection }: PreflightMachine,
-  before: LookedAt,
+  before: FoundMachine,
   { addresses }: MachineState,
   context: OperationContext,
 ): string {
@@ -233,7 +236,7 @@ function addressNow(
 
 function describeState(
   state: MachineState,
-): Pick<LookedAt, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution'> {
+): Pick<FoundMachine, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution'> {
   const { sshPort, kernel: kernelVersion, distribution } = state;
   return {
     ...(sshPort !== undefined && { sshPort }),

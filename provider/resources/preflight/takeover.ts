@@ -1,4 +1,4 @@
-/** Looks at what runs on machines that are new to the environment, before anything on them is changed. */
+/** Inspects the machines that are new to the environment, before anything on them is changed. */
 import { EngineApi } from '../../../core/docker/engine-api';
 import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
@@ -80,9 +80,9 @@ export async function meetMachines(
 }
 
 /**
- * Compares the new machines, and a swarm that is taken over, with what the run is going to do.
- * @param machines all that the environment declares
- * @throws Error if the run would harm what is there, or if that can't be found out
+ * Checks what the run would do to the new machines, and to a swarm that it takes over.
+ * @param machines all machines that the environment declares
+ * @throws Error if the run would harm existing services or settings, or if a machine can't be inspected
  */
 export async function assertCarefulTakeover(
   run: RunParts<'firstContact'>,
@@ -116,7 +116,10 @@ export async function assertCarefulTakeover(
   assertHarmless(harms, 'no machine was changed', context);
 }
 
-/** A machine keeps its host key and address when it is renamed, and its host key and name at a new address. */
+/**
+ * True if a machine has passed preflight before: it has the same host key, and the same name or address. So a machine
+ * that was renamed, or got a new address, is still known.
+ */
 function isKnown({ name, address, connection }: PreflightMachine, before: Before): boolean {
   if (!before) return false;
   const isSame = (old: PreflightMachine): boolean =>
@@ -154,7 +157,10 @@ const OUTSIDE: ApiInfo['Swarm'] = {
   RemoteManagers: null,
 };
 
-/** @throws StepError as the Cluster would, which is only asked after the hosts are set up */
+/**
+ * Makes the cluster's check early, as Pulumi gets to the cluster only after the hosts have been changed.
+ * @throws StepError if the managers can't form one swarm
+ */
 function assertOneSwarm(managers: readonly Newcomer[]): void {
   const candidates = managers.map(({ name, info }): FormationCandidate => ({ name, swarm: info?.Swarm ?? OUTSIDE }));
   const formation = decideFormation(candidates);
@@ -163,7 +169,7 @@ function assertOneSwarm(managers: readonly Newcomer[]): void {
   throw new StepError({ machine: 'preflight', step: 'finding the swarm (no machine was changed)', cause, fix });
 }
 
-/** @throws StepError if the machine is in another swarm, or in one that can't be looked at */
+/** @throws StepError if the machine is in another swarm, or if its swarm can't be inspected */
 function assertComparable(
   { name, info, swarmId }: Newcomer,
   { manager, mayHaveSwarm }: Encounter,

@@ -23,7 +23,7 @@ interface Past {
   tasks: readonly ApiTask[];
 }
 
-/** A failure is a warning, as the stack runs. */
+/** Removes the stack's old images and containers. A failure is only a warning, as the stack's change has succeeded. */
 export async function cleanUpNodes(
   { stack, dropped, tasks }: Past,
   run: RunParts<'access' | 'checked' | 'images'>,
@@ -44,7 +44,8 @@ export async function cleanUpNodes(
       ]),
     );
     const specs = [...services.map(({ Spec }) => Spec), ...records.flatMap((one) => releaseIn(one)?.services ?? [])];
-    // `docker service rollback` can pull the others again.
+    // Keeps previous images for `docker service rollback` only if they were built on the nodes: other images can be
+    // pulled.
     const previous = services.map(({ Spec, PreviousSpec }) => imageOf(PreviousSpec ?? Spec)).filter(isBuiltOnNodes);
     const use: ImageUse = {
       stack,
@@ -57,7 +58,7 @@ export async function cleanUpNodes(
     const labels = nodes.flatMap(({ Spec }) => Object.keys(Spec.Labels ?? {}));
     const outdated = labels.filter((label) => isMissingImageLabel(label) && !current.has(label));
     await labelNodes(onManager, new Map(outdated.map((label) => [label, []])), context);
-    // In a large swarm, most nodes have nothing of a small stack.
+    // Logs in to all nodes only if any node may have an old image: in a large swarm, a small stack runs on few nodes.
     const isAnywhere =
       use.former.some((image) => !use.needed.includes(image)) ||
       tasks.some(({ Spec }) => isBuiltOnNodes(imageOf({ TaskTemplate: Spec })));
@@ -79,7 +80,7 @@ export async function cleanUpNodes(
 async function removeUnusedOn({ api }: ConnectedMachine, use: ImageUse, signal: AbortSignal): Promise<void> {
   const [images, containers] = await Promise.all([api.images({}, { signal }), api.allContainers({}, { signal })]);
   const unused = unusedOn({ images, containers }, use);
-  // As when swarm removes them.
+  // Anonymous volumes are removed with their container, as when swarm removes a container.
   const options = { signal, withVolumes: true };
   await Promise.all(unused.containers.map((id) => api.containerRemove(id, options).catch(ignoreGoneOrInUse)));
   for (const image of unused.images) await api.imageRemove(image, { signal }).catch(ignoreGoneOrInUse);

@@ -1,4 +1,12 @@
-/** Keeps a service that has data from starting on an empty volume after a rename, or a change of its mount. */
+/**
+ * Keeps a service that has data from starting on an empty volume after a rename, or after a change of its mount.
+ *
+ * For example, the stack `shop` is renamed to `store`, so its database would mount `store_data` instead of `shop_data`.
+ * `findSwitches` pairs the two volumes, and the guard checks both on the nodes:
+ * - Only `shop_data` has files: the run is refused.
+ * - `store_data` has files, as after a copy: the run continues, and the database starts on the node with those files.
+ * - Neither has files: the run continues, unless a node can't be asked. That node might have the data.
+ */
 import { commandLine } from '../../../core/command-line';
 import { type ApiService } from '../../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../../core/errors';
@@ -37,7 +45,7 @@ export class DataGuard {
     private readonly stored = new StoredStacks(),
   ) {}
 
-  /** Warns of new volumes in place of old ones. Only the machines know whether these have data. */
+  /** Warns in a preview if a new volume replaces an old volume. A preview can't ask the machines which volumes have data. */
   async warn(news: PreviewInputs<StackInputs>, old: StackInputs | undefined, context: OperationContext): Promise<void> {
     const { name, clusterId } = news;
     if (!isResolved(name) || !isResolved(clusterId)) return;
@@ -59,8 +67,8 @@ export class DataGuard {
   }
 
   /**
-   * @returns the names of other stacks' services that have to make room, as this stack gets their volumes
-   * @throws StepError if a service of this stack, or its successor in another one, would start on an empty volume
+   * @returns the services of other stacks that are no longer declared, and write to volumes that this stack gets
+   * @throws StepError if a service of this stack, or its successor in another stack, would start on an empty volume
    */
   async beforeDeployment(
     inputs: StackInputs,
@@ -70,32 +78,33 @@ export class DataGuard {
     const { name, clusterId } = inputs;
     const wanted = volumesIn(outlineOf(name, inputs.model));
     if (wanted.length + volumesIn(outlineOf(name, old?.model)).length === 0) return [];
-    const look = await readSwarm(this.managerOf(inputs, context), context);
-    const running = outlinesBefore(look, name, old);
-    const own = look.services.filter(({ Spec }) => stackOf(Spec) === name);
+    const snapshot = await readSwarm(this.managerOf(inputs, context), context);
+    const running = outlinesBefore(snapshot, name, old);
+    const own = snapshot.services.filter(({ Spec }) => stackOf(Spec) === name);
     const added = wanted.filter((volume) => !own.some(({ Spec }) => mounts(Spec, volume)));
-    const writers = look.services.filter(
+    const writers = snapshot.services.filter(
       (service) =>
         stackOf(service.Spec) !== name &&
         !this.isDeclared(service) &&
         added.some((volume) => writesTo(service.Spec, volume)),
     );
-    // Reading the state takes time, so it is only asked about stacks that would matter.
+    // An undeclared stack was either removed from the program or deployed by hand, and only the state tells which.
+    // Reading the state takes time, so it is only read if such a stack is involved.
     const suspects = [
       ...this.switchesOf(inputs, running).map(({ from }) => from.stack),
       ...writers.flatMap(({ Spec }) => stackOf(Spec) ?? []),
     ];
-    const isOpen = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
-    const stored = isOpen ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
+    const needsState = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
+    const stored = needsState ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
     const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
     const switches = this.switchesOf(inputs, only(running, isOwn));
     const found = await this.assertFilled(
       switches,
       { stack: name, step: 'deploying it (nothing was changed)' },
-      look,
+      snapshot,
       context,
     );
-    await this.labelLiveCopies(inputs, found, look, context);
+    await this.labelLiveCopies(inputs, found, snapshot, context);
     return writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name);
   }
 
@@ -104,18 +113,18 @@ export class DataGuard {
     const { name, model } = inputs;
     const volumes = [volumesIn(outlineOf(name, model)), Object.values(this.declared).flatMap(volumesIn)];
     if (volumes.some(({ length }) => length === 0)) return;
-    const look = await readSwarm(this.managerOf(inputs, context), context);
-    const running = outlinesBefore(look, name, inputs);
+    const snapshot = await readSwarm(this.managerOf(inputs, context), context);
+    const running = outlinesBefore(snapshot, name, inputs);
     const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
     const switches = this.switchesOf({ name, volumes: policies }, before);
     const found = await this.assertFilled(
       switches,
       { stack: name, step: 'removing it (it keeps running)' },
-      look,
+      snapshot,
       context,
     );
-    await this.labelLiveCopies(inputs, found, look, context);
+    await this.labelLiveCopies(inputs, found, snapshot, context);
   }
 
   private get declared(): StackOutlines {
@@ -133,7 +142,10 @@ export class DataGuard {
     return (work) => this.run.access.onManager(swarm, context, work);
   }
 
-  /** Without a list of all stacks, one that hasn't been checked yet may still be declared. */
+  /**
+   * Returns the stacks in the state. Returns none without a list of all declared stacks, as a stack that Pulumi hasn't
+   * checked yet would look removed.
+   */
   private async storedBeside(clusterId: string, { urn }: OperationContext): Promise<StackOutlines> {
     return this.run.stacks.isCompleteFor(urn) ? this.stored.beside(urn, clusterId) : {};
   }
@@ -167,29 +179,30 @@ export class DataGuard {
   }
 
   /**
-   * Labels the nodes of the volumes that services are about to get, so that they start there, pinned or not.
-   * @param found the nodes of volumes that no service may have had yet
+   * Labels the nodes that have the volumes which services are about to get, so that even unpinned services start there.
+   * @param found the nodes on which the new volumes have files; a volume may not have been mounted yet
    */
   private async labelLiveCopies(
     inputs: StackInputs,
     found: LabelledNodes,
-    look: SwarmSnapshot,
+    snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<void> {
     const isOwn = ({ Spec }: ApiService): boolean => stackOf(Spec) === inputs.name;
     const wanted = Object.entries(this.declared).flatMap(([stack, outline]) =>
       stack === inputs.name ? [] : volumesIn(outline),
     );
-    const going = look.services.filter((service) => isOwn(service) && !this.isDeclared(service));
+    const going = snapshot.services.filter((service) => isOwn(service) && !this.isDeclared(service));
     const volumes = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
       (volume) =>
-        wanted.includes(volume) && !look.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
+        wanted.includes(volume) &&
+        !snapshot.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
     );
     const labels = new Map([
       ...[...found].flatMap(([volume, nodes]) =>
-        liveNodes(volume, look).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
+        liveNodes(volume, snapshot).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
       ),
-      ...volumes.map((volume) => [liveLabel(volume), liveNodes(volume, look)] as const),
+      ...volumes.map((volume) => [liveLabel(volume), liveNodes(volume, snapshot)] as const),
     ]);
     if (labels.size === 0) return;
     await this.run.access.mutexes
@@ -198,7 +211,10 @@ export class DataGuard {
   }
 }
 
-/** Returns the running stacks. A service that is missing, as after a failed deployment, may have data all the same. */
+/**
+ * Returns the running stacks, plus the stored services of `stack`: a service that is missing after a failed deployment
+ * may still have data.
+ */
 function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: StackInputs | undefined): StackOutlines {
   const running = runningOutlines(services.map(({ Spec }) => Spec));
   return stored ? { ...running, [stack]: { ...outlineOf(stack, stored.model), ...ownValue(running, stack) } } : running;
@@ -217,7 +233,10 @@ function fixOf(switches: readonly VolumeSwitch[], context: OperationContext): st
   return `to keep the data, ${switches.map(keepingLine).join(', and ')}; to start empty: ${overrideCommand(context)}`;
 }
 
-/** The fix has to be copied, and names the old stack too. A volume's `name` may be secret. */
+/**
+ * Keeps the names of both stacks, their services and their volume keys unmasked, so that the user can copy the fix. A
+ * volume's `name` is left out, as it may be secret.
+ */
 function revealNames(switches: readonly VolumeSwitch[], context: OperationContext): void {
   const names = switches.flatMap(({ from, to }) => [
     from.stack,

@@ -29,8 +29,8 @@ interface LookUp {
 }
 
 /**
- * Returns the images for all services, by their names in the compose file. A tag is looked up when it is new to the stack.
- * After that, its services keep their image, even if the tag points to a newer one.
+ * Returns the images for all services, by their names in the compose file. A tag is looked up when it is new to the
+ * stack. After that, the tag's services keep their image, even if the tag points to a newer image.
  * @throws StepError if a look-up for `pull` fails
  */
 export async function findImages(
@@ -84,7 +84,11 @@ export async function findImages(
   return images;
 }
 
-/** Returns the images that the data of new services has had under their tags, by the services' names in the compose file. */
+/**
+ * Returns, for each new service on existing data, the image that last wrote the data under the same tag. For example,
+ * `db` with `postgres:latest` is renamed to `database` and keeps its volume. It gets the digest that `db` ran, as today's
+ * `latest` might not read the files.
+ */
 async function inheritedImages(
   api: EngineApi,
   { name, model }: Pick<Deployment, 'name' | 'model'>,
@@ -104,8 +108,9 @@ async function inheritedImages(
 }
 
 /**
- * True if an image may exist only on the nodes, so that `pull` has nothing to look up. A name without a registry stands for
- * Docker Hub, which refuses the login for an unknown name, and which a swarm without internet access can't ask.
+ * True if an image may have been built or loaded on the nodes by hand, so that `pull` has nothing to look up. Any failure
+ * counts for Docker Hub, the default registry: it answers an unknown name by refusing the login, and a swarm without
+ * internet access can't reach it.
  * @param image with its digest, if it has ever had one
  */
 function mayBeHandMade(image: string, failure: string): boolean {

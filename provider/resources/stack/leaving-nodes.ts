@@ -1,6 +1,6 @@
 /**
- * Keeps new built images off the nodes that have left the environment file. Such a node gets no image any more, but takes
- * tasks until the end of the run, as Pulumi deletes last.
+ * Keeps tasks with newly built images off the nodes that were removed from the environment file. Such a node gets no more
+ * images, but accepts tasks until the end of the run, as Pulumi deletes last.
  */
 import { type ServiceSpec } from '../../../core/docker/types';
 import { addressOf, hostnameOf, isStaleJoin } from '../../../core/swarm/membership/nodes';
@@ -11,7 +11,10 @@ import { markImageMissing } from '../../../operations/images/labels';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
 
-/** Labels these nodes as lacking the images. @returns the ids of the nodes; none if the stack has no built image */
+/**
+ * Labels the leaving nodes as lacking the new images.
+ * @returns the ids of the leaving nodes; none if the stack has no built image
+ */
 export async function labelLeavingNodes(
   specs: readonly ServiceSpec[],
   { nodes, tasks }: StackView,

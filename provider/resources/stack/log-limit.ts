@@ -18,8 +18,9 @@ const NODE_SECONDS = 5;
 type LimitLogs = (spec: ServiceSpec, before: StackView) => ServiceSpec;
 
 /**
- * Returns the function that adds the limit, if services need it. A service's settings replace the default of every engine,
- * so the limit is only added if no engine has a default of the user's. While that is unknown, services keep what they have.
+ * Returns a function that adds the log limit to a service, if needed. A service's log settings override those of the
+ * engine, so the limit is only added if the user has configured logging on no engine. If an engine can't be asked,
+ * services keep their current settings.
  */
 export async function logLimiter(
   { services }: StackModel,

@@ -91,8 +91,8 @@ async function list(api: EngineApi, signal: AbortSignal): Promise<Record<'config
 }
 
 /**
- * Removes old versions of configs and secrets. Swarm refuses to remove those that a task still uses; they stay. So do
- * external ones and those of `docker stack deploy`, although they have the stack's label: nothing could make them again.
+ * Removes old versions of configs and secrets, except for versions that a task still uses. External objects and objects
+ * made by `docker stack deploy` stay even if they have the stack's label, as they couldn't be created again.
  * @param objects the versions that stay
  */
 export async function removeUnused(

@@ -9,12 +9,12 @@ import { listServices, nameInStack, type ServicesView } from '../../../operation
 
 const NETWORK = 'network ';
 
-/** Returns the key of a network among those of the services. No service can have such a name. */
+/** Returns the key of a network's fingerprint. The key contains a space, so it can't be the name of a service. */
 export function networkKey({ Name }: Pick<ApiNetwork, 'Name'>): string {
   return `${NETWORK}${Name}`;
 }
 
-/** Returns the network name of such a key; undefined for the key of a service. */
+/** Returns the network name in a key from {@link networkKey}; undefined for the key of a service. */
 export function networkOf(key: string): string | undefined {
   return key.startsWith(NETWORK) ? key.slice(NETWORK.length) : undefined;
 }
@@ -41,7 +41,7 @@ export async function observeStack(
   return Object.fromEntries(prints.sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-/** A move or a drain changes a service's marks, which is no drift. The loss of its pin is. */
+/** Returns a service's fingerprint without the marks that a volume move or a drain sets. A lost pin does count as drift. */
 function declaredPrint(spec: ServiceSpec, networkNames: ServicesView['networkNames']): Fingerprint {
   const print = fingerprintService(withoutMarks(spec), networkNames);
   return pinOf(spec)?.kind === 'pinned' ? { ...print, pinned: 'true' } : print;

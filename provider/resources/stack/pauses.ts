@@ -16,7 +16,10 @@ import { type StackInputs, type StackOutputs } from './properties';
 
 type Before = Existing<StackInputs, StackOutputs>;
 
-/** With `startFirst`, a port of the routing mesh counts like a site. */
+/**
+ * Returns a line for each service whose update pauses a site. With `startFirst`, a port of the routing mesh counts as a
+ * site.
+ */
 export function pauseLines(
   news: PreviewInputs<StackInputs>,
   old: Before,
@@ -54,7 +57,8 @@ export function pauseLines(
   return Object.entries(model.services).flatMap(([name, service]) => {
     const urls = ownValue(sites, name);
     if (!urls && !(startFirst && hasMeshPort(service))) {
-      // Nobody expects a pause of a service with several tasks.
+      // Even without a site, says if all tasks stop at once: users expect a rolling update of a service with several
+      // tasks.
       return whyHalted(name, service) ?? [];
     }
     if (isSecret(['services', name, 'depends_on'])) return [];
@@ -83,7 +87,10 @@ function losesRollingUpdate(service: ServiceModel, model: StackModel): boolean {
   return !isAwayDuringUpdate(service) && writtenOnNode(service, model).length > 0;
 }
 
-/** True if a service has ports in the routing mesh before and after, and other ones; see `breaksMeshPorts`. */
+/**
+ * True if a service's ports in the routing mesh change, and it has such ports both before and after; see
+ * `breaksMeshPorts`.
+ */
 function changesMeshPorts(before: ServiceModel | undefined, after: ServiceModel): boolean {
   const [old, next] = [before, after].map((service) => {
     const inMesh = (service?.ports ?? []).filter(({ mode }) => mode === 'ingress');
@@ -144,7 +151,7 @@ function restartedServices(
   return new Set(restarted.map(([name]) => name));
 }
 
-/** Returns the services that one depends on, directly or through others. */
+/** Returns the services that the service `name` depends on, directly or indirectly. */
 function neededBy(name: string, { services }: StackModel): Set<string> {
   const needed = new Set([name]);
   // The loop also visits the names that it adds.

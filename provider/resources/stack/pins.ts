@@ -38,9 +38,9 @@ export async function pinServices(
 ): Promise<Omit<PinPlan, 'refusals'>> {
   if (localNames(stack.specs.flatMap(volumeMounts)).length === 0) return { specs: [...stack.specs], placements: [] };
   return run.access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
-    const look = await readSwarm(onManager, context);
-    const copies: Copies = needsCopies(stack, look) ? await findCopies(run, look.nodes, context) : new Map();
-    const { specs, placements, refusals } = planPins(stack, look, copies);
+    const snapshot = await readSwarm(onManager, context);
+    const copies: Copies = needsCopies(stack, snapshot) ? await findCopies(run, snapshot.nodes, context) : new Map();
+    const { specs, placements, refusals } = planPins(stack, snapshot, copies);
     if (refusals[0]) throw refusalError(stack.name, refusals[0], environmentOf(context.urn));
     const added = placements.filter(({ running }) => !running || !pinOf(running.Spec));
     for (const { spec, volumes, nodes } of added) {
@@ -50,7 +50,7 @@ export async function pinServices(
     const names = new Set(added.map(({ spec }) => spec.Name));
     await hold(
       onManager,
-      servicesToHold(look).filter(({ service }) => names.has(service.Spec.Name)),
+      servicesToHold(snapshot).filter(({ service }) => names.has(service.Spec.Name)),
       context,
     );
     await labelNodes(onManager, labelsOf(specs, placements), context);

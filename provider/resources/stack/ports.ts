@@ -40,7 +40,7 @@ export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secr
   return { ports, rules: getResolved(portRules) as Exposure['rules'] };
 }
 
-/** Returns a line for each port that becomes open to all, stops being so, or is new and of no use from outside. */
+/** Returns a line for each port that becomes open to all, is no longer open to all, or is new and closed to all. */
 export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths: Secrets): string[] {
   const before: Exposure = old ? exposureOf(old) : { ports: [] };
   const after = exposureOf(news, secretPaths);
@@ -64,7 +64,7 @@ export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths
   ];
 }
 
-/** Lists the ports on loopback that the stack didn't have so before. */
+/** Lists the ports that the stack newly binds to loopback. */
 export function newLoopbackPorts(old: Inputs | undefined, news: Inputs): ServicePort[] {
   const onLoopback = (inputs: Inputs): ServicePort[] => exposureOf(inputs).ports.filter(({ loopback }) => loopback);
   const before = new Set(old ? onLoopback(old).map(portName) : []);
@@ -115,7 +115,7 @@ export function assertFiltered(
 
 function mayClose(filter: FilterState, port: ServicePort, isProxied: boolean): boolean {
   const isListed = filter.ports.some((one) => one.loopback && portName(one) === portName(port));
-  // Without its number, a port of docker-proxy stays open for IPv6.
+  // A port that docker-proxy serves stays open for IPv6 unless the filter lists its number.
   if (isListed || isProxied || port.mode === 'host') return isListed;
   return sourcesOf({ ...port, loopback: undefined }, filter.rules).length === 0;
 }

@@ -37,7 +37,8 @@ export async function removeStack(
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
   const dropped = await onManager(async (manager) => {
-    // A destroy leaves nothing behind, and any version of the proxies can read their certificates.
+    // Records which images wrote the stack's data, for later services. A destroy must leave no such record, and the
+    // proxies need none: any version can read their certificates.
     if (run.checked.isUpdate && stack !== HTTPS_STACK) await handOverDataImages(manager.api, stack, context.signal);
     await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
@@ -54,13 +55,13 @@ export async function removeStack(
   const begun = Date.now();
   const check = async (): Promise<Observation<Held[]>> => {
     const found = await onManager((manager) => removeNetworks(manager, stack, context));
-    // A stack that waits for this removal can't leave a network before it ends. Its own deployment removes the network.
+    // A stack that waits for this removal can't leave the network yet. That stack's deployment removes the network later.
     const later = found.held.filter(
       ({ holder }) => holder !== undefined && run.handOver.waitsForRemovalOf(holder, stack),
     );
     const held = found.held.filter((one) => !later.includes(one));
     const needed = later.filter(
-      ({ holder, network }) => holder === HTTPS_STACK && isAmong(network, run.stacks.claimsSoFar),
+      ({ holder, network }) => holder === HTTPS_STACK && isClaimed(network, run.stacks.claimsSoFar),
     );
     for (const one of needed) await disconnect(one, onManager, context);
     const left = [...found.left, ...needed.map(({ network }) => network.Name)];
@@ -77,7 +78,7 @@ export async function removeStack(
   } catch (error) {
     context.warn(messageOf(error));
   }
-  // A successor is about to start, most likely with the same images.
+  // The images stay if the stack has a successor, which is about to start and most likely needs them.
   if (run.checked.isUpdate && !run.handOver.hasSuccessor(stack))
     await cleanUpNodes({ stack, dropped, tasks }, run, onManager, context);
 }
@@ -90,7 +91,7 @@ interface Held {
 }
 
 /** True if another stack gets the name or a subnet of this network. */
-function isAmong({ Name, IPAM }: ApiNetwork, claims: ReadonlySet<string>): boolean {
+function isClaimed({ Name, IPAM }: ApiNetwork, claims: ReadonlySet<string>): boolean {
   const subnets = (IPAM?.Config ?? []).map(({ Subnet = '' }) => `subnet ${Subnet}`);
   return [`network ${Name}`, ...subnets].some((claim) => claims.has(claim));
 }
@@ -104,9 +105,9 @@ function disconnect({ network, service }: Held, onManager: RunOnManager, context
 }
 
 /**
- * Removes the networks of removed stacks that the services of a deployed stack were the last to use. The proxies are only
- * on the networks of their sites, so for them the stack may also have gone in an earlier run.
- * @param before the services of the stack before its deployment
+ * Removes the networks that removed stacks left behind because `stack` still used them. Only stacks that this run removed
+ * count. For the proxies, stacks removed in earlier runs count too, as the proxies join only the networks of their sites.
+ * @param before the services of `stack` before its deployment
  */
 export async function removeAbandonedNetworks(
   stack: string,

@@ -1,6 +1,7 @@
 /**
- * Finds the stacks that an environment has deployed. Pulumi tells a provider of a removed stack only when it deletes it: at
- * the end of a run, and never in a preview. On the swarm, it looks like one that was deployed by hand.
+ * Reads from the state which stacks an environment has deployed. Pulumi shows a removed stack to the provider only to
+ * delete it: at the end of a run, and never in a preview. On the swarm, a removed stack looks like a stack that was
+ * deployed by hand.
  */
 import { stackEncoding } from '../../../core/state/stack-encoding';
 import { environmentOf } from '../../../core/state/urn';
@@ -13,7 +14,10 @@ export class StoredStacks {
 
   constructor(private readonly read = exportState) {}
 
-  /** Returns the stacks of a swarm that have the same kind of parent as this one. A program may have others of its own. */
+  /**
+   * Returns the swarm's stacks that have the same type of parent as the stack `urn`. That leaves out the stacks that a
+   * program declares elsewhere.
+   */
   async beside(urn: string, clusterId: string): Promise<StackOutlines> {
     const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));
     const stacks = resources.flatMap(({ urn: other = '', inputs = {} }) => {

@@ -20,17 +20,19 @@ export interface Surveyed {
   root: Cursor;
   /** Timeout in seconds for another stack to release a port or volume, if this run changes or removes that stack. */
   limitSeconds: number;
-  /** The ports on loopback that it is to publish for the first time. Default: none. */
+  /** The ports that the stack newly binds to loopback. Default: none. */
   loopbackPorts?: readonly ServicePort[];
+}
+
+interface Target {
+  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices'>;
+  swarm: SwarmTarget;
 }
 
 /** @throws StepError with all causes */
 export async function assertDeployable(
   { name, model, root, limitSeconds, loopbackPorts = [] }: Surveyed,
-  {
-    run,
-    swarm,
-  }: { run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices'>; swarm: SwarmTarget },
+  { run, swarm }: Target,
   context: OperationContext,
 ): Promise<void> {
   const wait = {

@@ -30,7 +30,10 @@ export function pullChanges(before: Before, news: Pull): Diff['changes'] {
   return news.pull !== undefined && news.pull !== before.inputs.pull ? { pull: { kind: 'update' } } : {};
 }
 
-/** Lists all tags for `pull`; else the tags of failed services without data, as a newly pushed image may be the fix. */
+/**
+ * Lists the tags to look up again. With a new `pull`, these are all tags. Otherwise they are the tags of failed services,
+ * as a newly pushed image may be the fix, except for tags that a service with data uses.
+ */
 export function tagsToLookUp(before: Before, { model, pull }: Pull & { model: StackModel }): string[] {
   const isLookedUp = (users: TagUsers): boolean =>
     isPullAsked(before, { pull }) || (hasFailed(users, before) && users.withData.length === 0);
@@ -40,8 +43,11 @@ export function tagsToLookUp(before: Before, { model, pull }: Pull & { model: St
 }
 
 /**
- * Returns the image that each service runs without a look-up, for the tags that the stack runs already. The services of
- * a tag get the same image, preferably that of a service with data. Only two services with data can keep different ones.
+ * Returns the image that each service keeps if its tag isn't looked up. Services with the same tag share one image,
+ * preferably the image of a service with data. A service with data always keeps its own image.
+ *
+ * For example, `db` has a volume and runs `postgres:17` at digest A. A new job `dump` with the same tag gets A too,
+ * although the tag now points to B. A second database that already runs B keeps B.
  * @param imageOf returns the image that a service has had so far
  */
 export function keptImages(model: StackModel, imageOf: (service: string) => string | undefined): Map<string, string> {
@@ -65,7 +71,10 @@ export function deployedImage(deployed: StackOutputs['deployed'], service: strin
   return deployed[service]?.image as string | undefined;
 }
 
-/** Returns a line for each service whose image may change, or stays, for another reason than its line in the file. */
+/**
+ * Returns the preview's lines on images that the compose file doesn't explain: for `pull`, after a failure, or for a
+ * shared tag.
+ */
 export function tagLines(
   before: Before,
   news: PreviewInputs<StackInputs>,

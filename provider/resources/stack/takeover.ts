@@ -10,8 +10,8 @@ import { type RunParts } from '../../run/run';
 import { type StackInputs } from './properties';
 
 /**
- * @returns true if the swarm has the stack; says what is taken over then
- * @throws Error if the deployment would remove a service of it, or stop its tasks
+ * Returns true if the swarm already runs the stack, and logs which services are taken over.
+ * @throws Error if the deployment would remove one of the running services, or stop its tasks
  */
 export async function takeOverStack(
   run: RunParts<'access' | 'firstContact'>,

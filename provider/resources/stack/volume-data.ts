@@ -41,13 +41,16 @@ export async function findData(
   return { filled, unknown: nodes.filter((node) => !answered.has(node)) };
 }
 
-/** A name may be a template, such as `data-{{.Task.Slot}}`. */
+/** True if a volume on a node has the declared name. The template `data-{{.Task.Slot}}` matches `data-1` and `data-2`. */
 function isCopyOf(volume: string, { Name }: ApiVolume): boolean {
   const parts = volume.split(/\{\{.*?\}\}/).map((part) => part.replaceAll(/[^\w-]/g, '\\$&'));
   return new RegExp(`^${parts.join('.+')}$`).test(Name);
 }
 
-/** A volume counts as filled if its files can't be seen: those of another driver, or without the rights of root. */
+/**
+ * True unless the volume is known to be empty. Files can't be listed if the volume has another driver, or without root's
+ * rights.
+ */
 async function hasFiles({ ssh }: ConnectedMachine, copy: ApiVolume, { signal }: OperationContext): Promise<boolean> {
   if (!isLocal(copy)) return true;
   const command = `find ${quote(copy.Mountpoint)} -mindepth 1 -print -quit`;
