@@ -9,7 +9,8 @@ import type { EnvironmentFile } from './schema';
 /** @param environment name of the environment */
 export function backupProblems({ backup, nodes }: EnvironmentFile, environment: string): Problem[] {
   if (!backup) {
-    const message = 'missing, but this run restores backups; say where they are: repository and password';
+    const message =
+      'missing, but this run restores backups; add this section with the repository and password of the backups';
     return restoreRequest(environment) ? [{ path: 'backup', message }] : [];
   }
   const names = new Set(nodes.map(({ name }) => name));

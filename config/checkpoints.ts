@@ -9,13 +9,15 @@ const MANY_NODES = 100;
 export function checkpointProblems(file: EnvironmentFile): Problem[] {
   const loss = lossAfterKill(file);
   if (file.checkpoints !== false || loss === undefined) return [];
-  return [{ path: 'checkpoints', message: `without them, a run that is killed would lose ${loss}; remove this key` }];
+  return [
+    { path: 'checkpoints', message: `without checkpoints, a run that is killed would lose ${loss}; remove this key` },
+  ];
 }
 
 export function checkpointWarnings(file: EnvironmentFile): Problem[] {
   if (file.checkpoints !== undefined || file.nodes.length < MANY_NODES || lossAfterKill(file)) return [];
   const message =
-    `with ${file.nodes.length} nodes, writing the state after each step takes most of a run; set it to false, or to ` +
+    `with ${file.nodes.length} nodes, writing the state after each step takes most of a run; set it to false for faster runs, or to ` +
     `true to end this warning: ${page('teams.md#many-nodes')}`;
   return [{ path: 'checkpoints', message }];
 }

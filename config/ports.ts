@@ -127,7 +127,7 @@ function unnamedWarnings(
   if (open.length === 0) return [];
   const message =
     `\`policy: drop\` doesn't close published ports, so anybody reaches ${describePorts(open).join(', ')}; set ` +
-    '`publishedPorts: closed` to close what no rule opens, or `publishedPorts: open` to keep it so';
+    '`publishedPorts: closed` to close the ports that no rule opens, or `publishedPorts: open` to keep them open';
   return [{ path: FIREWALL, message }];
 }
 
@@ -160,7 +160,7 @@ function ruleWarning(
   if (meant?.published !== undefined)
     return `names no published port; for ${describePort(meant)}, write ${ruleFor(meant, rule.from?.join(', '))}`;
   if (rule.from && hosts.firewall?.policy !== 'drop')
-    return "names no port of this file's stacks, and a program of the machine stays open to everybody without `policy: drop`";
+    return "names no port of this file's stacks; to limit access to a program on the machine itself, also set `policy: drop`";
   return undefined;
 }
 
@@ -168,9 +168,11 @@ function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | und
   return ports
     .filter((port) => port.isOpenRegistry && port.published !== undefined && isOpenToAll(port, rules))
     .map((port) => {
-      const others = rules?.allow.some((rule) => namesPort(rule, port)) ? ', in place of what opens the port now' : '';
+      const others = rules?.allow.some((rule) => namesPort(rule, port))
+        ? ', in place of the rule that opens the port now'
+        : '';
       const line = `hosts: { firewall: { allow: [${ruleFor(port, 'members')}] } }`;
-      const message = `anybody can pull and push images at ${describePort(port)}; to leave it to the nodes, add \`${line}\`${others}`;
+      const message = `anybody can pull and push images at ${describePort(port)}; to let only the nodes in, add \`${line}\`${others}`;
       return { path: `stacks.${port.stack}`, message };
     });
 }

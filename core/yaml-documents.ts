@@ -70,7 +70,7 @@ function slipIn(text: string, errors: Document['errors'], lineOf: ParsedYaml['li
   if (tab) return slip(tab.pos[0], 'indent with spaces instead of tabs');
   const space = text.indexOf(':\u00a0', first.pos[0]);
   if (space === -1 || space > first.pos[1]) return undefined;
-  return slip(space, 'a no-break space follows the colon, perhaps copied from a web page; use a common space');
+  return slip(space, 'a no-break space follows the colon, perhaps copied from a web page; use an ordinary space');
 }
 
 function isEmpty(contents: unknown): boolean {

@@ -94,7 +94,7 @@ export class MergedSettings {
       throw this.refused('extends', withFix(`${file} is the name of a project or an environment`, fix));
     }
     if (/^(\/|~|\.\.(\/|$))/.test(path.normalize(file))) {
-      const cause = `${file} must be a relative path inside the project's folder, which is all that review and backups have`;
+      const cause = `${file} must be a relative path inside the project's folder, as review and backups include only that folder`;
       throw this.refused('extends', cause);
     }
     const found = read(file);

@@ -29,7 +29,9 @@ export function resolveRoute(path: string, target: string, models: Models): Reso
     const unread = [...models].find(([stack, model]) => typeof model === 'string' && service.startsWith(`${stack}_`));
     if (unread?.[1] === 'invalid') return {};
     if (unread)
-      return { problem: `the services of stack ${unread[0]} depend on outputs; a site needs them in preview` };
+      return {
+        problem: `the services of stack ${unread[0]} depend on outputs of other resources, but the service of a site must be known in the preview`,
+      };
     const names = services.map(({ stack, key }) => `${stack}_${key}`);
     // The usual mistake is to leave out the stack's prefix.
     const meant = names.find((name) => name.endsWith(`_${service}`));
@@ -70,7 +72,7 @@ function serviceProblem({ services }: StackModel, key: string, port: number): st
     return `publishes port ${port}, but the proxies connect to its containers; write port ${outer.target}`;
   }
   if (!Object.hasOwn(services, PROXY_SERVICE)) return undefined;
-  return `shares its stack with a service named ${PROXY_SERVICE}, as the proxies are; rename that service`;
+  return `shares its stack with a service named ${PROXY_SERVICE}, which is also the name of the proxies; rename that service`;
 }
 
 /**

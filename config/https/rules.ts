@@ -32,7 +32,7 @@ export function nameProblems(proxies: Proxies): Problem[] {
     const problemOf = (): string | undefined => {
       if (first !== entry) return `${name} is a name of ${first.site.names[0]} already; remove one of them`;
       if (isIPv4(name) && address !== entry) {
-        return `only one name can be an address, as clients don’t say which they mean; ${address?.name} is one already`;
+        return `only one name of all sites can be an IP address, as clients send no server name for an address; ${address?.name} is one already`;
       }
       const refusal = site.issuer === 'acme' ? acmeRefusal(name, proxies) : undefined;
       return refusal && `${refusal}; set issuer: internal, or give it a certificateFile`;

@@ -36,7 +36,11 @@ export function readSites(https: HttpsEntry, models: Models): Sites {
     const own = readOwnCertificate(entry, names, at);
     problems.push(...own.problems, ...userProblems(entry, at), ...doubledPaths(Object.keys(entry.paths), at));
     if (redirects.length > 0 && isWildcard(name))
-      problems.push({ path: `${at}.redirects`, message: 'can’t lead to a wildcard; move that to the site’s names' });
+      problems.push({
+        path: `${at}.redirects`,
+        message:
+          'can’t redirect to a wildcard; use a plain domain as the site’s key, and list the wildcard under names',
+      });
     warnings.push(...own.warnings);
     if (own.privateKey !== undefined) secrets[FILES.key({ names })] = own.privateKey;
     const site: Site = {

@@ -74,7 +74,7 @@ export function awsPorts(
     },
     warnings: describePorts(keptClosed).map((port) => ({
       path: 'hosts.firewall.allow',
-      message: `the security groups keep ${port} closed in spite of its rule; add it to machines.publish, or set \`publishedPorts: closed\`, with which rules open them too`,
+      message: `the security groups keep ${port} closed in spite of its rule; add it to machines.publish, or set \`publishedPorts: closed\`, so that rules also open the security groups`,
     })),
   };
 }

@@ -70,7 +70,8 @@ const site = z.strictObject({
     .record(path, service)
     .default({})
     .meta({
-      description: 'Services for a path and everything below it. The longest path counts; the service gets it whole.',
+      description:
+        'Services for a path and everything below it. The longest matching path wins. The service gets the full path of the request.',
       examples: [{ '/api': 'shop_api:3000' }],
     }),
   users: z
@@ -130,7 +131,7 @@ export const https = z.strictObject({
     description:
       'Who issues certificates: an ACME server, or an authority of this environment that clients must trust.',
   }),
-  acme: acme.default({}).meta({ description: 'Another ACME server than Let’s Encrypt.' }),
+  acme: acme.default({}).meta({ description: 'An ACME server to use instead of Let’s Encrypt.' }),
   nodes: z
     .array(text)
     .min(1)
@@ -163,7 +164,8 @@ export const https = z.strictObject({
     description: 'Whether the proxies have port 80, for redirects and ACME. With `false`, a stack can publish it.',
   }),
   image: text.default('caddy:2.11').meta({
-    description: 'Image of the proxies: Caddy 2.11.2 or later, or with limits 2.6; with a shell, grep and ip.',
+    description:
+      'Image of the proxies: Caddy 2.11.2 or later, with a shell, grep and ip. Versions from 2.6 on work with limitations.',
     examples: ['registry.example.org/caddy:2.11'],
   }),
 });

@@ -41,5 +41,5 @@ export const image = z.strictObject({
 });
 
 export const imageName = z.string().regex(/^[a-z0-9][a-z0-9_-]*$/, {
-  error: 'an image is called by small letters, digits, dashes and underscores',
+  error: 'an image name consists of lower-case letters, digits, dashes and underscores',
 });

@@ -39,12 +39,12 @@ export const environmentSchema = z.strictObject({
     .union([text, z.array(text)])
     .optional()
     .meta({
-      description: 'Keys of the shared files that this environment doesn’t take. Default: none.',
+      description: 'Keys of the shared files that this environment doesn’t inherit. Default: none.',
       examples: [['stacks.mail', 'backup']],
     }),
   machines: z
     .discriminatedUnion('kind', [umlMachines, existingMachines, virtualBoxMachines, awsMachines])
-    .meta({ description: 'The machines: who creates them. All are of one kind.' }),
+    .meta({ description: 'Where the machines come from. All machines of an environment are of one kind.' }),
   ssh: ssh.default({}).meta({ description: 'How to log in to machines. Settings of a node override these.' }),
   engine: engine.default({}).meta({ description: 'Docker on all machines: source, version and daemon.json.' }),
   registries,
@@ -64,7 +64,7 @@ export const environmentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks show what goes and ask first. ' +
+        'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks list these removals and ask first. ' +
         'So does a `rollback` that gives a service with data an earlier image, and an `up` from a checkout that lacks the deployed commit. ' +
         'Scripts agree with `--yes`. `init` sets it. Default: false.',
       examples: [true],
@@ -83,7 +83,7 @@ export const environmentSchema = z.strictObject({
   images: z.record(imageName, image).default({}).meta({ description: 'Images to build, by name.' }),
   build: build.optional().meta({
     description:
-      'How to build images. Without it, even an empty one, a service that has both `build` and `image` in its compose file is not built.',
+      'How to build images. A service that has both `build` and `image` in its compose file is only built if this section exists; it may be empty.',
   }),
   stacks: z
     .record(stackName, stack)

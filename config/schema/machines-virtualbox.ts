@@ -24,7 +24,7 @@ export const virtualBoxMachines = z
     kind: z.literal('virtualbox'),
     group: z
       .string()
-      .regex(/^[a-z][a-z0-9-]{0,30}$/, { error: 'must be at most 31 small letters, digits and dashes' })
+      .regex(/^[a-z][a-z0-9-]{0,30}$/, { error: 'must be at most 31 lower-case letters, digits and dashes' })
       .default('swarm')
       .meta({
         description:

@@ -5,7 +5,7 @@ export const umlMachines = z
     kind: z.literal('uml'),
     lab: z
       .string()
-      .regex(/^[a-z][a-z0-9]{0,14}$/, { error: 'must be at most 15 small letters and digits' })
+      .regex(/^[a-z][a-z0-9]{0,14}$/, { error: 'must be at most 15 lower-case letters and digits' })
       .default('dev')
       .meta({ description: 'Name of the lab. Labs with different names and subnets can run at the same time.' }),
     subnet: z

@@ -76,7 +76,7 @@ export const stack = z.strictObject({
 });
 
 export const stackName = z.string().regex(/^[a-z0-9][a-z0-9_-]*$/, {
-  error: 'a stack name consists of small letters, digits, dashes and underscores',
+  error: 'a stack name consists of lower-case letters, digits, dashes and underscores',
 });
 
 export type StackEntry = z.output<typeof stack>;

@@ -19,9 +19,9 @@ export const file = text.refine((value) => !VARIABLE.test(value), {
 
 /** Where SSH answers. */
 export const host = text
-  .refine((value) => !value.includes('@'), { error: 'has the user in it; give that by itself, as `user`' })
+  .refine((value) => !value.includes('@'), { error: 'contains a user name; set it separately, as `user`' })
   .refine((value) => !/^(\[.*\]|[^:]+):\d+$/.test(value), {
-    error: 'has the port in it; give that by itself, as `port`',
+    error: 'contains a port; set it separately, as `port`',
   });
 
 /** Values of variables, labels and secrets. YAML reads 1.10 as the number 1.1, so only text is taken. */

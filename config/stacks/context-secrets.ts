@@ -27,7 +27,7 @@ export function contextWarnings(environment: BuiltEnvironment, load: LoadCompose
     .map(([file, { names, places }]) =>
       withFix(
         `image ${names.join(', ')}: the build context includes files with secrets, which may end up in the image`,
-        `images that are built meanwhile keep them, so change those secrets; and add to the end of ${file}:${places.map((place) => `\n    ${patternFor(place)}`).join('')}`,
+        `change those secrets if an image was built with them, and add to the end of ${file}:${places.map((place) => `\n    ${patternFor(place)}`).join('')}`,
       ),
     );
 }

@@ -58,7 +58,7 @@ function contextProblems({ context, dockerfile }: ImageEntry, at: string): Probl
   return 'bytes' in read ? [] : [{ path: `${at}.context`, message: `${file}: ${read.failure}` }];
 }
 
-const BEFORE_STACKS = 'without one, images are built before any stack is deployed';
+const BEFORE_STACKS = 'without a registry, images are built before any stack is deployed';
 
 /** Checks an image without a registry. */
 function onNodesProblems(name: string, { dependsOn }: ImageEntry): Problem[] {
@@ -67,7 +67,7 @@ function onNodesProblems(name: string, { dependsOn }: ImageEntry): Problem[] {
     [
       !isImageReference(name),
       '',
-      'is no name that Docker accepts; put a letter or digit after each dash and underscore',
+      'is not a name that Docker accepts; put a letter or digit after each dash and underscore',
     ],
   ];
   return rules.filter(([isBroken]) => isBroken).map(([, key, message]) => ({ path: `images.${name}${key}`, message }));
@@ -129,7 +129,7 @@ function loginProblems(node: string, connection: ConnectionArgs, at: string): Pr
       (privateKey !== undefined || (usesOpenSsh(connection) && password === undefined)));
   if (logins.every(isUsable)) return [];
   const message =
-    `${node} is logged in to with a password or a key with a passphrase, which don't work for building images; use a key ` +
+    `${node} has a login by password or by a key with a passphrase, and neither works for building images; use a key ` +
     'without a passphrase or an SSH agent (agentSocketPath)';
   return [{ path: at, message }];
 }

@@ -40,5 +40,5 @@ export function withSecretFileFix(message: string, key: string, at: StackInFile)
 }
 
 function orCopy({ environment }: StackInFile): string {
-  return `or copy the file that ${environment} was deployed with; an example or your own would change its passwords`;
+  return `or copy the file that ${environment} was deployed with; an example file or your development file would change the deployed passwords`;
 }

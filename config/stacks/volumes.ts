@@ -39,9 +39,9 @@ export function unpinnedWarnings(
     return unset.map((volume) =>
       root.source.problemAt(
         ['services', name, 'volumes'],
-        `${stack}_${name} fits ${fitting.length} nodes, and on another one its volume ${volume} would be empty; ` +
-          `in the environment file, keep it with its data by ${policyLine(volume, 'pinned')}, ` +
-          `or allow that by ${policyLine(volume, 'disposable')}`,
+        `${stack}_${name} fits ${fitting.length} nodes, and after a move to another node its volume ${volume} would be empty; ` +
+          `in the environment file, keep the service with its data by ${policyLine(volume, 'pinned')}, ` +
+          `or allow an empty volume by ${policyLine(volume, 'disposable')}`,
       ),
     );
   });

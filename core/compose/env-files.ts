@@ -147,7 +147,7 @@ function rawLines({ at, path, raw: isIntended }: EnvFileReference, text: string,
   const joined = text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
   if (joined !== -1)
     at.warn(
-      `${path}:${joined + 1}: a carriage return alone ends no line, so what follows it is no variable; ` +
+      `${path}:${joined + 1}: a carriage return alone doesn’t end a line, so the text after it isn’t read as a variable; ` +
         'save the file with LF or CRLF line endings',
     );
   return reading.variablesIn(at, text, parseEnvFile).map(({ line, ...entry }): ReadLine => {

@@ -128,7 +128,7 @@ function fromSource(source: EngineSource, manager: PackageManager, facts: Softwa
   switch (source.kind) {
     case 'distribution': {
       const own = distribution?.own?.(release);
-      const cause = `${facts.distribution} has no Docker package of its own that is known here`;
+      const cause = `${facts.distribution} has no Docker package of its own that pulumi-swarm knows`;
       const fix = `set engine.source or engine.packages; known distributions: ${supportedByDistribution()}`;
       return own ? { packages: own } : { cause, fix };
     }

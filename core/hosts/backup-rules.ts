@@ -8,7 +8,7 @@ const DAY = '(Mon|Tue|Wed|Thu|Fri|Sat|Sun)';
 /** The part of systemd.time(7) that needs no explanation. */
 export const schedule: Rule = {
   isGood: (text) => new RegExp(`^(hourly|(${DAY}(,${DAY})* )?([01]\\d|2[0-3]):[0-5]\\d)$`).test(text),
-  error: 'must be hourly, or a time such as "03:00", with days before it if not all are meant: "Mon,Thu 03:00"',
+  error: 'must be hourly, or a time such as "03:00", optionally after days of the week: "Mon,Thu 03:00"',
 };
 
 /** Names that Docker accepts for volumes. */

@@ -3,10 +3,16 @@ import { managers, ownConnection } from './connection';
 import { boolean, integer, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
 
-const before = setting(text, 'Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`.', {
-  example: 'mariadb-dump --all-databases > /backup/all.sql',
+const before = setting(
+  text,
+  'Command to run before the backup, such as a dump of a database. Runs with `set -e -o pipefail`.',
+  {
+    example: 'mariadb-dump --all-databases > /backup/all.sql',
+  },
+);
+const after = setting(text, 'Command to run after the backup, even if it has failed.', {
+  example: 'rm /backup/all.sql',
 });
-const after = setting(text, 'Command to run after, even if the backup has failed.', { example: 'rm /backup/all.sql' });
 
 export const volumeBackup = object(
   'VolumeBackup',
@@ -30,9 +36,15 @@ export const folderBackup = object(
 );
 
 export const keep = object('BackupRetention', 'How many backups are kept; older ones are deleted.', {
-  daily: setting(integer, 'Days of which the last backup is kept.', { default: 7, example: 14 }),
-  weekly: setting(integer, 'Weeks of which the last backup is kept.', { default: 5, example: 8 }),
-  monthly: setting(integer, 'Months of which the last backup is kept.', { default: 12, example: 24 }),
+  daily: setting(integer, 'Number of days for which the last backup of the day is kept.', { default: 7, example: 14 }),
+  weekly: setting(integer, 'Number of weeks for which the last backup of the week is kept.', {
+    default: 5,
+    example: 8,
+  }),
+  monthly: setting(integer, 'Number of months for which the last backup of the month is kept.', {
+    default: 12,
+    example: 24,
+  }),
 });
 
 export const backup = {
@@ -45,7 +57,8 @@ export const backup = {
     connection: ownConnection,
     managers: {
       ...managers,
-      description: 'All managers of the swarm, which know whose it is. Default: only the machine itself is asked.',
+      description:
+        'All managers of the swarm, to ask which environment owns it. Default: only the machine itself is asked.',
     },
     limits: { ...limits, description: 'How long to wait, in seconds. Only `installSeconds` is used.' },
     environment: setting(text, 'Name of the environment, which its backups are marked with.'),
@@ -77,7 +90,7 @@ export const backup = {
     ),
     hostKey: setting(
       text,
-      'With `sftp:`, the public host key of the server. Default: as root on the machine knows it.',
+      'With `sftp:`, the public host key of the server. Default: the key in root’s known_hosts on the machine.',
       {
         example: 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIKYRCdlY7/7KqrGZaMzq45R7H/TMinkrfAYyjNTpZ7DZ',
       },
@@ -89,14 +102,17 @@ export const backup = {
     keep: setting(keep, 'How many backups to keep, besides all of the last 48 hours.'),
     pauseSeconds: setting(
       integer,
-      'Longest pause of containers. After it, they go on, and the backup of their volume has failed.',
+      'Longest pause of containers. After this time, the containers are resumed, and the backup of their volume fails.',
       { default: 30, example: 120 },
     ),
     hookSeconds: setting(integer, 'Time limit of each command under `before` and `after`.', {
       default: 3600,
       example: 600,
     }),
-    volumes: setting(map(volumeBackup), 'Volumes to back up, by name. One that no machine has fails the backup.'),
+    volumes: setting(
+      map(volumeBackup),
+      'Volumes to back up, by name. The backup fails if no machine has a listed volume.',
+    ),
     folders: setting(map(folderBackup), 'Folders to back up, by path.'),
     onFailure: setting(text, 'URL that gets a POST request with the reason when a backup has failed.', {
       secret: true,
@@ -104,7 +120,7 @@ export const backup = {
     }),
     onSuccess: setting(
       text,
-      'URL that gets a POST request after each backup without failures, for monitors that tell when it is missing.',
+      'URL that gets a POST request after each backup without failures, for monitors that raise an alarm when the request doesn’t come.',
       { secret: true, example: 'https://hc.example.org/ping/1f0c' },
     ),
   },

@@ -6,7 +6,7 @@ export const sshClient = choice('SshClient', 'The program that logs in to a mach
 const login = {
   client: setting(
     sshClient,
-    'What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or ' +
+    'The SSH client: `openssh` is this computer’s `ssh`, and follows ~/.ssh/config, including for a user, port or ' +
       'key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in.',
     { plain: true },
   ),
@@ -70,7 +70,7 @@ export const firstContact = object(
     host: connection.properties.host,
     port: connection.properties.port,
     client: login.client,
-    user: setting(text, 'User for whom `openssh` reads its configuration. Default: the one that this names.'),
+    user: setting(text, 'User for whom `openssh` reads its configuration. Default: the user in ~/.ssh/config.'),
     knownHostsFile: login.knownHostsFile,
     proxy,
     dialErrorLimit: connection.properties.dialErrorLimit,

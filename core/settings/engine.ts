@@ -68,7 +68,7 @@ export const engine = {
     ),
     version: setting(
       text,
-      'Package version to install and to hold, or how it begins. A change updates one node at a time. Default: the newest ' +
+      'Package version to install and to hold, or a prefix of that version. A change updates one node at a time. Default: the newest ' +
         'at the time of the installation.',
       { example: '28.5' },
     ),

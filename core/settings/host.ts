@@ -185,6 +185,6 @@ export const host = {
   outputs: { found: setting(map(text), 'Actual state of the parts, by setting, such as `sysctl.vm.max_map_count`.') },
   optional: {
     expected: setting(map(text), 'Values that were set, for the settings where a refresh found others.'),
-    told: setting(text, 'Digest of what the host was told of the other hosts.'),
+    told: setting(text, 'Digest of the details of the other hosts with which this host was set up.'),
   },
 } satisfies ResourceDefinition;

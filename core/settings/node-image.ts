@@ -26,7 +26,7 @@ export const nodeImage = {
     extraHosts: setting(list(text), 'Additional hosts for RUN instructions, as `name:address`.'),
     platform: setting(
       text,
-      'Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine.',
+      'Platform of the image, such as linux/arm64. Machines of other platforms do not get the image. Default: the platform of the machine.',
     ),
     bases: setting(
       map(text),
@@ -35,7 +35,7 @@ export const nodeImage = {
     pull: setting(boolean, 'Whether a build pulls base images that the builder has already.', { default: false }),
     rebuild: setting(
       text,
-      'Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images.',
+      'Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images.',
       { example: 'December 2026' },
     ),
     builders: setting(

@@ -9,7 +9,11 @@ export const portRules = object(
   'PortRules',
   'Who may reach the ports that the services of a swarm publish.',
   {
-    policy: setting(oneOf('open', 'closed'), 'Whether strangers reach a published port that no rule names.', plain),
+    policy: setting(
+      oneOf('open', 'closed'),
+      'Whether other machines reach a published port that no rule names.',
+      plain,
+    ),
     allow: setting(list(allowedTraffic), 'Traffic to let in. All rules that match a port add up.', plain),
   },
   ['policy', 'allow'],
@@ -38,7 +42,7 @@ export const portFilter = {
     rules: setting(portRules, 'Who may reach published ports.', plain),
     ports: setting(
       list(filteredPort),
-      'The published ports that are not open to all. The rules also hold for ports that are missing here, but for ' +
+      'The published ports that are not open to all. The rules also apply to unlisted ports, but to ' +
         'those in host mode only over IPv4.',
       plain,
     ),

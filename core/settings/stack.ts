@@ -112,7 +112,7 @@ const unchanged = {
   ),
   profiles: setting(
     list(text),
-    'Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. ' +
+    'Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. ' +
       'Default: those in the variable `COMPOSE_PROFILES` of the stack, else none.',
     { example: ['monitoring'] },
   ),
@@ -131,7 +131,7 @@ const unchanged = {
   ),
   convergeTimeoutSeconds: setting(
     integer,
-    'Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long.',
+    'A deployment fails if no further task starts running for this many seconds. It is also the time limit of a removal.',
     { default: 300, example: 900 },
   ),
 };

@@ -107,7 +107,7 @@ export interface HostFolders {
 
 /** Who may reach the ports that the services of a swarm publish. */
 export interface PortRules {
-  /** Whether strangers reach a published port that no rule names. */
+  /** Whether other machines reach a published port that no rule names. */
   policy: 'open' | 'closed';
   /** Traffic to let in. All rules that match a port add up. */
   allow: AllowedTraffic[];
@@ -127,9 +127,9 @@ export interface FilteredPort {
 
 /** How a volume is backed up. Commands run in a container that uses the volume. */
 export interface VolumeBackup {
-  /** Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`. */
+  /** Command to run before the backup, such as a dump of a database. Runs with `set -e -o pipefail`. */
   before?: string;
-  /** Command to run after, even if the backup has failed. */
+  /** Command to run after the backup, even if it has failed. */
   after?: string;
   /** Whether containers that use the volume are paused while it is read. Without a pause, the files of a database may not fit together. Default: true. */
   pause?: boolean;
@@ -137,19 +137,19 @@ export interface VolumeBackup {
 
 /** How a folder of a machine is backed up. Commands run on the machine, as root. */
 export interface FolderBackup {
-  /** Command to run before, such as a dump of a database. Runs with `set -e -o pipefail`. */
+  /** Command to run before the backup, such as a dump of a database. Runs with `set -e -o pipefail`. */
   before?: string;
-  /** Command to run after, even if the backup has failed. */
+  /** Command to run after the backup, even if it has failed. */
   after?: string;
 }
 
 /** How many backups are kept; older ones are deleted. */
 export interface BackupRetention {
-  /** Days of which the last backup is kept. Default: 7. */
+  /** Number of days for which the last backup of the day is kept. Default: 7. */
   daily?: number;
-  /** Weeks of which the last backup is kept. Default: 5. */
+  /** Number of weeks for which the last backup of the week is kept. Default: 5. */
   weekly?: number;
-  /** Months of which the last backup is kept. Default: 12. */
+  /** Number of months for which the last backup of the month is kept. Default: 12. */
   monthly?: number;
 }
 
@@ -173,7 +173,7 @@ export interface Connection {
   port?: number;
   /** User to log in as. Default: root. */
   user?: string;
-  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  /** The SSH client: `openssh` is this computer’s `ssh`, and follows ~/.ssh/config, including for a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
   client?: SshClient;
   /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
   knownHostsFile?: string;
@@ -205,7 +205,7 @@ export interface Connection {
 
 /** How to log in to machines. */
 export interface Login {
-  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  /** The SSH client: `openssh` is this computer’s `ssh`, and follows ~/.ssh/config, including for a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
   client?: SshClient;
   /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
   knownHostsFile?: string;
@@ -223,9 +223,9 @@ export interface FirstContact {
   host: string;
   /** Port of the SSH server. Default: 22. */
   port?: number;
-  /** What logs in: `openssh` is this computer’s `ssh`, with everything that ~/.ssh/config says, also about a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
+  /** The SSH client: `openssh` is this computer’s `ssh`, and follows ~/.ssh/config, including for a user, port or key that isn’t set here; `built-in` needs no program, and reads no such file. Default: built-in. */
   client?: SshClient;
-  /** User for whom `openssh` reads its configuration. Default: the one that this names. */
+  /** User for whom `openssh` reads its configuration. Default: the user in ~/.ssh/config. */
   user?: string;
   /** File on this computer whose `@revoked` host keys are refused. Default: ~/.ssh/known_hosts. */
   knownHostsFile?: string;
@@ -473,7 +473,7 @@ export interface PortFilterInputs {
   connection: Connection;
   /** Who may reach published ports. */
   rules: PortRules;
-  /** The published ports that are not open to all. The rules also hold for ports that are missing here, but for those in host mode only over IPv4. */
+  /** The published ports that are not open to all. The rules also apply to unlisted ports, but to those in host mode only over IPv4. */
   ports: FilteredPort[];
   /** All hosts, including this one. Default: the machines of the Preflight that this resource depends on. */
   members?: MemberHost[];
@@ -501,7 +501,7 @@ export interface EngineInputs {
   source?: EngineSource;
   /** Packages to install, the engine first. Default: docker-ce, docker-ce-cli and containerd.io, or what the distribution has in their place. */
   packages?: string[];
-  /** Package version to install and to hold, or how it begins. A change updates one node at a time. Default: the newest at the time of the installation. */
+  /** Package version to install and to hold, or a prefix of that version. A change updates one node at a time. Default: the newest at the time of the installation. */
   version?: string;
   /** Content of /etc/docker/daemon.json. Default: the file stays as it is; a newly installed Docker rotates its logs. */
   daemon?: Record<string, unknown>;
@@ -519,7 +519,7 @@ export interface BackupInputs {
   name: string;
   /** How to reach the machine. */
   connection: Connection;
-  /** All managers of the swarm, which know whose it is. Default: only the machine itself is asked. */
+  /** All managers of the swarm, to ask which environment owns it. Default: only the machine itself is asked. */
   managers?: ManagerEndpoint[];
   /** How long to wait, in seconds. Only `installSeconds` is used. */
   limits?: Limits;
@@ -533,23 +533,23 @@ export interface BackupInputs {
   credentials?: Record<string, string>;
   /** With `sftp:`, the private key to log in with. Default: the keys of root on the machine. */
   privateKey?: string;
-  /** With `sftp:`, the public host key of the server. Default: as root on the machine knows it. */
+  /** With `sftp:`, the public host key of the server. Default: the key in root’s known_hosts on the machine. */
   hostKey?: string;
   /** When to back up, in the time of the machine: `03:00`, `Sun 03:00` or `hourly`. Default: 03:00. */
   schedule?: string;
   /** How many backups to keep, besides all of the last 48 hours. */
   keep?: BackupRetention;
-  /** Longest pause of containers. After it, they go on, and the backup of their volume has failed. Default: 30. */
+  /** Longest pause of containers. After this time, the containers are resumed, and the backup of their volume fails. Default: 30. */
   pauseSeconds?: number;
   /** Time limit of each command under `before` and `after`. Default: 3600. */
   hookSeconds?: number;
-  /** Volumes to back up, by name. One that no machine has fails the backup. */
+  /** Volumes to back up, by name. The backup fails if no machine has a listed volume. */
   volumes?: Record<string, VolumeBackup>;
   /** Folders to back up, by path. */
   folders?: Record<string, FolderBackup>;
   /** URL that gets a POST request with the reason when a backup has failed. */
   onFailure?: string;
-  /** URL that gets a POST request after each backup without failures, for monitors that tell when it is missing. */
+  /** URL that gets a POST request after each backup without failures, for monitors that raise an alarm when the request doesn’t come. */
   onSuccess?: string;
 }
 
@@ -575,13 +575,13 @@ export interface NodeImageInputs {
   network?: string;
   /** Additional hosts for RUN instructions, as `name:address`. */
   extraHosts?: string[];
-  /** Platform of the image, such as linux/arm64. A machine of another one does not get it. Default: that of the machine. */
+  /** Platform of the image, such as linux/arm64. Machines of other platforms do not get the image. Default: the platform of the machine. */
   platform?: string;
   /** Images of other resources of this type that the machine has, by the name that the Dockerfile has for them. */
   bases?: Record<string, string>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: boolean;
-  /** Any text, such as a date. A new one gives a new tag. While it is set, a build without a registry pulls the newest base images. */
+  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
   rebuild?: string;
   /** Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the platform by name, else another of its machines. */
   builders?: Record<string, string>;
@@ -707,13 +707,13 @@ export interface StackInputs {
   sites?: Record<string, string[]>;
   /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
   pull?: string;
-  /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of them is. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
+  /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
   profiles?: string[];
   /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
   envFileFormat?: EnvFileFormat;
   /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
   mounts?: Record<string, MountKind>;
-  /** Seconds that a deployment may go without another task starting to run before it fails. A removal may take as long. Default: 300. */
+  /** A deployment fails if no further task starts running for this many seconds. It is also the time limit of a removal. Default: 300. */
   convergeTimeoutSeconds?: number;
   /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
   volumes?: Record<string, VolumePolicy>;

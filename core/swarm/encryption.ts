@@ -19,7 +19,7 @@ type Network = Pick<ApiNetwork | NetworkRequest, 'Driver' | 'Options' | 'Labels'
 
 /** What a change of the setting does to a running swarm. */
 export const PAUSE =
-  'the services on the ingress network and on the networks of stacks stop until these are replaced, and their jobs run again';
+  'the services on the ingress network and on the networks of stacks stop until those networks are replaced, and their jobs run again';
 
 export function encryptsNetworks({ Labels }: SwarmSpec): boolean {
   return Labels?.[LABEL] !== undefined;

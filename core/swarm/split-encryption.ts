@@ -5,7 +5,7 @@ import { canEncryptTogether, GOOD_RELEASE } from '../engine/known-faults';
 import { isUnencrypted, usesNetwork } from './encryption';
 import { isReady } from './membership/nodes';
 
-export const SAME_VERSION_FIX = `give all nodes one version: ${adviceFor(GOOD_RELEASE, { source: { kind: 'docker' } })}, and \`source: { kind: docker }\` if that has no source`;
+export const SAME_VERSION_FIX = `give all nodes one version: ${adviceFor(GOOD_RELEASE, { source: { kind: 'docker' } })}, and \`source: { kind: docker }\` if engine.source isn’t set`;
 
 export function engineVersionOf({ Description }: ApiNode): string {
   return Description.Engine.EngineVersion;

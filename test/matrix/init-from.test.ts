@@ -128,7 +128,7 @@ it('writes the project, lists the rest, and changes nothing', async () => {
   for (const line of [
     STACKS.join(', '),
     'services outside of stacks: notes',
-    /odd: odd_one has settings that no compose file results in: .*networks.edge/,
+    /odd: odd_one has settings that a compose file cannot express: .*networks.edge/,
     'labels of gamma that the file can’t have: topology/region',
     'networks that no compose file makes: edge',
   ]) {

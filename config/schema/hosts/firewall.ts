@@ -21,7 +21,7 @@ export const firewall = z
       .default('accept')
       .meta({
         description:
-          'What happens to traffic to the own programs of a host. With `drop`, only SSH, ICMP, replies, the ports of the swarm ' +
+          'What happens to traffic to programs that run on the host itself. With `drop`, only SSH, ICMP, replies, the ports of the swarm ' +
           'and the traffic under `allow` get through. For the ports of services, see `publishedPorts`.',
       }),
     publishedPorts: z

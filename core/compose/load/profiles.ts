@@ -44,7 +44,10 @@ export function applyProfiles(
   if (off.size === 0) return { ...layer, profiles };
   if (off.size === root.at('services').entries().length) {
     const all = [...profiles.declared].join(', ');
-    reading.failAt(root.at('services'), `every service is off; set profiles of the stack to one of ${all}`);
+    reading.failAt(
+      root.at('services'),
+      `no service is in an active profile; set profiles of the stack to one of ${all}`,
+    );
   }
   const objectsOf = (isOff: boolean): Path[] =>
     services.filter(([name]) => off.has(name) === isOff).flatMap(([, service]) => filesOf(service));

@@ -82,7 +82,7 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
   const { path, mount, at } = one;
   if (path.startsWith('~')) {
     at.report(
-      `${path} is in a home folder, which differs between computers; use another path, or call it data under \`mounts\``,
+      `${path} is in a home folder, which differs between computers; use another path, or declare it as data under \`mounts\``,
     );
     return;
   }
@@ -94,7 +94,9 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
     return;
   }
   if (kind === undefined && !mount.read_only)
-    at.warn(`${path} is read-only in a swarm; to agree, add :ro, or call it content under \`mounts\` of the stack`);
+    at.warn(
+      `${path} is read-only in a swarm; to accept that, add :ro, or declare it as content under \`mounts\` of the stack`,
+    );
   // Like a bind mount, the empty file system hides what the image has in the folder.
   if (!Object.hasOwn(listed.files, ITSELF))
     stack.addMount(one.service, { type: 'tmpfs', target: mount.target, read_only: true, tmpfs: { mode: 0o755 } });
@@ -140,7 +142,9 @@ class Replacement {
   addVolume({ service, path, mount: { target, read_only }, at }: PathMount): void {
     const key = dataVolumeKey(path);
     if (Object.hasOwn(this.declared.volumes, key) || (this.folders.get(key) ?? path) !== path)
-      at.report(`the volume for ${path} would have the name ${key}, as another one has; rename one of the two`);
+      at.report(
+        `the volume for ${path} would have the name ${key}, which another volume has already; rename one of the two`,
+      );
     this.folders.set(key, path);
     this.model.volumes[key] = { external: false, driver_opts: {}, labels: {} };
     this.addMount(service, { type: 'volume', source: key, target, read_only });

@@ -57,7 +57,9 @@ function listFolder(folder: string): Listing {
       }
       if (entries > MOST_FILES || bytes > MOST_BYTES) {
         const limit = `${MOST_FILES} entries or ${MOST_BYTES / 1e6} MB`;
-        return { failure: `more than ${limit}; copy the folder into an image with build, and call it source` };
+        return {
+          failure: `more than ${limit}; copy the folder into an image with build, and declare it as source under mounts`,
+        };
       }
     }
   }

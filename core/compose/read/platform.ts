@@ -31,7 +31,7 @@ export function readPlatform(platform: Cursor): string | undefined {
   const architecture = ownValue(ALIASES, written) ?? written;
   return platform.checked(
     Object.hasOwn(MACHINES, architecture) ? `linux/${architecture}` : undefined,
-    `${platform.quoted} is no platform of a node, such as linux/amd64 or linux/arm64`,
+    `${platform.quoted} is not a supported platform, such as linux/amd64 or linux/arm64`,
   );
 }
 

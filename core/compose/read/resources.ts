@@ -60,8 +60,8 @@ function readMemory(at: Cursor): number | undefined {
 function readSwap(at: Cursor, memory: number | undefined, limits: readonly Cursor[]): number | undefined {
   const total = at.plain() === '-1' ? -1 : at.bytes();
   if (!total || limits.some(({ source, path }) => source.dependsOnUnknown(path))) return undefined;
-  if (!memory) at.report('needs a limit of memory; set mem_limit');
-  else if (total !== -1 && total < memory) at.report('counts the memory too, so it must be at least mem_limit');
+  if (!memory) at.report('needs a memory limit; set mem_limit');
+  else if (total !== -1 && total < memory) at.report('is the sum of memory and swap, so it must be at least mem_limit');
   return total === -1 ? total : total - (memory ?? 0);
 }
 

@@ -38,7 +38,7 @@ export const BUILD_KEYS: SupportTable = {
   ),
   shm_size: unsupported,
   ssh: refused('SSH keys are not supported during a build; put the files into the context'),
-  tags: warned('the image only gets a tag that is made from its content, and in a registry the one of image'),
+  tags: warned('the image is tagged with a hash of its content, and in a registry also with the tag under image'),
   ulimits: unsupported,
 };
 

@@ -236,7 +236,8 @@ export function compact<T extends object>(object: T): T {
 const SPECIAL_SPACE = /^[\u00a0\u2000-\u200b\u202f\u3000]/;
 
 function unknownKey(key: string, table: SupportTable): string {
-  if (SPECIAL_SPACE.test(key)) return 'starts with a no-break space, perhaps copied from a web page; use common spaces';
+  if (SPECIAL_SPACE.test(key))
+    return 'starts with a no-break space, perhaps copied from a web page; use ordinary spaces';
   const near = suggest(key, Object.keys(table));
   return near === undefined ? 'unknown key' : `unknown key; did you mean ${near}?`;
 }

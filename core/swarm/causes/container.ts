@@ -53,7 +53,7 @@ export function failingHealthCheck({ State: { Health, Running }, Config }: ApiCo
   return {
     cause: `its health check fails${output === '' ? ` with status ${last.ExitCode}, and prints nothing` : `: ${output}`}`,
     fix: lacksProgram
-      ? 'use a program that the image has in healthcheck.test, or add this one to the image'
+      ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
       : 'correct the service or its healthcheck.test; if it only needs more time to start, raise healthcheck.start_period',
   };
 }

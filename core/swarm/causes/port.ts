@@ -58,7 +58,7 @@ export function unusedPort({ target, all }: PortTarget, listeners: readonly List
   if (open.length === 0) {
     return broken(
       'the service listens on no port that others can reach',
-      `${listen}; if it needs long to start, give it a healthcheck`,
+      `${listen}; if it takes long to start, give it a healthcheck`,
     );
   }
   return broken(
@@ -90,7 +90,7 @@ function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdi
       mayBeStarting: true,
     };
   }
-  return { state: 'unknown', cause: 'a task is busy, has just ended, or can’t be looked at' };
+  return { state: 'unknown', cause: 'a task is busy, has just ended, or can’t be inspected' };
 }
 
 /** Judges a node's patient connections to its own port, and to some tasks behind it. */

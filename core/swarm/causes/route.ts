@@ -42,14 +42,14 @@ export function brokenRoute(
   if (result === 'hangs' || isQueueFull) {
     return {
       cause: `it listens on port ${port}, but ${isQueueFull ? 'accepts no connection' : `gives no answer within ${ANSWER_SECONDS} s`}`,
-      fix: 'see in its log what it waits for, and restart it; with a healthcheck, swarm replaces a task that hangs',
+      fix: 'check its log for what it is waiting for, and restart it; with a healthcheck, swarm replaces a task that hangs',
       mayBeStarting: true,
     };
   }
   if (!task) {
     const what = { 'unknown-name': 'its name is unknown', refused: 'it refuses', silent: 'nothing answers' }[result];
     return {
-      cause: `${what}, and its task can’t be looked at`,
+      cause: `${what}, and its task can’t be inspected`,
       fix: `if its node works, check that it listens on 0.0.0.0:${port}`,
     };
   }
@@ -69,7 +69,7 @@ export function brokenRoute(
   }
   return {
     cause: 'it listens on no port that others can reach',
-    fix: `let its server listen on 0.0.0.0:${port}; if it needs long to start, give it a healthcheck`,
+    fix: `let its server listen on 0.0.0.0:${port}; if it takes long to start, give it a healthcheck`,
     mayBeStarting: true,
   };
 }

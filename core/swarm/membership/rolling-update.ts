@@ -62,7 +62,11 @@ export function nextNode(
   const [preparing] = inState('preparing');
   if (preparing) return { kind: 'hold', reason: `${preparing.name} is being prepared` };
   if (progress.sinceArrival < SETTLE_SECONDS) {
-    return { kind: 'hold', reason: 'other nodes may be first', seconds: SETTLE_SECONDS - progress.sinceArrival };
+    return {
+      kind: 'hold',
+      reason: 'other nodes may have to be updated first',
+      seconds: SETTLE_SECONDS - progress.sinceArrival,
+    };
   }
   const missing = inState('expected').find(
     (candidate) => !progress.begun || orderOf(candidate, leader) < orderOf(first, leader),

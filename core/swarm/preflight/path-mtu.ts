@@ -73,7 +73,9 @@ export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): Finding[] {
       severity: 'note',
       what: `the MTU of the network is ${least}${sendsTooLarge ? ', less than that of the interface' : ''}`,
       why: 'larger packets are lost; a new swarm gets this MTU, unless `cluster.mtu` sets another',
-      fix: sendsTooLarge ? `best set the MTU of the interface to ${least}, for the sake of other programs` : 'nothing',
+      fix: sendsTooLarge
+        ? `preferably set the MTU of the interface to ${least}, so that other programs lose no packets either`
+        : 'nothing',
     },
   ];
 }

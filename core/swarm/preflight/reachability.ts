@@ -132,7 +132,7 @@ export function summarize(
   const groups = [...grouped(failures, ({ why }) => why)].map(([why, alike]) => ({ why, alike }));
   return groups.flatMap(({ why, alike }) => {
     if (alike.length > 1 && alike.length === asked.length)
-      return [{ between: 'every one → every other', why, covers: alike }];
+      return [{ between: 'every node → every other', why, covers: alike }];
     const unreached = wholes(asked, alike, ({ to }) => to);
     const others = alike.filter(({ to }) => !unreached.has(to));
     const unreaching = wholes(asked, others, ({ from }) => from);

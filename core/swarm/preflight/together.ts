@@ -104,8 +104,8 @@ export function secondSwarm(
   return left.map((machine) => ({
     machine,
     severity: 'error',
-    what: 'it is a manager of an existing swarm, but none of the managers in the file is',
-    why: 'they would create a second swarm, and this one would have to be given up',
+    what: 'it is a manager of an existing swarm, but none of the managers in the environment file manages that swarm',
+    why: 'the declared managers would create a second swarm, and the existing swarm would be lost',
     fix:
       'declare it as a manager to adopt its swarm, and change the managers in a later run; or, if that swarm is not needed, ' +
       'run on the machine: docker swarm leave --force',

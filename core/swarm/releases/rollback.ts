@@ -98,7 +98,7 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
       .filter((port) => !isOpen(spec, port))
       .map(
         (port) =>
-          `${spec.Name} doesn’t get port ${port.PublishedPort ?? port.TargetPort} back, as only up sets the rules of ports`,
+          `${spec.Name} doesn’t get port ${port.PublishedPort ?? port.TargetPort} back, as only up sets the firewall rules for ports`,
       ),
   );
   const orphaned = stack.routes
@@ -114,7 +114,7 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
       ...removed.map((name) => `${name}: removed`),
     ].sort(),
     warnings: [
-      ...withData.map(({ Name }) => `${Name} came later, but keeps running, as it has data`),
+      ...withData.map(({ Name }) => `${Name} was added after that release, but keeps running because it has data`),
       ...closed,
       ...orphaned,
     ],
@@ -138,7 +138,7 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
   const lostVolumes =
     heir === undefined
       ? `no longer has the ${volumesText(volumes)}, and could start without its data`
-      : `has passed its ${volumesText(volumes)} on to ${heir}, and only up can take that back`;
+      : `has passed its ${volumesText(volumes)} on to ${heir}, and only up can undo that`;
   const isStopped = now !== undefined && (isPaused(now) || replicasBeforeStop(now) !== undefined);
   return [
     ...(isStopped ? [`${spec.Name} is stopped for a change of its volumes or networks`] : []),

@@ -102,12 +102,15 @@ function obstaclesOf(
   const differences = services.flatMap((service) => {
     const { Name, Mode } = service.Spec;
     const changes = differencesOf(declared, service, swarm);
-    if (!changes) return [`${Name} has the label of the stack, but no compose file of it can have that service`];
+    if (!changes)
+      return [
+        `${Name} has the label of the stack, but a compose file of that stack can't declare a service with this name`,
+      ];
     // A new label leaves the tasks of a service alone, but every update runs a job again.
     const paths = changes
       .filter(({ keys }) => isJob(Mode) || keys.at(-1) !== IMAGE_LABEL)
       .map(({ keys }) => (keys[0] === 'other' ? keys.slice(1) : keys).join('.'));
-    return paths.length === 0 ? [] : [`${Name} has settings that no compose file results in: ${paths.join(', ')}`];
+    return paths.length === 0 ? [] : [`${Name} has settings that a compose file cannot express: ${paths.join(', ')}`];
   });
   const refusals = refusalsOf(model, name, swarm).map(({ path, message }) => `${path.join('.')}: ${message}`);
   return [...differences, ...refusals];

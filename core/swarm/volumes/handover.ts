@@ -94,7 +94,7 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
   if (lacksImageOf(target, Spec)) {
     throw refusal(
       volume,
-      `${nameOf(target)} has missed the image of ${Spec.Name}`,
+      `${nameOf(target)} has not received the image of ${Spec.Name}`,
       'run up first, which copies it there',
     );
   }

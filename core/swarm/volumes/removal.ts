@@ -38,7 +38,7 @@ export function assertUnused({ volume, copies, named, declared }: RemovalChoice,
     throw refusal(volume, `it is used by ${names.join(', ')}`, old.length > 0 ? other : fix);
   }
   if (!inUse.some((node) => copies.includes(node))) {
-    const cause = `the copy on ${nameOf(named)} may be the last one, as that on ${nodesText(inUse)} wasn't found`;
+    const cause = `the copy on ${nameOf(named)} may be the last one, as the copy on ${nodesText(inUse)} wasn't found`;
     throw refusal(volume, cause, 'bring that node back first');
   }
 }

@@ -163,7 +163,7 @@ stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: ${variablesFrom} 
     expect(warnings()).toEqual([
       [
         'image shop.web, shop.worker: the build context includes files with secrets, which may end up in the image',
-        '  fix: images that are built meanwhile keep them, so change those secrets; and add to the end of .dockerignore:',
+        '  fix: change those secrets if an image was built with them, and add to the end of .dockerignore:',
         ...lines.map((line) => `    ${line}`),
       ].join('\n'),
     ]);

@@ -58,12 +58,12 @@ describe('invalid keys and values of the environment file', () => {
     [
       'a host with a user',
       nodes('name: node1, role: manager, host: root@10.0.0.1'),
-      'nodes[0].host: has the user in it; give that by itself, as `user`',
+      'nodes[0].host: contains a user name; set it separately, as `user`',
     ],
     [
       'a host with a port',
       nodes('name: node1, role: manager, host: 10.0.0.1:2222'),
-      'nodes[0].host: has the port in it; give that by itself, as `port`',
+      'nodes[0].host: contains a port; set it separately, as `port`',
     ],
     ['a missing key', nodes('name: node1, role: manager'), 'nodes[0].address: missing'],
     [
@@ -88,7 +88,7 @@ describe('invalid keys and values of the environment file', () => {
     [
       'a name that no stack can have',
       { stacks: '{ My Stack: { compose: x } }' },
-      'stacks.My Stack: a stack name consists of small letters, digits, dashes and underscores',
+      'stacks.My Stack: a stack name consists of lower-case letters, digits, dashes and underscores',
     ],
     [
       'a mistyped occasion to spread tasks anew',
@@ -98,7 +98,7 @@ describe('invalid keys and values of the environment file', () => {
     [
       'a lab name that is too long',
       { machines: '{ kind: uml, lab: alongerlabname16 }' },
-      'machines.lab: must be at most 15 small letters and digits',
+      'machines.lab: must be at most 15 lower-case letters and digits',
     ],
   ])('are reported in one line: %s', (_, changes, line) => {
     expect(complain(lab(changes))).toEqual([`Pulumi.test.yaml: swarm:environment.${line}`]);

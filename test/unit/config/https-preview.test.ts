@@ -62,7 +62,7 @@ describe('a preview', () => {
     [
       'a redirect to a wildcard',
       at({ service: 'shop_web:8080', issuer: 'internal', redirects: ['a.lan'] }, '*.b.lan'),
-      'can’t lead to a wildcard',
+      'can’t redirect to a wildcard',
     ],
     ['a path with a star', shopWith({ paths: { '/api/*': 'shop_api:80' } }), 'without a slash or * at its end'],
     ['a mistyped key', shopWith({ alow: [] }), '["shop.example.org"].alow: unknown key (did you mean "allow"?)'],
@@ -82,7 +82,7 @@ describe('a preview', () => {
     [
       'two addresses',
       shopWith({ issuer: 'internal', names: ['10.0.0.1', '10.0.0.2'] }),
-      'only one name can be an address',
+      'only one name of all sites can be an IP address',
     ],
     ['an unknown node', { nodes: ['nod1'] }, 'https.nodes: there is no node nod1'],
     [

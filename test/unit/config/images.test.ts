@@ -82,8 +82,8 @@ describe('images of an environment file', () => {
   ])('are not built on a machine whose login needs %s, as nobody can type it', (_, login) => {
     const ssh = `{ ${login}, knownHostsFile: HOME/known_hosts }`;
     expect(complaints(environment({}, { ssh }), home)).toEqual([
-      'Pulumi.test.yaml: swarm:environment.images.httpd.platforms.linux/arm64: node1 is logged in to ' +
-        "with a password or a key with a passphrase, which don't work for building images; use a key " +
+      'Pulumi.test.yaml: swarm:environment.images.httpd.platforms.linux/arm64: node1 has a login ' +
+        'by password or by a key with a passphrase, and neither works for building images; use a key ' +
         'without a passphrase or an SSH agent (agentSocketPath)',
     ]);
     expect(complaints(environment({}, { ssh: ssh.replace(login, 'agentSocketPath: /run/agent') }), home)).toEqual([]);

@@ -103,7 +103,7 @@ describe('a preview', () => {
     ['{ protocol: udp }', /opens the swarm's own 7946\/udp, 4789\/udp to everybody/],
     ['{ port: 80, from: [members] }', /for port 8080\/tcp of web_web, write \{ port: 8080, from: \[members\] \}$/],
     ['{ port: 6379, protocol: udp }', /for port 6379\/tcp of web_web, write \{ port: 6379 \}$/],
-    ['{ port: 9100, from: [192.0.2.1] }', /stays open to everybody without `policy: drop`/],
+    ['{ port: 9100, from: [192.0.2.1] }', /a program on the machine itself, also set `policy: drop`/],
     ['{ port: 8080, from: [192.0.2.1] }, { port: 8080 }', /another rule opens to everybody/],
   ])('warns of the rule %s', (rule, warning) => {
     expect(warnings(fileWith(['web'], `publishedPorts: closed, allow: [${rule}]`))).toEqual([

@@ -225,7 +225,7 @@ describe('a rollback', () => {
     await deploy({ db: database('db:1') }, {}, DATA);
     await deploy({ redis: database('db:1') }, {}, DATA);
     expect((await planFor(1)).refusals).toEqual([
-      'app_db has passed its volume app_data on to app_redis, and only up can take that back',
+      'app_db has passed its volume app_data on to app_redis, and only up can undo that',
     ]);
   });
 

@@ -165,7 +165,7 @@ describe('a stack that is found', () => {
     const { obstacles } = found(WEB, (spec) => {
       container(spec, more);
     });
-    expect(obstacles).toEqual([`home_web has settings that no compose file results in: ${place}`]);
+    expect(obstacles).toEqual([`home_web has settings that a compose file cannot express: ${place}`]);
   });
 
   it('has an obstacle for a service that only has its label', () => {

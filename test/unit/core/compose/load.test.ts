@@ -88,7 +88,7 @@ describe('a stack gets exactly one problem, with file and line, for', () => {
     [
       'all services off',
       of('services: {db: {image: db, profiles: [data]}}'),
-      'compose.yaml:1: services: every service is off; set profiles of the stack to one of data',
+      'compose.yaml:1: services: no service is in an active profile; set profiles of the stack to one of data',
     ],
     [
       'profiles that are no list',
@@ -122,7 +122,9 @@ describe('loading a stack warns of', () => {
 
   it.each(['TITLE=Shop\rPORT=8080\r', '# why\rPORT=8080'])('a carriage return alone in an env_file: %j', (text) => {
     expect(warningsIn(of('services: {web: {image: web, env_file: a.env}}', { 'a.env': text }))).toEqual([
-      expect.stringMatching(/^compose.yaml:1: services.web.env_file: a.env:1: a carriage return alone ends no line/),
+      expect.stringMatching(
+        /^compose.yaml:1: services.web.env_file: a.env:1: a carriage return alone doesn’t end a line/,
+      ),
     ]);
   });
 });

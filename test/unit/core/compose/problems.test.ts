@@ -84,7 +84,7 @@ describe('a compose file that swarm cannot honour', () => {
     ['services: {a: {image: x}}\n---\nservices: {}', 'compose.yaml:3: a second YAML document starts here'],
     [
       'services:\n\u00a0 web:\n\u00a0 \u00a0 image: x',
-      'compose.yaml:2: \u00a0 web: starts with a no-break space, perhaps copied from a web page; use common spaces',
+      'compose.yaml:2: \u00a0 web: starts with a no-break space, perhaps copied from a web page; use ordinary spaces',
     ],
     ['services: &s\n  web: {image: x, labels: *s}', 'services.web.labels'],
   ])('is reported as not being a compose file: %j', (text, message) => {

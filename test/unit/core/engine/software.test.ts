@@ -43,7 +43,7 @@ describe('without engine.source', () => {
 
   it('a distribution without Docker packages is refused in one line that lists those with them', () => {
     expect(() => choose(rocky())).toThrow(
-      'rocky 9.4 has no Docker package of its own that is known here; ' +
+      'rocky 9.4 has no Docker package of its own that pulumi-swarm knows; ' +
         'set engine.source or engine.packages; known distributions: debian, ubuntu, raspbian, fedora, amzn',
     );
   });

@@ -117,7 +117,7 @@ describe('the findings for unanswered probes', () => {
   });
 
   it('of a port that is closed everywhere are one row', () => {
-    expect(rows(({ port }) => port === 'udp/7946')).toEqual(['every one → every other: udp 7946 gets no answer']);
+    expect(rows(({ port }) => port === 'udp/7946')).toEqual(['every node → every other: udp 7946 gets no answer']);
   });
 
   it('cover each unanswered probe exactly once', () => {
