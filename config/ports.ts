@@ -33,7 +33,7 @@ export interface DeclaredPort extends ServicePort {
 }
 
 export interface DeclaredPorts {
-  /** Who gets through, by the hosts' rules and security groups together; undefined if all ports are open. */
+  /** The combined effect of the hosts' rules and the security groups; undefined if all ports are open. */
   rules?: PortRules;
   /** Returns undefined for all nodes if no port has to be closed. */
   filterOf: (node: string) => OwnSettings['portFilter'];
@@ -84,7 +84,10 @@ function withSites(rules: PortRules, ports: readonly number[]): PortRules {
   return { ...rules, allow: [...rules.allow, ...closed.map((port) => ({ port }))] };
 }
 
-/** Leaves out ports in host mode on nodes that can't run the service, where a program of the machine may have them. */
+/**
+ * Lists the ports to filter on a node. A port in host mode is skipped if its service can't run on the node, as another
+ * program may use the port there.
+ */
 function filteredOn(node: string, ports: readonly DeclaredPort[]): FilteredPort[] {
   return ports.flatMap(({ published, protocol, mode, loopback, nodes }) =>
     published === undefined || protocol === 'sctp' || nodes?.includes(node) === false
@@ -93,12 +96,15 @@ function filteredOn(node: string, ports: readonly DeclaredPort[]): FilteredPort[
   );
 }
 
-/** Rules know a port by its number alone. */
+/**
+ * Reports a port that is published both on 127.0.0.1 and on all addresses. Rules match by number, so they can't tell
+ * the two apart.
+ */
 function sharedLoopbackProblems(ports: readonly DeclaredPort[]): Problem[] {
   const onLoopback = new Map(ports.filter(({ loopback }) => loopback).map((port) => [portName(port), port]));
   return ports.flatMap((port) => {
     const other = port.loopback ? undefined : onLoopback.get(portName(port));
-    // Two in the routing mesh are reported as published twice.
+    // If both ports are in the routing mesh, another check reports the duplicate.
     if (!other || (other.mode === 'ingress' && port.mode === 'ingress')) return [];
     const message = `${describePort(port)} is also a port of ${other.service} on 127.0.0.1; choose another port`;
     return [{ path: `stacks.${port.stack}`, message }];
@@ -114,7 +120,7 @@ function unfilterableProblems(filtered: readonly DeclaredPort[]): Problem[] {
     }));
 }
 
-/** `policy: drop` sounds as if it closed everything. */
+/** Warns of published ports that stay open to everybody, as users may expect `policy: drop` to close them. */
 function unnamedWarnings(
   ports: readonly DeclaredPort[],
   { allow }: PortRules,
@@ -131,7 +137,7 @@ function unnamedWarnings(
   return [{ path: FIREWALL, message }];
 }
 
-/** Says what a rule does that is hardly meant, or that it doesn't do what it seems to. */
+/** Returns a warning if a rule probably opens more than its author intended, or has no effect. */
 function ruleWarning(
   rule: PortRule,
   { hosts, cluster }: EnvironmentFile,

@@ -14,7 +14,7 @@ export function noteBegunStack(urn: string): void {
   if (file && existsSync(file)) appendFileSync(file, `${urn}\n`, { flush: true });
 }
 
-/** Returns their URNs. */
+/** Returns the URNs of the stacks that the file lists. */
 export function readBegunStacks(file: string): string[] {
   const read = readText(file);
   return 'text' in read ? read.text.split('\n').filter(Boolean) : [];

@@ -9,8 +9,9 @@ import { mapValues } from '../core/records';
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 
 /**
- * As inputs of Preflight, every compose file would be in the state twice.
- * @returns no resources, once the provider knows: for Preflight to depend on
+ * Sends the intent by a provider function. As an input of Preflight, it would put every compose file into the state
+ * twice.
+ * @returns an empty list for Preflight's `dependsOn`, which resolves once the provider has the intent
  */
 export async function declareIntent(
   { nodes, engine, cluster, hosts, portRules, models, images, stacks }: Environment,

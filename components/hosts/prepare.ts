@@ -41,7 +41,7 @@ export function prepareHosts<M extends Unprepared>(
 }
 
 /**
- * Tells the provider which machines there are, as hosts are told of one another: with `--target`, Pulumi asks it nothing
+ * Tells the provider which machines there are, as hosts need to know each other: with `--target`, Pulumi asks it nothing
  * about the preflight, from which it knows them otherwise.
  * @returns the preflight, once that is done: for hosts to depend on
  */

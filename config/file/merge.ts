@@ -18,7 +18,10 @@ export function merge(values: readonly unknown[]): unknown {
   return Object.fromEntries(keys.map((key) => [key, merge(valuesOf(key))]));
 }
 
-/** Lists the indices of the values that {@link merge} takes a place from: several for a merged mapping, else one. */
+/**
+ * Lists the indices of the values that contribute to the setting at `keys` after {@link merge}. A mapping can come from
+ * several values; any other setting comes from one.
+ */
 export function sourcesOf(values: readonly unknown[], keys: Keys): number[] {
   let sources = values.map((value, index) => ({ value, index }));
   for (const key of keys) {
@@ -39,9 +42,9 @@ export function omit(value: unknown, [key, ...rest]: Keys): unknown {
 }
 
 /**
- * Follows a path such as `https.sites.example.org.names[0]` as far as the value has it. A key may contain dots, so the
- * longest one counts; it may also be written as `["example.org"]`.
- * @returns in `rest` the part of the path that the value lacks
+ * Splits a path such as `https.sites.example.org.names[0]` into the keys that exist in `value`. A key may contain dots,
+ * so the longest matching key wins. A key may also be written as `["example.org"]`.
+ * @returns in `rest` the end of the path that doesn't exist in `value`
  */
 export function follow(value: unknown, path: string): { keys: Keys; rest: string } {
   const text = /^[.[]|^$/.test(path) ? path : `.${path}`;
@@ -66,7 +69,7 @@ function inEffect<Item>(items: readonly Item[], valueOf: (item: Item) => unknown
   return items.slice(Math.min(replacing + 1, items.length - 1));
 }
 
-/** Encrypted values, and the outputs and promises of programs, are objects too, but single values. */
+/** True for a plain mapping. Encrypted values, outputs and promises are objects too, but aren't merged key by key. */
 function isMapping(value: unknown): value is Record<string, unknown> {
   if (!isRecord(value) || isEncrypted(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);

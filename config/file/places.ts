@@ -16,7 +16,7 @@ export function placeIn(source: string, path: string): string {
 export function pathText(path: readonly PropertyKey[]): string {
   return path.reduce<string>((text, part) => {
     if (typeof part === 'number') return `${text}[${part}]`;
-    // As `pulumi config set --path` takes a domain.
+    // A domain contains dots, so it is quoted, as `pulumi config set --path` expects.
     if (text === 'https.sites') return `${text}["${String(part)}"]`;
     return text === '' ? String(part) : `${text}.${String(part)}`;
   }, '');

@@ -55,14 +55,15 @@ export class MergedSettings {
     this.value = merge([...this.shared.map(({ value }) => value), settings]);
   }
 
-  /** Returns the last file that has a setting; the environment's own if none has. */
+  /** Returns the last file that contains a setting, or the environment file if no file contains it. */
   fileOf(keys: Keys): string {
     return this.filesOf(keys).at(-1)?.file ?? this.source;
   }
 
   /**
-   * Formats the place of a setting, with the files that have it; for a missing one, those that have the mapping above it.
-   * @param options `lines: false` for a text that is stored, and must not change with the layout of a file
+   * Formats the place of a setting, beginning with the files that contain it. For a missing setting, names the files
+   * that contain its parent mapping.
+   * @param options `lines: false` omits line numbers, for a stored text that must not change with the layout of a file
    */
   placeOf(setting: string, { lines = true } = {}): string {
     const { keys } = follow(this.shared.length > 0 ? this.value : undefined, setting);
@@ -102,7 +103,9 @@ export class MergedSettings {
     return parseSharedFile(file, found.text);
   }
 
-  /** A mistyped key must not pass, as the environment would get what it was meant to leave out. */
+  /**
+   * Resolves an entry of `without`. Throws for a mistyped key, as the environment would inherit the unwanted setting.
+   */
   private inheritedKeys(setting: string, inherited: unknown): Keys {
     const { keys, rest } = follow(inherited, setting);
     const list = keys.findIndex((key) => typeof key === 'number');
@@ -133,7 +136,7 @@ export const NOT_SHARED: Readonly<Record<string, string>> = {
 function parseSharedFile(file: string, text: string): SharedFile {
   try {
     const { value, lineOf } = parseEnvironmentDocument(text);
-    // Taking a file that was emptied by accident would remove all its stacks.
+    // Accepting a file that was emptied by accident would remove all its stacks.
     if (Object.keys(value).length === 0) throw new EnvironmentFileError('has no settings, such as `stacks:`');
     const unencrypt = withFix(
       'an encrypted value belongs to one environment',

@@ -20,11 +20,11 @@ type Entry = Pick<PublishedPort, 'port' | 'protocol'>;
 export interface AwsPorts {
   /** The ports that the security groups open to networks. */
   publish: PublishedPort[];
-  /** The ports that they open to the other nodes. */
+  /** The ports that the security groups open to the other nodes. */
   amongNodes: Entry[];
   /** The rules for the hosts. */
   onHosts: PortRules;
-  /** Who gets through both. */
+  /** The combined effect of the security groups and the rules on the hosts. */
   together: PortRules;
   warnings: Problem[];
 }
@@ -32,8 +32,11 @@ export interface AwsPorts {
 const EVERYBODY = ['0.0.0.0/0'];
 
 /**
- * `machines.publish` and sites open a port in both places, and a rule for just that port narrows it in both. A rule by itself
- * only opens a security group with `publishedPorts: closed`: other files rely on the groups to keep such a port closed.
+ * Returns the ports to open in the security groups and on the hosts.
+ * - A port of `machines.publish` or of a site is opened in both. A firewall rule for exactly that port limits its
+ *   sources in both.
+ * - A port that only a firewall rule names is opened in the security groups only with `publishedPorts: closed`.
+ *   Environment files without that setting rely on the security groups to keep the port closed.
  */
 export function awsPorts(
   { publish: listed, loadBalancer }: AwsMachines,
@@ -53,7 +56,8 @@ export function awsPorts(
   const amongNodes = entriesOf(named).filter((entry) => sourcesAt(entry, written).includes('members'));
   const onHosts = publish.flatMap(({ port, protocol, from }): AllowedTraffic[] => {
     if (sourcesOf({ published: port, protocol }, written) === 'anybody') return [];
-    // The load balancer checks nodes from addresses of its own, and is all that their security group lets in.
+    // Behind a load balancer, hosts accept any source, as health checks come from the load balancer's own addresses.
+    // That is safe, because the nodes' security group admits only the load balancer.
     return [{ port, protocol, ...(!(loadBalancer && protocol === 'tcp') && { from: [...from] }) }];
   });
   const keptClosed = onlyNamed.filter(
@@ -107,7 +111,10 @@ function sourcesAt({ port, protocol }: Entry, rules: PortRules): readonly string
   return sources === 'anybody' ? [...EVERYBODY, '::/0'] : sources;
 }
 
-/** Leaves the networks that the rules also let in. Two networks either nest or have nothing in common. */
+/**
+ * Intersects the sources of a port with the sources that the rules allow. Two CIDR networks are either nested or
+ * disjoint.
+ */
 function narrowed(entry: PublishedPort, rules: PortRules): PublishedPort {
   const others = sourcesAt(entry, rules).flatMap((source) => {
     if (source === 'members') return [];

@@ -41,7 +41,7 @@ function includedAmong(files: readonly string[], context: string, dockerfile: st
       .filter((place) => places.has(place))
       .sort();
   } catch {
-    // The image reports a context that can't be read.
+    // An unreadable context is reported when the image is hashed.
     return [];
   }
 }
@@ -52,7 +52,7 @@ function filesOfStacks({ stacks, images, build }: BuiltEnvironment, load: LoadCo
     const read = composeOf(stack, entry, { load, images, builds: build !== undefined });
     if ('failure' in read) return [];
     const secrets = Object.values(read.parsed.model?.secrets ?? {}).flatMap(({ file }) => file ?? []);
-    // `add` leaves `variablesFrom: []` when it has encrypted the values of .env, which still has them.
+    // `add` writes `variablesFrom: []` after encrypting the values of .env, but the file still has them in plain text.
     const unread = read.compose.variablesFrom?.length === 0 ? ['.env'] : [];
     return [...Object.keys(read.compose.envFiles), ...unread, ...secrets].map((file) =>
       besideCompose(read.compose, file),

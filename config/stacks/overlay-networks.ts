@@ -41,8 +41,9 @@ function isJob({ deploy }: ServiceModel): boolean {
 }
 
 /**
- * Warns of a short name that leads to services of several stacks, where a service that sees them has a use for it: the
- * name is of its own stack, or a host in its environment. A proxy that sees the `web` of every stack has none.
+ * Warns if a short name such as `db` resolves to services of several stacks on a shared network. Only a client that is
+ * likely to use the name gets the warning: its own stack has a service of that name, or one of its variables has the
+ * name as a host. So a proxy that merely shares a network with the `web` of every stack gets no warning.
  */
 export function sharedNameWarnings(stacks: readonly ParsedStack[]): ComposeProblem[] {
   const all = stacks.flatMap(attachmentsOf);
@@ -80,11 +81,14 @@ function connectsTo({ environment }: ServiceModel, host: string): boolean {
 
 /** An overlay network with the services on it. */
 interface Demand {
-  /** The network in a message. */
+  /** How messages name the network. */
   title: string;
   members: readonly Pick<Attachment, 'service'>[];
   prefixes: readonly number[];
-  /** True if the compose file sets the subnets. Otherwise, a swarm that exists may have another size. */
+  /**
+   * True if the compose file sets the subnets. Otherwise the size is assumed, as an existing swarm may have another
+   * default.
+   */
   isExact: boolean;
   /** True if every node has an address, and not only those with a task. */
   isOnAllNodes: boolean;

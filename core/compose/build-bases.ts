@@ -4,8 +4,9 @@ import { buildKey, type StackBuild } from './plan-builds';
 import type { ComposeProblem } from './yaml/source';
 
 /**
- * Gives each build its `bases`. A service's image is called by its `image`, or else `<stack>-<service>` as in docker compose.
- * A service of the same stack takes precedence.
+ * Sets `bases` of each build: the other builds whose images its Dockerfile uses. A built image has the name in the
+ * service's `image`, or else `<stack>-<service>` as in docker compose. If several services match, the same stack takes
+ * precedence.
  * @param imagesIn lists the images that the Dockerfile of a build names
  */
 export function withBases<Build extends StackBuild>(

@@ -27,7 +27,10 @@ export interface Readable {
   settings: string[];
 }
 
-/** Variables of containers that are settings, by their last word. Any other may be a password. */
+/**
+ * Matches names of environment variables that hold plain settings, such as DB_HOST. Any other variable may hold a
+ * password.
+ */
 const SETTING =
   /(?:^|_)(?:PORT|HOST|HOSTNAME|NAME|DB|DATABASE|ENV|ENVIRONMENT|MODE|LEVEL|DRIVER|CONNECTION|VERSION|TZ)$/i;
 

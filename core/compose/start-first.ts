@@ -1,4 +1,4 @@
-/** Decides which services start their new task before the old one stops, and which are away during an update. */
+/** Decides which services start their new task before the old one stops, and which are unavailable during an update. */
 import { mapValues } from '../records';
 import { storageOf } from '../swarm/services/change';
 import { declaredMounts, localNames } from '../swarm/volumes/local';
@@ -26,7 +26,10 @@ export function hasMeshPort({ ports }: ServiceModel): boolean {
   return ports.some(({ mode }) => mode === 'ingress');
 }
 
-/** Returns why the old and the new task of a service can't run side by side, to follow "as"; undefined if they can. */
+/**
+ * Returns why the old and the new task of a service can't run side by side, such as `it has a local volume`; undefined
+ * if they can.
+ */
 export function reasonToStopFirst(service: ServiceModel, model: StackModel): string | undefined {
   const { deploy, ports, networks } = service;
   if (deploy.update_config?.order === 'stop-first') return 'its update_config says stop-first';

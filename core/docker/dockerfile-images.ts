@@ -15,7 +15,7 @@ interface ImageUse {
 
 /**
  * Lists the images of FROM, `COPY --from` and `RUN --mount=from`, with the build arguments filled in.
- * @param target leaves out the stages that this one doesn't need; the empty text for the last stage. Default: all stages count
+ * @param target only this stage and the stages that it needs are searched; '' means the last stage. Default: all stages
  */
 export function basesOf(dockerfile: string, args: Variables = {}, target?: string): string[] {
   return [...new Set(imageUses(dockerfile, args, target).map(({ image }) => image))];

@@ -4,7 +4,10 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { chunksOf } from '../read-text';
 
-/** A file that has changed more recently may change again with the same time stamp. FAT's stamps have steps of 2 s. */
+/**
+ * Files younger than this aren't cached, as they may change again with the same time stamp. FAT's stamps have steps of
+ * 2 s.
+ */
 const SETTLED_MS = 2000;
 
 /** Reading less takes under 20 ms, and isn't worth a file in the cache. Opening a file costs about as much as 16 kB. */
@@ -12,7 +15,10 @@ const WORTH_SAVING = { bytes: 10e6, bytesPerFile: 16e3 };
 
 const UNUSED_MS = 30 * 86_400_000;
 
-/** The digests are in the command's cache, for its program, its provider and later runs. Without it, each file is read. */
+/**
+ * Caches digests in the folder SWARM_CACHE, which the program, the provider and later runs share. If that variable
+ * isn't set, every file is read.
+ */
 export class FileDigests {
   private readonly file: string | undefined;
   /** By {@link stampOf}. */
@@ -55,7 +61,9 @@ export class FileDigests {
   }
 }
 
-/** As in git's index. No program can set the ctime back. */
+/**
+ * Returns a text that changes whenever the file does, like an entry of git's index. No program can set the ctime back.
+ */
 function stampOf(file: string, { ino, size, mtimeMs, ctimeMs }: fs.Stats): string {
   return `${ino} ${size} ${mtimeMs} ${ctimeMs} ${file}`;
 }

@@ -38,8 +38,10 @@ export class IgnoreRules {
   }
 
   /**
-   * The last rule decides that matches the path, or a folder above it. BuildKit's walk skips some rules for folders: after `a/b`
-   * and `!a`, it still drops a/b. The builder does that to its copy too, so the image is the same.
+   * True if a path is ignored. Of the rules that match the path or a folder above it, the last one wins.
+   *
+   * BuildKit differs in one respect: after `a/b` and `!a`, it still drops a/b. The builder applies the rules again to
+   * the files that it receives, so the image is the same.
    */
   ignores(place: string): boolean {
     return this.rules.findLast(({ expression }) => expression.test(place))?.isException === false;
@@ -81,7 +83,7 @@ function expressionOf(pattern: string): string {
 const ANY_FOLDERS = '(.*/)?';
 const WILDCARDS: Partial<Record<string, string>> = { '*': '[^/]*', '?': '[^/]' };
 
-/** What Go's regular expressions have, and JavaScript's write differently. */
+/** Syntax of Go's regular expressions, with its equivalent in JavaScript. */
 const ONLY_IN_GO: Partial<Record<string, string>> = {
   '\\a': '\\x07',
   '\\A': '^',

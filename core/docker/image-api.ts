@@ -19,7 +19,10 @@ export class ImageApi extends WorkloadApi {
     return this.client.json({ step: 'listing the images', path: '/images/json', filter }, options);
   }
 
-  /** Removes a name of an image, and the image with its last one. The engine refuses that while a container has it. */
+  /**
+   * Removes a name of an image. Removing the last name deletes the image, which the engine refuses while a container
+   * uses it.
+   */
   async imageRemove(name: string, options?: CallOptions): Promise<void> {
     await this.client.bytes({ step: `removing the image ${name}`, method: 'DELETE', path: `/images/${name}` }, options);
   }

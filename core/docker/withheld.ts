@@ -1,6 +1,6 @@
 /**
- * Files that are in no build context, whatever its ignore file says. They have secrets, and runs or new settings change
- * them, which would give the image a new tag each time.
+ * Files that are left out of every build context, whatever its ignore file says. They contain secrets. They also change
+ * with runs and settings, which would give the image a new tag each time.
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
@@ -10,7 +10,7 @@ import { parseYaml, YamlError } from '../yaml-documents';
 
 export const STATE_FOLDER = '.state';
 
-/** A folder `.state` with one of these is a project's, not the application's own. */
+/** A folder `.state` with one of these entries belongs to pulumi-swarm, not to the application. */
 const STATE_CONTENTS = ['passphrase', '.pulumi', 'ssh'];
 
 /**

@@ -14,7 +14,7 @@ const FIXES = {
   locked: 'another apt is running on the machine; run it again when it has finished',
 };
 
-/** Fixes that depend on the settings from which the caller has its packages and repositories. */
+/** Fixes that the caller supplies, as only the caller knows which settings chose the packages and repositories. */
 export interface OwnFixes {
   unsignedRepository?: string;
   unsignedPackages?: string;
@@ -33,7 +33,7 @@ interface Dialect {
 }
 
 const NOT_OFFERED = /has version|in no repository|Unable to locate|no installation candidate/;
-/** Reasons that may come after several errors which they have caused. */
+/** Root causes that may be printed after the errors that they led to. */
 const LATE_REASON = /repair would remove|No space left|enough free space|needs? .*space/;
 
 const DIALECTS: Record<PackageManager, Dialect> = {

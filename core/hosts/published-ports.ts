@@ -32,7 +32,7 @@ export type Sources = 'anybody' | readonly string[];
 /** The file on a node with the earlier settings that are still in force in its filter. */
 export const EARLIER_RULES_FILE = '/etc/pulumi-swarm/ports/earlier.json';
 
-/** As Docker has it. */
+/** Docker's default: every published port is open to everybody. */
 export const NO_RULES: PortRules = { policy: 'open', allow: [] };
 
 /** Returns who may reach a port from another machine. All rules that match it add up. */
@@ -63,7 +63,7 @@ export function hasOwnRule(port: number, protocol: string, { allow }: PortRules)
   return allow.some((rule) => rule.port === port && (rule.protocol ?? 'tcp') === protocol);
 }
 
-/** Returns true if the rules keep anybody from any port. */
+/** Returns true if the rules close at least one port to at least one source. */
 export function restrictsPorts({ policy, allow }: PortRules): boolean {
   return policy === 'closed' || allow.some(({ port, from }) => port !== undefined && from !== undefined);
 }

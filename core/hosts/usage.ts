@@ -30,7 +30,10 @@ export interface Usage {
   logDefault?: LogDefault;
 }
 
-/** A disk is nearly full if both hold: a tenth of a large one is still much, and a small one never has 5 GB. */
+/**
+ * A disk is nearly full if 90% is used and less than 5 GB is free. The share alone would flag large disks with plenty
+ * of room, and the size alone would flag every small disk.
+ */
 const NEARLY_FULL = { share: 0.9, freeBytes: 5e9 };
 const FEW_INODES = 0.95;
 

@@ -34,7 +34,10 @@ export function scriptCall(script: RemoteScript): ScriptCall {
   return { command: shellCommand(shell, limitSeconds), stdin: isStreamed ? `{\n${body}}; exit\n` : asGroup(body) };
 }
 
-/** Returns the command that runs a script from standard input. States store it. */
+/**
+ * Returns the command that runs a script from standard input. The command is stored in Pulumi's state, so it must not
+ * change.
+ */
 export function shellCommand(shell: RemoteScript['shell'], limitSeconds?: number): string {
   // --norc: bash reads ~/.bashrc if its standard input is a socket, as over SSH.
   const command = shell === 'bash' ? 'bash --norc -s' : 'sh -s';

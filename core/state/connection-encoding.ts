@@ -11,13 +11,15 @@ import { childPath, type PropertyMap, type PropertyPath, type Value, type StateE
 /** Connections with more settings, such as a jump host or a login of their own, stay objects. */
 const CONNECTION = /^(?:([^\s@]+)@)?([^\s@]+):(\d+|\?) (\S+)( sudo)?$/;
 /** Stands for a user or port that is left to the configuration of `ssh`. */
-const OPEN = '?';
+const UNSET = '?';
 /** Name and address, followed by the connection. */
 const MANAGER = /^(\S+) (\S+) (.+)$/;
 
 /** What all Ed25519 keys begin with in base64 (RFC 8709, section 4). Lines leave it out. */
 const ED25519 = 'AAAAC3NzaC1lZDI1NTE5AAAAI';
-/** Length of an Ed25519 key without it. All complete keys are longer. */
+/**
+ * Length of an Ed25519 key without that prefix. Every complete key is longer, so the length identifies a shortened key.
+ */
 const ED25519_REST = 43;
 
 /** Stores connections and managers as lines. @param inner encoding of the other properties */
@@ -40,8 +42,8 @@ export function withConnectionLines(inner: StateEncoding): StateEncoding {
 /** Returns a connection as a line, or undefined if the line would lose any of its settings. */
 function connectionLine(connection: Value): string | undefined {
   if (!isRecord(connection)) return undefined;
-  const { user = OPEN, host, port = OPEN, hostKey, sudo } = connection;
-  if (typeof user !== 'string' || typeof host !== 'string' || !(typeof port === 'number' || port === OPEN))
+  const { user = UNSET, host, port = UNSET, hostKey, sudo } = connection;
+  if (typeof user !== 'string' || typeof host !== 'string' || !(typeof port === 'number' || port === UNSET))
     return undefined;
   const [, key = ''] = typeof hostKey === 'string' ? hostKey.split(' ') : [];
   const short = key.startsWith(ED25519) ? key.slice(ED25519.length) : key;
@@ -58,8 +60,8 @@ function connectionOf(line: Value): PropertyMap | undefined {
   return {
     host,
     hostKey,
-    ...(port !== OPEN && { port: Number(port) }),
-    ...(user !== OPEN && { user }),
+    ...(port !== UNSET && { port: Number(port) }),
+    ...(user !== UNSET && { user }),
     ...(sudo !== undefined && { sudo: true }),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The state encoding of stacks: each setting of a service is a single value, as JSON if it has parts, and so is the
- * fingerprint of each deployed service. Pulumi shows JSON in a readable form.
+ * How stacks are stored in the state. Each setting of a service is stored as one value, with lists and mappings as JSON
+ * text. The fingerprint of each deployed service is one JSON text too. Pulumi shows JSON in a readable form.
  */
 import { type ServiceModel } from '../compose/model';
 import { isRecord, isRecordOrList, mapValues } from '../records';

@@ -12,7 +12,7 @@ import { isPublicAddress } from '../ip-addresses';
 /** Docker looks only at whether a network has this option, not at its value (moby, libnetwork/drivers/overlay). */
 const OPTION = 'encrypted';
 
-/** On the swarm, and on each network that is encrypted for that reason alone. */
+/** Marks a swarm with `encryptNetworks`, and each network that is encrypted only because of that setting. */
 const LABEL = 'pulumi-swarm.encrypt-networks';
 
 type Network = Pick<ApiNetwork | NetworkRequest, 'Driver' | 'Options' | 'Labels'>;

@@ -12,7 +12,10 @@ import { isEnded } from './services/tasks';
 
 const RECORD_LABEL = 'pulumi-swarm.network-change';
 
-/** What a later run needs to finish a change. It is a label of the swarm from before the first step until after the last. */
+/**
+ * The data that a later run needs to finish an interrupted change. It is stored in a label of the swarm before the
+ * first step, and removed after the last.
+ */
 export interface ChangeRecord {
   /** The new networks. */
   networks: NetworkRequest[];

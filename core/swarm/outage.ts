@@ -62,7 +62,7 @@ function shortageOf(spec: ServiceSpec, { services, nodes, networkNames }: Runnin
     return { spec, reason: 'image', nodes: needed, room, isRefused };
   }
 
-  // A service for which no node is left has its own reason to wait, and swarm takes its update at once.
+  // A service with no usable node at all is no shortage: it waits for its nodes, and swarm accepts its update at once.
   const absent = fitting.filter((node) => !isReady(node) || lacking.includes(node));
   if (room === 0 || room >= replicas || absent.length === 0 || isAnyJob(spec)) return undefined;
   // Swarm's update would wait for ever at the replica that has no place.

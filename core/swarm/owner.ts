@@ -1,4 +1,4 @@
-/** The mark by which a swarm knows its environment: a label of the swarm itself, so that it outlasts every node. */
+/** Records which environment owns a swarm. The mark is a label of the swarm itself, so that it outlasts every node. */
 import type { SwarmSpec } from '../docker/types';
 
 const OWNER_LABEL = 'pulumi-swarm.owner';

@@ -11,7 +11,9 @@ export function engineVersionOf({ Description }: ApiNode): string {
   return Description.Engine.EngineVersion;
 }
 
-/** Returns a Ready node of each side; undefined if all Ready nodes understand each other. */
+/**
+ * Returns two Ready nodes whose Docker versions can't exchange encrypted traffic; undefined if there is no such pair.
+ */
 export function splitAmong(nodes: readonly ApiNode[]): [ApiNode, ApiNode] | undefined {
   const [first, ...rest] = nodes.filter(isReady);
   const other = first && rest.find((node) => !canEncryptTogether(engineVersionOf(first), engineVersionOf(node)));

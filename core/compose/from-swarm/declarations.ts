@@ -19,7 +19,7 @@ export interface SwarmObjects {
 type Section = 'networks' | 'volumes' | 'configs' | 'secrets';
 type Entry = Record<string, unknown>;
 
-/** Each method declares an object unless that has been done, and returns its key in the compose file. */
+/** Each method declares an object on its first use, and returns the object's key in the compose file. */
 export class Declarations {
   /** The contents of configs, by their paths from the compose file. */
   readonly files = new Map<string, Buffer>();
@@ -60,7 +60,7 @@ export class Declarations {
     }));
   }
 
-  /** A service has the settings of its volume in its mount, so one volume may need two keys. */
+  /** Declares a volume. Swarm stores a volume's settings in each mount, so mounts that differ get separate keys. */
   volume(name: string, { Labels, DriverConfig }: ApiMount['VolumeOptions'] = {}): string {
     if (stackOf({ Labels }) !== this.stack) return this.external('volumes', name);
     return this.declare('volumes', name, [name, Labels, DriverConfig], (key) => ({
@@ -88,7 +88,7 @@ export class Declarations {
     });
   }
 
-  /** A swarm doesn't tell the content of a secret. */
+  /** Declares a secret as external, as the Engine API doesn't return the content of secrets. */
   secret(name: string): string {
     return this.external('secrets', name);
   }
@@ -120,13 +120,13 @@ export class Declarations {
     return key;
   }
 
-  /** Returns undefined for the name that the key results in anyway. */
+  /** Returns the value for `name:`, or undefined if the name is the default, `<stack>_<key>`. */
   private ownName(key: string, name: string): string | undefined {
     return name === `${this.stack}_${key}` ? undefined : name;
   }
 }
 
-/** True for a network that has no settings besides those that a compose file has keys for. */
+/** True if a compose file can express all settings of the network. */
 function isDescribable({ Driver, EnableIPv6, IPAM }: ApiNetwork): boolean {
   const hasRange = (IPAM?.Config ?? []).some(({ IPRange = '' }) => IPRange !== '');
   return Driver === 'overlay' && EnableIPv6 !== true && !hasRange && ['', 'default'].includes(IPAM?.Driver ?? '');

@@ -16,13 +16,13 @@ export interface WrittenStack {
   variables?: string;
   /** The contents of configs, by their paths from the compose file. */
   configs: ReadonlyMap<string, Buffer>;
-  /** Names of the stack's networks that are declared external, as they have settings without a key. */
+  /** Names of the stack's networks that are declared external, as a compose file can't express their settings. */
   undescribedNetworks: readonly string[];
 }
 
 /**
- * Returns the files that result in these services. Settings that a compose file has no key for are left out without a
- * word: compare the result with the services to find them.
+ * Returns the files that would deploy these services. Settings that a compose file can't express are dropped silently:
+ * compare the result with the services to find them.
  */
 export function composeFromSwarm(stack: string, specs: readonly ServiceSpec[], swarm: SwarmObjects): WrittenStack {
   const variables = new Variables(specs.flatMap(environmentOf));

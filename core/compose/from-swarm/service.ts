@@ -31,7 +31,7 @@ interface Print {
   };
 }
 
-/** Keys that a fingerprint has as a compose file does, in the order of the file. */
+/** Keys that are copied from the fingerprint, in the order in which they are written. */
 const AS_IN_FINGERPRINT = [
   'hostname',
   'user',
@@ -99,8 +99,9 @@ export function environmentOf({ TaskTemplate }: ServiceSpec): [string, string][]
 }
 
 /**
- * Returns the image as the original compose file had it. After `docker service update --image`, the label is out of
- * date. A digest behind a tag is left out then: a service keeps its digest while its tag stays.
+ * Returns the image as the original compose file named it, which Docker records in a label. After `docker service
+ * update --image`, that label is out of date, so the running image is returned. Its digest is dropped if it has a tag,
+ * as a service keeps its digest while the tag is unchanged.
  */
 function imageOf(running: string, label: string | undefined): string {
   if (label !== undefined && isImageReference(label) && hasName(running, normalImage(label))) return label;
@@ -160,7 +161,7 @@ function sizeText(bytes: number): string {
   return `${bytes / 1024 ** power}${['', 'K', 'M', 'G'][power] ?? ''}`;
 }
 
-/** The key counts memory and swap together. */
+/** Returns `memswap_limit`, which is the sum of memory and swap. */
 function swapLimit({ Resources }: TaskSpec): unknown {
   const { SwapBytes: swap, Limits } = (Resources ?? {}) as { SwapBytes?: number | null; Limits?: ApiResources };
   if (typeof swap !== 'number') return undefined;
@@ -203,7 +204,7 @@ function mountEntry(mount: ApiMount, declarations: Declarations): unknown {
   return { ...pruned({ type, source, target, read_only: unlessEmpty(ReadOnly) }), ...options };
 }
 
-/** The long syntax of mounts has no key for this option. */
+/** True for a tmpfs mount with the option `exec`, which the long syntax of `volumes` can't express. */
 function isExecutable({ TmpfsOptions }: ApiMount): boolean {
   return TmpfsOptions?.Options?.some(([option]) => option === 'exec') ?? false;
 }

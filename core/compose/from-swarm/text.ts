@@ -9,7 +9,7 @@ export class FileMode {
   constructor(readonly bits: number) {}
 }
 
-/** Returns a mapping without the keys whose value is undefined, an empty list, or a mapping of nothing else. */
+/** Removes undefined values, empty lists and empty mappings from a mapping, recursively. */
 export function pruned(mapping: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const entries = Object.entries(mapping).flatMap(([key, value]): [string, unknown][] => {
     const inner = isMapping(value) ? pruned(value) : value;
@@ -29,7 +29,7 @@ export function composeText(file: Readonly<Record<string, unknown>>): string {
     nullStr: '',
     directives: false,
   });
-  // JSON leaves some characters as they are that YAML doesn't allow. They only occur in double quotes.
+  // JSON quoting doesn't escape all characters that YAML forbids. Those characters only occur inside double quotes.
   return text.split('\n').map(printable).join('\n');
 }
 

@@ -1,4 +1,6 @@
-/** Keeps values that may be secret out of a compose file: it gets variables, and a `.env` file their values. */
+/**
+ * Keeps possible secrets out of a compose file: each is replaced by a variable, whose value goes into a `.env` file.
+ */
 import { mapValues } from '../../records';
 import { Names } from './names';
 

@@ -56,8 +56,9 @@ export function pathMounts(services: Cursor): PathMount[] {
 }
 
 /**
- * Returns the model with volumes, configs and secrets in place of the mounts that `kinds` names, and of all others with
- * a relative path, which must be files. What is on this computer never decides between the kinds.
+ * Replaces mounts by volumes, configs and secrets, as `kinds` says. A relative path that `kinds` doesn't name must be a
+ * file, and is sent to the nodes. The kind never depends on which files exist on this computer, so it is the same in
+ * every checkout.
  */
 export function withMounts(model: StackModel, services: Cursor, kinds: MountKinds, reading: Reading): StackModel {
   const kindOf = new Map(Object.entries(kinds).map(([path, kind]) => [normalPath(path), kind]));
@@ -106,7 +107,7 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
   }
 }
 
-/** Two volumes share nothing, unlike a folder and one inside it. */
+/** Reports a data folder inside another data folder. The folders share files, but their two volumes would not. */
 function checkNesting(mounts: readonly PathMount[]): void {
   const paths = new Set(mounts.map(({ path }) => path));
   for (const { path, at } of mounts) {

@@ -17,10 +17,13 @@ export const ITSELF = '.';
 const MOST_FILES = 200;
 const MOST_BYTES = 10_000_000;
 
-/** Entries that differ between checkouts, and are never meant. */
+/** Entries that differ between checkouts, and that no container needs. */
 const SKIPPED = ['.git', '.DS_Store', STATE_FOLDER];
 
-/** @param mayBeFolder false to answer for a folder as for a file that can't be read */
+/**
+ * Lists a mounted file, or the files in a mounted folder.
+ * @param mayBeFolder if false, a folder results in a failure
+ */
 export function listMounted(place: string, mayBeFolder: boolean): Listing {
   const one = readKind(place);
   if ('size' in one) return { files: { [ITSELF]: one.fileKind } };

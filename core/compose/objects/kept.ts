@@ -18,9 +18,10 @@ export function digestOf(content: Buffer | string): string {
 }
 
 /**
- * Returns the names of the configs that stay in use, by their keys in the compose file. Such a config has the declared
- * name, with or without a hash, the declared content and labels, and a service that refers to the key uses it already.
- * `docker stack deploy` makes configs without a hash.
+ * Returns the names of the existing configs that can stay in use, by their keys in the compose file. A config stays if:
+ * - it has the declared name, with or without a hash (`docker stack deploy` adds none),
+ * - it has the declared content and labels, and
+ * - a service that refers to its key uses it already.
  * @param digests a config without a digest or `content` counts as unchanged
  */
 export function keptConfigs(

@@ -56,7 +56,10 @@ function readMemory(at: Cursor): number | undefined {
   return bytes;
 }
 
-/** The key counts memory and swap together, and swarm only the swap. @param limits the keys that can set `memory` */
+/**
+ * Converts `memswap_limit`, the sum of memory and swap, to swarm's limit for swap alone.
+ * @param limits the keys that can set `memory`
+ */
 function readSwap(at: Cursor, memory: number | undefined, limits: readonly Cursor[]): number | undefined {
   const total = at.plain() === '-1' ? -1 : at.bytes();
   if (!total || limits.some(({ source, path }) => source.dependsOnUnknown(path))) return undefined;

@@ -2,10 +2,16 @@
 import { subcommandLine } from '../../command-line';
 import { type Listener, OVERLAY_FIX } from './route';
 
-/** What became of a connection. `held`: the socket with which dockerd reserves the port took it, and no task. */
+/**
+ * The result of a connection attempt. `silent`: it got no answer. `held`: it reached the socket with which dockerd
+ * reserves the port, instead of a task.
+ */
 export type PortResult = 'ok' | 'refused' | 'silent' | 'held';
 
-/** `unknown` without a cause: there is nothing to try, now or later. */
+/**
+ * Whether a port works. The state `unknown` without a cause means that the port can't be tested, so a retry is
+ * pointless.
+ */
 export interface PortVerdict {
   state: 'ok' | 'broken' | 'unknown';
   cause?: string;
@@ -25,9 +31,9 @@ export interface PortTarget {
 
 /** How many packets for a port a node has counted during a connection; undefined where it has no such rule. */
 export interface PacketRise {
-  /** By Docker's rule for the port, which comes before the node's filters. */
+  /** Packets that matched Docker's NAT rule for the port, before the node's filters. */
   translated?: number;
-  /** Into the routing mesh, or the container in host mode, which come after the filters. */
+  /** Packets that passed the filters, and entered the routing mesh or, in host mode, the container. */
   entered?: number;
 }
 
@@ -38,7 +44,7 @@ export const NODE_IN_FIX = '<node>';
 export interface TaskResult {
   node: string;
   result?: PortResult;
-  /** Undefined if the task has ended or can't be looked at. */
+  /** Undefined if the task has ended or can't be inspected. */
   listeners?: readonly Listener[];
 }
 
@@ -48,7 +54,7 @@ export function unusedPort({ target, all }: PortTarget, listeners: readonly List
   if (open.includes(target)) return undefined;
   const isOnLoopback = listeners.some(({ port }) => port === target);
   const listen = `let its server listen on 0.0.0.0:${target}`;
-  // A port of UDP may be the one that the service is for.
+  // Only warn if the service listens on another published port, or publishes a UDP port, which may be its main one.
   if (all.some((port) => port.protocol !== 'tcp' || open.includes(port.target))) {
     const warning = `the service ${isOnLoopback ? 'listens only on loopback' : 'doesn’t listen'} there`;
     return { state: 'unknown', warning };
@@ -93,7 +99,7 @@ function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdi
   return { state: 'unknown', cause: 'a task is busy, has just ended, or can’t be inspected' };
 }
 
-/** Judges a node's patient connections to its own port, and to some tasks behind it. */
+/** Judges a node's connections to its own published port, and to some of the tasks behind that port. */
 export function brokenOnNode(
   { target, mode }: PortTarget,
   result: PortResult | undefined,

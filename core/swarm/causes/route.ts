@@ -24,14 +24,17 @@ export interface TaskSockets {
 }
 
 export interface RouteCause extends Cause {
-  /** True if it listens on no port or doesn't answer, as a server that is still starting. */
+  /** True if the service listens on no port or doesn't answer, which is normal while a server starts. */
   mayBeStarting?: true;
 }
 
 export const OVERLAY_FIX =
   'let UDP port 4789 (or cluster.dataPathPort) pass between the nodes, and ESP for encrypted networks, also in the firewall of their hoster';
 
-/** @param task undefined if none could be looked at */
+/**
+ * Returns the cause and fix for a failed request from a proxy.
+ * @param task undefined if no task could be inspected
+ */
 export function brokenRoute(
   { service, port }: { service: string; port: number },
   result: Failure,

@@ -16,7 +16,9 @@ export interface AddressedMachine {
   addresses?: readonly InterfaceAddress[];
 }
 
-/** For a swarm of several machines with encrypted networks. */
+/**
+ * Returns an error if the machine is behind NAT. Only relevant for a swarm of several machines with encrypted networks.
+ */
 export function natFindings({ name, host, address, addresses }: AddressedMachine): Finding[] {
   if (!addresses || addresses.some((own) => own.address === canonicalAddress(address))) return [];
   const choice = chooseAdvertiseAddress(addresses, host);

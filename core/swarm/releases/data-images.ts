@@ -21,8 +21,9 @@ export interface DataImage {
 }
 
 /**
- * Lists the images that have had data, the most recent first: those of services, of removed stacks, and of releases.
- * @param configs of histories and handovers
+ * Lists the images that have written to volumes or folders, the most recent first: the images of running services, then
+ * of removed stacks, then of recorded releases.
+ * @param configs the swarm's configs with release histories and handovers
  */
 export function dataImagesAmong(services: readonly ServiceSpec[], configs: readonly ApiSwarmFile[]): DataImage[] {
   const histories = [...historiesAmong(configs).values()];

@@ -1,6 +1,7 @@
 /**
- * The last releases of a stack. Each is a config of the swarm, so every checkout sees the same ones. It has the specs of
- * the services, which whoever may read configs can read from the services too; contents of secrets aren't in it.
+ * The last releases of a stack. Each release is stored as a config of the swarm, so every checkout sees the same
+ * history. The config holds the specs of the services, but no contents of secrets. That exposes nothing new: anyone who
+ * can read configs can also inspect the services.
  */
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -24,7 +25,7 @@ export const ROLLBACK_LABEL = 'pulumi-swarm.rolled-back-to';
 export interface Release {
   /** Counts from 1 for each stack. */
   number: number;
-  /** Number of the release that ran until this one. After a rollback, that isn't the one numbered before it. */
+  /** Number of the release that this release replaced. After a rollback, it isn't `number - 1`. */
   previous?: number;
   /** In the format of RFC 3339. */
   time: string;
@@ -107,7 +108,10 @@ export function currentRelease({ releases, rolledBackTo }: History): Release | u
   return releases.find(({ number }) => number === rolledBackTo) ?? releases[0];
 }
 
-/** Returns the releases to keep after a deployment, the newest first. One that changes no service adds none. */
+/**
+ * Returns the releases to keep after a deployment, the newest first. A deployment that changes no service adds no
+ * release, unless the stack was rolled back.
+ */
 export function withRelease(history: History, deployed: Omit<Release, 'number' | 'previous'>): Release[] {
   const { releases, rolledBackTo } = history;
   const current = currentRelease(history);

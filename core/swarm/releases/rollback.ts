@@ -16,8 +16,8 @@ import { currentRelease, filesOf, type History, type Release } from './history';
 import { imageOf, isUpgradeOfData } from './undo';
 
 /**
- * Returns the release before the running one. If a deployment has failed or other images run since the last release, that
- * release is the one before.
+ * Returns the default target of a rollback: normally the release that the current release replaced. If a deployment has
+ * failed since the current release, or services run other images, the target is the current release itself.
  * @param hasFailed true if the last deployment has failed
  */
 export function releaseBefore(
@@ -54,20 +54,23 @@ export interface RollbackPlan {
   changes: string[];
   /** What stays as it is, although the release differs. */
   warnings: string[];
-  /** Names of the services whose data a newer image has had. */
+  /** Names of the services that would run an older image on data that a newer image has used. */
   downgraded: string[];
-  /** A line for each port of a container that gets the published port, and so the rule, of another one. */
+  /**
+   * A line for each container port that would take over the published port of another, and with it that port's firewall
+   * rule.
+   */
   exposed: string[];
   /** Why the release can't be deployed. */
   refusals: string[];
 }
 
-/** Leaves jobs alone, as a change would run them. */
+/** Plans the return to a release. Jobs are left alone, as updating a job would run it. */
 export function planRollback(release: Release, stack: RunningStack): RollbackPlan {
   const { services, networkNames } = stack;
   const running = new Map(services.map((service) => [service.Spec.Name, service]));
   const all = services.map(({ Spec }) => Spec);
-  // The rules are still those for the ports of a service that was removed by hand.
+  // If a service was removed by hand, the firewall still has the rules for its ports.
   const ruled = [...all, ...stack.released.filter(({ Name }) => !running.has(Name))];
   const isOpen = openPorts(ruled);
   const recorded = release.services
@@ -90,7 +93,7 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
   });
   const specs = wanted.filter((spec) => changeOf(running.get(spec.Name), spec, networkNames) !== 'keep');
   const later = all.filter(({ Name, Mode }) => !isJob(Mode) && !recorded.some((spec) => spec.Name === Name));
-  // Only the service tells on which node its data is.
+  // A newer service with data stays, as only the service records which node has the data.
   const withData = later.filter((spec) => dataVolumes(spec, all).length > 0);
   const removed = later.filter((spec) => !withData.includes(spec)).map(({ Name }) => Name);
   const closed = recorded.flatMap((spec) =>
@@ -104,7 +107,8 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
   const orphaned = stack.routes
     .filter(({ service }) => removed.includes(service))
     .map(({ name, path, service }) => `https://${name}${path} leads to ${service}, which the release doesn’t have`);
-  // A site that came with its service may go with it. After a rename, the site is older, and only `up` can change its route.
+  // A site that was added together with its service may lose that service. But if the service was only renamed, the
+  // site has to keep working, and only `up` can change its route.
   const isRenamed = recorded.some(({ Name }) => !running.has(Name));
   return {
     specs,
@@ -148,7 +152,7 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
   ];
 }
 
-/** Avoids a pause on the way back to a release from before `startFirst`. */
+/** Keeps the current start-first order, so that returning to a release from before `startFirst` causes no downtime. */
 function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const { UpdateConfig, RollbackConfig } = now;
   const mustRunAlone = storageOf(spec.TaskTemplate).length > 0 || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
@@ -156,7 +160,10 @@ function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   return isTaken ? { ...spec, UpdateConfig, RollbackConfig } : spec;
 }
 
-/** Returns a test for the ports that the stack publishes now. Another one may have lost the rule that kept it private. */
+/**
+ * Returns a function that tells whether these services publish a port. A rollback publishes no other port, as the
+ * firewall rule that kept it private may be gone.
+ */
 function openPorts(specs: readonly ServiceSpec[]): (spec: ServiceSpec, port: ApiPort) => boolean {
   const keyOf = ({ Name }: ServiceSpec, { PublishedPort, Protocol, PublishMode = 'ingress' }: ApiPort): string =>
     `${PublishedPort ?? Name}/${Protocol} ${PublishMode}`;
@@ -165,8 +172,9 @@ function openPorts(specs: readonly ServiceSpec[]): (spec: ServiceSpec, port: Api
 }
 
 /**
- * Keeps a service on a port that has got another number since the release: the rules are for the new number, and without
- * either port, the service would be cut off.
+ * Keeps the current number of a published port that has changed since the release. If the release had 8080:80 and the
+ * service now has 9090:80, it stays on 9090: the firewall rules are for 9090, and dropping both ports would cut the
+ * service off.
  */
 function withMovedPorts(
   spec: ServiceSpec,
@@ -207,7 +215,7 @@ function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): Servi
   return { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: spec.EndpointSpec?.Ports?.filter(isKept) } };
 }
 
-/** An external config or secret may have been created again under its name. */
+/** Looks up the ids of configs and secrets again, as an external one may have been recreated under the same name. */
 function withFileIds(spec: ServiceSpec, { configs, secrets }: RunningStack): ServiceSpec {
   const { ContainerSpec: container } = spec.TaskTemplate;
   if (!container) return spec;

@@ -28,21 +28,27 @@ export interface UndoPlan {
   discarded: ApiService[];
   /** Removed services that are created again. */
   restored: ServiceSpec[];
-  /** Services that keep a new image, as it has had their data: a database can't always be downgraded. */
+  /**
+   * Services that keep their new image because it has already run on their data: a database can't always be downgraded.
+   */
   upgraded: ApiService[];
 }
 
 /**
- * Jobs aren't reverted, as the previous one would run again. A new service that has failed stays for its logs, unless an
- * earlier one needs its port or volume.
- * @param services those of the stack now
+ * Plans the return to the version before a failed deployment. For example, a deployment gives `web`, `worker` and `db`
+ * new images, and `web` fails. Then `web` and `worker` are reverted. `db`, which has a volume, keeps its newer
+ * PostgreSQL image, as that image may have converted the data.
+ *
+ * Jobs aren't reverted, as the previous job would run again. A new service that has failed stays for its logs, unless a
+ * returning service needs its port or volume.
+ * @param services the current services of the stack
  */
 export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
   const { specs, updated, created, removed, failed } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   const wantsToStay = ({ Spec }: ApiService): boolean =>
     (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
-  // If all that have failed keep the new version, so do the others.
+  // If the `failure_action` of every failed service keeps the new version, the other services keep it too.
   if (failing.length > 0 && failing.every(wantsToStay))
     return { reverted: [], discarded: [], restored: [], upgraded: [] };
 
@@ -75,7 +81,7 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   return { reverted, discarded, restored, upgraded };
 }
 
-/** True if a service that stores data gets another image, and that isn't built with the application. */
+/** True if a service that stores data gets another image. Images that are built on the nodes don't count. */
 export function isUpgradeOfData(old: ServiceSpec, next: ServiceSpec): boolean {
   const image = imageOf(next);
   return image !== imageOf(old) && !isBuiltOnNodes(image) && storageOf(next.TaskTemplate).length > 0;

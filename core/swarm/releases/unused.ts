@@ -30,8 +30,9 @@ export interface NodeContents {
 }
 
 /**
- * Only takes what can be had again: images that a stack has pulled by their digest, and older versions of built ones. An
- * image stays if it has any other name, or a container that stays.
+ * Lists the containers and images to remove from a node. Only images that can be pulled or built again are removed:
+ * images that the stack pulled by digest, and older versions of built images. An image stays if it has any other name,
+ * or if a remaining container uses it.
  * @returns ids of containers, and the names of the images to remove after them
  */
 export function unusedOn(
@@ -60,7 +61,7 @@ export function unusedOn(
       return isBlocked(image, isExitedTask) ? [] : [{ id: image.Id, names: builds }];
     }
     const isGiven = digests.some((digest) => given.has(digest)) && tags.every((tag) => given.has(tag));
-    // A tag may stand for a newer image by now, so a service with a digest only needs that.
+    // A tag may point to a newer image by now, so a service with a digest needs only the image with that digest.
     const isNeeded = digests.some((digest) => needed.has(digest)) || tags.some((tag) => use.needed.includes(tag));
     if (!isGiven || isNeeded || isBlocked(image, (container) => own.includes(container))) return [];
     return [{ id: image.Id, names: [...tags, ...digests.filter((digest) => given.has(digest))] }];

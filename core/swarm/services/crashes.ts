@@ -13,7 +13,7 @@ const WARM_UP_MS = 30_000;
 /** `crash` is the last crashed task of a place, such as `replica 2`, and `count` the number of crashes there. */
 export type CrashVerdict =
   | { kind: 'none' }
-  /** The successor has to run for `seconds` more. They don't pass until it runs. */
+  /** The successor has to run for `seconds` more. The countdown begins when it is running. */
   | { kind: 'waiting'; crash: ApiTask; place: string; count: number; seconds: number }
   | { kind: 'outlasted'; crash: ApiTask; place: string; count: number }
   | { kind: 'repeated'; crash: ApiTask; place: string; count: number };
@@ -36,8 +36,9 @@ export function isCrash(task: ApiTask): boolean {
 }
 
 /**
- * Returns the worst verdict of a service's places. After a crash, the successor has to outlast the crashed task. A second
- * crash is final, unless another service was starting, which may be the database; then the third is.
+ * Judges each replica of a service, and returns the worst verdict. After a crash, the next task has to run twice as
+ * long as the crashed task did: a crash after 20 s is forgiven once the next task has run for 40 s. A second crash
+ * fails the release. If another service, such as the database, was still starting, only the third crash does.
  * @param places the tasks of the current version that count
  * @param now milliseconds since 1970
  */
@@ -82,7 +83,7 @@ function judgePlace(
 /** True if a task of another service, or a job such as a migration, may not have been ready. Goes by the leader's clock. */
 function wasStartingAt(crash: ApiTask, other: ApiTask): boolean {
   if (other.ServiceID === crash.ServiceID) return false;
-  // A task may wait a day for its restart delay, or for a node, as that of a scheduled job does between its runs.
+  // A task that waits for its restart delay or for a node isn't starting: a scheduled job may wait like that for a day.
   if (other.Status.State !== (other.JobIteration ? 'complete' : 'running'))
     return isWanted(other) && other.DesiredState !== 'ready' && !other.Status.Err;
   return Date.parse(crash.UpdatedAt) - Date.parse(other.UpdatedAt) < WARM_UP_MS;

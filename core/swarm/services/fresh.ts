@@ -1,7 +1,9 @@
 /**
- * A fresh container of a service, for one command. It is the task of a short-lived service of its own: only tasks get
- * secrets, and join networks that aren't attachable. That task only waits, and the command is started in it, since swarm
- * can neither hold a task back until its output is read, nor close its input.
+ * Runs one command in a new container with the settings of a service.
+ *
+ * The container is the task of a temporary service, because only tasks get secrets and can join networks that aren't
+ * attachable. The task itself only waits, and the command is executed inside it: swarm can neither delay a task until
+ * its output is read, nor close a task's input.
  */
 import { optionName } from '../../command-line';
 import type { ApiMount, ApiNode, ApiService, ApiTask, ServiceSpec } from '../../docker/types';
@@ -25,7 +27,7 @@ export function isFresh({ Spec }: ApiService): boolean {
   return Spec.Labels?.[FRESH_LABEL] !== undefined;
 }
 
-/** True if its task has ended. Until then, it may be somebody's running command. */
+/** True if the task of a temporary service has ended. Until then, somebody's command may be running in it. */
 export function isStale({ ID }: ApiService, tasks: readonly ApiTask[]): boolean {
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
   return own.length > 0 && !own.some(isWanted);
@@ -114,7 +116,7 @@ export function entrypointOf({ TaskTemplate }: ServiceSpec, ofImage: readonly st
 }
 
 export interface FreshPlaces {
-  /** The best first: where the service runs, then where it ran, as those have its image. */
+  /** In order of preference: nodes that run the service, then nodes that ran it, as both have its image. */
   nodes: ApiNode[];
   /** Volumes that the node has to have already, as the swarm doesn't tell where they are. */
   unlocated: string[];
@@ -158,7 +160,10 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
   return { nodes, unlocated: isUnlocated ? volumes : [] };
 }
 
-/** A job that isn't pinned may last have run before its volume was moved. */
+/**
+ * Returns the nodes with a service's data. For an unpinned job, the live copy counts, as the volume may have moved
+ * since the job's last run.
+ */
 function nodesWithVolumes(service: ApiService, volumes: readonly string[], snapshot: SwarmSnapshot): ApiNode[] {
   const own = nodesWithDataOf(service, snapshot);
   if (pinOf(service.Spec) || (own.length > 0 && !isAnyJob(service.Spec))) return own;

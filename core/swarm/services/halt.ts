@@ -1,12 +1,12 @@
 /**
- * The form of a service while its old tasks stop and no new task may start; slow-stop.ts says when that is needed. A
- * label has what the halt has changed, so that any later run can end it.
+ * Halts a service: its old tasks stop, and no new task starts. slow-stop.ts decides when that is needed. A label
+ * records what the halt has changed, so that any later run can undo it.
  */
 import type { ServiceSpec } from '../../docker/types';
 
 const LABEL = 'pulumi-swarm.halted';
 
-/** No node meets it. */
+/** A constraint that no node meets. */
 export const HALTED = 'node.id==halted';
 
 interface Halt {
@@ -60,7 +60,7 @@ export function halted(spec: ServiceSpec, drainedNode?: string): ServiceSpec {
   return withConstraints(labelled({ drainedNode }), [...constraintsOf(spec), HALTED]);
 }
 
-/** Returns the spec that a service had before its halt; that of any other service unchanged. */
+/** Returns the spec that a service had before its halt. A spec that isn't halted is returned unchanged. */
 export function unhalted(spec: ServiceSpec): ServiceSpec {
   const halt = haltOf(spec);
   if (!halt) return spec;

@@ -4,12 +4,15 @@ import { isGlobal, isJob } from './mode';
 import { isCurrent, isFailed, isWanted } from './tasks';
 
 /**
- * No node meets it. A restart policy alone doesn't end a failed job: swarm runs it again when the leader changes, and
- * whenever another of its tasks ends (swarmkit, jobs/orchestrator.go). Unlike a removal, this keeps the logs.
+ * A constraint that no node meets, to stop a failed job and keep its logs. A restart policy isn't enough: swarm runs
+ * the job again when the leader changes, and whenever another of its tasks ends (swarmkit, jobs/orchestrator.go).
  */
 export const STOPPED_JOB = 'node.id==stopped-after-failure';
 
-/** Gives a job without a restart policy that of `docker compose`. Swarm would repeat it until it succeeds. */
+/**
+ * Makes a job without a restart policy run once, as in `docker compose`. By default, swarm repeats a job until it
+ * succeeds.
+ */
 export function runningOnce(spec: ServiceSpec): ServiceSpec {
   if (!isJob(spec.Mode) || spec.TaskTemplate.RestartPolicy) return spec;
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, RestartPolicy: { Condition: 'none' } } };

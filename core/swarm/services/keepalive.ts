@@ -7,7 +7,7 @@ import type { ServiceSpec } from '../../docker/types';
 
 const SYSCTL = 'net.ipv4.tcp_keepalive_time';
 
-/** A number that nobody would write, so that it can be told from a user's own. */
+/** An unusual number, to distinguish this default from a value that the user has set. */
 const SECONDS = '587';
 
 /** Before Linux 4.5, a network namespace lacks the setting, and a container that asks for it doesn't start. */

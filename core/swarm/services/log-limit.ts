@@ -8,7 +8,7 @@ export interface LogDefault {
   hasMaxSize: boolean;
 }
 
-/** The size is spelled as nobody would write it, so that it can be told from a user's own. */
+/** The size has an unusual spelling, to distinguish this default from a limit that the user has set. */
 const OPTIONS = { 'max-size': `${LOG_LIMIT.megabytes}.00m`, 'max-file': String(LOG_LIMIT.files) };
 
 export function isUnlimited({ driver, hasMaxSize }: LogDefault): boolean {

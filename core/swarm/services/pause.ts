@@ -1,6 +1,7 @@
 /**
- * The form of a service while its networks are replaced: without tasks, networks and ports. A label has what it had
- * before, so that any later run can resume it. Unlike a removal, this keeps its image digest, registry login and pins.
+ * Pauses a service while its networks are replaced: it loses its tasks, networks and ports. A label records the earlier
+ * settings, so that any later run can resume the service. Unlike a removal, a pause keeps the image digest, registry
+ * login and pins.
  */
 import type { ServiceSpec } from '../../docker/types';
 import { isScheduled } from '../schedules/marks';
@@ -8,7 +9,7 @@ import { withPlacement } from '../volumes/marks';
 
 const LABEL = 'pulumi-swarm.before-pause';
 
-/** No node meets it. */
+/** A constraint that no node meets. */
 const PAUSED = 'node.id==paused';
 
 interface BeforePause {
@@ -44,7 +45,7 @@ export function paused(spec: ServiceSpec, networkNames: Readonly<Record<string, 
   return withPlacement(detached, { Constraints: [...(task.Placement?.Constraints ?? []), PAUSED] });
 }
 
-/** Returns the spec that a service had before its pause; that of any other service unchanged. */
+/** Returns the spec that a service had before its pause. A spec that isn't paused is returned unchanged. */
 export function unpaused(spec: ServiceSpec): ServiceSpec {
   const { [LABEL]: text, ...Labels } = spec.Labels ?? {};
   if (text === undefined) return spec;

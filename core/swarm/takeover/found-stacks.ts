@@ -1,4 +1,4 @@
-/** Writes down the stacks of a swarm, and finds out whether each can be deployed from its files without any effect. */
+/** Generates compose files for the stacks of a swarm, and checks that deploying those files would change nothing. */
 import { composeFromSwarm, type WrittenStack } from '../../compose/from-swarm';
 import { withoutStack } from '../../compose/from-swarm/names';
 import type { Overrides } from '../../compose/merge/overrides';
@@ -60,7 +60,10 @@ export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): Foun
     });
 }
 
-/** Swarm doesn't record who chose a subnet. It assigns those of one size, from the start of its pools. */
+/**
+ * True if swarm may have chosen a subnet itself. Swarm doesn't record that, but its subnets all have one size and come
+ * from the start of its pools.
+ */
 function mayBeAssigned(subnet: string, settings: ClusterSettings): boolean {
   const network = parseNetwork(subnet);
   if (network?.prefix !== (settings.subnetSize ?? cluster.echoed.subnetSize.default)) return false;

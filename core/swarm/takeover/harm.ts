@@ -1,4 +1,4 @@
-/** What a run would do to things that were there before the environment. */
+/** Describes how a takeover would change the nodes and stacks of an existing swarm. */
 import { printable } from '../../printable';
 import { grouped } from '../../records';
 

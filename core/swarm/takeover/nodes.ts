@@ -24,8 +24,8 @@ export function renameHarms(name: string, hostname: string): Harm[] {
 }
 
 /**
- * Lists what the settings take from a member of the swarm, and the tasks that would have to leave it.
- * @param engineLabels those that its engine gets. Default: they stay
+ * Lists the labels, role and availability that an existing node would lose, and the tasks that would have to leave it.
+ * @param engineLabels the labels that its engine gets. Default: they are unchanged
  */
 export function memberHarms(
   node: ApiNode,
@@ -64,7 +64,10 @@ export function memberHarms(
   return [...harms, ...evicted];
 }
 
-/** Returns the line that keeps a constraint true, unless the harm of a name, label or demotion has it already. */
+/**
+ * Returns the setting that keeps a node matching a constraint. Returns nothing if the harm for a rename, a lost label
+ * or a demotion suggests that setting already.
+ */
 function keepMatching({ Spec }: ApiNode, constraint: string): string[] {
   if (/^\s*node\.role/i.test(constraint)) return Spec.Role === 'worker' ? ['role: worker'] : [];
   if (/^\s*engine\./i.test(constraint)) return ['the labels of /etc/docker/daemon.json under engine.daemon.labels'];

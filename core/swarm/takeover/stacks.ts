@@ -31,8 +31,8 @@ export interface DeclaredStack {
   /** Repositories of images that are still to be built: the model has them without a tag. Default: none. */
   built?: readonly string[];
   /**
-   * True if this environment has deployed the stack, and has lost its state. Its secrets then get new names, which
-   * isn't held against it: their contents can't be compared.
+   * True if this environment deployed the stack, and has since lost its state. The secrets then get new names. That
+   * doesn't count as a harm, as their contents can't be compared.
    */
   isOwn: boolean;
 }
@@ -52,7 +52,9 @@ export function stackHarms(stack: DeclaredStack, swarm: RunningSwarm): Harm[] {
   return harms.map((harm) => ({ entry: `stack ${name}`, ...harm }));
 }
 
-/** Lists all that a deployment would change in a service, by paths of its fingerprint; undefined if it would go. */
+/**
+ * Lists the changes that a deployment would make to a service's fingerprint; undefined if the service would be removed.
+ */
 export function differencesOf(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm): Change[] | undefined {
   return compare(stack, service, swarm)?.changes;
 }
@@ -106,7 +108,10 @@ function effectText({ Name, Mode }: ServiceSpec, changes: readonly Change[]): st
   return `${onlyStops ? 'stop' : 'replace the'} tasks of the service ${Name}`;
 }
 
-/** More replicas, further labels, rules for later updates and constraints that all tasks meet take nothing away. */
+/**
+ * True if a change stops tasks or overwrites a label. More replicas, added labels, update settings, and constraints
+ * that all tasks meet are harmless.
+ */
 function isHarmful(change: Change, { ID }: ApiService, wanted: ServiceSpec, { tasks, nodes }: RunningSwarm): boolean {
   const { keys, kind } = change;
   const [, part, detail] = keys;
@@ -195,8 +200,9 @@ function asExternal(kind: Kind, { name: stack, model }: DeclaredStack, now: Serv
 }
 
 /**
- * Lists what would end with the swarm and isn't the environment's, such as `service notes`. Configs and secrets of
- * other stacks aren't listed beside their services, nor are the records of deployments.
+ * Lists the objects that removing the swarm would delete and that the environment didn't create, such as `service
+ * notes`. Other stacks are listed by their services only, without their configs and secrets. Records of deployments are
+ * left out.
  * @param ownStacks names of the environment's stacks
  */
 export function foreignContents(

@@ -1,4 +1,6 @@
-/** The little that is needed to recognise a service with data under another name: its image and its volumes. */
+/**
+ * Reduces each service to its image and volumes. switches.ts compares these outlines to recognise a renamed service.
+ */
 import { normalImage } from '../../compose/image';
 import type { MountModel, VolumeModel } from '../../compose/model';
 import { mountsOf } from '../../compose/swarm-spec/mounts';
@@ -20,9 +22,12 @@ export interface MountOutline {
 }
 
 export interface ServiceOutline {
-  /** Without a tag. Absent if it is unknown, or built for the stack, whose name it may have. */
+  /**
+   * The image without its tag. Absent if it is unknown, or if it is built for the stack, as its name may then change
+   * with the stack's.
+   */
   image?: string;
-  /** Absent if they are unknown. */
+  /** Absent if the mounts are unknown. */
   mounts?: MountOutline[];
 }
 
@@ -33,8 +38,10 @@ export type StackOutline = Record<string, ServiceOutline>;
 export type StackOutlines = Readonly<Record<string, StackOutline | null>>;
 
 /**
- * @param model of a stack, in which any part may be unknown or encrypted
- * @param unknownPlaces further places in it whose values must not be used
+ * Returns the outline of a declared stack, or null if its services are unknown.
+ * @param model the stack's model, in which any part may be unknown or encrypted
+ * @param unknownPlaces paths in the model that hold only a placeholder for an unknown value, such as `['services',
+ * 'db', 'image']`
  */
 export function outlineOf(
   stack: string,

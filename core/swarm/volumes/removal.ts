@@ -19,8 +19,13 @@ export interface RemovalChoice {
 }
 
 /**
- * Throws unless no service mounts the volume, running or not; or the named node has an old copy, and all its services
- * are known to have their data elsewhere.
+ * Throws if removing the volume could delete data that a service needs. The removal is allowed in two cases:
+ * - No service mounts the volume. Stopped services count, and so do services that are only in the state.
+ * - The user has named a node with an old copy: every service is known to have its data on other nodes, and a copy was
+ *   found there.
+ *
+ * For example, after `shop_data` has moved from node1 to node2, the copy on node1 can be removed. That is refused while
+ * the copy on node2 can't be found, as node1 may then have the last one.
  */
 export function assertUnused({ volume, copies, named, declared }: RemovalChoice, snapshot: SwarmSnapshot): void {
   const users = snapshot.services.filter(({ Spec }) => mounts(Spec, volume));

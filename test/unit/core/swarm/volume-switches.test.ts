@@ -137,3 +137,17 @@ it('gives each of several like services its own volume back, and nothing is left
   });
   fc.assert(property, { seed: 1 });
 });
+
+it('pairs the volumes of a renamed stack by image, as in the example of switches.ts', () => {
+  const withCache = (database: string, data = {}): string =>
+    JSON.stringify({
+      services: {
+        [database]: { image: 'mysql', volumes: ['data:/data'] },
+        cache: { image: 'redis', volumes: ['cache:/data'] },
+      },
+      volumes: { data, cache: {} },
+    });
+  const before = { shop: withCache('db') };
+  expect(switches(before, { store: withCache('mysql') })).toEqual(['shop_cache store_cache', 'shop_data store_data']);
+  expect(switches(before, { store: withCache('mysql', { name: 'shop_data' }) })).toEqual(['shop_cache store_cache']);
+});
