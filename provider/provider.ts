@@ -166,7 +166,7 @@ function managersOf({ inputs }: { inputs: PropertyMap }): ManagerEndpoint[] {
   return withLogins(inputs as { managers?: ManagerEndpoint[] }).managers ?? [];
 }
 
-const MANAGERS_OFF = 'the managers are off, so stacks and nodes end with their machines';
+const MANAGERS_OFF = 'the managers are off, so stacks and nodes are deleted with their machines';
 const SKIPPED = 'skipped: its machines are being deleted too';
 const LAST_KNOWN_STATE = 'showing the last known state';
 

@@ -33,7 +33,7 @@ export class StoredSwarms {
     const stack = `organization/${projectOf(urn)}/${environmentOf(urn)}`;
     try {
       const swarm = (await (this.swarms ??= readPatiently(this.read, stack).then(swarmsById))).get(clusterId);
-      if (!swarm) throw new Error(`it has no swarm ${clusterId}`);
+      if (!swarm) throw new Error(`the state has no swarm ${clusterId}`);
       return swarm;
     } catch (error) {
       throw new StepError({

@@ -78,13 +78,13 @@ export function assertHarmless(
   if (harms.length === 0) return;
   const list = harmsText(harms);
   if (allowsTakeover(urn)) {
-    warn(`changing what was there before, as ${TAKEOVER} allows:\n${list}`);
+    warn(`changing existing services or settings, as ${TAKEOVER} allows:\n${list}`);
     return;
   }
   throw new Error(
     withFix(
-      `this run would change what was there before; ${unchanged}\n\n${list}\n`,
-      `write what is to stay into the file (${page('import.md')}); or accept all of it: ${takeoverHint(urn)}`,
+      `this run would change existing services or settings; ${unchanged}\n\n${list}\n`,
+      `add what you want to keep to your files (${page('import.md')}); or accept all these changes: ${takeoverHint(urn)}`,
     ),
   );
 }

@@ -57,8 +57,8 @@ export function assertNoVolumeLeaves(
 
 function waysOut(environment: string, volume: string, nodes: readonly ApiNode[]): string {
   const save = nodes.every(isReady)
-    ? `move it first (${moveCommand(environment, volume)})`
-    : `start the machine and move it, or restore it on another node (${restoreCommand(environment, volume)})`;
+    ? `move the volume first (${moveCommand(environment, volume)})`
+    : `start the machine and move the volume, or restore it on another node (${restoreCommand(environment, volume)})`;
   const override = `${VOLUME_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
   return `${save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
 }

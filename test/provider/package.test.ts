@@ -234,7 +234,7 @@ describe('the npm package', () => {
       expect(await installation.run('pulumi', rename, pulumiVariables(environment))).toMatchObject({ status: 0 });
       callProject('cluster');
       const { text } = await preview();
-      expect(text).toContain('marks the swarm as that of cluster/e2e-package');
+      expect(text).toContain('marks the swarm as owned by cluster/e2e-package');
       expect(text).toMatch(/^Resources:\n\s+~ 1 to update\n\s+\d+ unchanged\n/m);
     });
   });

@@ -122,7 +122,7 @@ it('a first up that would harm the swarm is refused with all that it would do, a
     /would restart Docker, to change .*mtu\s+to keep: leave out engine.daemon/,
     /would remove the service blog_front/,
     /would stop tasks of the service web_web\s+to keep: services.web.deploy.replicas: 2/,
-    /accept all of it: SWARM_ALLOW_TAKEOVER=e2e-production make up/,
+    /accept all these changes: SWARM_ALLOW_TAKEOVER=e2e-production make up/,
   ]) {
     expect(text).toMatch(line);
   }

@@ -154,11 +154,16 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
     // After a replacement, another resource has set up the same files. The script recognizes a rename by itself.
     if (this.declared.has(machineOf(inputs.connection))) return;
-    const ssh = await connectIfReachable(this.run, inputs, 'its schedule of backups stays', context);
+    const ssh = await connectIfReachable(
+      this.run,
+      inputs,
+      'the backup schedule was not removed from the machine',
+      context,
+    );
     if (!ssh) return;
     const { installSeconds } = withDefaultLimits(inputs.limits);
     const { command, stdin } = hostCall(inputs.name, [noBackup], installSeconds);
-    await ssh.run('ending its schedule of backups', command, {
+    await ssh.run('removing the backup schedule', command, {
       stdin,
       timeoutSeconds: installSeconds,
       signal: context.signal,
@@ -178,7 +183,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   private async converge(inputs: BackupInputs, context: OperationContext, restored?: string): Promise<BackupOutputs> {
     const { name, limits } = inputs;
     const request = restoreRequest(environmentOf(context.urn));
-    const consequence = `the settings of its backups wait for ${name}: run \`up\` when it is back`;
+    const consequence = `the backup settings were not applied to ${name}: run \`up\` when it is back`;
     // Services must not start before a restore has brought their data.
     if (!request && (await isUnreachable(this.run, inputs, consequence, context)))
       return { name, isPending: true, ...(restored !== undefined && { restored }) };

@@ -79,7 +79,9 @@ export function planRestore(
     if (unused) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
     if (backup?.usage === 'unknown') {
       const copies = live.length > 1 ? `, nor which of the copies on ${owners} was live` : '';
-      warn(`its backup is of an earlier release, which didn't record its driver and options${copies}`);
+      warn(
+        `its backup was made by an earlier version of pulumi-swarm, which didn't record the volume's driver and options${copies}`,
+      );
     }
     if (!isFirst) continue;
     if (live.length === 0) warn('not restored, as it has no backup');

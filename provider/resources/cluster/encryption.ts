@@ -126,7 +126,7 @@ export class Encryption {
     const stacks = !needsState
       ? []
       : await this.stored.namesIn(context.urn, ID).catch((error: unknown) => {
-          context.warn(`it is unknown whether the networks of stacks follow encryptNetworks: ${messageOf(error)}`);
+          context.warn(`could not check whether the stacks’ networks match encryptNetworks: ${messageOf(error)}`);
           return [];
         });
     const differing = [...networksToReplace(networks, isOn, stacks), ...(recordOf(Spec)?.networks ?? [])];

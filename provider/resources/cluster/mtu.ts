@@ -44,7 +44,7 @@ export async function fitNewSwarm(
     const ingress = (await api.networks({}, { signal })).find(({ Ingress }) => Ingress);
     if (!ingress) return { done: true };
     await removeIfFree(api, ingress.Id, signal);
-    return { pending: 'the old one is being removed' };
+    return { pending: 'the old ingress network is being removed' };
   });
   await fitGateway(manager, mtu, context);
   await waitUntil(wait, context, async (): Promise<Observation<unknown>> => {

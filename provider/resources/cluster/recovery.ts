@@ -166,7 +166,7 @@ async function waitForManagers(
     machine: swarm.managers.map(({ name }) => name).join(', '),
     step: 'the remaining managers to join the swarm again',
     limitSeconds: withDefaultLimits(swarm.limits).readySeconds,
-    fix: 'run it again: the swarm works; see `journalctl -u docker` on the one that is missing in `docker node ls`',
+    fix: 'run it again: the swarm works; see `journalctl -u docker` on the manager that is missing in `docker node ls`',
   };
   await waitUntil(wait, context, async (): Promise<Observation<true>> => {
     // After its restart, the first manager needs a moment to become the leader.

@@ -171,7 +171,12 @@ export class NetworkReplacement {
     });
     for (const { name, line, errors } of incomplete) {
       const fix = `see its log: ${inspectCommand('logs', environmentOf(this.context.urn), name)}`;
-      this.context.warn(withFix(`a job has not completed its new run: ${[line, ...errors].join('; ')}`, fix));
+      this.context.warn(
+        withFix(
+          `a job was restarted for the new networks, and has not completed: ${[line, ...errors].join('; ')}`,
+          fix,
+        ),
+      );
     }
   }
 
@@ -181,6 +186,11 @@ export class NetworkReplacement {
 
   private waitFor(step: string): Wait {
     const { name: machine, limitSeconds } = this.swarm;
-    return { machine, step, limitSeconds, fix: 'check what uses it with `docker network inspect`, then run it again' };
+    return {
+      machine,
+      step,
+      limitSeconds,
+      fix: 'check what uses the network with `docker network inspect`, then run it again',
+    };
   }
 }

@@ -122,7 +122,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     old?: Existing<ClusterInputs, ClusterOutputs>,
   ): string[] {
     if (!old) return [];
-    const marks = isPresent(owner) && old.outputs.owner !== owner ? [`marks the swarm as that of ${owner}`] : [];
+    const marks = isPresent(owner) && old.outputs.owner !== owner ? [`marks the swarm as owned by ${owner}`] : [];
     return [...marks, ...encryptionLines(old, encryptNetworks)];
   }
 

@@ -43,7 +43,7 @@ export function splitWarning(nodes: number): string {
         `for about ${MINUTES_PER_NODE * (nodes - 1)} minutes with ${nodes} nodes`,
     ],
     'if the swarm serves users, choose a quiet time',
-    'if some nodes have the new version already, go on at once: this change ends their split',
+    'if some nodes have the new version already, continue now: this change reconnects them with the other nodes',
   );
 }
 
@@ -67,7 +67,7 @@ function sourceLines({ source, packages }: PreviewInputs<EngineInputs>, before: 
   const isSame = isDeepStrictEqual(source, before.source) && isDeepStrictEqual(packages, before.packages);
   if (isSame) return [];
   return keepsInstalled(getResolved(source)) && isDeepStrictEqual(packages, before.packages)
-    ? ['another source counts for new machines and versions']
+    ? ['the new source applies only to new machines and new versions of Docker']
     : ['Docker is installed from another source or from other packages'];
 }
 

@@ -55,12 +55,12 @@ const LOAD = `[ ! -e ${SAVED_IMAGES} ] || { docker load --quiet --input ${SAVED_
 const ACTIONS = {
   save: {
     script: SAVE,
-    step: 'saving the images that it has built, for another image store (nothing was changed)',
+    step: 'saving its built images before switching the image store (nothing was changed)',
     fix: `make room for ${SAVED_IMAGES}, or remove old versions with \`docker image rm\``,
   },
   load: {
     script: LOAD,
-    step: 'loading the images that it has built into its new image store',
+    step: 'loading its built images into the new image store',
     fix: `make room for them and run it again; or remove ${SAVED_IMAGES} and run \`up\` with --refresh, which builds them`,
   },
 };
@@ -73,7 +73,7 @@ export async function carryImages(
   context: OperationContext,
 ): Promise<void> {
   const { script, step, fix } = ACTIONS[action];
-  context.status(`${action === 'save' ? 'saving' : 'loading'} the images that it has built`);
+  context.status(`${action === 'save' ? 'saving' : 'loading'} its built images`);
   const { command, stdin } = scriptCall({ shell: 'sh', text: script });
   const { code, stderr } = await ssh.exec(command, { stdin, step, timeoutSeconds, signal: context.signal });
   if (code !== 0) throw new StepError({ machine: ssh.machine, step, cause: stderr, fix });

@@ -18,7 +18,7 @@ export function engineHarms(name: string, { plan, daemon }: PlannedEngine, facts
   if (!plan.disruptive) return harms;
   if (plan.install) {
     const keep = 'leave out engine.version and engine.source: then Docker stays as it is';
-    return [...harms, harm('restart Docker, to install other packages of it', keep)];
+    return [...harms, harm('restart Docker, to install different Docker packages', keep)];
   }
   if (changed.length > 0) return [...harms, harm(`restart Docker, to change ${changed.join(', ')}`, keepFile)];
   return [harm('restart Docker, to finish an interrupted change', 'restart Docker yourself, when it suits you')];

@@ -42,7 +42,7 @@ export function describeHost(
     ...(changes.includes(OTHER_HOSTS) && outputs.told !== undefined
       ? ['updating the names, addresses and keys of the other hosts']
       : []),
-    ...(changes.includes(UNCHECKED) ? ['the machine could not be reached before: checking its host'] : []),
+    ...(changes.includes(UNCHECKED) ? ['the machine could not be reached before: checking its host settings'] : []),
     ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
   ];
 }
@@ -50,7 +50,7 @@ export function describeHost(
 function driftLine(path: string, found: string | undefined, expected: string | undefined): string {
   // inspect/open-ports.sh lists each active firewall, also one without rules.
   const [, firewall] = /^openSwarmPorts\.(\w+)$/.exec(path) ?? [];
-  if (firewall && found === undefined) return `${path}: ${firewall} is no longer active, and is left so`;
+  if (firewall && found === undefined) return `${path}: ${firewall} is no longer active, and stays switched off`;
   if (firewall && expected === undefined) return `${path}: ${firewall} has been switched on: opening the swarm’s ports`;
   return changeLine(path, found, expected, true);
 }

@@ -49,7 +49,7 @@ export async function postponeRules(
     run,
     name,
     failure,
-    `the rules of its firewall wait for ${name}: run \`up\` when it is back`,
+    `the firewall rules were not applied to ${name}: run \`up\` when it is back`,
     context,
   );
   return { ...old.outputs, appliedRules: applied.filter(isKept), isPending: true };

@@ -30,7 +30,7 @@ import { setUp } from './set-up';
 const HOSTS_NOT_UPDATED =
   'the next run updates its data about the other hosts, as long as the machine is in the environment file';
 
-const HOST_NOT_CHECKED = 'the next run checks its host, as long as the machine is in the environment file';
+const HOST_NOT_CHECKED = 'the next run checks its host settings, as long as the machine is in the environment file';
 
 /**
  * A host. The id of the resource is the name of the machine. Several resources can manage different parts of one

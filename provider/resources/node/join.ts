@@ -59,7 +59,8 @@ export async function joinSwarm(
         })
       : execute());
     if (observed.some(isNameless)) await cleanUpAfterFailedJoin(run, inputs, context);
-    if (joined === undefined) throw new Error(`${inputs.name}: the plan to join had no join in it`);
+    if (joined === undefined)
+      throw new Error(`${inputs.name}: internal error: the plan for this node has no step that joins the swarm`);
     return joined;
   };
   const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, join) : join());

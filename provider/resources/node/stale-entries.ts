@@ -61,6 +61,6 @@ async function removeStaleEntries(
     });
   };
   await remove().catch((error: unknown) => {
-    context.warn(`${inputs.name}: can’t remove stale node entries of its join: ${messageOf(error)}`);
+    context.warn(`${inputs.name}: can’t remove the stale node entries that its join left behind: ${messageOf(error)}`);
   });
 }

@@ -89,7 +89,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
       failures.push({ property: 'rules.policy', reason: 'must be open or closed' });
     for (const [index, { published, protocol }] of ports.entries()) {
       if (!portOrRange.isGood(String(published)) || !['tcp', 'udp'].includes(protocol))
-        failures.push({ property: `ports[${index}]`, reason: 'must be a port of tcp or udp' });
+        failures.push({ property: `ports[${index}]`, reason: 'must be a valid port with the protocol tcp or udp' });
     }
     return { failures: [...failures, ...allowedTrafficFailures('rules.allow', rules.allow)] };
   }
@@ -234,7 +234,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     context: OperationContext,
   ): Promise<PortFilterOutputs | undefined> {
     const filters = { applied, wanted: { rules, ports } };
-    const consequence = `the rules for published ports wait for ${name}: run \`up\` when it is back`;
+    const consequence = `the rules for published ports were not applied to ${name}: run \`up\` when it is back`;
     const failure =
       this.run.failures.ofMachine(name) ?? (await connectionFailure(this.run, { name, connection }, context));
     if (failure === undefined) {

@@ -99,7 +99,7 @@ class ConnectionCheck {
           if (!('address' in choice)) throw new Error('it has no advertise address yet');
           if (address === undefined) throw new Error('it does not have its final address yet');
           const command = reachCommand(state);
-          if (command === undefined) throw new Error('there is neither Perl nor Python');
+          if (command === undefined) throw new Error('the machine has neither Perl nor Python');
           const process = await ReachProcess.start(ssh, command, this.signal);
           this.processes.set(name, process);
           const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);

@@ -186,15 +186,15 @@ function assertComparable(
   if (allowsTakeover(urn)) return;
   const [reason, fix] = info
     ? [
-        'no manager of this environment says that it is theirs',
+        'no manager confirms that this is the environment’s swarm',
         'start the managers that are down, or take the machine out of that swarm',
       ]
     : ['its Docker is stopped', 'start Docker there: systemctl start docker'];
   throw new StepError({
     machine: name,
-    step: 'looking at what runs there (no machine was changed)',
+    step: 'checking what runs on the machine (no machine was changed)',
     cause: `it belongs to a swarm, but ${reason}`,
-    fix: `${fix}; or go on without a look: ${takeoverHint(urn)}`,
+    fix: `${fix}; or skip this check: ${takeoverHint(urn)}`,
   });
 }
 

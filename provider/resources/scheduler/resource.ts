@@ -86,7 +86,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
     context: OperationContext,
   ): Promise<SchedulerOutputs> {
     const isUnchanged = isOnlyUnchecked(this.diff(old, inputs));
-    const consequence = 'its timer of schedules was not checked';
+    const consequence = 'the timer for scheduled jobs was not checked';
     if (isUnchanged && !(await connectIfReachable(this.run, inputs, consequence, context))) return old.outputs;
     return this.converge(inputs, context);
   }
@@ -107,7 +107,8 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
   async delete({ inputs }: Existing<SchedulerInputs, SchedulerOutputs>, context: OperationContext): Promise<void> {
     // After a rename, another resource has set up the same files.
     if (this.declared.has(placeOf(inputs))) return;
-    const consequence = 'its timer of schedules stays; it only acts on a manager';
+    const consequence =
+      'the timer for scheduled jobs was not removed; it starts jobs only while the machine is a manager';
     const ssh = await connectIfReachable(this.run, inputs, consequence, context);
     if (ssh) await runScripts(ssh, [noTimer(inputs.stack)], withDefaultLimits(inputs.limits).installSeconds, context);
   }
@@ -124,7 +125,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
   /** Succeeds for an unreachable manager, as the other managers start the jobs meanwhile. */
   private async converge(inputs: SchedulerInputs, context: OperationContext): Promise<SchedulerOutputs> {
     const { name, stack } = inputs;
-    const consequence = `the timer for the schedules of ${stack} waits for ${name}: run \`up\` when it is back`;
+    const consequence = `the timer for the scheduled jobs of ${stack} was not set up on ${name}: run \`up\` when it is back`;
     if (await isUnreachable(this.run, inputs, consequence, context)) return { name, isPending: true };
     const ssh = await this.run.access.ssh(inputs, context);
     await setUp(ssh, [timerPart(inputs)], withDefaultLimits(inputs.limits).installSeconds, context);

@@ -33,7 +33,7 @@ export async function cleanUpNodes(
   const { signal } = context;
   const warnOf = (place: string) => (error: unknown) => {
     signal.throwIfAborted();
-    context.warn(`old images and containers stay on ${place}: ${messageOf(error).split('\n')[0] ?? ''}`);
+    context.warn(`could not remove old images and containers from ${place}: ${messageOf(error).split('\n')[0] ?? ''}`);
   };
   const cleanUp = async (): Promise<void> => {
     const [services, records, nodes] = await onManager(({ api }) =>

@@ -53,7 +53,7 @@ export class DataGuard {
     const known = volumesIn(own[name]);
     if (volumesIn(this.declared[name]).every((volume) => known.includes(volume))) return;
     const others = await this.storedBeside(clusterId, context).catch((error: unknown) => {
-      context.warn(`it is unknown whether new volumes replace those of another stack: ${messageOf(error)}`);
+      context.warn(`could not check whether new volumes replace the volumes of another stack: ${messageOf(error)}`);
       return {};
     });
     const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
@@ -170,7 +170,7 @@ export class DataGuard {
     const found = new Map([...filled].filter(([volume]) => switches.some(({ to }) => to.volume === volume)));
     if (losses.length === 0) return found;
     revealNames(losses, context);
-    const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} are unknown`] : [];
+    const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
     const cause = [...losses.map(describeSwitch), ...doubt].join('; ');
     if (!allowsEmptyVolumes(context.urn))
       throw new StepError({ machine: `stack ${stack}`, step, cause, fix: fixOf(losses, context) });

@@ -80,7 +80,9 @@ export async function findImages(
   const images = new Map(await Promise.all(found));
   if (failedTags.size > 0) throw pullError(name, failedTags, logins);
   for (const [tag, failure] of handMadeTags)
-    context.warn(`\`pull\` leaves out ${tag}, for which no registry has ever given a digest: ${failure}`);
+    context.warn(
+      `\`pull\` skips ${tag}, which was never found in a registry and may exist only on the nodes: ${failure}`,
+    );
   return images;
 }
 

@@ -20,7 +20,7 @@ export async function importStack(
   const stack = stacks[name];
   if (!stack) {
     const fix =
-      Object.keys(stacks).length > 0 ? `it has ${Object.keys(stacks).join(', ')}` : 'add it to the file first';
+      Object.keys(stacks).length > 0 ? `import one of ${Object.keys(stacks).join(', ')}` : 'add it to the file first';
     throw refused(what, 'the environment file has no such stack', fix);
   }
   const { swarm } = await access.liveManager({ managers }, context);

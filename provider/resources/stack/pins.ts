@@ -134,7 +134,8 @@ async function findCopies(
     }),
   );
   const unknown = nodes.filter(({ ID }) => !copies.has(ID));
-  if (unknown.length > 0) context.warn(`volumes on ${nodesText(unknown)} are unknown, except for pinned ones`);
+  if (unknown.length > 0)
+    context.warn(`could not list the volumes on ${nodesText(unknown)}; only pinned volumes are known there`);
   return copies;
 }
 
@@ -154,14 +155,14 @@ export async function machineOf(
 function refusalError(stack: string, { reason, service, volume, nodes }: PinRefusal, environment: string): StepError {
   const texts = {
     elsewhere: {
-      cause: `the volume ${volume} is on ${nodesText(nodes)}, but the constraints or other volumes of ${service} keep it away from there`,
+      cause: `the volume ${volume} is on ${nodesText(nodes)}, but the constraints or other volumes of ${service} don’t let the service run there`,
       fix:
         `move the volume before this change, while the constraints allow both nodes (${moveCommand(environment, volume)}); ` +
         `or give up its data with ${policyLine(volume, 'disposable')}`,
     },
     ambiguous: {
       cause: `${nodesText(nodes)} each have a volume ${volume}, and it is unknown which one ${service} used last`,
-      fix: `name the node with the right data twice: ${useCopyCommand(environment, volume)}`,
+      fix: `choose the node with the right data, and give it as both source and target: ${useCopyCommand(environment, volume)}`,
     },
   };
   return new StepError({ machine: `stack ${stack}`, step: 'deploying it (no service was changed)', ...texts[reason] });

@@ -87,8 +87,8 @@ export function assertFilterDeclared(
   throw refusal(
     stack,
     open,
-    'the rules of the nodes don’t know it',
-    'declare the stack under `stacks` of the environment, with a port that is no output of another resource, and run ' +
+    'the nodes have no firewall rule to close it',
+    'declare the stack under `stacks` of the environment, with a port that is not an output of another resource, and run ' +
       'without --target; or remove the port, as `tunnel` also reaches unpublished ones',
   );
 }

@@ -37,7 +37,7 @@ export async function assertDeployable(
 ): Promise<void> {
   const wait = {
     machine: `stack ${name}`,
-    step: 'another stack to release what this one needs',
+    step: 'another stack to release a port, volume or network that this stack needs',
     limitSeconds,
     fix: 'run it again after changing that stack',
     intervalMs: 1000,

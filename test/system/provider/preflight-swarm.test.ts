@@ -59,7 +59,7 @@ describe('the manager of a swarm that was made by hand', () => {
     if (third) init(simulation, third.prepare(), {});
     first?.setPower('off');
     const update = () => preflight.update({ id: 'preflight', inputs, outputs }, inputsOf('n1'), context);
-    await expect(update()).rejects.toThrow(/n3: .* no manager of this environment says that it is theirs/);
+    await expect(update()).rejects.toThrow(/n3: .* no manager confirms that this is the environment’s swarm/);
     jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_TAKEOVER: environmentOf(context.urn) });
     expect(Object.keys((await update()).found)).toContain('n3');
   });

@@ -101,7 +101,7 @@ describe('the images that a node has built', () => {
   it('keep the store from changing if they can’t be saved', async () => {
     const full = withDocker('29.5.2', { failing: 'save' });
     await expect(converge(full, { daemon: CONTAINERD })).rejects.toThrow(
-      /^node1: saving the images .*\(nothing was changed\) failed: no space left on device\n\s+fix: make room/,
+      /^node1: saving its built images .*\(nothing was changed\) failed: no space left on device\n\s+fix: make room/,
     );
     expect(full.done).toEqual(['validate', 'save']);
   });

@@ -53,7 +53,7 @@ describe('the managers in a state', () => {
   });
 
   it.each([
-    ['it has no swarm ours', stored(node('m1', 'manager', 'other'))],
+    ['the state has no swarm ours', stored(node('m1', 'manager', 'other'))],
     ['no backend', new StoredSwarms(() => Promise.reject(new Error('no backend')))],
   ])('are an error, never an empty list, if the state is the wrong one: %s', async (cause, managers) => {
     await expect(managers.of('ours', urn)).rejects.toThrow(

@@ -136,6 +136,8 @@ describe('a removal from a swarm of which no manager answers', () => {
     );
     process.env.SWARM_MACHINES_GO = 'dev';
     await resource?.delete({ id: 'web', inputs: { ...inputs, managers: all }, outputs: {} }, own);
-    expect(own.said.includes('the managers are off, so stacks and nodes end with their machines')).toBe(isSkipped);
+    expect(own.said.includes('the managers are off, so stacks and nodes are deleted with their machines')).toBe(
+      isSkipped,
+    );
   });
 });

@@ -36,7 +36,7 @@ describe('a port that another stack owns', () => {
     await Promise.all([other?.up(on(80)), one?.up(on(81))]);
     expect(ports()).toEqual({ one_web: 81, other_web: 80 });
     expect(scene.statuses.join()).toContain(
-      'waiting for another stack to release what this one needs: 80/tcp is already published by the service one_web',
+      'waiting for another stack to release a port, volume or network that this stack needs: 80/tcp is already published by the service one_web',
     );
   });
 

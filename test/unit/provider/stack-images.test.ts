@@ -106,7 +106,7 @@ describe('a tag that points to a newer image', () => {
     push('new');
     await run.up(compose, { pull: 'now' });
     expect(images()).toMatchObject({ app_web: 'new' });
-    expect(scene.warnings).toEqual([expect.stringMatching(/^`pull` leaves out tool:1, /)]);
+    expect(scene.warnings).toEqual([expect.stringMatching(/^`pull` skips tool:1, /)]);
   });
 
   it('is looked up again after a failed deployment, as the new image may be the fix', async () => {

@@ -18,7 +18,7 @@ describe('a port of the routing mesh on 127.0.0.1', () => {
 
   it('has to be known to the rules by its number from Docker 29.8, which also publishes it over IPv6', () => {
     expect(deploy('29.7.1', [])).not.toThrow();
-    expect(deploy('29.8.0', [])).toThrow('the rules of the nodes don’t know it');
+    expect(deploy('29.8.0', [])).toThrow('the nodes have no firewall rule to close it');
     expect(deploy('29.8.0', [port])).not.toThrow();
   });
 });

@@ -98,7 +98,7 @@ describe('the preview text of a host', () => {
       expected: { 'openSwarmPorts.firewalld': 'rules 0123456789ab', 'openSwarmPorts.ufw': '' },
     });
     expect(linesOf(old, parts)).toEqual([
-      'openSwarmPorts.firewalld: firewalld is no longer active, and is left so',
+      'openSwarmPorts.firewalld: firewalld is no longer active, and stays switched off',
       'openSwarmPorts.ufw: ufw has been switched on: opening the swarm’s ports',
     ]);
   });
@@ -129,7 +129,7 @@ describe('the preview text of a host', () => {
 
   it('announces a check of a host whose machine was unreachable when it was created', () => {
     expect(linesOf(existing({ hostname: 'node1' }, { isUnchecked: true }), { hostname: 'node1' })).toEqual([
-      'the machine could not be reached before: checking its host',
+      'the machine could not be reached before: checking its host settings',
     ]);
   });
 

@@ -81,7 +81,7 @@ describe.each<[string, VolumePolicies | undefined]>([
   it('is refused another volume while its node can’t be asked', async () => {
     stage.scene.simulation.machine('n5').setPower('off');
     stage.volumes = { data: { name: 'rows' } };
-    expect(await refusalOf(stage.up(policies))).toContain('the volumes on n5 are unknown');
+    expect(await refusalOf(stage.up(policies))).toContain('the volumes on n5 could not be checked');
   });
 
   it('neither leaves its stack nor starts in another one without its volume', async () => {
