@@ -1,4 +1,4 @@
-/** The nodes that make backups, as an environment's state has them. */
+/** The nodes that make backups, as recorded in an environment's state. */
 import { commandLine, page } from '../../core/command-line';
 import { isConnectionFailure, withFix } from '../../core/errors';
 import { type BackupInputs } from '../../core/settings/values';
@@ -30,15 +30,16 @@ export function nodesWithBackups({ environment, resources }: RunningEnvironment)
   throw new Error(
     withFix(
       `${environment} has no backups yet`,
-      `say in Pulumi.${environment}.yaml where they go, then run: ${commandLine('up', environment)}\n` +
+      `add a backup section like this to Pulumi.${environment}.yaml, then run: ${commandLine('up', environment)}\n` +
         '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n      volumes: { shop_database: {} }\n' +
-        `    ${page('backups.md')} has more`,
+        `    see ${page('backups.md')}`,
     ),
   );
 }
 
 /**
- * Asks the first node that answers; all of them if the repository is a folder, which may be on each node's own disk.
+ * Lists the snapshots, from the first node that answers. If the repository is a folder, all nodes are asked, as each
+ * node may have the folder on its own disk.
  * @param onIncomplete is called if the list may lack snapshots
  */
 export async function readSnapshots(

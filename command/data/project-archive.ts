@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { tarCall } from '../../core/tar';
 
-/** Entries of the project's folder that can be made again. Deeper ones of these names belong to applications. */
+/** Top-level folders that can be recreated. Deeper folders with these names belong to applications, and are packed. */
 const LEFT_OUT = ['node_modules', '.git', 'dist', 'coverage'];
 const MAX_PROJECT_BYTES = 2 ** 30;
 

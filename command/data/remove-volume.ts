@@ -1,4 +1,4 @@
-/** Removes an unused volume, or the files that restores and moves have kept of one, after a question. */
+/** Removes an unused volume, or the old files that a restore or move has set aside. Asks first. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Command } from 'commander';
 import { align } from '../../core/columns';
@@ -21,7 +21,7 @@ type RemoveOptions = Pick<RemovalRequest, 'node' | 'kept'> & { yes?: true };
 export function addRemove(volumes: Command): void {
   volumes
     .command('remove')
-    .description('delete a volume that nothing uses, or the files that a restore or move has kept, after a question')
+    .description('delete an unused volume, or the old files that a restore or move has kept; asks first')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
     .option('--node <name>', 'only on this node; needed for the old copy of a volume that is in use')
@@ -43,12 +43,12 @@ export function addRemove(volumes: Command): void {
       await changeVolume(target, volume, async (swarm, running) => {
         const removals = await plan(swarm, running);
         if (agreed && !isDeepStrictEqual(removals, agreed)) {
-          throw refusal(volume, 'its copies have changed since the question', 'run it again');
+          throw refusal(volume, 'the copies of the volume have changed since the question', 'run the command again');
         }
         await removeCopies(swarm, volume, removals);
         const isNamed = backupNodesAmong(running.resources).some(({ backup }) => volume in (backup.volumes ?? {}));
         if (isNamed && !choice.kept && declaredUsers(running.resources, volume).length === 0) {
-          swarm.context.warn('take it out of backup.volumes: backups fail if no node has it');
+          swarm.context.warn('remove the volume from backup.volumes: backups fail if no node has the volume');
         }
       });
     });
@@ -62,7 +62,7 @@ function declaredUsers(resources: readonly StoredResource[], volume: string): st
   );
 }
 
-/** Returns the text of the question: what goes, and which copies stay. @param list of that volume only */
+/** Returns the text of the question: which copies are deleted, and which stay. @param list only has `volume` */
 export function consequences(volume: string, removals: readonly Removal[], list: VolumeList): string {
   const size = (bytes: number | null): string => (bytes === null ? 'size unknown' : sizeText(bytes));
   const goes = ({ node }: { node: string }): boolean => removals.some((one) => one.node === node && one.includesVolume);
@@ -79,9 +79,11 @@ export function consequences(volume: string, removals: readonly Removal[], list:
   const containers = removals.flatMap((one) => one.containers).length;
   const staying = list.copies.filter((copy) => !goes(copy));
   return [
-    'This deletes, for good:',
+    'This permanently deletes:',
     align([...list.copies.filter(goes).map(rowOf), ...kept]),
-    ...(containers > 0 ? [`  the containers of ended tasks that had it, with their logs: ${containers}`] : []),
+    ...(containers > 0
+      ? [`  the containers of ended tasks that mounted the volume, with their logs: ${containers}`]
+      : []),
     ...(staying.length > 0 ? ['This stays:', align(staying.map(rowOf))] : []),
     ...list.problems.map((problem) => `warning: ${problem}`),
   ].join('\n');

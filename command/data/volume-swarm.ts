@@ -1,4 +1,4 @@
-/** Opens an environment for a command on its volumes. */
+/** Connects to an environment's swarm for the commands that list or change volumes. */
 import { withFix } from '../../core/errors';
 import { type Snapshot } from '../../operations/backup/snapshots';
 import { loggingContext } from '../../operations/context';
@@ -10,7 +10,7 @@ import { type Target } from '../target';
 import { interruption } from '../terminal/process';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 
-/** Runs a move, restore or removal, unless another command changes the environment now. */
+/** Runs a move, restore or removal, and fails if another command is changing the environment. */
 export async function changeVolume(
   target: Target,
   volume: string,

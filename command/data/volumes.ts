@@ -20,11 +20,16 @@ export function addVolumes(program: Command): void {
     });
   volumes
     .command('move')
-    .description('take a volume to another node, with its services, which pause meanwhile; the old copy is kept')
+    .description(
+      'move a volume and its services to another node; the services pause meanwhile, and the old copy is kept',
+    )
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
-    .requiredOption('--to <node>', 'the node to take it to')
-    .option('--from <node>', 'the node whose copy to take, if not the live one; the same as --to uses the copy there')
+    .requiredOption('--to <node>', 'the node that gets the volume')
+    .option(
+      '--from <node>',
+      'the node whose copy is moved; default: the copy in use. Name the node of --to to use the copy there',
+    )
     .action(async (name: string, volume: string, nodes: Omit<Move, 'volume'>) => {
       const target = targetOf(name);
       await changeVolume(target, volume, (swarm) => moveVolume(swarm, { volume, ...nodes }));

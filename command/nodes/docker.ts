@@ -13,10 +13,10 @@ interface DockerOptions extends TtyOptions {
 
 export function addDocker(program: Command): void {
   withTtyOption(program.command('docker'))
-    .description('run docker on a manager that answers, with this input and output')
+    .description('run docker on a manager that answers, connected to your standard input and output')
     .argument('[environment]', ENVIRONMENT_HELP)
-    .argument('<arguments...>', 'arguments of docker, after --; files that they name are those of the node')
-    .option('--node <name>', 'run it on this node, also on a worker or without quorum')
+    .argument('<arguments...>', 'arguments of docker, after --; paths refer to files on the node')
+    .option('--node <name>', 'run docker on this node, which may be a worker or lack quorum')
     .action(async (environment: string, words: string[], { node: name, tty }: DockerOptions) => {
       const command = `exec docker ${words.map(quote).join(' ')}`;
       await withEnvironment(

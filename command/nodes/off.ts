@@ -123,25 +123,25 @@ async function stopAll(
   signal: AbortSignal,
   log: MachineLog,
 ): Promise<readonly ApiNode[]> {
-  let look: SwarmSnapshot;
+  let snapshot: SwarmSnapshot;
   try {
-    look = await readSwarm(on, { signal });
+    snapshot = await readSwarm(on, { signal });
   } catch (error) {
     signal.throwIfAborted();
     log('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
     return [];
   }
-  const stateful = servicesToHold(look);
+  const stateful = servicesToHold(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   }
   await hold(on, stateful, loggingContext('services', signal, log));
-  const running = look.services.map(({ Spec }) => Spec.Name);
+  const running = snapshot.services.map(({ Spec }) => Spec.Name);
   for (const group of stopOrder(stackOrders(resources), running)) {
     await stopServices(on, group, loggingContext(group.join(', '), signal, log));
     log(group.join(', '), 'stopped');
   }
-  return look.nodes;
+  return snapshot.nodes;
 }
 
 /**

@@ -29,7 +29,7 @@ export function addUpdate(program: Command): void {
     'update the operating systems of all nodes, one drained node at a time, and reboot those that need it',
   )
     .option('--check', 'only show which nodes have updates, and which have to reboot for them')
-    .option('--nodes <names>', 'names of nodes, or manager or worker for all of these', '')
+    .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
     .action(async (name: string | undefined, { check, nodes }: UpdateOptions) => {
       const target = targetOf(name);
       const signal = interruption();
@@ -76,7 +76,8 @@ async function update(running: RunningEnvironment, found: readonly UpdateResult[
   const interrupted = await nodesLeftDrained(running);
   const due = new Set(found.filter((node) => needsUpdate(node) || interrupted.has(node.name)).map(({ name }) => name));
   const log = machineLog(all);
-  for (const name of interrupted) if (due.has(name)) log(name, 'was left drained by an interrupted update: goes first');
+  for (const name of interrupted)
+    if (due.has(name)) log(name, 'was left drained by an interrupted update, so it is updated first');
   const limits = all[0]?.limits;
   const machines = all.filter(({ name }) => due.has(name));
   const results = await updateNodes({ access, managers, limits }, machines, signal, log);

@@ -1,4 +1,4 @@
-/** Tells where a project has this package from. */
+/** Finds out from which tarball or URL a project installs this package. */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { valueAt } from '../../config/file/edit';

@@ -20,7 +20,7 @@ import { pulumiHome, pulumiSettings } from './pulumi/settings';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './toolchain';
 
 const WRONG_PASSPHRASE =
-  'use that of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
+  'use the passphrase of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
 
 /** Content of the record of an unfinished run that needs no refresh. */
 const FAILED_RELEASE = 'failed release\n';

@@ -21,7 +21,7 @@ export interface ReachedFresh extends ReachedTask {
   hasShell: boolean;
 }
 
-/** Runs `work` with a fresh container, and removes that afterwards. @throws ProgramFailure after an interruption */
+/** Runs `work` with a fresh container, and then removes the container. @throws ProgramFailure after an interruption */
 export async function inFreshContainer(
   running: RunningEnvironment,
   name: string,
@@ -29,12 +29,12 @@ export async function inFreshContainer(
   work: (reached: ReachedFresh) => Promise<void>,
 ): Promise<void> {
   const { signal } = running;
-  const look = await readSwarm(running.onManager, running);
-  const service = look.services.find(({ Spec }) => Spec.Name === name);
-  if (!service) throw noSuchService(`service '${name}'`, look.services.map(({ Spec }) => Spec.Name).sort());
+  const snapshot = await readSwarm(running.onManager, running);
+  const service = snapshot.services.find(({ Spec }) => Spec.Name === name);
+  if (!service) throw noSuchService(`service '${name}'`, snapshot.services.map(({ Spec }) => Spec.Name).sort());
   const original = service.Spec;
-  const named = choice.node === undefined ? undefined : nodeNamed(running, choice.node, look.nodes);
-  const { nodes, unlocated } = freshPlaces(service, look, named);
+  const named = choice.node === undefined ? undefined : nodeNamed(running, choice.node, snapshot.nodes);
+  const { nodes, unlocated } = freshPlaces(service, snapshot, named);
   const { node, machine } = await firstReachable(running, nodes);
   await requireVolumes(machine, unlocated);
   const logins = stacksAmong(running.resources).find((stack) => stack.name === stackOf(original))?.registries ?? {};
@@ -76,14 +76,19 @@ async function firstReachable(
       failures.push(error);
     }
   }
-  throw failures[0] ?? new Error('there is no node to run it on');
+  throw failures[0] ?? new Error('no node can run the fresh container');
 }
 
-/** Docker would create a missing volume, empty. */
+/** Throws if the node lacks one of the volumes, as Docker would create an empty volume in its place. */
 async function requireVolumes({ name, api }: ConnectedMachine, volumes: readonly string[]): Promise<void> {
   if (volumes.length === 0) return;
   const present = await api.volumes();
   const missing = volumes.filter((volume) => !present.some(({ Name }) => Name === volume));
   if (missing.length === 0) return;
-  throw new Error(withFix(`${name} does not have the ${volumesText(missing)}`, 'the command volumes lists all copies'));
+  throw new Error(
+    withFix(
+      `${name} does not have the ${volumesText(missing)}`,
+      'run the subcommand `volumes` to see which nodes have a copy',
+    ),
+  );
 }

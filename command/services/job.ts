@@ -24,13 +24,15 @@ const LOG_SECONDS = 10;
 
 export function addJob(program: Command): void {
   serviceCommand(program, 'job', 'run a scheduled job now, wait for its end, and print its log')
-    .option('--stop', 'end its current run instead')
+    .option('--stop', 'stop the current run of the job instead')
     .action(async (environment: string, name: string, { stop }: { stop?: true }) => {
       await withEnvironment(targetOf(environment), { signal: interruption() }, async (running) => {
         const { onManager, signal } = running;
         const job = await onManager((manager) => serviceNamed(manager, name));
         if (!isScheduled(job.Spec)) {
-          throw new UsageError(withFix(`${name} has no schedule`, `give it one, see ${page('schedules.md')}`));
+          throw new UsageError(
+            withFix(`${name} has no schedule`, `add a schedule to the service, see ${page('schedules.md')}`),
+          );
         }
         await (stop ? stopRun(onManager, job, signal) : run(running, job));
       });
@@ -42,14 +44,17 @@ async function run(running: RunningEnvironment, job: ApiService): Promise<void> 
   const { Name: name, Mode } = job.Spec;
   const { isSuspended, isRunning } = jobStateOf(job.Spec);
   if (isSuspended) {
-    const fix = Mode.Replicated?.Replicas === 0 ? 'give it replicas' : commandLine('up', environment, '--refresh');
+    const fix =
+      Mode.Replicated?.Replicas === 0
+        ? 'set the replicas of the job to 1 or more'
+        : commandLine('up', environment, '--refresh');
     throw new Error(withFix(`${name} is suspended`, fix));
   }
   if (isRunning) console.error(`${name} is running already, and is not started again`);
   const ended = await runJob(onManager, job, { signal, status: console.error }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
     const stop = jobCommand(environment, name, { stop: true });
-    throw new Error(withFix(`interrupted, but ${name} goes on`, `to end its run: ${stop}`), { cause: error });
+    throw new Error(withFix(`interrupted, but ${name} keeps running`, `to end its run: ${stop}`), { cause: error });
   });
   for (const log of await onManager((manager) => logsOf(manager, ended))) console.log(log);
   if (jobStateOf(ended.Spec).result !== 'complete') throw new Error(await describeFailedRun(ended, running));
@@ -63,7 +68,7 @@ async function logsOf({ api }: ConnectedMachine, job: ApiService): Promise<strin
   const logs = begun.map(async (task) => {
     const log = await api
       .taskLogs(task.ID, { tail: LOG_LINES, timeoutSeconds: LOG_SECONDS })
-      .catch((error: unknown) => `its log can't be read: ${messageOf(error)}`);
+      .catch((error: unknown) => `the task's log can't be read: ${messageOf(error)}`);
     return log.trim() === '' ? [] : [prefixLines(nodeNameOf(task, byId) ?? '', 0, log.trimEnd())];
   });
   return (await Promise.all(logs)).flat();
@@ -73,6 +78,6 @@ async function stopRun(onManager: RunOnManager, { Spec }: ApiService, signal: Ab
   const context = { signal, status: console.error };
   await stopServices(onManager, [Spec.Name], context, (spec) => withRunStopped(spec, Date.now() / 1000));
   console.error(
-    jobStateOf(Spec).isRunning ? `${Spec.Name} is stopped until its next time` : `${Spec.Name} is not running`,
+    jobStateOf(Spec).isRunning ? `${Spec.Name} is stopped until its next scheduled run` : `${Spec.Name} is not running`,
   );
 }

@@ -49,8 +49,8 @@ export function addRestart(program: Command): void {
     await withEnvironment(target, { signal }, (running) => exclusively(target, () => restart(running))).catch(
       (error: unknown) => {
         if (!signal.aborted) throw error;
-        const fix = `see how far it is: ${inspectCommand('tasks', environment, name)}`;
-        throw new Error(withFix('interrupted; swarm goes on with a rolling update that has begun', fix), {
+        const fix = `to see the progress: ${inspectCommand('tasks', environment, name)}`;
+        throw new Error(withFix('interrupted; if the rolling update has begun, swarm continues it', fix), {
           cause: error,
         });
       },
@@ -65,12 +65,14 @@ export function assertRestartable(environment: string, { Spec, ServiceStatus }: 
   if (isJob(Mode)) {
     throw new Error(
       withFix(
-        `${Name} is a job, which would run once more`,
-        `if you want that, run: ${dockerCommand(environment, `service update --force ${Name}`)}`,
+        `${Name} is a job, so a restart would run it once more`,
+        `to run the job again: ${dockerCommand(environment, `service update --force ${Name}`)}`,
       ),
     );
   }
   if (!isHalted(Spec) && (Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
-    throw new Error(`${Name} has no tasks to restart: ${Mode.Global ? 'no node fits it' : 'it has 0 replicas'}`);
+    throw new Error(
+      `${Name} has no tasks to restart: ${Mode.Global ? 'no active node meets its placement rules' : 'it has 0 replicas'}`,
+    );
   }
 }

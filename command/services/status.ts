@@ -68,7 +68,7 @@ function withHealth<T>(
       readHealth(declared, running).catch((error: unknown) => {
         if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
         const fix = `to switch it on: ${commandLine('on', target.environment)}`;
-        throw new Error(withFix(`${target.environment} is off on purpose: off has shut it down`, fix), {
+        throw new Error(withFix(`${target.environment} is off on purpose: it was shut down with \`off\``, fix), {
           cause: error,
         });
       }),
@@ -76,7 +76,7 @@ function withHealth<T>(
   });
 }
 
-/** Leaves out the parts that are unknown. */
+/** Returns the JSON for a swarm that couldn't be asked. It has no lists, as empty lists would be untrue. */
 function failureJson(error: unknown): string {
   return JSON.stringify({ isHealthy: false, error: messageOf(error) }, undefined, 2);
 }

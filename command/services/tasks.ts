@@ -23,13 +23,13 @@ export function addTasks(program: Command): void {
     'show the current and earlier tasks of a service, with the reasons for failures',
   ).action(async (environment: string, service: string) => {
     await withEnvironment(targetOf(environment), { signal: interruption() }, async (running) => {
-      const look = await running.onManager(async (manager) => {
+      const snapshot = await running.onManager(async (manager) => {
         const found = await serviceNamed(manager, service);
         const [tasks, nodes] = await Promise.all([manager.api.tasks({ service: [found.ID] }), manager.api.nodes()]);
         return { services: [found], tasks, nodes };
       });
-      const marked = { ...look, tasks: await markUnhealthy(look.tasks, running) };
-      console.log(taskTable(marked.tasks, look.nodes, Date.now()));
+      const marked = { ...snapshot, tasks: await markUnhealthy(snapshot.tasks, running) };
+      console.log(taskTable(marked.tasks, snapshot.nodes, Date.now()));
       const { services } = judgeSnapshot(marked, { nodes: running.nodes, services: [] });
       const diagnosed = (await withDiagnoses(services, marked, running)).filter(({ diagnosis }) => diagnosis);
       const thisCommand = inspectCommand('tasks', environment, service);

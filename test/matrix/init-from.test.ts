@@ -129,7 +129,7 @@ it('writes the project, lists the rest, and changes nothing', async () => {
     STACKS.join(', '),
     'services outside of stacks: notes',
     /odd: odd_one has settings that a compose file cannot express: .*networks.edge/,
-    'labels of gamma that the file can’t have: topology/region',
+    'labels of gamma that are invalid in an environment file: topology/region',
     'networks that no compose file makes: edge',
   ]) {
     expect(text).toMatch(line);

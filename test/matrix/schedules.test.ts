@@ -20,7 +20,7 @@ describe('scheduled jobs', () => {
     const { length } = await swarm.noted('tick');
     await swarm.onAll('touch /var/tmp/hold');
     const output = await swarm.environment.cutOff('job', /running$/m, 'SIGINT', 'SERVICE=shop_tick');
-    expect(output).toContain('interrupted, but shop_tick goes on');
+    expect(output).toContain('interrupted, but shop_tick keeps running');
     expect(await lasting(async () => ((await swarm.noted('tick')).length > length ? [] : ['no start']))).toEqual([]);
   };
 

@@ -74,7 +74,7 @@ describe('the operating systems of a running swarm', () => {
       await environment.cutOff('update', /^node\d +updating its packages$/m, 'SIGKILL');
       expect(await availabilities()).toContainEqual(expect.stringMatching(/drain$/));
       const again = await environment.cutOff('update', /^node\d +updating its packages$/m, 'SIGINT');
-      expect(again).toMatch(/^node\d +was left drained by an interrupted update: goes first$/m);
+      expect(again).toMatch(/^node\d +was left drained by an interrupted update, so it is updated first$/m);
       expect(again).toContain('interrupted\n  fix: to continue, run: make update ENV=e2e-update');
       expect(await environment.make('update')).toMatch(/[23] of 5 nodes updated, \d of them rebooted; 0 failed/);
     });

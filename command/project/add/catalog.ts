@@ -90,8 +90,8 @@ function wordpress({ environment }: AddRequest): ShippedStack {
     before: [`${secretSetLine(environment, ['stacks', 'wordpress', 'secrets', 'db-password'])} --generate`],
     after: [subcommandLine('exec', environment, 'wordpress_wordpress -- cat /run/installer-password')],
     note:
-      'The installer asks for a password, which the last command prints. Open it at the address that visitors are to use,\n' +
-      `as WordPress keeps that: http://<a node>:8000/, or a domain with HTTPS (${page('stacks.md#wordpress')}).`,
+      'The installer asks for a password, which the last command prints. Open the installer at the address that visitors will use,\n' +
+      `as WordPress stores that address: http://<a node>:8000/, or a domain with HTTPS (${page('stacks.md#wordpress')}).`,
   };
 }
 

@@ -4,7 +4,7 @@ import type { MergedSettings } from '../../../config/file/shared';
 import { withFix } from '../../../core/errors';
 import { namesPort, type PortRule } from '../../../core/hosts/published-ports';
 
-/** A TCP port that a stack publishes, and who is to reach it. */
+/** A TCP port that a stack publishes, and who should reach the port. */
 export interface StackPort {
   port: number;
   audience: 'members' | 'everybody';
@@ -22,8 +22,8 @@ const ALLOW = [...FIREWALL, 'allow'];
 const PUBLISH = ['machines', 'publish'];
 
 /**
- * Leaves the rules that the file has for the port as they are.
- * @throws Error if a rule opens a port to everybody that is for members only
+ * Returns the rule to add, if the port needs one. Existing rules are never changed.
+ * @throws Error if a rule opens the port to everybody, but only nodes should reach it
  */
 export function planPort(merged: MergedSettings, { port, audience }: StackPort): PortPlan {
   const settings = merged.value;
@@ -56,7 +56,7 @@ export function planPort(merged: MergedSettings, { port, audience }: StackPort):
   if (isAws || sources.includes('members')) return { note };
   const addition = { keys, rule: { port, from: ['members'] } };
   if (valueAt(settings, FIREWALL) !== undefined) return { addition, note };
-  return { addition, note: `${note} So are the swarm's own ports, now that the file has hosts.firewall.` };
+  return { addition, note: `${note} The new section hosts.firewall also limits the swarm's own ports to the nodes.` };
 }
 
 /** Lists where the rules let connections to a TCP port come from. */

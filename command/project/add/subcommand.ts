@@ -44,7 +44,7 @@ export function addAdd(program: Command): void {
       if (alarms && name !== 'visualizer') throw new UsageError('only the visualizer sends alarms');
       if (/\.ya?ml$/.test(environment ?? ''))
         throw new UsageError(
-          withFix('add takes one compose file', 'add the first, then list both under compose of the stack'),
+          withFix('add takes one compose file', 'add the first file, then list both files under stacks.<name>.compose'),
         );
       const target = targetOf(environment);
       if (!isShipped(name)) {
@@ -111,7 +111,7 @@ function checkProtection(projectFolder: string, folder: string, { protection }: 
   throw new Error(
     withFix(
       `${folder} has ${lacking.join(', ')} without ${protection.word}, so ${protection.risk}`,
-      'move those files away, run this again, then take over your own changes',
+      'move those files away, run this again, then copy your own changes into the new files',
     ),
   );
 }
@@ -131,7 +131,7 @@ function newEntries(merged: MergedSettings, name: string, { images, entry }: Shi
     new Error(
       withFix(
         `${merged.fileOf(keys)} has another ${keys.join('.')} already`,
-        'rename or remove that, then run this again',
+        'rename or remove that entry, then run this again',
       ),
     );
   const lacking = Object.entries(images).flatMap(([image, value]): [string[], unknown][] => {

@@ -1,8 +1,8 @@
-/** Asks git whether a checkout has what was deployed. Nothing is fetched. */
+/** Asks git whether a checkout contains the deployed commit. Nothing is fetched. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import type { Deployment } from '../state/history';
 
-/** Whether a checkout has a deployment. `unknown` says why git can't tell. */
+/** Whether a checkout contains the commit of a deployment. `unknown` says why git can't tell. */
 export type Comparison = 'has' | 'lacks' | { unknown: string };
 
 /** Git answers in milliseconds, unless the repository is huge or on a network drive. */
@@ -25,7 +25,7 @@ function compare(checkout: Checkout, { commit, startTime, isDirty }: Deployment)
   const head = checkout.head();
   if (head === commit) {
     // A checkout that has deployed uncommitted changes still has them, or has committed them since.
-    return isDirty && checkout.isClean() ? { unknown: 'it was deployed with uncommitted changes' } : 'has';
+    return isDirty && checkout.isClean() ? { unknown: 'that commit was deployed with uncommitted changes' } : 'has';
   }
   const isKnown = checkout.knows(commit);
   if (isKnown && checkout.isAncestor(commit, head)) return 'has';
@@ -34,7 +34,7 @@ function compare(checkout: Checkout, { commit, startTime, isDirty }: Deployment)
   if (isKnown && (checkout.hasRewritten(commit) || checkout.hasChangesOf(commit))) return 'has';
   // A squash merge or a rebase elsewhere gives the same changes another hash, and a later date.
   return checkout.hasReceivedCommitSince(startTime)
-    ? { unknown: 'it is not on this branch, but may have been squashed or rebased' }
+    ? { unknown: 'that commit is not on this branch, but may have been squashed or rebased' }
     : 'lacks';
 }
 

@@ -1,4 +1,4 @@
-/** Tells a checkout that it is behind: `up` makes the environment like the files here, and so undoes newer commits. */
+/** Warns if the checkout is behind the environment: `up` deploys the local files, and so would undo newer commits. */
 import { messageOf, withFix } from '../../../core/errors';
 import type { NamedEnvironment } from '../../target';
 import { deploymentsOf, type Deployment } from '../state/history';

@@ -35,7 +35,7 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
   throw new Error(
     withFix(
       `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
-      'move it away, run this again, then take over your own changes',
+      'move the file away, run this again, then copy your own changes into the new file',
     ),
   );
 }
@@ -52,7 +52,7 @@ function warnOfIgnoredFiles(stack: NamedEnvironment): void {
         ...outermost.map((file) => path.relative(project.folder, file)),
       ],
       `encrypt their secrets (${page('stacks.md#files-with-secrets')}): ${subcommandLine('secret set', environment, 'stacks.<stack>.variables.<NAME>')}`,
-      'commit a file without secrets, or make it in the job',
+      'commit a file without secrets, or create the file in the CI job',
     ),
   );
 }

@@ -1,4 +1,4 @@
-/** Keeps secrets out of git, above all the folder .state, which has the passphrase for those of the state. */
+/** Keeps secrets out of git, above all the folder .state, which has the passphrase for the state's secrets. */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';

@@ -16,7 +16,7 @@ import { environmentFile, mergedSettingsIn, readEnvironment } from '../environme
 /** Keys of the environment file that name a file or folder, outside of `stacks`. */
 const PATH_KEYS = ['privateKeyFile', 'certificateFile', 'knownHostsFile', 'context'];
 
-/** Returns absolute paths. Of a build, it has the context and the Dockerfile: what else that needs is up to the Dockerfile. */
+/** Returns absolute paths. For a build, lists only the context and the Dockerfile, not the files that the Dockerfile copies. */
 export function neededFiles({ project, environment }: NamedEnvironment): string[] {
   const { own, value: settings } = readEnvironment(project, environment, mergedSettingsIn);
   const resolved = (places: unknown): string[] => textsIn(places).map((place) => path.resolve(project.folder, place));

@@ -4,7 +4,7 @@ import * as path from 'node:path';
 import { requireBytes } from '../../../core/read-text';
 import { npmPermission } from '../package-source';
 
-/** `root` allows the URLs in the project's own package.json, and none in its dependencies. A value of the user's stays. */
+/** `root` allows the URLs in the project's own package.json, and none in its dependencies. An existing value is kept. */
 export function allowPackageSource(folder: string): void {
   const [key, file] = [npmPermission(folder), path.join(folder, '.npmrc')];
   if (key === undefined) return;

@@ -159,8 +159,8 @@ const ENCRYPTION = `    cluster:
  */
 function nodeNamesFor(addresses: readonly string[]): string[] {
   const labels = addresses.map((at) => (isIP(at) ? '' : (at.split('.')[0] ?? '')));
-  const areTold = labels.every((label) => label !== '') && new Set(labels).size === labels.length;
-  return areTold ? labels : addresses.map((_, index) => `node${index + 1}`);
+  const areDistinct = labels.every((label) => label !== '') && new Set(labels).size === labels.length;
+  return areDistinct ? labels : addresses.map((_, index) => `node${index + 1}`);
 }
 
 function virtualBoxMachines(): string {

@@ -39,7 +39,7 @@ export function addInit(program: Command): void {
     .addOption(
       new Option(
         '--from <manager>',
-        'write down the nodes and stacks of a swarm that runs, read over SSH from [user@]host[:port]; nothing is changed there',
+        'describe the nodes and stacks of a running swarm, read over SSH from [user@]host[:port]; the swarm is not changed',
       ).conflicts('kind'),
     )
     .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
@@ -91,7 +91,9 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
       ? await draftFromAnswers(projectFolder, environment, options)
       : await draftFromSwarm(projectFolder, environment, { ...options, from });
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
-    throw new UsageError(withFix('this project has a place for its state already', subcommandLine('state move <url>')));
+    throw new UsageError(
+      withFix('this project already keeps its state in another backend', subcommandLine('state move <url>')),
+    );
   }
   const kept = writeAndList(folder, files);
   const added = completeGitignore(folder);
@@ -155,7 +157,7 @@ async function draftFromSwarm(
     files: { ...projectFrame({ environment, backend }, settings, projectFolder), ...files },
     needed: [],
     notice: report,
-    next: nextSteps(environment, 'look through', { kind: 'existing', sudo: false }),
+    next: nextSteps(environment, 'review', { kind: 'existing', sudo: false }),
   };
 }
 
@@ -233,7 +235,7 @@ function checkKept(folder: string, kept: readonly string[], words: Record<string
     throw new Error(
       withFix(
         `${file} exists already, and does not mention ${missing.join(', ')}`,
-        'edit it; or move it away, then run this again',
+        'edit the file; or move it away, then run this again',
       ),
     );
   }

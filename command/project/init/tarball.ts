@@ -17,7 +17,10 @@ export function keepTarballIn(folder: string): void {
   // The lock files of other package managers are not rewritten.
   if (!existsSync(lock) || !existsSync(tarball) || existsSync(path.join(folder, copy))) {
     console.error(
-      withFix(`warning: other checkouts will lack ${tarball}`, 'copy it into this folder, and install it from there'),
+      withFix(
+        `warning: other checkouts will lack ${tarball}`,
+        'copy the tarball into this folder, and install it from there',
+      ),
     );
     return;
   }

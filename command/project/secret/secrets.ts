@@ -73,7 +73,7 @@ export class Secrets {
         ? `remove it from ${shared}`
         : subcommandLine('secret remove', this.target.environment, name);
       throw new Error(
-        withFix(`${name} has a value, which a database or backup may depend on`, `to give it up: ${remove}`),
+        withFix(`${name} has a value, which a database or backup may depend on`, `to discard the value: ${remove}`),
       );
     }
     await createStack(this.target);

@@ -31,7 +31,7 @@ export function valueIn(bytes: Buffer): string {
   const text = bytes.toString().replace(/^\uFEFF/, '');
   const value = /^([^\r\n]*)\r?\n$/.exec(text)?.[1] ?? text;
   if (value === '')
-    throw new UsageError(withFix('the value is empty', 'give one on standard input, or add --generate'));
+    throw new UsageError(withFix('the value is empty', 'give a value on standard input, or add --generate'));
   return value;
 }
 
@@ -45,7 +45,7 @@ async function readInput(): Promise<Buffer> {
     throw new UsageError(
       withFix(
         `the value is over ${MAX_VARIABLE_BYTES / 1024} KB, the limit of a whole environment`,
-        'name it in the compose file, by file',
+        'keep the value in a file, and name that file under secrets in the compose file',
       ),
     );
   }

@@ -137,7 +137,7 @@ describe('a .env file with passwords', () => {
     expect(await add()).toBe(0);
     expect(settings().stacks.shop).toHaveProperty('variablesFrom', 'shop/.env');
     expect(said.join()).toMatch(
-      /shop\/.env has passwords\. home gets those of whichever checkout.*\n.* secret set home stacks.shop.variables.DB_PASSWORD\n.*DATABASE_URL\n\n/,
+      /shop\/.env has passwords\. home gets the passwords of whichever checkout.*\n.* secret set home stacks.shop.variables.DB_PASSWORD\n.*DATABASE_URL\n\n/,
     );
     expect(said.join()).not.toContain('hunter');
   });
@@ -298,5 +298,5 @@ it.each([
   write('Pulumi.home.yaml', FILE + more);
   web('build: .');
   expect([await add(), (settings() as { build?: object }).build]).toEqual([0, build]);
-  expect(/Pulled, not built.*`build: {}`.*\n {2}shop_web\n/.test(said.join())).toBe(build === undefined);
+  expect(/Pulled, not built.*\n`build: {}`.*\n {2}shop_web\n/.test(said.join())).toBe(build === undefined);
 });

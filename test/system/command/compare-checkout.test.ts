@@ -109,7 +109,7 @@ it.each([
 });
 
 it.each([
-  ['unknown to a checkout without changes', 'cd ../bob', 'unknown: it was deployed with uncommitted changes'],
+  ['unknown to a checkout without changes', 'cd ../bob', 'unknown: that commit was deployed with uncommitted changes'],
   ['taken to be those that a checkout still has', 'true', 'has'],
   ['taken to be those that a checkout has committed since', 'git commit -qam nodes', 'has'],
 ])('uncommitted changes that were deployed are %s', (_, after, result) => {

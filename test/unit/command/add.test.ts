@@ -95,7 +95,13 @@ describe('the port of a stack', () => {
   const udp = { port: 5000, protocol: 'udp' };
 
   it.each([
-    ['registry', 'without a firewall', FILE, [MEMBERS], "only open to the nodes. So are the swarm's own ports"],
+    [
+      'registry',
+      'without a firewall',
+      FILE,
+      [MEMBERS],
+      "only open to the nodes. The new section hosts.firewall also limits the swarm's own ports",
+    ],
     ['registry', 'beside a rule for UDP', firewall({ allow: [udp] }), [udp, MEMBERS], 'only open to the nodes.\n'],
     ['registry', 'beside a rule for a network', firewall({ allow: [office] }), [office, MEMBERS], 'to 203.0.113.0/24'],
     ['registry', 'on AWS', aws([]), [], 'only open to the nodes.\n'],

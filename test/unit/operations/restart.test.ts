@@ -58,7 +58,7 @@ describe('a restart', () => {
 });
 
 it.each([
-  ['a job', { ReplicatedJob: {} }, /is a job, which would run once more\n {2}fix: .*service update --force/],
+  ['a job', { ReplicatedJob: {} }, /is a job, so a restart would run it once more\n {2}fix: .*service update --force/],
   ['a service without replicas', { Replicated: { Replicas: 0 } }, /has no tasks to restart: it has 0 replicas/],
 ])('restart refuses %s', (_, mode, message) => {
   expect(() => {

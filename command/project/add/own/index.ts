@@ -80,7 +80,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const paths = withAnswers(mountedPaths(files.file, first.root), options);
   const kindsOf = (all: MountedPath[]) =>
     Object.fromEntries(all.flatMap(({ path: one, kind }) => (kind ? [[one, kind]] : [])));
-  // Errors come before questions, whose answers they would waste.
+  // Check for errors first, so that the user doesn't answer questions in vain.
   const undecided = paths.map((one): MountedPath => (one.isGuess ? { ...one, kind: 'source' } : one));
   requireValid(parse(files, { ...reading, stack, unknown, mounts: kindsOf(undecided) }));
   const decided = await askForGuesses(paths);
@@ -107,7 +107,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   };
   const needingBuildKey =
     valueAt(settings, ['build']) === undefined ? buildsOf(parsed.root).filter(({ image }) => image !== '') : [];
-  // The key would also change what other stacks run.
+  // The key `build` would also change which images other stacks run.
   const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
   const enablesBuilds = others.length === 0 && needingBuildKey.length > 0;
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
@@ -130,7 +130,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
     ...section('Not deployed:', leftOut(files, parsed, stack)),
     ...section(
-      `Pulled, not built, as they also name an image. \`build: {}\` in ${path.basename(file)} builds such services in all stacks:`,
+      `Pulled, not built, as these services have both build and image.\n\`build: {}\` in ${path.basename(file)} builds such services in all stacks:`,
       enablesBuilds ? [] : needingBuildKey.map(({ service }) => `${stack}_${service}`),
     ),
     ...portNotes(settings, stack, parsed.model),
@@ -142,7 +142,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ),
     ...passwordNotes({ ...passwords, environment, stack, isEncrypted: encrypted !== undefined, inProject }),
     ...section(
-      `Git doesn't ignore these files. Add those with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,
+      `Git doesn't ignore these files. Add each file with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,
       unignored(project.folder, folder, confidential),
     ),
     ...section('Next:', [
@@ -167,7 +167,7 @@ async function offerEncryption(
   const { environment } = target;
   const question = [
     `${file} has passwords: ${passwords.join(', ')}`,
-    `  encrypt  copy its values to Pulumi.${environment}.yaml, encrypted, so that all checkouts and CI deploy the same`,
+    `  encrypt  copy its values to Pulumi.${environment}.yaml, encrypted, so that all checkouts and CI deploy the same values`,
     `  keep     read ${file} at each up, so that ${environment} gets the values of whichever checkout runs it`,
   ];
   if ((await choose(question.join('\n'), ['encrypt', 'keep'], 'encrypt')) !== 'encrypt') return undefined;
@@ -176,7 +176,7 @@ async function offerEncryption(
   return { ...plain, ...(await new Secrets(target).encryptAll(secret)) };
 }
 
-/** Lists those of a stack's files that a commit of the project would include, by their path in the project. */
+/** Lists the files of a stack that a commit of the project would include, by their path in the project. */
 function unignored(project: string, folder: string, names: readonly string[]): string[] {
   return [...new Set(names.map((name) => path.resolve(folder, name)))]
     .filter((file) => file.startsWith(path.join(project, path.sep)) && existsSync(file) && !isIgnored(file))
@@ -193,10 +193,10 @@ function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems:
   const flags = cause.includes('`mounts`')
     ? ['for a line under `mounts`, add --data, --content or --source and the path']
     : [];
-  throw new Error(withFix(cause, `correct that, then run this again; see ${page('compose.md')}`, ...flags));
+  throw new Error(withFix(cause, `correct the compose file, then run this again; see ${page('compose.md')}`, ...flags));
 }
 
-/** Returns the name that the file has in the environment already, else the one that docker compose gives its project. */
+/** Returns the name of the stack that already has this compose file, or else docker compose's name for the project. */
 function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, compose: string): string {
   const present = stackNames(settings).find((name) => hasFile(settings, name, compose));
   const wanted = root.scope.variables.COMPOSE_PROJECT_NAME ?? root.at('name').text() ?? path.basename(folder);
@@ -225,7 +225,7 @@ function hasFile(settings: unknown, stack: string, compose: string): boolean {
 function isThere(settings: unknown, stack: string, compose: string, file: string): boolean {
   if (!stackName.safeParse(stack).success)
     throw new UsageError(
-      withFix(`"${stack}" is no name for a stack`, 'add --name, with small letters, digits, - and _'),
+      withFix(`"${stack}" is not a valid stack name`, 'add --name, with lower-case letters, digits, - and _'),
     );
   if (valueAt(settings, ['stacks', stack]) === undefined) return false;
   if (!hasFile(settings, stack, compose))
@@ -233,7 +233,7 @@ function isThere(settings: unknown, stack: string, compose: string, file: string
   return true;
 }
 
-/** The example of `init` has port 80, which most applications and HTTPS need. */
+/** True if the example of `init` is unchanged and unused. `add` then removes it to free port 80 for applications and HTTPS. */
 function hasUnchangedExample(project: string, settings: unknown): boolean {
   const read = readSource(path.join(project, EXAMPLE.file));
   const entry = valueAt(settings, ['stacks', EXAMPLE.stack]);
@@ -262,7 +262,7 @@ function withAnswers(paths: readonly MountedPath[], options: OwnOptions): Mounte
     throw new Error(
       withFix(
         refused.join('\n'),
-        'mount a folder that has the file; or, if it is only read, add --content and its path',
+        'mount a folder that has the file; or, if the service only reads the file, add --content and its path',
       ),
     );
   return paths.map((one) => (answers.has(one.path) ? { ...one, kind: answers.get(one.path), isGuess: false } : one));
@@ -279,7 +279,7 @@ async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath
   if (!canAsk()) {
     const flags = guesses.map(({ path: one, kind }) => `--${kind} ${quote(one)}`).join(' ');
     const cause = ['there is no terminal to ask on', ...guesses.map(about), ...meanings].join('\n');
-    throw new Error(withFix(cause, `if that is right, run this again with: ${flags}`));
+    throw new Error(withFix(cause, `if these guesses are right, run this again with: ${flags}`));
   }
   console.error(meanings.join('\n'));
   const decided: MountedPath[] = [];
@@ -288,7 +288,7 @@ async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath
   return decided;
 }
 
-/** Lists what docker compose may run on this computer, and the stack doesn't. */
+/** Lists the files and profiles that docker compose may use on this computer, but that the stack leaves out. */
 function leftOut(files: ComposeFiles, { profiles, root }: ParsedCompose, stack: string): string[] {
   const overrides = ['yaml', 'yml']
     .map((ending) => `${path.parse(files.file).name}.override.${ending}`)

@@ -1,4 +1,4 @@
-/** Finds out what the paths that a compose file mounts stand for. */
+/** Classifies the paths that a compose file mounts: as data, as content for the nodes, or as source code. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { besideCompose } from '../../../../core/compose/files';
@@ -18,12 +18,12 @@ export interface MountedPath {
   path: string;
   /** Such as `web:/app`. */
   targets: string[];
-  /** Undefined if it needs no line: a file that is only read, or a path on the nodes. */
+  /** Undefined if the path needs no entry under `mounts`: a file that is only read, or a path on the nodes. */
   kind?: MountKind;
   reason: string;
-  /** True if `kind` is only likely, and the user has to say. */
+  /** True if `kind` is only likely, and the user has to confirm it. */
   isGuess?: boolean;
-  /** Why no kind is right, unless the user says so. */
+  /** Why `add` refuses the path, unless a flag names its kind. */
   problem?: string;
   isFile?: boolean;
 }
@@ -44,12 +44,18 @@ export function mountedPaths(file: string, root: Cursor): MountedPath[] {
   }));
 }
 
+/**
+ * Guesses the kind of a path, and prefers `data`, as only a volume keeps the files that a service writes. Examples:
+ * - `./uploads:/app/uploads` is data: for certain if the folder is empty or missing, and otherwise likely, by its name.
+ * - `./src:/app/src` is likely source if the Dockerfile has `COPY . /app`.
+ * - `./site:/www:ro` is content, as the service only reads it.
+ */
 function judge(file: string, root: Cursor, place: string, mounts: readonly PathMount[]): Finding {
   const [first] = mounts;
   if (first && isAnonymous(first.mount)) return judgeAnonymous(root.at('services').at(first.service), first);
   if (place.startsWith('/')) return { reason: 'it is on the nodes' };
   const isWritable = mounts.some(({ mount }) => !mount.read_only);
-  // What a service only reads from a home folder would be missing in a volume. The parser refuses it.
+  // A read-only path in a home folder gets no kind, as a volume would lack its files. The parser refuses such a mount.
   if (place.startsWith('~'))
     return { kind: isWritable ? 'data' : undefined, reason: 'it is in a home folder', isGuess: isWritable };
   const onDisk = besideCompose({ file }, place);
@@ -63,7 +69,7 @@ function judge(file: string, root: Cursor, place: string, mounts: readonly PathM
   // First the signs of data: any other answer would lose what the service writes.
   if (isWritable && isIgnored(onDisk)) return { kind: 'data', reason: 'git ignores it', isGuess: true };
   if (isWritable && [place, ...mounts.map(({ mount }) => mount.target)].some((one) => FOR_DATA.test(one)))
-    return { kind: 'data', reason: 'its name or place is one for data', isGuess: true };
+    return { kind: 'data', reason: 'its name or mount point is typical of data', isGuess: true };
   if (mounts.every(({ service, mount }) => isInImage(file, root.at('services').at(service), onDisk, mount.target)))
     return { kind: 'source', reason: 'the Dockerfile copies it there', isGuess: true };
   if (!isWritable) return { kind: 'content', reason: 'it is only read' };
@@ -86,11 +92,11 @@ function judgeFile(file: string, isWritable: boolean): Finding {
   };
 }
 
-/** Docker compose hands such a volume on to the next container, and swarm doesn't. */
+/** Docker compose reuses an anonymous volume for the next container. Swarm doesn't, so the data needs a named volume. */
 function judgeAnonymous(service: Cursor, { mount }: PathMount): Finding {
   const deploy = service.at('deploy');
   const isSingle = [service.at('scale'), deploy.at('replicas')].every((count) => (count.plain() ?? '1') === '1');
-  // It only keeps a mount of the sources from hiding the image's folder, and must follow the image.
+  // Such a volume only keeps mounted sources from hiding a folder of the image. Its files must change with the image.
   const isMask = /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(mount.target);
   const isKept = isSingle && !deploy.at('mode').present && !isMask && !mount.read_only;
   return { kind: isKept ? 'data' : undefined, reason: 'it is a volume' };
@@ -100,7 +106,7 @@ function isEmpty(folder: string): boolean {
   try {
     return readdirSync(folder).every((name) => /^\.(git(keep|ignore)|keep|DS_Store)$/.test(name));
   } catch {
-    // A database on this computer keeps its folder to itself.
+    // The folder of a local database is often readable only by the database's user.
     return false;
   }
 }

@@ -42,12 +42,12 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
     )
     .map(
       ([name]) =>
-        `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `those in ${keys.join('.')}` : 'anybody'}`,
+        `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `the sources in ${keys.join('.')}` : 'anybody'}`,
     );
   return section('Ports:', [...published, ...onHost]);
 }
 
-/** Takes the rules as far as they are valid; the preview reports the others. */
+/** Reads the rules without validating them. The preview reports invalid rules. */
 function rulesIn(list: unknown): PortRule[] {
   return (Array.isArray(list) ? (list as unknown[]) : []).map((rule) => {
     const [port, protocol, from] = ['port', 'protocol', 'from'].map((key) => valueAt(rule, [key]));
@@ -78,8 +78,8 @@ export function dataNotes(settings: unknown, stack: string, model: StackModel): 
     ),
     ...section(`Volumes without a backup; name them under backup.volumes (${page('backups.md')}):`, unsaved),
     ...section(
-      'Paths that must exist on the nodes, as swarm creates none. Nothing backs them up, or keeps a service on their node.\n' +
-        `For a volume instead, call a folder data under stacks.${stack}.mounts:`,
+      'Paths that must exist on the nodes, as swarm doesn’t create them. They have no backup, and don’t keep a service on its node.\n' +
+        `To use a volume instead, set the path to data under stacks.${stack}.mounts:`,
       onNodes.sort(),
     ),
   ];

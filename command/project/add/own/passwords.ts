@@ -19,20 +19,20 @@ export interface DotenvValues {
   passwords: string[];
   /** Images, ports and settings such as `production`, which previews and logs show anyway. */
   plain: Record<string, string>;
-  /** All others, as any of them may be a password. */
+  /** All other values, as any of them may be a password. */
   secret: Record<string, string>;
 }
 
 export interface Passwords {
   /** Undefined if `.env` gives no password to a `${NAME}`, or is needed even with its values in the environment file. */
   dotenv?: DotenvValues;
-  /** The other files with passwords, such as those of `env_file`, from the compose file's folder. */
+  /** Other files with passwords, such as an `env_file`, relative to the compose file's folder. */
   files: string[];
 }
 
 /**
  * @param parsed the stack with its `.env` file
- * @param parseWith parses it with these variables in place of that file
+ * @param parseWith parses the stack with the given variables in place of `.env`
  */
 export function findPasswords(
   parsed: ParsedCompose,
@@ -99,15 +99,15 @@ export interface PasswordReport extends Passwords {
 export function passwordNotes({ dotenv, files, environment, stack, isEncrypted, inProject }: PasswordReport): string[] {
   const [file, manual] = [inProject('.env'), page('stacks.md#files-with-secrets')];
   const heading = isEncrypted
-    ? `${environment} has the passwords of ${file}, encrypted, and doesn't read that file. To give it its own, before the first up:`
-    : `${file} has passwords. ${environment} gets those of whichever checkout runs up. To give it its own, encrypted (${manual}):`;
+    ? `${environment} has the passwords of ${file}, encrypted, and doesn't read that file. To set other passwords, run before the first up:`
+    : `${file} has passwords. ${environment} gets the passwords of whichever checkout runs up. To set encrypted passwords instead (${manual}):`;
   return [
     ...section(
       heading,
       (dotenv?.passwords ?? []).map((name) => secretSetLine(environment, ['stacks', stack, 'variables', name])),
     ),
     ...section(
-      `These files have passwords. ${environment} gets those of whichever checkout runs up, unless you encrypt them with secret set (${manual}):`,
+      `These files have passwords. ${environment} gets the passwords of whichever checkout runs up, unless you encrypt them with secret set (${manual}):`,
       files.map(inProject),
     ),
   ];

@@ -5,13 +5,13 @@ import { unsetVariableIn } from '../../../../core/compose/yaml/interpolate';
 export interface Variables {
   /** For `variables` of the stack. */
   known: Record<string, string>;
-  /** Names of those that the user has to set. */
+  /** Names of the variables that the user has to set. */
   unknown: string[];
-  /** Names of those in `known` that are copied from `.env`. */
+  /** Names of the variables in `known` that are copied from `.env`. */
   copied: string[];
 }
 
-/** What docker compose takes from the shell, as it is written in a path. */
+/** Variables that docker compose gets from the shell, and their replacements in a path. */
 const IN_PATHS: Readonly<Record<string, string>> = { PWD: '.', HOME: '~' };
 
 const PATH_KEYS = ['volumes', 'env_file', 'build', 'file'];

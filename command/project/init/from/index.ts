@@ -1,4 +1,4 @@
-/** `init --from`: writes down a swarm that runs. It only reads there. */
+/** `init --from`: describes a running swarm in an environment file and compose files, without changing the swarm. */
 import * as path from 'node:path';
 import { withFix } from '../../../../core/errors';
 import { readBytes } from '../../../../core/read-text';
@@ -15,7 +15,7 @@ import { settingsText } from './settings-text';
 export interface SwarmSource {
   /** `[user@]host[:port]` of a manager. */
   from: string;
-  /** The same for other nodes, where they can't be found. */
+  /** `[user@]host[:port]` of other nodes that can't be reached at the addresses that the swarm knows. */
   others: readonly string[];
   user?: string;
   /** File of the private key. */
@@ -56,10 +56,10 @@ export async function describeSwarm(source: SwarmSource, folder: string, owner: 
   }
 }
 
-/** Only the owner may read them: configs can have passwords too. */
+/** File mode for variables and configs, which may both contain passwords. */
 const PRIVATE = 0o600;
 
-/** Lists the files of a stack, by their paths from its folder. Git is told to ignore a file before it is written. */
+/** Lists the files of a stack, by their paths from its folder. .gitignore comes before the secret files that it names. */
 function filesOf({ compose, variables, configs }: FoundStack): [string, NewFile][] {
   const files: [string, NewFile][] = [['compose.yaml', { content: compose }]];
   const ignored = [...(variables === undefined ? [] : [VARIABLES_FILE]), ...suspectConfigs({ configs })];
@@ -69,7 +69,7 @@ function filesOf({ compose, variables, configs }: FoundStack): [string, NewFile]
   return files;
 }
 
-/** Returns a folder in which no file with another content is in the way. @throws Error if there is none */
+/** Returns a folder for the stack in which no existing file conflicts with a new file. @throws Error if there is none */
 function folderFor(stack: FoundStack, project: string, environment: string): string {
   const isFree = (folder: string): boolean =>
     filesOf(stack).every(([file, { content }]) => {
@@ -81,5 +81,5 @@ function folderFor(stack: FoundStack, project: string, environment: string): str
   const folder = candidates.find(isFree);
   if (folder !== undefined) return folder;
   const problem = `${candidates.join(' and ')} have other files already; nothing was written`;
-  throw new Error(withFix(problem, 'move one of them away, then run this again'));
+  throw new Error(withFix(problem, 'move one of these folders away, then run this again'));
 }

@@ -17,14 +17,14 @@ import { configuredUsers, hasOpenSsh } from '../../local-ssh';
 import { UsageError } from '../../project';
 import { askHidden } from '../../secret/value';
 
-/** Where a machine answers, as the keys of a node. Without `user`, the shared settings or ~/.ssh/config decide. */
+/** The SSH address of a machine, with the key names of a node. Without `user`, the shared settings or ~/.ssh/config decide. */
 export interface Place {
   host: string;
   port?: number;
   user?: string;
 }
 
-/** A way to a machine, and the key that it has shown there. */
+/** A route to a machine, and the host key that the machine has presented on that route. */
 export interface Route extends Place {
   /** Only if it differs from the shared setting. */
   sudo?: boolean;
@@ -47,7 +47,7 @@ export function parsePlace(text: string): Place {
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
   const [, user, bracketed, named, port, bare] = form.exec(text) ?? [];
   const host = bracketed ?? named ?? bare;
-  // Without the text, which may have a password before the @.
+  // The error doesn't quote the text, which may have a password before the @.
   if (host === undefined || (port !== undefined && (Number(port) < 1 || Number(port) > 65_535)))
     throw new UsageError(withFix('that is not the address of a machine', 'write it as [user@]host[:port]'));
   return { host, ...(port !== undefined && { port: Number(port) }), ...(user !== undefined && { user }) };
@@ -97,7 +97,8 @@ export class Logins {
       if (!(error instanceof StepError)) throw error;
       if (!asksForPassword(error.message)) throw withOptions(error);
       if (!process.stdin.isTTY) {
-        const fix = 'run this on a terminal, which asks for it; or allow sudo without one (NOPASSWD in /etc/sudoers.d)';
+        const fix =
+          'run this on a terminal, to type the password; or allow sudo without a password (NOPASSWD in /etc/sudoers.d)';
         throw new StepError({ ...error.parts, cause: 'sudo needs a password', fix });
       }
       [this.sudoPassword] = await askHidden([`Password for sudo on ${host}: `]);
@@ -107,7 +108,7 @@ export class Logins {
 
   /**
    * Logs in to the nodes. A machine only counts if its engine has the node's id.
-   * @param given where the user says that nodes answer
+   * @param given the SSH addresses that the user has named
    * @returns by node id, the login or why there is none
    * @throws Error if one of the given places is no node of the swarm
    */
@@ -125,7 +126,9 @@ export class Logins {
     const stranger = named.find(({ machine }) => !nodes.some(({ ID }) => ID === machine.info.Swarm.NodeID));
     if (stranger) {
       const problem = `${stranger.route.host} is not a node of the swarm of ${manager.route.host}`;
-      throw new UsageError(withFix(problem, 'leave it out, and add it to the environment file after the first `up`'));
+      throw new UsageError(
+        withFix(problem, 'leave that machine out, and add it to the environment file after the first `up`'),
+      );
     }
     const found = new Map<string, Reached | { failure: string }>(
       [...named, manager].map((one) => [one.machine.info.Swarm.NodeID, one]),
@@ -143,7 +146,7 @@ export class Logins {
 
   /**
    * Lists the ways that may lead to a node, the most direct one first. A private address is only tried directly if the
-   * manager's has worked: in another network, it would belong to some other machine.
+   * manager's private address has worked: from another network, the address would belong to some other machine.
    */
   private async routesTo(
     node: ApiNode,
@@ -176,11 +179,11 @@ export class Logins {
         failures.push(`${way}: another machine answers, or its Docker is locked`);
       } catch (error) {
         failures.push(`${way}: ${error instanceof StepError ? error.parts.cause : messageOf(error)}`);
-        // Another way would get around the check.
+        // Trying another route would bypass the check of the host key.
         if (error instanceof StepError && error.kind === 'host-key') break;
       }
     }
-    return { failure: [...new Set(failures)].join('; ') || 'the swarm knows no address of it' };
+    return { failure: [...new Set(failures)].join('; ') || 'the swarm knows no address of the node' };
   }
 
   /** Connects as `up` is going to with these settings. */
@@ -231,7 +234,7 @@ function connectionOf({ connection, knownHostKeys: [known] }: SshTarget): Connec
   return { hostKey: known, ...ONE_TRY, ...connection } as Connection;
 }
 
-/** The fixes of connection errors speak of the environment file, which doesn't exist yet. */
+/** Replaces the fix of a connection error, as the usual fixes name an environment file that doesn't exist yet. */
 function withOptions(error: StepError): StepError {
   if (error.kind === 'host-key' && error.parts.fix?.includes('hostKey')) {
     const fix =

@@ -1,4 +1,4 @@
-/** Decides what the environment file says about a swarm that runs, and what is left for the user. */
+/** Decides what the environment file says about a running swarm, and what is left for the user. */
 import { stackName } from '../../../../config/schema/stack';
 import type { ApiNode, ApiSwarm } from '../../../../core/docker/types';
 import { type ServicePort, runningPorts } from '../../../../core/hosts/published-ports';
@@ -28,7 +28,7 @@ export interface PlannedNode {
   address: string;
   availability: ApiNode['Spec']['Availability'];
   labels: Record<string, string>;
-  /** Keys of the labels that an environment file can't have. */
+  /** Keys of the labels that are invalid in an environment file. */
   otherLabels: string[];
   /** Undefined if no login has worked. */
   route?: Route;
@@ -42,12 +42,12 @@ export interface Plan {
   nodes: PlannedNode[];
   /** The settings that differ from the defaults. */
   cluster: ClusterSettings & { encryptNetworks?: true };
-  /** Names of settings whose values an environment file can't have. */
+  /** Names of settings whose values are invalid in an environment file. */
   otherSettings: string[];
   /** The policies that an environment has given to volumes before. */
   volumes: VolumePolicies;
   stacks: FoundStack[];
-  /** Names of stacks that an environment file can't have. */
+  /** Names of stacks that are invalid in an environment file. */
   otherStacks: string[];
   ports: ServicePort[];
 }

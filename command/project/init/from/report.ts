@@ -24,7 +24,7 @@ export interface Findings {
   needsSudoPassword: boolean;
 }
 
-/** Quotes no value of a service, and no content of a config. */
+/** Returns the report. It quotes no variables of services and no contents of configs, which may be secret. */
 export function reportOf(findings: Findings): string {
   const { plan, owner } = findings;
   const file = `Pulumi.${owner.environment}.yaml`;
@@ -33,10 +33,10 @@ export function reportOf(findings: Findings): string {
     ['Nodes, with the host keys that are now pinned:', plan.nodes.flatMap(loginLine)],
     ['Stacks that `up` takes over as they run:', listed(plan.stacks.filter(isTakenOver).map(({ name }) => name))],
     [
-      `Stacks that go on running, but are commented out in ${file}, as \`up\` would change them or fail (${page('import.md')}):`,
+      `Stacks that keep running, but are commented out in ${file}, as \`up\` would change them or fail (${page('import.md')}):`,
       leftOut.flatMap(({ name, obstacles }) => obstacles.map((obstacle) => `${name}: ${obstacle}`)),
     ],
-    ['Not written down; all of this stays as it is:', unwritten(findings)],
+    ['Not described in the new files, and left unchanged:', unwritten(findings)],
     ['Before you commit:', beforeCommit(findings)],
     ['Before `up`:', beforeUp(findings)],
   ];
@@ -68,7 +68,7 @@ function unwritten({ found, plan }: Findings): string[] {
   const namesOf = (all: readonly Pick<ApiSwarmFile, 'Spec'>[]): string[] => all.map(({ Spec }) => Spec.Name);
   return [
     ...listed(namesOf(services.filter(({ Spec }) => stackOf(Spec) === undefined)), 'services outside of stacks'),
-    ...listed(plan.otherStacks, 'stacks whose names have more than small letters, digits, - and _'),
+    ...listed(plan.otherStacks, 'stacks whose names have characters other than lower-case letters, digits, - and _'),
     ...listed(namesOf(secrets), 'contents of secrets, which a swarm doesn’t reveal'),
     ...listed(
       namesOf(configs.filter((config) => !isOfHistory(config) && handedOverIn(config).length === 0)).filter(
@@ -84,8 +84,10 @@ function unwritten({ found, plan }: Findings): string[] {
       plan.nodes.filter(({ isLeftOut }) => isLeftOut).map(({ name }) => name),
       'workers that are down',
     ),
-    ...plan.nodes.flatMap(({ name, otherLabels }) => listed(otherLabels, `labels of ${name} that the file can’t have`)),
-    ...listed(plan.otherSettings, 'settings of the swarm with values that the file can’t have'),
+    ...plan.nodes.flatMap(({ name, otherLabels }) =>
+      listed(otherLabels, `labels of ${name} that are invalid in an environment file`),
+    ),
+    ...listed(plan.otherSettings, 'settings of the swarm with values that are invalid in an environment file'),
     'Docker’s version and daemon.json, logins to registries, and the data in volumes and mounted folders',
   ];
 }
@@ -101,12 +103,10 @@ function beforeCommit({ plan, folders }: Findings): string[] {
   const hasVariables = plan.stacks.some(({ variables }) => variables !== undefined);
   return [
     ...(hasVariables
-      ? ['the values of environments are in the stacks’ .env files, which git ignores: keep a copy']
+      ? ['the services’ environment variables are in the stacks’ .env files, which git ignores: keep a copy']
       : []),
     ...listed(suspects, 'these configs may contain passwords or keys, so git ignores them: keep a copy'),
-    ...(plan.stacks.length > 0
-      ? ['look through commands, labels and configs for passwords that weren’t recognised']
-      : []),
+    ...(plan.stacks.length > 0 ? ['check commands, labels and configs for passwords that weren’t recognised'] : []),
   ];
 }
 
@@ -123,18 +123,18 @@ function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[]
     ...nodes.flatMap(({ name, failure }) =>
       failure === undefined
         ? []
-        : `no login to ${name} has worked (${failure}): start it, or set its host, user or jumpHost`,
+        : `no login to ${name} has worked (${failure}): start the machine, or set its host, user or jumpHost`,
     ),
     ...checkNodes(nodes).map(({ path, message }) => `${path}: ${message}; change that in the swarm and in the file`),
     ...plan.stacks.filter(isTakenOver).flatMap(({ unready }) => unready.map((line) => `\`up\` waits for ${line}`)),
     ...(mark === undefined
       ? []
       : [
-          'an environment has managed this swarm: write its hosts, backup and https again, or `up` removes its firewall',
+          'an environment has managed this swarm: copy its sections hosts, backup and https to the new file, or `up` removes the firewall',
         ]),
     ...(mark === undefined || mark === ownerName(owner)
       ? []
-      : [`the swarm belongs to ${mark}; to take it from there, run the first \`up\` with ${takeFromHint(mark)}`]),
+      : [`the swarm belongs to ${mark}; to take the swarm over, run the first \`up\` with ${takeFromHint(mark)}`]),
   ];
 }
 

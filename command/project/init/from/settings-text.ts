@@ -1,4 +1,4 @@
-/** Writes the settings of an environment for a swarm that runs. */
+/** Writes the settings of an environment for a running swarm. */
 import { page } from '../../../../core/command-line';
 import { inRanges, type ServicePort } from '../../../../core/hosts/published-ports';
 import { printable } from '../../../../core/printable';
@@ -9,8 +9,8 @@ import type { Route, SharedLogin } from './logins';
 import type { Plan, PlannedNode } from './plan';
 
 /**
- * Returns the lines under `swarm:environment`. What `init` writes for a new swarm would change this one, so it is only
- * there as a comment.
+ * Returns the lines under `swarm:environment`. The firewall and pinned volumes of a new project would change the
+ * running swarm, so they are written as comments.
  * @param folders the folder of each stack, by its name
  */
 export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMap<string, string>): string {

@@ -75,7 +75,7 @@ it('the kept files of a volume in use are named with their size, and go alone', 
   const removals = await plan({ kept: true });
   const text = consequences(volume, removals, await listVolumes(swarm, () => Promise.resolve([]), volume));
   expect(text).toMatch(
-    /^This deletes, for good:\n(.*\.before-.* on n\d +\d+ kB .*\n){3}This stays:\n.*used by app_db$/,
+    /^This permanently deletes:\n(.*\.before-.* on n\d +\d+ kB .*\n){3}This stays:\n.*used by app_db$/,
   );
   await removeCopies(swarm, volume, removals);
   expect([folders(), app.copies().length]).toEqual([OTHERS, 1]);
