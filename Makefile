@@ -7,6 +7,9 @@ ARGS =
 # YES=1 agrees beforehand where up, down, off, on and volumes would ask.
 YES =
 YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
+# VERBOSE=1 shows the screen of Pulumi for up, preview, down, on and restore.
+VERBOSE =
+VERBOSE_OPTION = $(if $(VERBOSE),--verbose)
 # LEAVE=1 makes down forget the environment, and leave everything running.
 LEAVE =
 # Parts of the tests. Default: lint unit visualizer guarantees swarm. Others: system provider browser e2e. Also parts of the benchmark.
@@ -61,11 +64,11 @@ help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo 'ENV=<name> chooses the environment (Pulumi.<name>.yaml); currently $(ENV)'
 
-up: ## create or update the environment and show a summary; installs missing tools first; ONLY= chooses stacks
-	@exec setup/command up '$(ENV)' $(ONLY_OPTIONS) $(YES_OPTION) -- $(ARGS)
+up: ## create or update the environment and say what is live; installs missing tools first; ONLY= chooses stacks
+	@exec setup/command up '$(ENV)' $(VERBOSE_OPTION) $(ONLY_OPTIONS) $(YES_OPTION) -- $(ARGS)
 
 preview: ## show what `make up` would change, without connecting to any machine
-	@exec setup/command preview '$(ENV)' $(ONLY_OPTIONS) -- $(ARGS)
+	@exec setup/command preview '$(ENV)' $(VERBOSE_OPTION) $(ONLY_OPTIONS) -- $(ARGS)
 
 rollback: ## return a stack to the release before: STACK=home; LIST=1 lists its releases, TO=3 chooses one
 	@exec setup/command rollback '$(ENV)' "$$STACK" $(YES_OPTION) $(if $(LIST),--list) $(if $(TO),--to "$$TO")
@@ -77,7 +80,7 @@ drift: ## report manual changes (drift) without changing anything
 	@exec setup/command drift '$(ENV)'
 
 down: ## delete the environment, its state and the machines created for it; ARGS can select single resources; LEAVE=1 only forgets it
-	@exec setup/command down '$(ENV)' $(YES_OPTION) $(if $(LEAVE),--leave) -- $(ARGS)
+	@exec setup/command down '$(ENV)' $(VERBOSE_OPTION) $(YES_OPTION) $(if $(LEAVE),--leave) -- $(ARGS)
 
 status: ## show nodes, quorum and services, with the reasons for problems, which make it fail; JSON=1, WATCH=1
 	@exec setup/command status '$(ENV)' $(if $(JSON),--json) $(if $(WATCH),--watch)
@@ -98,7 +101,7 @@ off: ## stop all services in order and switch all machines off
 	@exec setup/command off '$(ENV)' $(YES_OPTION)
 
 on: ## switch the machines on that can be woken, and bring the swarm and its services back
-	@exec setup/command on '$(ENV)' $(YES_OPTION)
+	@exec setup/command on '$(ENV)' $(VERBOSE_OPTION) $(YES_OPTION)
 
 volumes: ## list volumes with node, size, service and last backup; MOVE=shop_data TO=node3 moves one with its service; REMOVE=shop_old removes an unused one, with KEPT=1 what a restore has kept
 	@exec setup/command volumes $(if $(MOVE),move '$(ENV)' "$$MOVE",$(if $(REMOVE),remove '$(ENV)' "$$REMOVE" $(if $(NODE),--node "$$NODE") $(if $(KEPT),--kept) $(YES_OPTION),'$(ENV)')) $(if $(TO),--to "$$TO") $(if $(FROM),--from "$$FROM") $(if $(JSON),--json)
@@ -107,7 +110,7 @@ backup: ## back up volumes, folders, the swarm's state and this project now; VER
 	@exec setup/command backup '$(ENV)' $(if $(VERIFY),--verify) $(if $(LIST),--list)
 
 restore: ## set up the environment on new machines, with its data from the last backups, or those until BEFORE=2026-12-20; VOLUME=shop_data restores one volume of the running swarm
-	@exec setup/command restore '$(ENV)' $(if $(BEFORE),--before "$$BEFORE") $(if $(VOLUME),--volume "$$VOLUME") $(if $(NODE),--node "$$NODE") $(if $(FROM),--from "$$FROM")
+	@exec setup/command restore '$(ENV)' $(VERBOSE_OPTION) $(if $(BEFORE),--before "$$BEFORE") $(if $(VOLUME),--volume "$$VOLUME") $(if $(NODE),--node "$$NODE") $(if $(FROM),--from "$$FROM")
 
 outputs: ## print the environment's outputs as JSON
 	@exec setup/command outputs '$(ENV)' --json

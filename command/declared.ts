@@ -2,16 +2,10 @@
 import { type DeclaredEnvironment } from '../operations/health/declared';
 import { backupNodesAmong } from './data/backup-nodes';
 import { type RunningEnvironment } from './open';
+import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
 import { hasOpenRun, isSwitchedOff } from './project/state/unfinished';
-import {
-  encryptedResourcesOf,
-  exposuresOf,
-  filteringNodesAmong,
-  httpsAmong,
-  pendingAmong,
-  stacksAmong,
-} from './stored';
+import { exposuresOf, filteringNodesAmong, httpsAmong, pendingAmong, stacksAmong } from './stored';
 
 /** @param isStateOpen true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
 export function declaredIn(running: RunningEnvironment, isStateOpen = false): DeclaredEnvironment {

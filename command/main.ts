@@ -34,6 +34,7 @@ import { addTasks } from './services/tasks';
 import { addTunnel } from './services/tunnel';
 import { withEnvironmentName } from './target-name';
 import { addCompletion } from './terminal/completion';
+import { printError } from './terminal/print';
 import { ProgramFailure } from './terminal/process';
 import { separateRemoteCommand } from './terminal/remote-command';
 
@@ -96,7 +97,7 @@ export async function main(words: readonly string[]): Promise<void> {
       process.exitCode = error.status;
       return;
     }
-    console.error(`error: ${messageOf(error)}`);
+    printError(`error: ${messageOf(error)}`);
     process.exitCode = error instanceof UsageError ? 2 : 1;
   }
 }

@@ -3,6 +3,7 @@ import { commandLine } from '../core/command-line';
 import { type ApiNode } from '../core/docker/types';
 import { withFix } from '../core/errors';
 import { type SshConnection } from '../core/ssh/session';
+import { type StoredResource } from '../core/state/exported';
 import { type ManagerEndpoint, type MachineEndpoint } from '../core/swarm/endpoints';
 import { isAt } from '../core/swarm/membership/nodes';
 import { type Owner } from '../core/swarm/owner';
@@ -18,7 +19,8 @@ import { type Logins } from '../operations/access/registry-logins';
 import { type Investigation } from '../operations/services/diagnose';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
-import { resourcesOf, type StoredNode, nodesAmong, stacksAmong, type StoredResource } from './stored';
+import { resourcesOf } from './project/pulumi/state';
+import { type StoredNode, nodesAmong, stacksAmong } from './stored';
 import { type NamedEnvironment } from './target';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */

@@ -1,31 +1,23 @@
-/** Reads an environment's state, which says how to reach its nodes whatever kind of machine they are. */
-import { readFileSync } from 'node:fs';
-import { commandLine } from '../core/command-line';
+/** Finds the nodes, stacks, sites and images among the resources of a state. */
 import type { StackModel } from '../core/compose/model';
 import { wavesOf } from '../core/compose/order';
-import { messageOf, withFix } from '../core/errors';
 import { type Exposure, type PortRules, servicePorts } from '../core/hosts/published-ports';
 import { servedNames } from '../core/https/route-labels';
 import { HTTPS_STACK, PROXY_LABEL, PROXY_SERVICE } from '../core/https/sites';
-import { grouped, isRecordOrList, mapValues } from '../core/records';
+import { grouped } from '../core/records';
 import { type Connection } from '../core/ssh/connection';
 import { withLoginOf } from '../core/ssh/login';
 import { withoutConnectionLines } from '../core/state/connection-encoding';
+import { type StoredResource } from '../core/state/exported';
 import { stackEncoding } from '../core/state/stack-encoding';
 import { nameOf } from '../core/state/urn';
-import { SIGNATURE_KEY, type PropertyMap } from '../core/state/values';
+import { type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/membership/nodes';
 import type { Limits } from '../operations/access/limits';
 import type { Logins } from '../operations/access/registry-logins';
 import { describeImage, type PendingChange } from '../operations/health/pending';
 import { type DeployedHttps } from '../operations/health/read-certificates';
 import type { StackOrder } from '../operations/power/stop-order';
-import { readEnvironment } from './project/environment-file';
-import { requireState, stateFiles } from './project/state/presence';
-import { type NamedEnvironment } from './target';
-
-/** The format of Pulumi's state files. Source: pulumi/pulumi, apitype.DeploymentSchemaVersionCurrent. */
-const STATE_VERSION = 3;
 
 /** A node as recorded in the state. */
 export interface StoredNode {
@@ -42,98 +34,12 @@ export interface StoredNode {
   limits?: Partial<Limits>;
 }
 
-/** A resource in an exported state. */
-export interface StoredResource {
-  urn: string;
-  type: string;
-  /** What its provider knows it by. */
-  id?: string;
-  /** Secrets are shown as they are. */
-  inputs?: object;
-  outputs?: object;
-  /** URN and id of its provider, joined by `::`. */
-  provider?: string;
-  /** URNs of the resources that it needs. */
-  dependencies?: string[];
-  /** Another one has taken its place, and it is still to be deleted. */
-  delete?: boolean;
-}
-
-/** Reads the resources of an environment's swarm out of its state. @throws Error if it isn't clear which swarm is meant */
-export function resourcesOf(target: NamedEnvironment, exported = exportState(target)): StoredResource[] {
-  const resources = ofOneSwarm(resourcesIn(exported), target.environment);
-  if (resources) return resources;
-  throw new Error(
-    withFix(
-      `the program of ${target.environment} has several swarms, and none is named ${target.environment}`,
-      'use docker on a manager of the swarm that you mean; or give each swarm a Pulumi stack of its own',
-    ),
-  );
-}
-
-export function allResourcesOf(target: NamedEnvironment): StoredResource[] {
-  return resourcesIn(exportState(target));
-}
-
-/** True if a run had begun a step when the state was written: it is still running, or was killed. */
-export function hasPendingOperations(exported: string): boolean {
-  const { deployment } = JSON.parse(exported) as { deployment?: { pending_operations?: unknown[] } };
-  return (deployment?.pending_operations?.length ?? 0) > 0;
-}
-
-/** Returns the state as JSON, with its secrets. @throws Error if the environment has none */
-export function exportState({ project, environment }: NamedEnvironment): string {
-  requireState({ project, environment });
-  try {
-    return project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
-  } catch (error) {
-    if (!messageOf(error).startsWith('no stack named')) throw error;
-    readEnvironment(project, environment, String);
-    throw new Error(withFix(`${environment} is not deployed`, commandLine('up', environment)), { cause: error });
-  }
-}
-
-/** Returns the resources with their secrets encrypted, and those that are still to be deleted; none if that fails. */
-export function encryptedResourcesOf(target: NamedEnvironment): StoredResource[] {
-  const resources = deploymentInFile(target)?.resources;
-  if (resources) return resources;
-  const { status, stdout } = target.project.tryPulumi(['stack', 'export', '--stack', target.environment]);
-  if (status !== 0) return [];
-  return (JSON.parse(stdout) as { deployment?: { resources?: StoredResource[] } }).deployment?.resources ?? [];
-}
-
-/** Reads a state from its folder, which saves a start of Pulumi. Undefined for other backends and unknown formats. */
-export function deploymentInFile(target: NamedEnvironment): { resources?: StoredResource[] } | undefined {
-  const files = stateFiles(target);
-  try {
-    const { version, checkpoint } = JSON.parse(files ? readFileSync(files.state, 'utf8') : '{}') as {
-      version?: number;
-      checkpoint?: { latest?: { resources?: StoredResource[] } };
-    };
-    return version === STATE_VERSION ? checkpoint?.latest : undefined;
-  } catch {
-    // Pulumi may know better, or says what is wrong.
-    return undefined;
-  }
-}
-
 /** Of a program with several swarms, leaves out all but the one with this name; undefined if no swarm has it. */
 export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
   const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');
   if (swarms.length < 2) return resources;
   const own = swarms.find(({ urn }) => nameOf(urn) === name);
   return own && resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || provider === own.provider);
-}
-
-/** @param exported by `pulumi stack export`; without `--show-secrets`, secrets are hidden */
-export function resourcesIn(exported: string): StoredResource[] {
-  const { deployment } = JSON.parse(exported) as { deployment?: { resources?: StoredResource[] } };
-  const resources = (deployment?.resources ?? []).filter(({ delete: isOld }) => !isOld);
-  return resources.map((resource) => ({
-    ...resource,
-    inputs: decrypted(resource.inputs) as object,
-    outputs: decrypted(resource.outputs) as object,
-  }));
 }
 
 export function nodesAmong(resources: readonly StoredResource[]): StoredNode[] {
@@ -147,23 +53,6 @@ export function nodesAmong(resources: readonly StoredResource[]): StoredNode[] {
       return { ...node, connection: withLoginOf(node.connection, logins.get(provider)?.login ?? {}) };
     })
     .sort((one, other) => compareNames(one.name, other.name));
-}
-
-/** Returns the outputs of an environment as `pulumi stack output` shows them, with its secrets hidden. */
-export function outputsIn(exported: string): object {
-  const hide = (_: string, value: unknown): unknown =>
-    isRecordOrList(value) && SIGNATURE_KEY in value ? '[secret]' : value;
-  const { deployment } = JSON.parse(exported, hide) as { deployment?: { resources?: StoredResource[] } };
-  return deployment?.resources?.find(({ type }) => type === 'pulumi:pulumi:Stack')?.outputs ?? {};
-}
-
-function decrypted(value: unknown): unknown {
-  if (!isRecordOrList(value)) return value;
-  if (Array.isArray(value)) return value.map(decrypted);
-  // An exported secret is an object with a signature, and its value as JSON.
-  if (!(SIGNATURE_KEY in value)) return mapValues(value, decrypted);
-  const { plaintext } = value as { plaintext?: string };
-  return plaintext === undefined ? '[secret]' : decrypted(JSON.parse(plaintext));
 }
 
 const STACK = 'swarm:index:Stack';

@@ -1,19 +1,20 @@
 /** Reads the state for a verdict. To decrypt it, Pulumi derives a key, which takes longer than all the rest. */
 import { isRecord } from '../core/records';
+import { type StoredResource, type ExportedState } from '../core/state/exported';
 import { SIGNATURE_KEY } from '../core/state/values';
+import { decryptedState, stateInFile } from './project/pulumi/state';
 import { requireState } from './project/state/presence';
-import { deploymentInFile, exportState, type StoredResource } from './stored';
 import type { NamedEnvironment } from './target';
 
 /**
  * Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none.
  * @param options `withLogins` also counts the logins for registries, which explain why a pull fails
  */
-export function exportForVerdict(target: NamedEnvironment, { withLogins = false } = {}): string {
+export function exportForVerdict(target: NamedEnvironment, { withLogins = false } = {}): ExportedState {
   requireState(target);
-  const deployment = deploymentInFile(target);
-  const isEnough = deployment?.resources?.every((resource) => !hasNeededSecret(resource, withLogins));
-  return isEnough ? JSON.stringify({ deployment }) : exportState(target);
+  const encrypted = stateInFile(target);
+  const isEnough = encrypted?.deployment?.resources?.every((resource) => !hasNeededSecret(resource, withLogins));
+  return encrypted && isEnough ? encrypted : decryptedState(target);
 }
 
 function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: boolean): boolean {

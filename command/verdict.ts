@@ -7,43 +7,53 @@ import { awaitHealth, type Patience, type Scope, type Settled } from '../operati
 import { declaredIn } from './declared';
 import { recordSuccess } from './deploy/undone';
 import { type RunningEnvironment } from './open';
+import { print, printError } from './terminal/print';
 
-interface Occasion extends Pick<Patience, 'isComing'> {
+interface Occasion extends Partial<Pick<Patience, 'isComing' | 'status'>> {
   /** The options for Pulumi of a run that has just succeeded, and so has done what earlier runs left undone. */
   finished?: readonly string[];
 }
 
 /** Waits for services and ports that may still be starting. @throws Error if no manager answers */
 export async function settle(running: RunningEnvironment, scope: Scope, occasion: Occasion = {}): Promise<Settled> {
-  const { isComing, finished } = occasion;
+  const { isComing, finished, status = printError } = occasion;
   const { downSeconds: nodeSeconds } = withDefaultLimits(running.nodes[0]?.limits);
   try {
     if (finished) await recordSuccess(running, finished);
-    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isComing, status: console.error });
+    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isComing, status });
   } catch (error) {
     if (error instanceof ForeignSwarm || running.signal.aborted) throw error;
     throw new Error(`it is unknown whether ${running.environment} is running: ${messageOf(error)}`, { cause: error });
   }
 }
 
+/** What a command adds to the verdict. Default: nothing. */
+interface Ending {
+  advice?: readonly Finding[];
+  /** Lines between the warnings and the verdict. */
+  results?: readonly string[];
+  /** Ends the line of the verdict. */
+  remark?: string;
+}
+
 /**
  * Prints the findings. A problem outside the command's scope is a warning, as it mustn't fail a release during an outage.
- * @param advice to print too. Default: none
  * @throws Error with the problems within the scope
  */
 export function reportVerdict(
   environment: string,
   { health, failures }: Settled,
-  advice: readonly Finding[] = [],
+  { advice = [], results = [], remark = '' }: Ending = {},
 ): void {
   const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
   for (const finding of [...others, ...advice])
-    console.error(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
+    printError(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
+  for (const line of results) print(line);
   if (failures.length > 0) {
     const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));
     throw new Error([`not everything in ${environment} is running`, ...lines].join('\n'));
   }
-  console.log(`${environment}: ${health.isHealthy ? 'healthy' : 'unhealthy, see the warnings above'}`);
+  print(`${environment}: ${health.isHealthy ? 'healthy' : 'unhealthy, see the warnings above'}${remark}`);
 }
 
 /** Fails unless some services work. */

@@ -22,6 +22,8 @@ export interface FailureParts {
   cause: string;
   /** Lines to show below the cause, such as the last output of a command. */
   details?: readonly string[];
+  /** Machine, step and cause as a heading and further lines, for the command's screen. Default: they fit on one line. */
+  report?: readonly string[];
   /** What the user can do about it. */
   fix?: string;
   /** Default `failed`. */
@@ -37,10 +39,15 @@ export class StepError extends Error {
     this.name = 'StepError';
     this.kind = parts.kind ?? 'failed';
   }
+
+  /** The message with the lines of `report`. */
+  get inLines(): string {
+    return render(this.parts, this.parts.report?.join('\n  '));
+  }
 }
 
-function render({ machine, step, cause, details = [], fix }: FailureParts): string {
-  const failure = [`${machine}: ${step} failed: ${oneLine(cause)}`, ...details].join('\n    ');
+function render({ machine, step, cause, details = [], fix }: FailureParts, report?: string): string {
+  const failure = [report ?? `${machine}: ${step} failed: ${oneLine(cause)}`, ...details].join('\n    ');
   return fix ? withFix(failure, oneLine(fix)) : failure;
 }
 

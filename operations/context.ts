@@ -1,4 +1,5 @@
 /** The context that an operation gets from its caller, which is a command or a resource of the provider. */
+import { type PartProgress } from '../core/progress';
 
 export interface StepContext {
   /** Aborted when the user cancels, or the time is up. */
@@ -8,6 +9,8 @@ export interface StepContext {
   /** Shows a line that stays in the output. */
   info(message: string): void;
   warn(message: string): void;
+  /** Shows a part of the work on a line of its own. Absent where only the status is shown. */
+  report?(progress: PartProgress): void;
   /** True to wait for an election, but not for managers that are off, as they may stay off for long. Default: false. */
   waitsForElectionsOnly?: boolean;
 }
@@ -23,4 +26,16 @@ export function loggingContext(machine: string, signal: AbortSignal, log: Machin
     shown = message;
   };
   return { signal, status: show, info: show, warn: show };
+}
+
+/** Shows `work` on a line of its own. If the work fails, the end of its step says so. */
+export async function asPart(
+  context: StepContext,
+  label: string,
+  machine: string,
+  work: () => Promise<void>,
+): Promise<void> {
+  context.report?.({ state: 'running', label, machine });
+  await work();
+  context.report?.({ state: 'done', label, machine });
 }

@@ -2,11 +2,12 @@
 import { commandLine, page } from '../../core/command-line';
 import { isConnectionFailure, withFix } from '../../core/errors';
 import { type BackupInputs } from '../../core/settings/values';
+import { type StoredResource } from '../../core/state/exported';
 import { type SwarmAccess } from '../../operations/access/access';
 import { listSnapshots } from '../../operations/backup/program';
 import { type Snapshot } from '../../operations/backup/snapshots';
 import { type RunningEnvironment } from '../open';
-import { nodesAmong, type StoredResource, type StoredNode } from '../stored';
+import { nodesAmong, type StoredNode } from '../stored';
 
 export interface BackupNode extends StoredNode {
   backup: Pick<BackupInputs, 'repository' | 'volumes' | 'folders'>;

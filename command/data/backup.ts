@@ -1,7 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
-import { valueAt } from '../../config/file/edit';
 import { page } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
@@ -14,6 +13,7 @@ import startScript from '../../operations/backup/start.sh';
 import { textOf, runOnNode } from '../nodes/run-on';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import type { Project } from '../project/project';
+import { exportState } from '../project/pulumi/state';
 import { type StoredNode } from '../stored';
 import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
@@ -99,11 +99,11 @@ async function backUpNode(
 /** Stores the project with the state of its environments, through the first node that takes it. @returns 0 or 1 */
 async function storeProject({ nodes, running }: Fleet): Promise<number> {
   const { project, environment } = running;
-  const state = project.pulumi(['stack', 'export', '--stack', environment]);
-  const archive = archiveOf(project, environment, state);
+  const state = exportState(running);
+  const archive = archiveOf(project, environment, JSON.stringify(state, undefined, 4));
   // The key of Pulumi Cloud, or of a cloud's key service, never leaves it.
   const key =
-    valueAt(JSON.parse(state), ['deployment', 'secrets_providers', 'type']) === 'passphrase'
+    state.deployment?.secrets_providers?.type === 'passphrase'
       ? 'and its passphrase'
       : `but not the key of its secrets: ${page('teams.md#state-and-outputs')}`;
   let refusals = 0;

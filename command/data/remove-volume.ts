@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Command } from 'commander';
 import { align } from '../../core/columns';
+import { type StoredResource } from '../../core/state/exported';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { declaredMounts } from '../../core/swarm/volumes/local';
 import { sizeText } from '../../core/sizes';
@@ -9,7 +10,7 @@ import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '../../operations/volumes/remove';
 import { type VolumeSwarm } from '../../operations/volumes/swarm';
 import { type RunningEnvironment } from '../open';
-import { stacksAmong, type StoredResource } from '../stored';
+import { stacksAmong } from '../stored';
 import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { endInterruption } from '../terminal/process';
 import { confirm } from '../terminal/question';

@@ -1,21 +1,25 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, isPackaged, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { restoreVariables, type RestoreRequest } from '../../core/restore-request';
+import { withoutMachines } from '../../core/state/forget';
 import { restoreCommand } from '../../core/swarm/volumes/advice';
 import { mounts } from '../../core/swarm/volumes/local';
-import { withoutMachines, type StateResource } from '../../operations/backup/forget';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
 import { showSummary } from '../deploy/show-summary';
 import { up } from '../deploy/up';
 import { runOn } from '../nodes/run-on';
 import { withEnvironment } from '../open';
 import { UsageError } from '../project/project';
+import { exportState, importState } from '../project/pulumi/state';
 import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
+import { openScreen, type ScreenChoice, verboseOption } from '../screen';
+import { type Screen } from '../screen/screen';
 import { environmentCommand, targetOf, type Target } from '../target';
+import { print, printError } from '../terminal/print';
 import { requireServices } from '../verdict';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
 import { changeVolume } from './volume-swarm';
@@ -37,14 +41,18 @@ export function addRestore(program: Command): void {
     .option('--volume <name>', 'restore only this volume, on the running swarm; what it replaces is kept')
     .option('--node <name>', 'with --volume: restore it on this node, and take its services there')
     .option('--from <name>', 'with --volume: use the backup of this node, not that of the copy that was live')
-    .action(async (name: string | undefined, { volume, ...options }: Partial<VolumeRestore>) => {
-      if (volume === undefined && (options.node ?? options.from) !== undefined) {
-        throw new UsageError(withFix('a node is named, but no volume', `add ${optionName('volume')}`));
-      }
-      const target = targetOf(name);
-      if (volume === undefined) await restoreEnvironment(target, options.before);
-      else await restoreOneVolume(target, { volume, ...options });
-    });
+    .addOption(verboseOption())
+    .action(
+      async (name: string | undefined, { volume, verbose, ...options }: ScreenChoice & Partial<VolumeRestore>) => {
+        if (volume === undefined && (options.node ?? options.from) !== undefined) {
+          throw new UsageError(withFix('a node is named, but no volume', `add ${optionName('volume')}`));
+        }
+        const target = targetOf(name);
+        if (volume === undefined)
+          await restoreEnvironment(target, await openScreen(target, { verbose }, 'restoring'), options.before);
+        else await restoreOneVolume(target, { volume, ...options });
+      },
+    );
 }
 
 async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
@@ -57,13 +65,13 @@ async function restoreOneVolume(target: Target, request: VolumeRestore): Promise
   });
 }
 
-async function restoreEnvironment(target: Target, before: Date | undefined): Promise<void> {
+async function restoreEnvironment(target: Target, screen: Screen, before: Date | undefined): Promise<void> {
   const { project, environment } = target;
   requireState(target);
   const record = project.statePath('restoring', environment);
   const isContinued = existsSync(record);
   if (isContinued) {
-    console.log('continuing the restore that was interrupted');
+    print('continuing the restore that was interrupted');
     recover(target);
   }
   if (stackExists(target)) await forgetSwarm(target, isContinued);
@@ -71,14 +79,13 @@ async function restoreEnvironment(target: Target, before: Date | undefined): Pro
   const isNew = !isContinued || (before && before.getTime() !== readRequest(record).before?.getTime());
   if (isNew) writeRequest(record, { id: new Date().toISOString(), before });
   Object.assign(process.env, restoreVariables(environment, readRequest(record)));
-  const run = await up({ ...target, options: ['--refresh'] });
+  const run = await up({ ...target, options: ['--refresh'] }, screen);
   if (run.status === 0) {
     project.noteFinished(environment);
-    await showSummary(target, run);
+    await showSummary(target, screen, run);
     return;
   }
-  const again = commandLine('restore', environment);
-  console.error(withFix('error: not everything is restored, see above', `correct that, then continue with: ${again}`));
+  printError(`Not everything is restored. After the fix, continue with: ${commandLine('restore', environment)}`);
   process.exitCode = run.status;
 }
 
@@ -129,18 +136,12 @@ async function forgetSwarm(target: Target, isContinued: boolean): Promise<void> 
 }
 
 /** Removes what was done on lost machines from the state. A copy of the whole state stays in the project's folder. */
-function forgetMachines({ project, environment }: Target): void {
+function forgetMachines(target: Target): void {
+  const { project, environment } = target;
   const copy = project.statePath(`before-restore-${environment}.json`);
-  const exported = project.pulumi(['stack', 'export', '--stack', environment]);
-  writeFileSync(copy, exported, { mode: 0o600 });
-  const state = JSON.parse(exported) as { deployment: { resources?: StateResource[] } };
-  const resources = withoutMachines(state.deployment.resources ?? []);
-  const file = `${copy}.new`;
-  writeFileSync(file, JSON.stringify({ ...state, deployment: { ...state.deployment, resources } }), { mode: 0o600 });
-  try {
-    project.pulumi(['stack', 'import', '--stack', environment, '--file', file]);
-  } finally {
-    rmSync(file);
-  }
-  console.log(`The lost machines were removed from the state. ${path.relative(project.folder, copy)} is a copy of it.`);
+  const state = exportState(target);
+  writeFileSync(copy, JSON.stringify(state, undefined, 4), { mode: 0o600 });
+  const resources = withoutMachines(state.deployment?.resources ?? []);
+  importState(target, { ...state, deployment: { ...state.deployment, resources } });
+  print(`The lost machines were removed from the state. ${path.relative(project.folder, copy)} is a copy of it.`);
 }

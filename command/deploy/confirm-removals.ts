@@ -1,16 +1,19 @@
 /** Asks before `up` or `down` removes something, or `up` undoes a commit, in environments with `confirm`. */
-import { withFix } from '../../core/errors';
 import { restoreRequest } from '../../core/restore-request';
+import { type StoredResource } from '../../core/state/exported';
 import type { CheckoutStatus } from '../project/checkout';
 import { type CommandSettings, mergedSettingsIn, readEnvironment } from '../project/environment-file';
+import { previewRun } from '../project/pulumi/preview';
 import { runsOnlyItsFile } from '../project/pulumi/program';
+import { allResourcesOf, encryptedResourcesOf } from '../project/pulumi/state';
+import { type Planned } from '../project/pulumi/steps';
 import { requireUnclaimed } from '../project/state/exclusive';
-import { allResourcesOf, encryptedResourcesOf, type StoredResource } from '../stored';
+import { type Screen } from '../screen/screen';
 import type { Target } from '../target';
+import { ProgramFailure } from '../terminal/process';
 import { agreeFix, confirm, yesFlag } from '../terminal/question';
 import { keepsEverything } from './keeps-everything';
-import { previewSteps } from './preview-steps';
-import { describeRemovals, removalsIn, type PreviewStep } from './removals';
+import { describeRemovals, removalsIn } from './removals';
 
 /** True if the environment has `confirm`, and no option agrees beforehand. */
 export function mustAsk({ confirm: isWanted }: CommandSettings, options: readonly string[]): boolean {
@@ -28,19 +31,22 @@ function isDeployJob(): boolean {
 }
 
 /**
- * @param steps of the run, if they are known already
+ * @param planned the preview of the run, if there is one already
  * @throws Error if `pulumi up` would remove nodes or stacks or undo a commit, and the user doesn't agree
  */
 export async function confirmUp(
   target: Target,
+  screen: Screen,
   checkout: CheckoutStatus,
-  steps?: readonly PreviewStep[],
+  planned?: readonly Planned[],
 ): Promise<void> {
   const { environment } = target;
   // A restore only runs once the swarm is lost.
   if (restoreRequest(environment)) return;
   const lines =
-    !steps && removesNothing(target) ? [] : removalLines(target, steps ?? previewRemovals(target, ['preview']));
+    !planned && removesNothing(target)
+      ? []
+      : removalLines(target, planned ?? (await previewRemovals(target, screen, 'up')));
   if (checkout === 'behind')
     lines.unshift(`This deploys a checkout that is behind ${environment}, and may undo newer changes.`);
   const reason = isDeployJob() ? 'SWARM_CONFIRM is set' : undefined;
@@ -63,16 +69,16 @@ function removesNothing(target: Target): boolean {
 }
 
 /** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */
-export async function confirmDestroy(target: Target): Promise<void> {
-  const lines = removalLines(target, previewRemovals(target, ['destroy', '--preview-only']));
+export async function confirmDestroy(target: Target, screen: Screen): Promise<void> {
+  const lines = removalLines(target, await previewRemovals(target, screen, 'destroy'));
   if (lines.length > 0) await confirm(target.environment, lines.join('\n'));
   requireUnclaimed(target);
 }
 
-/** Describes what the steps remove; no lines if they remove nothing. */
-function removalLines(target: Target, steps: readonly PreviewStep[]): string[] {
-  const removals = removalsIn(steps);
-  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals, steps) : undefined;
+/** Describes what a run removes; no lines if it removes nothing. */
+function removalLines(target: Target, planned: readonly Planned[]): string[] {
+  const removals = removalsIn(planned);
+  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals, planned) : undefined;
   return text === undefined ? [] : [`This removes parts of ${target.environment}:`, text];
 }
 
@@ -87,15 +93,11 @@ export async function confirmDeletion(target: Target, resources: readonly Stored
   requireUnclaimed(target);
 }
 
-/** @throws Error if the preview fails, as the run could still remove something */
-function previewRemovals(target: Target, command: readonly string[]): PreviewStep[] {
-  console.error(`environment ${target.environment}: checking whether nodes or stacks would be removed`);
-  const steps = previewSteps(target, command);
-  if (steps) return steps;
-  throw new Error(
-    withFix(
-      'the preview failed, so it is unknown what would be removed; nothing was changed',
-      `correct the error above; or add ${yesFlag()} to run without this check`,
-    ),
-  );
+/** @throws ProgramFailure if the preview fails, as the run could still remove something */
+async function previewRemovals(target: Target, screen: Screen, operation: 'up' | 'destroy'): Promise<Planned[]> {
+  const status = 'checking whether nodes or stacks would be removed';
+  const planned = await screen.during(status, () => previewRun(target, screen.tell, operation));
+  if (planned) return planned;
+  screen.printFailure([`nothing was changed, as it is unknown what would be removed; ${yesFlag()} skips that check`]);
+  throw new ProgramFailure(1);
 }

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
+import { type StoredResource } from '../../core/state/exported';
 import { foreignContents } from '../../core/swarm/takeover/stacks';
 import { type Access } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
@@ -13,14 +14,18 @@ import { labSharer, removeLab } from '../project/lab';
 import { UsageError } from '../project/project';
 import { runOperation } from '../project/pulumi/operation';
 import { backendOf, hasOwnBackend } from '../project/pulumi/settings';
+import { allResourcesOf } from '../project/pulumi/state';
 import { installAwsPlugin } from '../project/setup';
 import { requireUnclaimed } from '../project/state/exclusive';
 import { requireCompleteState } from '../project/state/journal';
 import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { forgetState, removeState } from '../project/state/stack';
-import { stacksAmong, nodesAmong, allResourcesOf, ofOneSwarm, type StoredResource } from '../stored';
+import { openScreen, type ScreenChoice, verboseOption } from '../screen';
+import { type Screen } from '../screen/screen';
+import { stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
+import { print, printError } from '../terminal/print';
 import { interruption, ProgramFailure } from '../terminal/process';
 import { yesOption } from '../terminal/question';
 import { mustAsk, confirmDeletion, confirmDestroy } from './confirm-removals';
@@ -33,7 +38,7 @@ const CREATED_MACHINES = ['uml', 'aws', 'virtualbox'];
 const MACHINES_DELETED =
   'The machines are deleted with their disks and all volumes on them. Backups that are stored elsewhere stay.';
 
-interface DownOptions {
+interface DownOptions extends ScreenChoice {
   yes?: true;
   leave?: true;
 }
@@ -44,13 +49,14 @@ export function addDown(program: Command): void {
   withPulumiOptions(environmentCommand(program, 'down', description))
     .addOption(yesOption())
     .option('--leave', 'only forget the environment: its swarm and everything on its machines keep running')
+    .addOption(verboseOption())
     .action(async (name: string | undefined, more: string[], chosen: DownOptions) => {
       await down(targetOf(name, more), chosen);
     });
 }
 
 /** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
-async function down(target: Target, { yes, leave: leaves }: DownOptions): Promise<void> {
+async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
   const { project, environment, options } = target;
   if (leaves && options.length > 0) throw new UsageError(withFix('--leave takes no options for Pulumi', 'remove them'));
   const settings = readEnvironment(project, environment, settingsIn);
@@ -62,7 +68,7 @@ async function down(target: Target, { yes, leave: leaves }: DownOptions): Promis
   if (!stackExists(target)) {
     if (ownsLab && options.length === 0 && !leaves) await removeLab(target, settings.lab);
     const place = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
-    console.error(`environment ${environment}: nothing to delete, as it has no state in ${place}`);
+    printError(`environment ${environment}: nothing to delete, as it has no state in ${place}`);
     forgetState(target);
     return;
   }
@@ -71,22 +77,32 @@ async function down(target: Target, { yes, leave: leaves }: DownOptions): Promis
   const isPreview = options.some((option) => /^--preview-only(=true)?$/.test(option));
   const asks = !isPreview && !yes && mustAsk(settings, options);
   if (leaves) return leave(target, { asks });
+  const screen = await openScreen(target, { verbose }, isPreview ? undefined : 'deleting');
   const deletesMachines = CREATED_MACHINES.includes(settings.kind);
   if (options.length === 0) {
-    // Machines that are deleted need no look, unless a question lists them.
+    // Machines that are deleted aren't asked, so only a question needs the state.
     const all = deletesMachines && !asks ? [] : allResourcesOf(target);
     const resources = deletesMachines ? [] : (ofOneSwarm(all, environment) ?? []);
     return withEnvironment(target, { resources }, async (running) => {
       await requireOnlyOwnWork(running, all);
       if (asks) await confirmDeletion(target, all);
-      await deleteEnvironment(target, settings, ownsLab);
-      if (deletesMachines) console.log(MACHINES_DELETED);
+      await deleteEnvironment(target, screen, settings, ownsLab);
+      if (deletesMachines) print(MACHINES_DELETED);
       else await reportExistingMachines(running, all);
+      print(`${environment}: deleted (${screen.elapsed})`);
     });
   }
-  if (asks) await confirmDestroy(target);
+  if (asks) await confirmDestroy(target, screen);
   // Pulumi rejects --yes together with --preview-only.
-  process.exitCode = (await runOperation(target, 'destroy', isPreview ? options : ['--yes', ...options])).status;
+  const { status } = await runOperation(target, screen, 'destroy', isPreview ? options : ['--yes', ...options]);
+  process.exitCode = status;
+  screen.endSteps();
+  if (isPreview) screen.printPlan('down', status !== 0);
+  else if (status !== 0) screen.printFailure();
+  else if (!screen.isVerbose)
+    print(
+      `${environment}: ${screen.changed.size > 0 ? 'the chosen parts are deleted' : 'nothing to delete'} (${screen.elapsed})`,
+    );
 }
 
 /**
@@ -104,17 +120,28 @@ async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly Sto
 }
 
 /** Lab machines are removed even if `pulumi destroy` fails. */
-async function deleteEnvironment(target: Target, { kind, lab }: CommandSettings, ownsLab: boolean): Promise<void> {
+async function deleteEnvironment(
+  target: Target,
+  screen: Screen,
+  { kind, lab }: CommandSettings,
+  ownsLab: boolean,
+): Promise<void> {
   const { environment } = target;
   const deletesMachines = CREATED_MACHINES.includes(kind);
   // Tells the provider that all machines will be deleted, so it needn't clean up on them.
   if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
-  const { status, isInterrupted } = await runOperation(target, 'destroy', ['--yes']);
+  const { status, isInterrupted } = await runOperation(target, screen, 'destroy', ['--yes']);
+  screen.endSteps();
+  screen.printFailure();
   if (status !== 0) {
     if (isInterrupted) throw new ProgramFailure(130);
-    const fix = `correct that, then run this again: ${commandLine('down', environment)}`;
-    if (!ownsLab) throw new Error(withFix(`environment ${environment} could not be deleted, see above`, fix));
-    console.error(`pulumi destroy failed for environment ${environment}, see above; removing its machines anyway`);
+    if (!ownsLab) {
+      printError(
+        `${environment} could not be deleted. After the fix, run this again: ${commandLine('down', environment)}`,
+      );
+      throw new ProgramFailure(1);
+    }
+    printError(`pulumi destroy failed for environment ${environment}, see above; removing its machines anyway`);
   }
   if (ownsLab) await removeLab(target, lab);
   removeState(target, { force: status !== 0 });
@@ -126,7 +153,7 @@ async function reportExistingMachines(
   resources: readonly StoredResource[],
 ): Promise<void> {
   if (nodesAmong(resources).length === 0) return;
-  console.log(['The machines keep Docker and their set-up.', ...whatStays(resources, resources)].join('\n'));
+  print(['The machines keep Docker and their set-up.', ...whatStays(resources, resources)].join('\n'));
   const remaining = await possibleMembers(access, resources);
   if (remaining.length === 0) return;
   throw new Error(

@@ -2,14 +2,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { align } from '../../core/columns';
-import type { HttpsAccess } from '../../core/https/sites';
+import { type HttpsAccess, hostFor } from '../../core/https/sites';
+import { type StoredResource } from '../../core/state/exported';
 import { type CertificateHealth } from '../../operations/health/certificates';
 import { type DeployedHttps } from '../../operations/health/read-certificates';
 import { type RouteHealth, routeState } from '../../operations/health/routes';
 import { type Health } from '../../operations/health/verdict';
 import { type RunningEnvironment } from '../open';
 import { hostNamesOf } from '../project/local-ssh';
-import { httpsAmong, type StoredResource } from '../stored';
+import { httpsAmong } from '../stored';
 import { type NamedEnvironment } from '../target';
 import { checkDns, type DnsFinding, resolveHere, type Resolver } from './dns';
 
@@ -90,13 +91,32 @@ export function renderHttps(
     const problems = [...(stateOf(own) === 'ok' ? [] : [stateOf(own)]), ...new Set(ways)];
     return [`https://${name}/`, service, problems.join('; ') || 'ok'];
   });
-  const table = (all: readonly string[][]): string => align(all).replace(/^/gm, '  ');
-  const sections = [`HTTPS, through ${nodes.join(', ')}:\n${table(rows)}`];
-  const records = dns.flatMap((finding) => (finding.warning ? finding.records : []));
-  if (records.length > 0) sections.push(`DNS records to set:\n${table(records)}`);
+  const sections = [
+    `HTTPS, through ${nodes.join(', ')}:\n${table(rows)}`,
+    ...recordsTable(
+      'DNS records to set',
+      dns.filter(({ warning }) => warning),
+    ),
+  ];
   if (rootFile !== undefined) sections.push(`Clients have to trust the internal authority: ${rootFile}`);
   const warnings = dns.flatMap(({ warning }) => warning ?? []);
   return { text: `${sections.join('\n\n')}\n`, warnings };
+}
+
+/** Returns the table of all DNS records for `status`, without looking the sites up; nothing without domains. */
+export async function neededRecords(running: RunningEnvironment): Promise<string[]> {
+  const names = httpsAmong(running.resources)?.sites.map(({ name }) => hostFor(name)) ?? [];
+  const sites = await checkSites(running, async (name) => (names.includes(name) ? [] : resolveHere(name)));
+  return recordsTable('DNS records that the sites need', sites?.dns ?? []);
+}
+
+function recordsTable(heading: string, dns: readonly DnsFinding[]): string[] {
+  const records = dns.flatMap((finding) => finding.records);
+  return records.length > 0 ? [`${heading}:\n${table(records)}`] : [];
+}
+
+function table(rows: readonly string[][]): string {
+  return align(rows).replace(/^/gm, '  ');
 }
 
 function stateOf(certificates: readonly CertificateHealth[]): string {

@@ -1,8 +1,8 @@
 /** Tells without a preview that `up` removes no node and no stack, which is true of nearly every release. */
 import { HTTPS_STACK } from '../../core/https/sites';
 import { isRecord } from '../../core/records';
+import { type StoredResource } from '../../core/state/exported';
 import { nameOf } from '../../core/state/urn';
-import type { StoredResource } from '../stored';
 
 /** The types in the URNs that the package's program gives to the resources that `confirm` asks about. */
 const TYPES = {

@@ -2,14 +2,17 @@
 import { align } from '../../core/columns';
 import { commandLine, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
+import { type StoredResource } from '../../core/state/exported';
 import { markOf, ownerName, withMark } from '../../core/swarm/owner';
 import { ForeignSwarm, takeFromHint } from '../../operations/access/ownership';
 import { changeVersioned } from '../../operations/access/services';
 import { withEnvironment, type RunningEnvironment, ownerNamed } from '../open';
+import { allResourcesOf } from '../project/pulumi/state';
 import { requireUnclaimed } from '../project/state/exclusive';
 import { removeState } from '../project/state/stack';
-import { stacksAmong, allResourcesOf, nodesAmong, ofOneSwarm, type StoredResource } from '../stored';
+import { stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
 import type { Target } from '../target';
+import { print } from '../terminal/print';
 import { confirm } from '../terminal/question';
 
 /** @throws Error if something would be lost with the state */
@@ -24,7 +27,7 @@ export async function leave(target: Target, { asks }: { asks: boolean }): Promis
   }
   const mark = await withEnvironment(target, { resources }, removeMark);
   removeState(target, { force: true });
-  console.log([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...mark].join('\n'));
+  print([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...mark].join('\n'));
 }
 
 /** Only the state knows the machines that were created for an environment, and has their key. */
@@ -36,7 +39,7 @@ function assertOnlySwarm(environment: string, resources: readonly StoredResource
   throw new Error(
     withFix(
       `the state of ${environment} has more than a swarm on existing machines (${other?.type ?? 'several swarms'}), ` +
-        'and nothing would know that afterwards',
+        'and these resources would no longer be tracked',
       `to delete all of it: ${commandLine('down', environment)}; to forget it anyway, see ${page('import.md')}`,
     ),
   );

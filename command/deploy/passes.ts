@@ -7,11 +7,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { MEMBERS_SUFFIX, NOTES_VARIABLE, readNotes } from '../../core/failure-notes';
-import { nameOf, typeOf } from '../../core/state/urn';
+import { describeResource, subjectOf } from '../../core/state/subject';
+import { typeOf } from '../../core/state/urn';
 import { type UndoneStep } from '../../core/swarm/releases/unfinished';
+import { type Planned, isChanged } from '../project/pulumi/steps';
 import { wasKilled, type Exit } from '../terminal/process';
-import { exclusionsForSites, isProxiesStep, isStack } from './sites-after-failure';
-import type { PreviewStep } from './removals';
+import { isProxies } from './only/shared';
+import { exclusionsForSites } from './sites-after-failure';
 import { isUnsafeToExclude } from './unsafe-exclusion';
 
 /** The end of one `pulumi up`. */
@@ -39,8 +41,8 @@ export interface Outcome extends Exit {
 export interface PassRunner {
   /** @param variables additional environment variables */
   up(options: readonly string[], variables: Record<string, string>): Promise<Pass>;
-  /** Returns the steps of a preview; undefined if it fails. */
-  preview(options: readonly string[]): Promise<PreviewStep[] | undefined> | PreviewStep[] | undefined;
+  /** Returns the resources of a preview; undefined if it fails. */
+  preview(options: readonly string[]): Promise<Planned[] | undefined> | Planned[] | undefined;
   /** Prints a line. */
   say(message: string): void;
 }
@@ -70,7 +72,7 @@ class Passes {
   private readonly failed = new Set<string>();
   private readonly errors = new Map<string, string>();
   /** The changes that depend on a failure; undefined while they are unknown. */
-  private left?: PreviewStep[];
+  private left?: Planned[];
   private isStopped = false;
   private hasBegun = false;
 
@@ -82,7 +84,7 @@ class Passes {
 
   get outcome(): Outcome {
     const failed = [...this.failed].map((urn) => ({ urn, error: this.errors.get(urn) ?? 'its change has failed' }));
-    const left = new Set(this.left?.map(({ urn }) => urn).filter((urn) => isStack(urn) || isNode(urn)));
+    const left = new Set(this.left?.filter(({ kind }) => kind === 'stack' || kind === 'node').map(({ urn }) => urn));
     return {
       ...this.exit,
       isContained: this.isContained,
@@ -121,27 +123,31 @@ class Passes {
       ...options,
       ...[...this.failed, ...more].flatMap((urn) => ['--exclude', urn]),
     ];
-    for (let isOpen = true; isOpen;) {
-      const steps = await this.runner.preview([...excluding(), '--exclude-dependents']);
+    for (let hasNewFailures = true; hasNewFailures;) {
+      const planned = await this.runner.preview([...excluding(), '--exclude-dependents']);
       // An exclusion doesn't keep Pulumi from deleting a resource again that is in the way of a replacement.
-      if (!steps || steps.some(({ op, urn }) => op === 'delete-replaced' && this.failed.has(urn))) return;
-      if (!steps.some(isChange)) break;
-      if (isUnsafeToExclude((await this.runner.preview([...options, '--show-sames'])) ?? [], this.failed)) {
+      if (!planned || planned.some(({ deletesOld, urn }) => deletesOld && this.failed.has(urn))) return;
+      if (!planned.some(isDue)) break;
+      if (isUnsafeToExclude((await this.runner.preview(options)) ?? [], this.failed)) {
         this.runner.say('the other changes wait for the next run, as they can’t be separated from the failed ones');
         return;
       }
-      this.runner.say(`continuing without ${[...new Set([...this.failed].map(nameOf))].join(', ')}`);
-      isOpen = await this.up([...excluding(steps.filter(isDeletion).map(({ urn }) => urn)), '--exclude-dependents']);
+      this.runner.say(`continuing without ${[...new Set([...this.failed].map(describeResource))].join(', ')}`);
+      hasNewFailures = await this.up([
+        ...excluding(planned.filter(isDeletion).map(({ urn }) => urn)),
+        '--exclude-dependents',
+      ]);
     }
     if (this.isStopped) return;
     // With --exclude-dependents, Pulumi keeps all that is connected to a failed resource, so deletions need another pass.
     const previewed = await this.runner.preview(excluding());
-    this.left = previewed?.filter((step) => isChange(step) || isDeletion(step));
+    this.left = previewed?.filter((one) => isDue(one) || isDeletion(one));
     const rest = previewed ?? [];
-    const areSitesLeft = rest.some((step) => isChange(step) && isProxiesStep(step));
-    if (areSitesLeft && [...this.failed].every(isStack)) await this.updateSites(options);
+    const areSitesLeft = rest.some((one) => isDue(one) && isProxies(one));
+    if (areSitesLeft && [...this.failed].every((urn) => subjectOf(urn).kind === 'stack'))
+      await this.updateSites(options);
     if (!rest.some(isDeletion)) return;
-    if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isChange)) {
+    if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isDue)) {
       await this.up(excluding());
       this.left = [];
     } else this.runner.say('some resources failed, so what has left the environment is not deleted yet');
@@ -149,15 +155,15 @@ class Passes {
 
   /** The proxies depend on all stacks with sites, but the sites of a released stack can't wait for a failed one. */
   private async updateSites(options: readonly string[]): Promise<void> {
-    const steps = await this.runner.preview([...options, '--show-sames']);
-    const excluded = steps && exclusionsForSites(steps);
+    const planned = await this.runner.preview(options);
+    const excluded = planned && exclusionsForSites(planned);
     if (!excluded) {
       this.runner.say('the sites stay as they were, until the failed stacks are released');
       return;
     }
     this.runner.say('updating the sites of the stacks that were released');
     await this.up([...options, ...excluded.flatMap((urn) => ['--exclude', urn])]);
-    this.left = this.left?.filter((step) => !isProxiesStep(step));
+    this.left = this.left?.filter((one) => !isProxies(one));
   }
 }
 
@@ -168,21 +174,17 @@ function forLaterPasses(options: readonly string[]): string[] {
   return [...options.filter((option, index) => !isDone(option, index)), '--refresh=false'];
 }
 
-function isNode(urn: string): boolean {
-  return typeOf(urn) === 'swarm:index:Node';
+/** True for a resource that has left the program. */
+function isDeletion({ action, deletesOld }: Planned): boolean {
+  return action === 'delete' && !deletesOld;
 }
 
-function isDeletion({ op }: PreviewStep): boolean {
-  return op === 'delete';
+/** True for a resource that is created, updated or replaced, unless it waits for a node that is down. */
+function isDue(resource: Planned): boolean {
+  return isChanged(resource) && resource.action !== 'delete' && resource.before?.outputs?.isPending !== true;
 }
 
-/** Returns true for a step that creates, updates or replaces a resource, unless it waits for a node that is down. */
-function isChange({ op, oldState }: PreviewStep): boolean {
-  if (oldState?.outputs?.isPending === true) return false;
-  return ['create', 'update', 'replace', 'create-replacement', 'import'].includes(op);
-}
-
-/** Returns true for a resource that tells a host about the others. That one is off mustn't keep a node from leaving. */
+/** Returns true for a resource that tells a host about the others. A host that is off mustn't keep a node from leaving. */
 function onlyTellsOfOthers(urn: string): boolean {
   return urn.endsWith(MEMBERS_SUFFIX) && ['swarm:index:Host', 'command:remote:Command'].includes(typeOf(urn));
 }

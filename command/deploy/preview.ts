@@ -1,10 +1,19 @@
 import type { Command } from 'commander';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn } from '../project/environment-file';
+import { runOperation } from '../project/pulumi/operation';
 import { describeUnfinished } from '../project/state/unfinished';
+import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
+import { printError } from '../terminal/print';
+import { statusUnlessInterrupted } from '../terminal/process';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { prepareState } from './up';
+
+interface PreviewOptions extends ScreenChoice {
+  json?: true;
+  only?: string[];
+}
 
 export function addPreview(program: Command): void {
   withPulumiOptions(
@@ -12,21 +21,27 @@ export function addPreview(program: Command): void {
   )
     .addOption(onlyOption())
     .option('--json', 'print the changes in the JSON format of pulumi')
-    .action(async (name: string | undefined, more: string[], { json, only }: { json?: true; only?: string[] }) => {
+    .addOption(verboseOption())
+    .action(async (name: string | undefined, more: string[], { json, only, verbose }: PreviewOptions) => {
       const target = targetOf(name, more);
       checkOptions(target, only);
       const { project, environment } = target;
       const settings = readEnvironment(project, environment, settingsIn);
       await project.setUp();
       const unfinished = project.needsRefresh(environment) && describeUnfinished(target);
-      if (unfinished) console.error(`warning: ${unfinished}, so up may change more than the state shows`);
+      if (unfinished) printError(`warning: ${unfinished}, so up may change more than the state shows`);
       // For large swarms: Pulumi checks the next resource while the provider compares one.
       if (!settings.checkpoints) process.env.PULUMI_PARALLEL_DIFF ??= 'true';
       const state = await prepareState(target, settings);
       if (!state.isNew) warnIfBehind(target);
-      const options = [...target.options, ...(only ? limitTo(only, target, state).options : [])];
+      const screen = await openScreen(target, { verbose: verbose ?? json });
+      const limit = only && (await limitTo(only, target, screen, state));
       // Pulumi prints lists in the outputs in full if one item changes; the changes of resources are shown anyway.
-      const args = ['preview', '--stack', environment, '--suppress-outputs', ...(json ? ['--json'] : []), ...options];
-      process.exitCode = await project.showPulumi(args);
+      const options = ['--suppress-outputs', ...(json ? ['--json'] : []), ...target.options, ...(limit?.options ?? [])];
+      const status = screen.isVerbose
+        ? await project.showPulumi(['preview', '--stack', environment, ...options])
+        : statusUnlessInterrupted(await runOperation(target, screen, 'preview', options));
+      screen.printPlan('up', status !== 0);
+      process.exitCode = status;
     });
 }

@@ -1,50 +1,32 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
 import { align } from '../../core/columns';
+import { type StoredResource, HIDDEN } from '../../core/state/exported';
+import { subjectOf } from '../../core/state/subject';
 import { type PropertyMap } from '../../core/state/values';
 import { compareNames } from '../../core/swarm/membership/nodes';
 import { describeSwitch, keepingLine } from '../../core/swarm/volumes/switches';
-import { stacksAmong, nodesAmong, type StoredResource } from '../stored';
+import { type Planned, isChanged, type StepState } from '../project/pulumi/steps';
+import { stacksAmong, nodesAmong } from '../stored';
 import { switchesBetween } from './volume-switches';
 
 /** What a run does to resources, by URN. */
 export type RemovalsByUrn = ReadonlyMap<string, 'remove' | 'replace'>;
 
-/** A step in the output of `pulumi preview --json`. */
-export interface PreviewStep {
-  op: string;
-  urn: string;
-  oldState?: StepState;
-  newState?: StepState;
-  /** By path of the property. */
-  detailedDiff?: Record<string, unknown> | null;
-}
-
-export interface StepState extends Pick<StoredResource, 'type' | 'provider' | 'dependencies'> {
-  /** False for a component. */
-  custom?: boolean;
-  parent?: string;
-  inputs?: Record<string, unknown>;
-  outputs?: Record<string, unknown>;
-}
-
 const STACK = 'swarm:index:Stack';
 const NODE = 'swarm:index:Node';
-/** Matches the URN of the resource that creates a machine, and captures its name. */
-const MACHINE = /swarm:machines:(?:Aws\$aws:ec2\/instance:Instance|(?:Uml|VirtualBox)\$command:local:Command)::(.+)$/;
 const SHARED_FILES = 'aws:efs/fileSystem:FileSystem';
-/** How Pulumi's JSON shows a secret value. */
-const HIDDEN = '[secret]';
 
-export function removalsIn(steps: readonly PreviewStep[]): RemovalsByUrn {
-  const joining = new Set(steps.filter(({ op }) => op === 'create').map(({ newState }) => existingAddress(newState)));
+export function removalsIn(planned: readonly Planned[]): RemovalsByUrn {
+  const joining = new Set(
+    planned.flatMap(({ action, after }) => (action === 'create' ? [existingAddress(after)] : [])),
+  );
   const removals = new Map<string, 'remove' | 'replace'>();
-  for (const { op, urn, oldState } of steps) {
+  for (const { urn, action, deletesOld, before } of planned) {
     // Pulumi deletes the resource of a renamed node, but its machine stays in the swarm.
-    const address = existingAddress(oldState);
-    if (op === 'delete' && (address === undefined || !joining.has(address))) removals.set(urn, 'remove');
-    if (op === 'replace' || op === 'create-replacement') removals.set(urn, 'replace');
-    // A stack that only makes room for another one has no other step.
-    if (op === 'delete-replaced' && !removals.has(urn)) removals.set(urn, 'remove');
+    const address = existingAddress(before);
+    const isRenamed = address !== undefined && joining.has(address);
+    if (action === 'replace') removals.set(urn, 'replace');
+    else if (deletesOld || (action === 'delete' && !isRenamed)) removals.set(urn, 'remove');
   }
   return removals;
 }
@@ -58,13 +40,13 @@ function existingAddress(state: StepState | undefined): unknown {
 /**
  * Describes what goes and what stays.
  * @param resources the whole state before the run
- * @param steps of the run. Default: it deploys nothing
+ * @param planned the preview of the run. Default: it deploys nothing
  * @returns undefined if no stack, node, machine or file system goes
  */
 export function describeRemovals(
   resources: readonly StoredResource[],
   removals: RemovalsByUrn,
-  steps: readonly PreviewStep[] = [],
+  planned: readonly Planned[] = [],
 ): string | undefined {
   const rows = resources.flatMap((resource) => {
     const action = removals.get(resource.urn);
@@ -74,17 +56,17 @@ export function describeRemovals(
   if (rows.length === 0) return undefined;
   rows.sort((one, other) => compareNames(one.join(' '), other.join(' ')));
   const going = resources.filter(({ urn }) => removals.has(urn));
-  return [align(rows), ...whatStays(resources, going), ...emptyVolumeLines(resources, removals, steps)].join('\n');
+  return [align(rows), ...whatStays(resources, going), ...emptyVolumeLines(resources, removals, planned)].join('\n');
 }
 
 /** That a volume stays is no comfort if its service gets another one. */
 function emptyVolumeLines(
   resources: readonly StoredResource[],
   removals: RemovalsByUrn,
-  steps: readonly PreviewStep[],
+  planned: readonly Planned[],
 ): string[] {
   const before = resources.filter(({ type }) => type === STACK);
-  const changed = steps.flatMap(({ newState }) => (newState?.type === STACK ? [newState] : []));
+  const changed = planned.filter(isChanged).flatMap(({ after: state }) => (state?.type === STACK ? [state] : []));
   const stacks = (all: readonly { inputs?: object }[]) =>
     all.map(({ inputs = {} }) => ({ inputs: inputs as PropertyMap }));
   const after = [...before.filter(({ urn }) => !removals.has(urn)), ...changed];
@@ -105,7 +87,8 @@ function cellsOf(resource: StoredResource): string[] | undefined {
 
 /** Returns the name of the machine that is deleted with this resource. Commands that delete nothing only set it up. */
 function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefined {
-  return type.startsWith('command:') && !('delete' in inputs) ? undefined : MACHINE.exec(urn)?.[1];
+  const { kind, name } = subjectOf(urn);
+  return kind === 'machine' && (!type.startsWith('command:') || 'delete' in inputs) ? name : undefined;
 }
 
 /** Returns a line each about volumes and backups that outlast the resources in `going`. */

@@ -1,19 +1,26 @@
 import { messageOf } from '../../core/errors';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { usesOpenSsh } from '../../core/ssh/connection';
+import { outputsIn, resourcesIn } from '../../core/state/exported';
+import { currentRelease } from '../../core/swarm/releases/history';
 import { declaredServices } from '../../operations/health/declared';
 import { tasksCell } from '../../operations/health/service-findings';
-import { type Scope } from '../../operations/health/settle';
+import { type Scope, type Settled } from '../../operations/health/settle';
 import { type Health } from '../../operations/health/verdict';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { stacksAmong, ofOneSwarm, outputsIn, resourcesIn, type StoredNode } from '../stored';
+import { type Screen } from '../screen/screen';
+import { stacksAmong, ofOneSwarm, type StoredNode } from '../stored';
 import type { Target } from '../target';
+import { print } from '../terminal/print';
 import { reportVerdict, settle } from '../verdict';
 import { exportForVerdict } from '../verdict-state';
+import { changedStacks, printChangedTables, siteUrls } from './changed-tables';
+import { withoutAliases, askEndpoints, askManagers, type Outputs, urlsToOpen } from './endpoints';
 import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
 import { undoLateFailures } from './late-failure';
 import { takeNewAdvice } from './new-advice';
-import { withoutAliases, askEndpoints, askManagers, renderSummary, type Outputs, type ServiceRow } from './summary';
+import { renderSummary, type ServiceRow } from './summary';
+import { describeStackNow } from './what-runs';
 
 /** More logins at once would delay the one to the manager. */
 const EARLY_LOGINS = 8;
@@ -36,15 +43,26 @@ interface SummaryOptions {
 }
 
 /** Prints the summary that is shown after a successful run of Pulumi, and fails unless the services work. */
-export async function showSummary(target: Target, run: Run, options: SummaryOptions = {}): Promise<void> {
+export async function showSummary(
+  target: Target,
+  screen: Screen,
+  run: Run,
+  options: SummaryOptions = {},
+): Promise<void> {
   const exported = exportForVerdict(target);
   const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
   await withEnvironment(target, { resources }, (running) =>
-    summarize(running, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
+    summarize(running, screen, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
   );
 }
 
-async function summarize(running: RunningEnvironment, all: Outputs, run: Run, options: SummaryOptions): Promise<void> {
+async function summarize(
+  running: RunningEnvironment,
+  screen: Screen,
+  all: Outputs,
+  run: Run,
+  options: SummaryOptions,
+): Promise<void> {
   const { environment, storedNodes: nodes } = running;
   const { allNodes = false, only } = options;
   const outputs = only ? outputsOf(only, all, nodes) : all;
@@ -52,28 +70,76 @@ async function summarize(running: RunningEnvironment, all: Outputs, run: Run, op
   for (const node of nodes.slice(0, EARLY_LOGINS)) running.logIn(node).catch(() => undefined);
   const sites = await checkSites(running);
   // A program may deploy stacks to a swarm that it doesn't manage.
-  if (nodes.length === 0) return printTables(running, outputs, undefined, sites, only);
+  if (nodes.length === 0) {
+    screen.endSteps();
+    if (screen.isVerbose) await printTables(running, outputs, undefined, sites, only);
+    else print(`${environment}: ${screen.changed.size > 0 ? 'deployed' : 'nothing to change'} (${screen.elapsed})`);
+    return;
+  }
   const scope: Scope = {
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
   };
-  const settled = await settle(running, scope, { isComing: sites?.isComing, finished: run.options }).catch(
-    async (error: unknown) => {
-      await printTables(running, outputs, undefined, undefined, only);
+  const occasion = { isComing: sites?.isComing, finished: run.options, status: screen.showWait };
+  const settled = await screen
+    .during('checking the services', () => settle(running, scope, occasion))
+    .catch(async (error: unknown) => {
+      if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;
-    },
-  );
+    });
+  screen.endSteps();
   const undone = await undoLateFailures(running, settled, run.begin);
   // The tables would show the release that was taken back.
-  if (undone.length === 0) await printTables(running, outputs, settled.health, sites, only);
+  if (undone.length === 0) {
+    if (screen.isVerbose) await printTables(running, outputs, settled.health, sites, only);
+    else printChangedTables(running, screen, settled.health, sites);
+  }
+  const ending = {
+    advice: takeNewAdvice(running, settled.health.findings),
+    results: await releaseLines(running, screen, outputs, settled, sites),
+    remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
+  };
   try {
-    reportVerdict(environment, settled, takeNewAdvice(running, settled.health.findings));
+    reportVerdict(environment, settled, ending);
   } catch (error) {
     throw new Error([messageOf(error), ...undone].join('\n'), { cause: error });
   }
 }
 
-/** @param health undefined if it is unknown */
+/** Returns a line for each stack that the run has released, unless the verdict has an error for the stack. */
+async function releaseLines(
+  running: RunningEnvironment,
+  screen: Screen,
+  outputs: Outputs,
+  { health, histories, failures }: Settled,
+  sites: CheckedSites | undefined,
+): Promise<string[]> {
+  const failing = health.services.filter(({ name }) => failures.some(({ services }) => services?.includes(name)));
+  const stacks = changedStacks(running, screen).filter(
+    ({ name }) => !(sites && name === HTTPS_STACK) && !failing.some(({ stack }) => stack === name),
+  );
+  if (stacks.length === 0) return [];
+  const endpoints = await withoutAliases(
+    outputs.endpoints,
+    running.nodes.map(({ connection }) => connection),
+  );
+  const lines = stacks.map(async (stack) => {
+    const { name } = stack;
+    const own = siteUrls(stack, sites);
+    const urls = own.length > 0 ? own : await urlsToOpen(endpoints[name] ?? {}, downHostsOf(running, health));
+    return describeStackNow({ name, release: currentRelease(histories.get(name) ?? { releases: [] }), urls }, health);
+  });
+  return Promise.all(lines);
+}
+
+function downHostsOf({ storedNodes }: RunningEnvironment, health: Health | undefined): string[] {
+  const down = storedNodes.filter(({ name }) =>
+    health?.nodes.some((node) => node.name === name && node.state === 'down'),
+  );
+  return down.flatMap(({ address, connection }) => [address, connection.host]);
+}
+
+/** Prints all tables, for `--verbose`. @param health undefined if it is unknown */
 async function printTables(
   running: RunningEnvironment,
   stored: Outputs,
@@ -83,13 +149,11 @@ async function printTables(
 ): Promise<void> {
   const { environment, storedNodes: nodes } = running;
   const connections = nodes.map(({ connection }) => connection);
-  const down = nodes.filter(({ name }) => health?.nodes.some((node) => node.name === name && node.state === 'down'));
-  const downHosts = down.flatMap(({ address, connection }) => [address, connection.host]);
   const outputs = { ...stored, endpoints: await withoutAliases(stored.endpoints, connections) };
   const [managers, answers] = await Promise.all([
     // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
     askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
-    askEndpoints(outputs, undefined, downHosts),
+    askEndpoints(outputs, undefined, downHostsOf(running, health)),
   ]);
   // The proxies have a section of their own.
   const isShown = (stack: string): boolean => (only?.includes(stack) ?? true) && !(sites && stack === HTTPS_STACK);

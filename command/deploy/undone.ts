@@ -2,25 +2,26 @@
 import { stripVTControlCharacters } from 'node:util';
 import { printable } from '../../core/printable';
 import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
-import { within } from '../../core/time-limit';
 import { type SwarmAccess } from '../../operations/access/access';
 import { changeUnfinishedDeployment } from '../../operations/stacks/unfinished';
-import { withEnvironment } from '../open';
-import { ofOneSwarm, resourcesIn } from '../stored';
-import { type Target } from '../target';
-import { exportForVerdict } from '../verdict-state';
 import { type Outcome } from './passes';
-
-/** The run may have failed because no manager answers, and its error shouldn't be followed by a long wait. */
-const RECORD_SECONDS = 10;
 
 const LONGEST_ERROR = 400;
 
-/** Returns the line of a diagnostic that has the cause. Pulumi begins some with a count of the errors. */
-export function causeIn(message: string): string {
-  const lines = stripVTControlCharacters(message).split('\n');
-  const line = lines.find((one) => one.trim() !== '' && !/\d+ errors? occurred:$/.test(one.trim())) ?? '';
-  const cause = printable(line.trim().replace(/^(\* |error: )/, ''));
+/** Returns an error on one line, without its fix. Its details, such as the output of a build, are left out. */
+export function causeIn(error: string): string {
+  const [heading = '', ...rest] = stripVTControlCharacters(error)
+    .trim()
+    .replace(/\n {2}fix: [^]*/, '')
+    .split('\n');
+  // The heading of a failed release has no cause.
+  const lines = heading.includes(': ') || rest.length === 0 ? [heading] : [heading, ...rest];
+  const cause = printable(
+    lines
+      .map((line) => line.trim())
+      .join('; ')
+      .replaceAll(':; ', ': '),
+  );
   return cause.length > LONGEST_ERROR ? `${cause.slice(0, LONGEST_ERROR)}…` : cause;
 }
 
@@ -55,18 +56,9 @@ export function recordSuccess(access: SwarmAccess, options: readonly string[]): 
 }
 
 /** Does nothing if the run was refused before it began a change: its edits were never deployed. */
-export async function recordFailure(target: Target, outcome: Outcome): Promise<void> {
+export async function recordFailure(access: SwarmAccess, options: readonly string[], outcome: Outcome): Promise<void> {
   if (outcome.undone.length === 0 && !(outcome.isInterrupted && outcome.hasBegun)) return;
-  try {
-    const resources = ofOneSwarm(resourcesIn(exportForVerdict(target)), target.environment) ?? [];
-    await within({ seconds: RECORD_SECONDS }, (signal) =>
-      withEnvironment(target, { resources, signal }, (running) =>
-        changeUnfinishedDeployment(running, (stored) => recordAfter(stored, target.options, outcome)),
-      ),
-    );
-  } catch {
-    // Without a manager that answers, `status` fails too.
-  }
+  await changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options, outcome));
 }
 
 /** Adds a failure that has shown after Pulumi's run, or with `error` undefined, forgets the failure of a resource. */

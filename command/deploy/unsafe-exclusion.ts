@@ -3,16 +3,15 @@
  * the former dependencies as they are, even if the program is about to change them. That happens if the resource no longer
  * waits for one of them: after the demotion of a manager, the swarm doesn't wait for that manager's engine.
  */
-import { plannedIn } from './only/steps';
-import type { PreviewStep } from './removals';
+import { type Planned } from '../project/pulumi/steps';
 
 /**
  * True if a failed resource, or one that depends on it, has dropped a dependency that stays in the program.
- * @param steps of a whole run, with those that change nothing
+ * @param resources of a whole run, with those that change nothing
  * @param failed URNs
  */
-export function isUnsafeToExclude(steps: readonly PreviewStep[], failed: ReadonlySet<string>): boolean {
-  const declared = plannedIn(steps).filter(({ after }) => after);
+export function isUnsafeToExclude(resources: readonly Planned[], failed: ReadonlySet<string>): boolean {
+  const declared = resources.filter(({ after }) => after);
   const dependencies = new Map(declared.map(({ urn, after }) => [urn, new Set(after?.dependencies)]));
   return declared.some(({ urn, before }) => {
     const dropped = before?.dependencies?.filter((one) => dependencies.has(one) && !dependencies.get(urn)?.has(one));

@@ -5,56 +5,62 @@ import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
 import { warnOfTrackedPassphrase } from '../project/init/gitignore';
 import { bootLab, labSharer } from '../project/lab';
-import type { EventListener } from '../project/pulumi/event-log';
+import { type RunEvent } from '../project/pulumi/events';
 import { runOperation } from '../project/pulumi/operation';
+import { previewRun } from '../project/pulumi/preview';
+import { actionOf } from '../project/pulumi/steps';
 import { installAwsPlugin, prepareComputer } from '../project/setup';
 import { requireUnclaimed } from '../project/state/exclusive';
 import { hasJournal, upWithJournal } from '../project/state/journal';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
 import { withOpenRun } from '../project/state/unfinished';
+import { openScreen, type ScreenChoice, verboseOption } from '../screen';
+import { type Screen } from '../screen/screen';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
-import { previewSteps } from './preview-steps';
+import { showFailure } from './show-failure';
 import { type Run, showSummary } from './show-summary';
-import { causeIn, recordFailure } from './undone';
+import { causeIn } from './undone';
 
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
 const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
 
-interface UpOptions {
+interface UpOptions extends ScreenChoice {
   only?: string[];
   refresh?: true;
   yes?: true;
 }
 
 export function addUp(program: Command): void {
-  withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and show a summary'))
+  withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and say what is live'))
     .addOption(onlyOption())
     .option('--refresh', 'first read the real state, to repair what was changed manually or was down')
     .addOption(yesOption())
-    .action(async (name: string | undefined, more: string[], { only, refresh, yes }: UpOptions) => {
+    .addOption(verboseOption())
+    .action(async (name: string | undefined, more: string[], { only, refresh, yes, verbose }: UpOptions) => {
       const target = targetOf(name, more);
       checkOptions(target, only);
       const wasUnfinished = target.project.isUnfinished(target.environment);
       const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
-      const run = await up({ ...target, options }, only);
+      const screen = await openScreen(target, { verbose }, 'deploying');
+      const run = await up({ ...target, options }, screen, only);
       process.exitCode = run.status;
       if (run.status !== 0) return;
       // What an earlier run has left undone may be in the parts that --only leaves out.
       if (!only || !wasUnfinished) target.project.noteFinished(target.environment);
-      await showSummary(target, run, { only });
+      await showSummary(target, screen, run, { only });
     });
 }
 
 /**
- * Creates or updates an environment, which stays marked as unfinished.
+ * Creates or updates an environment, which stays marked as unfinished. Prints the errors of a failed run.
  * @param only names of the stacks to change. Default: everything
  */
-export async function up(target: Target, only?: readonly string[]): Promise<Run> {
+export async function up(target: Target, screen: Screen, only?: readonly string[]): Promise<Run> {
   const begin = Date.now();
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
@@ -70,23 +76,24 @@ export async function up(target: Target, only?: readonly string[]): Promise<Run>
   const given = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
   const { isNew } = await prepareState(target, settings);
   const checkout = isNew ? 'current' : warnIfBehind(target);
-  const limit = only && limitTo(only, { ...target, options: given }, { isNew });
+  const limit = only && (await limitTo(only, { ...target, options: given }, screen, { isNew }));
   const options = [...given, ...(limit?.options ?? [])];
   if (!isNew && mustAskBeforeUp(settings, options)) {
     // As in the first run of upWithJournal.
     const previewed = isContinued ? [...options, '--refresh=false'] : options;
-    await confirmUp({ ...target, options: previewed }, checkout, limit?.steps);
+    await confirmUp({ ...target, options: previewed }, screen, checkout, limit?.planned);
   }
   project.noteUnfinished(environment);
   let last: Outcome | undefined;
   const run = async (chosen: readonly string[]): Promise<Outcome> => {
     const outcome = await upInPasses(
       {
-        up: (all, variables) => pulumiUp(target, all, variables),
-        preview: (all) => previewSteps({ ...target, options: [...all] }, ['preview']),
-        say: (message) => {
-          console.error(`environment ${environment}: ${message}`);
-        },
+        up: (all, variables) => pulumiUp(target, screen, all, variables),
+        preview: (all) =>
+          screen.during('finding what can be done despite the failure', () =>
+            previewRun({ ...target, options: [...all] }, screen.tell),
+          ),
+        say: screen.say,
       },
       chosen,
     );
@@ -99,22 +106,32 @@ export async function up(target: Target, only?: readonly string[]): Promise<Run>
     const status = needsJournal
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;
-    if (status !== 0 && last) await recordFailure({ ...target, options }, last);
+    if (status !== 0 && last) await showFailure({ ...target, options }, screen, last);
     return { status, begin, options };
+  }).finally(() => {
+    // An exception must not swallow the errors before it.
+    screen.printFailure();
   });
 }
 
 /** Runs `pulumi up` once. */
-async function pulumiUp(target: Target, options: readonly string[], env: Record<string, string>): Promise<Pass> {
+async function pulumiUp(
+  target: Target,
+  screen: Screen,
+  options: readonly string[],
+  env: Record<string, string>,
+): Promise<Pass> {
   const failed: string[] = [];
   const errors = new Map<string, string>();
   let hasBegun = false;
-  const onEvent: EventListener = ({ resourcePreEvent: step, resOpFailedEvent: failure, diagnosticEvent: note }) => {
-    if (step && !['same', 'refresh', 'read'].includes(step.metadata.op)) hasBegun = true;
-    if (failure && failure.metadata.op !== 'refresh') failed.push(failure.metadata.urn);
-    if (note?.severity === 'error' && note.urn && !errors.has(note.urn)) errors.set(note.urn, causeIn(note.message));
+  const onEvent = (event: RunEvent): void => {
+    if (event.type === 'begin' && actionOf(event.step)) hasBegun = true;
+    if (event.type === 'end' && event.outcome === 'failed' && event.step.op !== 'refresh') failed.push(event.step.urn);
+    if (event.type !== 'message') return;
+    const { urn, severity, text } = event.message;
+    if (severity === 'error' && !errors.has(urn)) errors.set(urn, causeIn(text));
   };
-  const exit = await runOperation(target, 'up', [...UP_OPTIONS, ...options], { onEvent, env });
+  const exit = await runOperation(target, screen, 'up', [...UP_OPTIONS, ...options], { onEvent, env });
   return { ...exit, failed, errors, hasBegun };
 }
 

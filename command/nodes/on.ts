@@ -14,8 +14,10 @@ import { release } from '../../operations/volumes/holds';
 import { showSummary } from '../deploy/show-summary';
 import { up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
+import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { type StoredNode } from '../stored';
 import { environmentCommand, targetOf } from '../target';
+import { print, printError } from '../terminal/print';
 import { endInterruption, interruption } from '../terminal/process';
 import { yesOption } from '../terminal/question';
 import { runOn } from './run-on';
@@ -27,24 +29,23 @@ export function addOn(program: Command): void {
   const description = 'switch on the machines that can be woken, and bring the swarm and its services back';
   environmentCommand(program, 'on', description)
     .addOption(yesOption())
-    .action(async (name: string | undefined, { yes }: { yes?: true }) => {
+    .addOption(verboseOption())
+    .action(async (name: string | undefined, { yes, verbose }: ScreenChoice & { yes?: true }) => {
       const target = targetOf(name);
       const { project, environment } = target;
+      const screen = await openScreen(target, { verbose }, 'starting the swarm and its services');
       const record = readRecord(project.folder, environment);
       await withEnvironment(target, { signal: interruption() }, (running) => switchOn(running, record));
       endInterruption();
-      const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] });
+      const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] }, screen);
       if (run.status === 0) {
         await withEnvironment(target, { signal: interruption() }, releaseOtherServices);
         writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
         project.noteFinished(environment);
-        await showSummary(target, run, { allNodes: true });
+        await showSummary(target, screen, run, { allNodes: true });
         return;
       }
-      const again = commandLine('on', environment);
-      console.error(
-        withFix('error: the swarm is not complete, see above', `correct that, then continue with: ${again}`),
-      );
+      printError(`The swarm is not complete. After the fix, continue with: ${commandLine('on', environment)}`);
       process.exitCode = run.status;
     });
 }
@@ -55,7 +56,7 @@ async function switchOn(running: RunningEnvironment, record: PowerRecord): Promi
   const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
   const cards = machines.flatMap(({ name }) => declared.get(name) ?? record.hardwareAddresses[name] ?? []);
   if (record.unfinished === 'on' && project.isUnfinished(environment)) {
-    console.log('continuing the start that was interrupted');
+    print('continuing the start that was interrupted');
   }
   project.noteUnfinished(environment);
   writeRecord(project.folder, environment, { ...record, switchedOff: [], unfinished: 'on' });
@@ -72,7 +73,7 @@ async function switchOn(running: RunningEnvironment, record: PowerRecord): Promi
 
 /** Releases the services that `off` has held and no stack has deployed again, such as those made by hand. */
 async function releaseOtherServices({ onManager, signal }: RunningEnvironment): Promise<void> {
-  const context = { signal, status: console.log };
+  const context = { signal, status: print };
   const { readySeconds } = withDefaultLimits({});
   // If no manager answers, the summary says so.
   await release(onManager, () => true, context, readySeconds).catch((error: unknown) => {
@@ -93,7 +94,7 @@ const AT_KNOWN_ADDRESSES: Waiting = {
   advice: 'switch on machines that do not start by themselves',
 };
 
-/** Starts instances at each look: right after `off`, they still count as running, then as stopping, and refuse a start. */
+/** Starts instances at each attempt: right after `off`, they still count as running, then as stopping, and refuse a start. */
 export function onAws(instances: readonly Ec2Instance[]): Waiting {
   return {
     locate: async (machines) => withAddresses(machines, await startInstances(instances)),
@@ -107,7 +108,7 @@ export async function waitForMachines(
   machines: readonly StoredNode[],
   { locate, advice }: Waiting,
   lastManager: string | undefined,
-  betweenLooksMs = 3000,
+  intervalMs = 3000,
 ): Promise<void> {
   const { signal } = access;
   const deadline = Date.now() + BOOT_SECONDS * 1000;
@@ -120,9 +121,9 @@ export async function waitForMachines(
     missing = missing.filter(({ name }) => unanswered.has(name));
     if (missing.length === 0) return;
     const names = missing.map(({ name }) => (name === lastManager ? `${name} (the last manager)` : name)).join(', ');
-    if (names !== shown) console.log(`waiting for ${names}: ${advice}`);
+    if (names !== shown) print(`waiting for ${names}: ${advice}`);
     shown = names;
-    await sleep(betweenLooksMs, undefined, { signal }).catch(() => undefined);
+    await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
   }
-  if (!signal.aborted) console.log(`continuing without ${shown}`);
+  if (!signal.aborted) print(`continuing without ${shown}`);
 }

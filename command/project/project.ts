@@ -1,5 +1,5 @@
 /** The project folder of a command: its environments, its records in `.state`, and Pulumi with its settings. */
-import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { spawn, spawnSync, type SpawnOptions, type SpawnSyncReturns } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -14,8 +14,10 @@ import * as path from 'node:path';
 import { environmentsAmong } from '../../config/file/environment-file';
 import { PACKAGE } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { ProgramFailure, runProgram } from '../terminal/process';
+import { ProgramFailure, runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
 import { isAgentGone } from './local-ssh';
+import { withoutChecksumWarnings } from './pulumi/messages';
+import { relayErrors } from './pulumi/output';
 import { pulumiHome, pulumiSettings } from './pulumi/settings';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './toolchain';
 
@@ -98,12 +100,13 @@ export class Project {
     const options = { cwd: this.folder, env: this.variables, input, maxBuffer: 2 ** 30 };
     const result = spawnSync('pulumi', args, { ...options, encoding: 'utf8' });
     if (result.error) throw result.error;
-    return result;
+    return { ...result, stderr: withoutChecksumWarnings(result.stderr) };
   }
 
-  /** Runs `pulumi` in this terminal. @returns its exit status */
-  async showPulumi(args: readonly string[]): Promise<number> {
-    return runProgram('pulumi', args, { cwd: this.folder, env: this.variables });
+  /** Runs `pulumi` in this terminal. @param stdout file descriptor for its standard output @returns its exit status */
+  async showPulumi(args: readonly string[], stdout: 1 | 2 = 1): Promise<number> {
+    const options: SpawnOptions = { cwd: this.folder, env: this.variables, stdio: ['inherit', stdout, 'pipe'] };
+    return statusUnlessInterrupted(await supervise(() => relayErrors(spawn('pulumi', args, options))));
   }
 
   /** Makes the next `up` refresh the state first. */

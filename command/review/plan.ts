@@ -2,8 +2,10 @@
 import { isRecord } from '../../core/records';
 import { nameOf, typeOf } from '../../core/state/urn';
 import { SIGNATURE_KEY, type PropertyMap, type PropertyPath } from '../../core/state/values';
-import { type Diff, type PropertyChange } from '../../provider/protocol/resource';
+import { type Diff } from '../../provider/protocol/resource';
 import { decode, type PlainStruct } from '../../provider/protocol/values';
+import { readPreview } from '../project/pulumi/preview';
+import { type StepState } from '../project/pulumi/steps';
 
 export interface PlannedResource {
   /** For example `swarm:index:Node`. */
@@ -43,63 +45,28 @@ export interface Plan {
 
 export const NO_PLAN: Plan = { before: new Map(), after: new Map(), changes: [], warnings: [], errors: [] };
 
-interface State {
-  /** False for components, which only group other resources. */
-  custom: boolean;
-  inputs?: PlainStruct;
-  outputs?: PlainStruct;
-}
-
-interface PlannedStep {
-  op: string;
-  urn: string;
-  oldState?: State;
-  newState?: State;
-  detailedDiff?: Record<PropertyPath, { kind: string }> | null;
-  /** Names of the changed properties, from providers without a detailed diff. */
-  diffReasons?: string[];
-}
-
-interface Preview {
-  steps?: PlannedStep[];
-  diagnostics?: { urn?: string; severity: string; message: string }[];
-}
-
-/** Operations that change nothing. Any other one is a change, also if it is new in Pulumi. */
-const HARMLESS = ['same', 'read', 'refresh'];
-
 /** Parses the output of `pulumi preview --json`, with all steps shown. @throws SyntaxError if it contains no JSON */
 export function readPlan(output: string): Plan {
-  const { steps = [], diagnostics = [] } = JSON.parse(output.slice(Math.max(0, output.indexOf('{')))) as Preview;
+  const { resources, diagnostics } = readPreview(output);
   const messages = (severity: string, urn?: string): string[] => {
     const found = diagnostics.filter((one) => one.severity === severity && (urn === undefined || one.urn === urn));
     return [...new Set(found.map(({ message }) => message.trim()))];
   };
   const before = new Map<string, PlannedResource>();
   const after = new Map<string, PlannedResource>();
-  const changes = new Map<string, ResourceChange>();
-  for (const step of steps) {
-    const { op, urn, oldState, newState } = step;
-    const [old, next] = [oldState, newState].map((state) => (state?.custom ? resourceOf(urn, state) : undefined));
+  const changes: ResourceChange[] = [];
+  for (const { urn, action, diff, ...states } of resources) {
+    const [old, next] = [states.before, states.after].map((state) =>
+      state?.custom ? resourceOf(urn, state) : undefined,
+    );
     if (old) before.set(urn, old);
     if (next) after.set(urn, next);
-    // The old resource of a replacement. One that goes with another replacement, and isn't created again, has no other step.
-    if (op === 'delete-replaced' && changes.get(urn)?.kind === 'replace') continue;
-    // The step of a refresh may look like an update, but only the step after it tells whether anything has to be done.
-    changes.delete(urn);
     const resource = next ?? old;
-    if (!resource || HARMLESS.includes(op)) continue;
-    const kind = !next ? 'delete' : op.includes('replace') ? 'replace' : !old ? 'add' : 'update';
-    const lines = kind === 'update' ? messages('info', urn) : [];
-    changes.set(urn, { kind, resource, before: next && old, diff: diffOf(step), lines });
+    if (!resource || !action) continue;
+    const lines = action === 'update' ? messages('info', urn) : [];
+    changes.push({ kind: action === 'create' ? 'add' : action, resource, before: next && old, diff, lines });
   }
-  return { before, after, changes: [...changes.values()], warnings: messages('warning'), errors: messages('error') };
-}
-
-function diffOf({ detailedDiff, diffReasons = [] }: PlannedStep): Diff['changes'] {
-  if (!detailedDiff) return Object.fromEntries(diffReasons.map((name) => [name, { kind: 'update' }]));
-  const kindOf = (kind: string): PropertyChange['kind'] => kind.replace('-replace', '') as PropertyChange['kind'];
-  return Object.fromEntries(Object.entries(detailedDiff).map(([path, { kind }]) => [path, { kind: kindOf(kind) }]));
+  return { before, after, changes, warnings: messages('warning'), errors: messages('error') };
 }
 
 interface SavedPlan {
@@ -123,9 +90,15 @@ export function readSavedPlan(text: string): Resources {
   return new Map(planned);
 }
 
-function resourceOf(urn: string, { inputs, outputs }: Omit<State, 'custom'>): PlannedResource {
-  const { value, secretPaths } = decode(inputs);
-  return { type: typeOf(urn), name: nameOf(urn), inputs: value, outputs: decode(outputs).value, secretPaths };
+function resourceOf(urn: string, { inputs, outputs }: Partial<StepState>): PlannedResource {
+  const { value, secretPaths } = decode(inputs as PlainStruct | undefined);
+  return {
+    type: typeOf(urn),
+    name: nameOf(urn),
+    inputs: value,
+    outputs: decode(outputs as PlainStruct | undefined).value,
+    secretPaths,
+  };
 }
 
 /** Lists the resources of a type of the provider `swarm`, such as `Node`. */

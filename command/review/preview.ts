@@ -4,6 +4,7 @@ import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { isPackaged, home } from '../../core/command-line';
+import { PREVIEW_OPTIONS } from '../project/pulumi/preview';
 import { ownBackend } from '../project/pulumi/settings';
 import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
 
@@ -25,7 +26,7 @@ export async function preview(
   options: readonly string[] = [],
   env = process.env,
 ): Promise<Plan> {
-  const all = ['--json', '--show-sames', '--show-replacement-steps', ...options];
+  const all = [...PREVIEW_OPTIONS, ...options];
   // A clone runs the command of the revision itself, which make starts in every release.
   const [program, args] = isPackaged()
     ? [process.execPath, [path.join(home, 'command/pulumi-swarm.js'), 'preview', environment, '--', ...all]]

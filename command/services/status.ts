@@ -3,14 +3,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
+import { hasPendingOperations } from '../../core/state/exported';
 import { isSwarmUnreachable } from '../../operations/access/no-manager';
 import { readHealth } from '../../operations/health';
 import { healthText } from '../../operations/health/text';
 import { type Health } from '../../operations/health/verdict';
 import { declaredIn } from '../declared';
+import { neededRecords } from '../deploy/https-summary';
 import { withEnvironment } from '../open';
+import { resourcesOf } from '../project/pulumi/state';
 import { hasJournal } from '../project/state/journal';
-import { hasPendingOperations, resourcesOf } from '../stored';
 import { environmentCommand, type Target, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
@@ -19,6 +21,12 @@ const WATCH_MILLISECONDS = 2000;
 /** A deployment may change what is declared, but reading the state takes a second. */
 const STATE_MILLISECONDS = 20_000;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
+
+interface Status {
+  health: Health;
+  /** Tables that aren't part of the verdict. */
+  tables: string[];
+}
 
 export function addStatus(program: Command): void {
   environmentCommand(
@@ -29,15 +37,15 @@ export function addStatus(program: Command): void {
     .option('--json', 'print the status as JSON')
     .option('--watch', 'refresh every two seconds')
     .action(async (name: string | undefined, { json, watch }: { json?: true; watch?: true }) => {
-      const show = async (environment: string, read: () => Promise<Health>): Promise<boolean> => {
-        const health = await read();
+      const show = async (environment: string, read: () => Promise<Status>): Promise<boolean> => {
+        const { health, tables } = await read();
         if (watch && !json) process.stdout.write(CLEAR_SCREEN);
-        console.log(json ? JSON.stringify(health, undefined, 2) : healthText(environment, health));
+        console.log(json ? JSON.stringify(health, undefined, 2) : healthText(environment, health, tables));
         return health.isHealthy;
       };
       try {
         const [target, signal] = [targetOf(name), interruption()];
-        const showOnce = (read: () => Promise<Health>): Promise<boolean> => show(target.environment, read);
+        const showOnce = (read: () => Promise<Status>): Promise<boolean> => show(target.environment, read);
         if (!watch && !(await withHealth(target, signal, showOnce))) process.exitCode = 1;
         while (watch && !signal.aborted) {
           await withHealth(target, signal, (read) =>
@@ -59,13 +67,14 @@ export function addStatus(program: Command): void {
 function withHealth<T>(
   target: Target,
   signal: AbortSignal,
-  work: (read: () => Promise<Health>) => Promise<T>,
+  work: (read: () => Promise<Status>) => Promise<T>,
 ): Promise<T> {
   const exported = exportForVerdict(target, { withLogins: true });
-  return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, (running) => {
+  return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, async (running) => {
     const declared = declaredIn(running, hasPendingOperations(exported) || hasJournal(target));
+    const tables = await neededRecords(running);
     return work(() =>
-      readHealth(declared, running).catch((error: unknown) => {
+      readHealth(declared, running).then((health) => ({ health, tables }), (error: unknown) => {
         if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
         const fix = `to switch it on: ${commandLine('on', target.environment)}`;
         throw new Error(withFix(`${target.environment} is off on purpose: it was shut down with \`off\``, fix), {

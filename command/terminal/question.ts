@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import { isPackaged } from '../../core/command-line';
 import { withFix } from '../../core/errors';
+import { printError } from './print';
 
 export function yesOption(): Option {
   return new Option('-y, --yes', 'do not ask, even if the environment has confirm: true');
@@ -30,7 +31,7 @@ export async function confirm(
   reason = `${environment} has confirm: true`,
   fixes: [string, ...string[]] = [agreeFix()],
 ): Promise<void> {
-  console.error(`${consequences}\n`);
+  printError(`${consequences}\n`);
   if (!canAsk()) throw new Error(withFix(`${reason}, and there is no terminal to ask on`, ...fixes));
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);
   if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was removed or stopped');
@@ -46,7 +47,7 @@ export async function choose<Choice extends string>(
   choices: readonly Choice[],
   likely?: Choice,
 ): Promise<Choice> {
-  console.error(`\n${question}`);
+  printError(`\n${question}`);
   for (;;) {
     process.stderr.write(`${choices.join(', ')}?${likely === undefined ? '' : ` [${likely}]`} `);
     const answer = (await readLine())?.trim().toLowerCase();

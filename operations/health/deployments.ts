@@ -1,7 +1,7 @@
 /** Finds stacks that don't run what their files say, and whatever else the last deployment has left undone. */
 import { commandLine } from '../../core/command-line';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
-import { nameOf, typeOf } from '../../core/state/urn';
+import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { type DeclaredEnvironment, type DeclaredStack } from './declared';
@@ -74,11 +74,4 @@ function listOf(steps: readonly UndoneStep[]): string {
   const names = [...new Set(steps.map(({ urn }) => describeResource(urn)))];
   const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
   return names.slice(0, MOST_NAMED).join(', ') + more;
-}
-
-/** Returns `stack shop`, `image shop-web` or `port filter node2`. */
-function describeResource(urn: string): string {
-  const kind = typeOf(urn).replace(/.*:/, '');
-  if (kind === 'NodeImage') return `image ${nameOf(urn).replace(/^[^/]*\//, '')}`;
-  return `${kind.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase()} ${nameOf(urn)}`;
 }

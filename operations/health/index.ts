@@ -1,6 +1,6 @@
 /** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
-import { historiesAmong } from '../../core/swarm/releases/history';
+import { historiesAmong, type History } from '../../core/swarm/releases/history';
 import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type SwarmAccess } from '../access/access';
@@ -30,6 +30,8 @@ export interface Deployments {
   /** The services that should be there. */
   services: DeclaredService[];
   releases: ReleaseNotice[];
+  /** By stack. */
+  histories: ReadonlyMap<string, History>;
   unfinished?: UnfinishedDeployment;
 }
 
@@ -50,6 +52,7 @@ export async function readDeployments(declared: DeclaredEnvironment, access: Swa
   return {
     services: declared.stacks.flatMap((stack) => declaredServices(stack, histories.get(stack.name))),
     releases: releaseNotices(declared.stacks, histories, unfinished?.steps),
+    histories,
     unfinished,
   };
 }

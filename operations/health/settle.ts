@@ -4,7 +4,7 @@ import { type CrashVerdict, describeTrial } from '../../core/swarm/services/cras
 import { reasonOf } from '../../core/swarm/services/tasks';
 import { type Observation, pollUntilDone } from '../access/wait';
 import { diagnose, diagnosisLines } from '../services/diagnose';
-import { examine, type HealthAccess, judgeSnapshot, readDeployments } from '.';
+import { type Deployments, examine, type HealthAccess, judgeSnapshot, readDeployments } from '.';
 import { type CertificateHealth } from './certificates';
 import { CrashWatch } from './crash-watch';
 import { type DeclaredEnvironment } from './declared';
@@ -48,7 +48,7 @@ export interface Patience {
   status: (line: string) => void;
 }
 
-export interface Settled {
+export interface Settled extends Pick<Deployments, 'histories'> {
   health: Health;
   /** The problems within the scope. */
   failures: Finding[];
@@ -122,7 +122,7 @@ export async function awaitHealth(
     const health = withCrashes(examined, found);
     const failures = health.findings.filter((finding) => isInScope(finding, scope, (name) => stackOf.has(name)));
     const crashing = new Map(found.map((finding) => [stackOf.get(finding.services?.[0] ?? '') ?? '', finding]));
-    return { done: { health, failures, crashing } };
+    return { done: { health, failures, crashing, histories: deployments.histories } };
   });
 }
 

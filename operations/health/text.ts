@@ -8,8 +8,8 @@ import { portsText } from './ports';
 import { servicesTable } from './service-findings';
 import { type Health } from './verdict';
 
-/** Returns the tables, and below them the findings. */
-export function healthText(environment: string, health: Health): string {
+/** Returns the tables, and below them the findings. @param moreTables default: none */
+export function healthText(environment: string, health: Health, moreTables: readonly string[] = []): string {
   const { isHealthy, managers, nodes, services, ports, reachability, jobs, backups, certificates, findings } = health;
   const sections = [
     `${environment}: ${isHealthy ? 'healthy' : 'unhealthy, see below'}; ${quorumText(managers)}`,
@@ -19,6 +19,7 @@ export function healthText(environment: string, health: Health): string {
     jobs && jobsTable(jobs),
     backups && backupsTable(backups),
     certificates && certificatesTable(certificates),
+    ...moreTables,
     ...findings.filter(({ severity }) => severity !== 'advice').map(findingText),
     findings.flatMap((finding) => (finding.severity === 'advice' ? findingText(finding) : [])).join('\n'),
   ];

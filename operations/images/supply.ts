@@ -1,4 +1,6 @@
 /** Brings images to machines: each is built once for a platform, and only if no machine has it. */
+import { basename } from 'node:path';
+import { repositoryOf } from '../../core/compose/image';
 import { isSamePlatform } from '../../core/docker/platform';
 import { isConnectionFailure, StepError } from '../../core/errors';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
@@ -7,7 +9,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access } from '../access/access';
 import { type DownNodes } from '../access/down-nodes';
-import { type StepContext } from '../context';
+import { type StepContext, asPart } from '../context';
 import { type Failures } from '../failures';
 import { type Build, buildImage, buildStep, limitCache, provideBuildKit } from './build';
 import { type Candidate, defaultBuilder, type Stock } from './plan';
@@ -90,7 +92,9 @@ export class ImageSupply {
       if (original.ssh.machine === name) await built;
       else {
         await Promise.all([built, prepareCopy(original.ssh, ssh, wanted, context)]);
-        await original.copyTo(await this.access.ssh(machine, context), context);
+        await asPart(context, `copy ${imageName(wanted)} to`, name, async () =>
+          original.copyTo(await this.access.ssh(machine, context), context),
+        );
       }
     } finally {
       await pruned;
@@ -145,7 +149,7 @@ export class ImageSupply {
     const turns = this.access.mutexes.get(`builds on ${ssh.machine}`);
     return {
       original: new Original(ssh, wanted.image, wanted.seconds),
-      built: turns.run(context.signal, build),
+      built: turns.run(context.signal, () => asPart(context, `build ${imageName(wanted)} on`, ssh.machine, build)),
       // Only a cancellation fails it, which the build or the copy reports.
       pruned: turns.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),
     };
@@ -210,6 +214,11 @@ export class ImageSupply {
     const fix = 'add it to the machines of Preflight, and run it again without --target';
     throw new StepError({ machine: name, step: 'building', cause: 'the machine is not part of this run', fix });
   }
+}
+
+/** Returns `shop-web` for `localhost:0/shop-web:3f2a90c`. */
+function imageName({ image }: WantedImage): string {
+  return basename(repositoryOf(image));
 }
 
 /** Uses the time of the build. A failure is left to the copy, which asks again. */

@@ -61,7 +61,11 @@ export async function diagnose(service: FailingService, investigation: Investiga
   if (found) return { ...found, log };
   const command = inspectCommand(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
   const unknown =
-    suspect && !isEnded(suspect) && errors.length === 0 ? 'it may still be starting' : 'no further cause is known';
+    suspect && !isEnded(suspect) && errors.length === 0
+      ? 'it may still be starting'
+      : log.length > 0
+        ? 'look for the cause in the log'
+        : 'no further cause is known';
   return { fix: fix ?? fixForErrors(errors) ?? `${unknown}; see: ${command}`, log };
 }
 

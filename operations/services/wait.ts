@@ -26,6 +26,8 @@ export interface ServicesToWaitFor extends ProgressOptions {
   history?: TaskHistory;
   /** The ways to the cause of a crash. Default: only swarm's own errors are known. */
   investigation?: Investigation;
+  /** Gets the state of the services after each read. */
+  onRead?: (convergence: Convergence) => void;
 }
 
 /** Milliseconds between two reads of the tasks, as the Engine API has no events for them. */
@@ -36,7 +38,7 @@ const POLL_INTERVAL_MS = 400;
  * @returns the final state: all services have converged, or some have failed
  */
 export async function waitForServices(
-  { stack, services, touched, history = new TaskHistory(), investigation, ...terms }: ServicesToWaitFor,
+  { stack, services, touched, history = new TaskHistory(), investigation, onRead, ...terms }: ServicesToWaitFor,
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<Convergence> {
@@ -59,7 +61,9 @@ export async function waitForServices(
       return { pending: 'a task has crashed' };
     }
     const tasks = [...own.filter(({ ID }) => before.has(ID)), ...marked];
-    return progress.judge(judgeConvergence(wanted, tasks, view.nodes, { before, touched }), Date.now(), view.tasks);
+    const convergence = judgeConvergence(wanted, tasks, view.nodes, { before, touched });
+    onRead?.(convergence);
+    return progress.judge(convergence, Date.now(), view.tasks);
   });
   if (terms.lasting && !outcome.failed)
     await Promise.all(outcome.services.map((service) => warnOfCrashes(service, investigation, context)));

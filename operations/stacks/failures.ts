@@ -4,7 +4,7 @@ import { formatProblem } from '../../core/compose/yaml/source';
 import { StepError } from '../../core/errors';
 import { type ServiceConvergence } from '../../core/swarm/services/convergence';
 import { type FailedPull } from '../../core/swarm/services/failure-signs';
-import { diagnose, type Investigation } from '../services/diagnose';
+import { diagnose, type Investigation, diagnosisLines } from '../services/diagnose';
 import { nameInStack } from './view';
 
 interface FailedStack {
@@ -22,19 +22,21 @@ export async function explainFailures(
   const explained = await Promise.all(
     failing.map(async (service) => {
       const { name, line, errors, failedPull } = service;
-      const { cause = [], fix, log } = await diagnose(service, investigation);
-      const message = [line, errors, cause, log.length > 0 ? `last log lines: ${log.join(' | ')}` : []]
+      const { cause, fix, log } = await diagnose(service, investigation);
+      const message = [line, errors, cause ?? [], log.length > 0 ? `last log lines: ${log.join(' | ')}` : []]
         .flat()
         .join('; ');
-      if (!root) return { message, fix };
-      const place = placeOf(root.at('services').at(nameInStack(stack, { Name: name })), failedPull);
-      return { message: formatProblem(place.problem(message)), fix };
+      const place = root && placeOf(root.at('services').at(nameInStack(stack, { Name: name })), failedPull);
+      const located = (text: string): string => (place ? formatProblem(place.problem(text)) : text);
+      const reasons = [...errors, ...diagnosisLines({ cause, log })].map((reason) => `  ${reason}`);
+      return { message: located(message), lines: [located(line), ...reasons], fix };
     }),
   );
   return new StepError({
     machine: `stack ${stack}`,
     step: 'waiting for its services',
     cause: explained.map(({ message }) => message).join('; '),
+    report: [`the release of ${stack} has failed`, ...explained.flatMap(({ lines }) => lines)],
     fix: [...new Set(explained.map(({ fix }) => fix))].join('; '),
   });
 }

@@ -14,6 +14,7 @@ import { forgetHalt } from '../services/halt';
 import { waitForServices } from '../services/wait';
 import { explainFailures } from './failures';
 import { watchingJobs } from './jobs';
+import { progressOfWave } from './progress';
 import {
   applyServices,
   assertUnchanged,
@@ -91,8 +92,13 @@ async function deployOrUndo(
     const mayUndo = error instanceof StepError && ['failed', 'time-limit'].includes(error.kind);
     if (!mayUndo || error instanceof ConcurrentChangeError) throw error;
     const failed = error instanceof ServicesFailed ? error.services : [];
+    const label = `roll back ${plan.stack}`;
+    context.report?.({ state: 'running', label });
     const outcome = await undoDeployment(all, found, new Set(failed.map(({ id }) => id)), onManager, context);
-    const parts = { ...error.parts, cause: [error.parts.cause, ...outcome].join('; ') };
+    // The error says what has become of each service.
+    context.report?.({ state: 'abandoned', label });
+    const { cause, report = [`${error.parts.machine}: ${error.parts.step} failed: ${cause}`] } = error.parts;
+    const parts = { ...error.parts, cause: [cause, ...outcome].join('; '), report: [...report, ...outcome] };
     if (failed.length > 0 && failed.every(({ early }) => early)) throw new EarlyTasksError(parts);
     if (failed.length > 0) throw new ServicesFailed({ parts }, failed);
     throw outcome.length > 0 ? new StepError(parts) : error;
@@ -124,11 +130,16 @@ async function deployInOrder(
       await onManager((manager) => applyServices(manager, { ...all, specs }, context));
       for (const spec of specs) if (!all.waiting.has(nameInStack(stack, spec))) services.add(spec.Name);
       const terms = { before, limitSeconds, lasting: index === waves.length - 1 };
+      const report = (state: Convergence, isFinal = false): void => {
+        for (const progress of progressOfWave({ ...all, specs }, state, found.tasks, isFinal))
+          context.report?.(progress);
+      };
       const convergence = await waitForServices(
-        { stack, services, touched: all.previousVersions, history, investigation, ...terms },
+        { stack, services, touched: all.previousVersions, history, investigation, onRead: report, ...terms },
         onManager,
         context,
       );
+      report(convergence, true);
       if (!convergence.failed) return;
       const failing = convergence.services.filter(({ failed }) => failed);
       throw new ServicesFailed(await explainFailures({ stack, root }, failing, investigation), failing);

@@ -9,7 +9,8 @@ const LONGEST_SEND = 5000;
 /** Sends log and status lines to the Pulumi engine. A lost line never fails an operation. */
 export class EngineLog {
   private client: EngineClient | undefined;
-  private readonly underWay = new Set<Promise<void>>();
+  /** The last line of each resource that is still under way. */
+  private readonly underWay = new Map<string, Promise<void>>();
 
   constructor(address: string | undefined) {
     this.connect(address);
@@ -34,7 +35,7 @@ export class EngineLog {
 
   /** Waits until all lines have arrived or are lost: the engine ignores lines for an operation that has ended. */
   async delivered(): Promise<void> {
-    await Promise.all(this.underWay);
+    await Promise.all(this.underWay.values());
   }
 
   close(): void {
@@ -45,13 +46,15 @@ export class EngineLog {
     const request = new LogRequest().setUrn(urn).setSeverity(severity).setMessage(message).setEphemeral(ephemeral);
     const { client } = this;
     if (!client) return;
-    const deadline = Date.now() + LONGEST_SEND;
-    const sent = new Promise<void>((resolve) => {
-      client.log(request, new grpc.Metadata(), { deadline }, () => {
-        resolve();
+    const deliver = (): Promise<void> =>
+      new Promise((resolve) => {
+        client.log(request, new grpc.Metadata(), { deadline: Date.now() + LONGEST_SEND }, () => {
+          resolve();
+        });
       });
-    });
-    this.underWay.add(sent);
-    void sent.then(() => this.underWay.delete(sent));
+    // Lines that are sent at the same time may arrive in any order. A closed client throws.
+    const sent = (this.underWay.get(urn)?.then(deliver) ?? deliver()).catch(() => undefined);
+    this.underWay.set(urn, sent);
+    void sent.then(() => this.underWay.get(urn) === sent && this.underWay.delete(urn));
   }
 }

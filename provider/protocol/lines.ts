@@ -1,11 +1,12 @@
 /** Status lines, messages and warnings of a resource, without the secrets of its inputs. */
+import { encodeProgress, type PartProgress, SCREEN_VARIABLE } from '../../core/progress';
 import { type PropertyMap } from '../../core/state/values';
 import { type EngineLog } from './engine';
 import { maskFor } from './masking';
 import { type AnyResource, type Existing, type OperationContext } from './resource';
 import { type Decoded } from './values';
 
-export interface OperationLines extends Pick<OperationContext, 'status' | 'info' | 'warn'> {
+export interface OperationLines extends Pick<OperationContext, 'status' | 'info' | 'warn' | 'report'> {
   /**
    * Clears the status line and waits until all lines have arrived: a later one would appear after the resource is done.
    */
@@ -21,7 +22,14 @@ export function linesTo(log: EngineLog, urn: string, mask: (text: string) => str
     shown = message;
     log.status(urn, message);
   };
+  const reported = new Map<string, string>();
+  const report = (progress: PartProgress): void => {
+    const line = encodeProgress(progress, mask);
+    if (!hasEnded && line !== reported.get(progress.label)) log.status(urn, line);
+    reported.set(progress.label, line);
+  };
   return {
+    ...(process.env[SCREEN_VARIABLE] && { report }),
     status: (message) => {
       show(mask(message));
     },
@@ -54,9 +62,6 @@ export async function showChanges(
   const before = { value: old?.inputs ?? {}, secretPaths: old?.secretPaths ?? new Set() };
   const mask = maskFor(urn, resource, [before, news]);
   const secretPaths = new Set([...before.secretPaths, ...news.secretPaths]);
-  for (const line of resource.describe(news.value, old, secretPaths)) {
-    log.info(urn, mask(line));
-    // Lines that are sent at the same time may arrive in any order.
-    await log.delivered();
-  }
+  for (const line of resource.describe(news.value, old, secretPaths)) log.info(urn, mask(line));
+  await log.delivered();
 }

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { readlink } from 'node:fs/promises';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
+import { exportArguments, type ExportedState, type StoredResource } from '../../core/state/exported';
 import { type PropertyMap } from '../../core/state/values';
 
 /** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
@@ -11,21 +12,16 @@ const EXPORT_MS = 120_000;
 const ATTEMPTS = 5;
 
 /** A resource in an exported state, whose secrets are encrypted. */
-export interface ExportedResource {
-  type: string;
-  urn?: string;
-  inputs?: PropertyMap;
-  outputs?: PropertyMap;
-}
+export type ExportedResource = StoredResource<PropertyMap>;
 
 /** Needs neither the passphrase nor the lock, which the running command has. */
 export async function exportState(stack: string, signal: AbortSignal): Promise<ExportedResource[]> {
   // The Pulumi that has started this process may not be in PATH.
   const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
   const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';
-  const args = ['stack', 'export', '--non-interactive', '--stack', stack];
+  const args = [...exportArguments(stack), '--non-interactive'];
   const { stdout } = await promisify(execFile)(pulumi, args, { maxBuffer: Infinity, signal });
-  return (JSON.parse(stdout) as { deployment?: { resources?: ExportedResource[] } }).deployment?.resources ?? [];
+  return (JSON.parse(stdout) as ExportedState<PropertyMap>).deployment?.resources ?? [];
 }
 
 /** Repeats a read that fails, within a time limit. */

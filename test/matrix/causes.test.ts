@@ -114,7 +114,7 @@ it('a crash loop fails status and up, also while its task runs, until the task l
   const end = Date.now() + 300_000;
   while (!loop.test(await make('status'))) expect(Date.now()).toBeLessThan(end);
   expect(await make('up')).toMatch(
-    /^failed\n[^]*(failed|crashed) \d times[^]*cannot reach the database[^]*no further cause/,
+    /^failed\n[^]*(failed|crashed) \d times[^]*cannot reach the database[^]*look for the cause in the log/,
   );
   await machines.run(2, 'touch /srv/database');
   declare('loop', { command: ['sh', '-c', script], volumes: ['/srv:/host:ro'] });

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { select } from '../../command/deploy/only/select';
-import type { PreviewStep } from '../../command/deploy/removals';
+import { plannedIn, type Step } from '../../command/project/pulumi/steps';
 import { dockerPlugin } from '../support/docker-plugin/find';
 import { type Environment, succeed } from '../support/environment';
 import { projectRoot } from '../support/plugin';
@@ -103,11 +103,13 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     configure();
     const args = ['preview', '--json', '--show-sames', '--show-replacement-steps', '--stack', environment.name];
     const { steps } = JSON.parse(await pulumi(args, { environment: environment.variables })) as {
-      steps: PreviewStep[];
+      steps: Step[];
     };
-    expect(() => select(['shop'], steps)).toThrow(/sites of blog change too; nothing was changed\n.*add --only blog/);
-    expect(select(['shop', 'blog'], steps).postponed).toEqual(
-      expect.arrayContaining(['Node n2', 'image pages', 'stack old', 'stack wiki']),
+    expect(() => select(['shop'], plannedIn(steps))).toThrow(
+      /sites of blog change too; nothing was changed\n.*add --only blog/,
+    );
+    expect(select(['shop', 'blog'], plannedIn(steps)).postponed).toEqual(
+      expect.arrayContaining(['node n2', 'image pages', 'stack old', 'stack wiki']),
     );
   });
 

@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import { type EngineEvent, type ImportResource } from '@pulumi/pulumi/automation';
 import { parse, stringify } from 'yaml';
 import { upInPasses } from '../../command/deploy/passes';
-import { type PreviewStep } from '../../command/deploy/removals';
+import { PREVIEW_OPTIONS, readPreview } from '../../command/project/pulumi/preview';
 import { messageOf } from '../../core/errors';
 import { cutOff, make, type Interruption } from './make';
 import { emptyOutcome, record, type Outcome } from './outcome';
@@ -117,10 +117,10 @@ export class Environment {
       return { status, failed, isInterrupted: options.interruptWhen !== undefined };
     };
     const preview = (more: readonly string[]) =>
-      pulumi(['preview', '--json', '--show-replacement-steps', ...more, ...this.stack], {
+      pulumi(['preview', ...PREVIEW_OPTIONS, ...more, ...this.stack], {
         environment: this.variables,
       }).then(
-        (text) => (JSON.parse(text) as { steps?: PreviewStep[] }).steps ?? [],
+        (text) => readPreview(text).resources,
         (error: unknown) => void (outcome.text += messageOf(error)),
       );
     await upInPasses({ up, preview, say: (line) => (outcome.text += `\n${line}\n`) }, args);

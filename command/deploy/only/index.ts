@@ -2,10 +2,12 @@
 import { Option } from 'commander';
 import { withFix } from '../../../core/errors';
 import { UsageError } from '../../project/project';
+import { previewRun } from '../../project/pulumi/preview';
+import { type Planned } from '../../project/pulumi/steps';
 import { requireCompleteState } from '../../project/state/journal';
+import { type Screen } from '../../screen/screen';
 import { collect, type Target } from '../../target';
-import { previewSteps } from '../preview-steps';
-import type { PreviewStep } from '../removals';
+import { ProgramFailure } from '../../terminal/process';
 import { notDeployed, select } from './select';
 
 /** More would hide the rest of the output. */
@@ -29,30 +31,30 @@ export function checkOptions({ options }: Target, only: readonly string[] = []):
 
 /**
  * Previews the whole run, and says which changes are left out.
- * @returns options for Pulumi that limit a run to these stacks, and the steps that remain
+ * @returns options for Pulumi that limit a run to these stacks, and the resources that remain
  * @throws Error if the preview fails, or the stacks can't be deployed alone
  */
-export function limitTo(
+export async function limitTo(
   stacks: readonly string[],
   target: Target,
+  screen: Screen,
   { isNew }: { isNew: boolean },
-): { options: string[]; steps: PreviewStep[] } {
+): Promise<{ options: string[]; planned: Planned[] }> {
   if (isNew) throw notDeployed();
   requireCompleteState(target);
-  const say = (message: string): void => {
-    console.error(`environment ${target.environment}: ${message}`);
-  };
-  say(`finding the changes of ${stacks.join(', ')}`);
-  const steps = previewSteps(target, ['preview', '--show-sames']);
-  if (!steps) {
-    const cause = 'the preview failed, so it is unknown what --only has to leave out; nothing was changed';
-    throw new Error(withFix(cause, 'correct the error above, even if it is in another stack'));
+  const planned = await screen.during(`finding the changes of ${stacks.join(', ')}`, () =>
+    previewRun(target, screen.tell),
+  );
+  if (!planned) {
+    screen.printFailure(['nothing was changed: --only needs a preview of all stacks, to leave the others out']);
+    throw new ProgramFailure(1);
   }
-  const { excluded, postponed } = select(stacks, steps);
+  const { excluded, postponed } = select(stacks, planned);
   const more = postponed.length > MOST_NAMED ? ` and ${postponed.length - MOST_NAMED} more` : '';
-  if (postponed.length > 0) say(`left for a run without --only: ${postponed.slice(0, MOST_NAMED).join(', ')}${more}`);
+  if (postponed.length > 0)
+    screen.say(`left for a run without --only: ${postponed.slice(0, MOST_NAMED).join(', ')}${more}`);
   const left = new Set(excluded);
   // A refresh rejects the URN of a resource that is still to be created, but no pattern.
   const options = excluded.flatMap((urn) => ['--exclude', `*${urn}`]);
-  return { options, steps: steps.filter(({ urn }) => !left.has(urn)) };
+  return { options, planned: planned.filter(({ urn }) => !left.has(urn)) };
 }

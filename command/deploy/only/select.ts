@@ -4,10 +4,11 @@
  */
 import { withFix } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
+import { typeOf } from '../../../core/state/urn';
 import { UsageError } from '../../project/project';
-import type { PreviewStep } from '../removals';
+import { isChanged, type Planned } from '../../project/pulumi/steps';
 import { changesPortRules, isProxies, ownersOfPortChanges, ownersOfSiteChanges, SETTINGS } from './shared';
-import { isChanged, labelOf, needsOf, type Planned, plannedIn, stacksOf, valuesOf } from './steps';
+import { labelOf, needsOf, stacksOf, valuesOf } from './parts';
 
 export interface Selection {
   /** URNs of the resources that Pulumi must leave as they are. */
@@ -20,43 +21,42 @@ const WHOLE_RUN = 'run `up` without --only';
 
 /**
  * @param names of the stacks to deploy or remove
- * @param steps of a whole run, with those that change nothing
+ * @param resources of a whole run, with those that change nothing
  * @throws Error if the changes of these stacks can't be made alone; UsageError for an unknown name
  */
-export function select(names: readonly string[], steps: readonly PreviewStep[]): Selection {
-  const resources = plannedIn(steps);
-  const stacks = resources.filter(({ kind }) => kind === 'Stack');
+export function select(names: readonly string[], resources: readonly Planned[]): Selection {
+  const stacks = resources.filter(({ kind }) => kind === 'stack');
   requireKnown(names, stacks);
   requireSameNodes(resources);
   const chosen = [...names, ...(includesProxies(names, stacks) ? [HTTPS_STACK] : [])];
   const parts = resources.filter((resource) => stacksOf(resource).some((name) => chosen.includes(name)));
   for (const part of parts) requireNoHandover(part, chosen);
   // Preflight only looks at the machines, and tells the provider what it needs to know about them.
-  const checks = resources.filter(({ kind }) => kind === 'Preflight');
+  const checks = resources.filter(({ kind }) => kind === 'check');
   const own = new Set([...parts, ...imagesOf(parts, resources), ...filtersFor(chosen, resources, stacks), ...checks]);
   // Components and providers change nothing on a machine.
   const others = resources.filter((resource) => !own.has(resource) && isReal(resource));
   const postponed = others.filter(isChanged);
   const uncreated = postponed.filter(({ before }) => !before);
   for (const resource of own) requireNeeds(resource, uncreated);
-  const deleted = [...own].filter(({ ops }) => ops.some((op) => op.startsWith('delete')));
+  const deleted = [...own].filter(({ action, deletesOld }) => action === 'delete' || deletesOld);
   const excluded = others.filter(
     (other) =>
       isChanged(other) ||
       // The state must not refer to a resource that it lacks.
       uncreated.some(({ urn }) => needsOf(other.after).includes(urn)) ||
       // Its files may change after the preview.
-      (other.kind === 'Stack' && !deleted.some((resource) => isKeptBy(other, resource))),
+      (other.kind === 'stack' && !deleted.some((resource) => isKeptBy(other, resource))),
   );
   const kept = deleted.filter((resource) => excluded.some((other) => isKeptBy(other, resource)));
-  for (const stack of kept.filter(({ kind }) => kind === 'Stack')) refuseRemoval(stack, excluded);
-  const keepsRules = kept.some(({ kind }) => kind === 'PortFilter');
+  for (const stack of kept.filter(({ kind }) => kind === 'stack')) refuseRemoval(stack, excluded);
+  const keepsRules = kept.some(({ kind }) => kind === 'port rules');
   const labels = [...postponed.map(labelOf), ...(keepsRules ? ['removal of old rules for ports'] : [])];
   return { excluded: excluded.map(({ urn }) => urn), postponed: [...new Set(labels)].sort() };
 }
 
-function isReal({ kind, before, after }: Planned): boolean {
-  return Boolean((after ?? before)?.custom) && !kind.startsWith('pulumi:providers:');
+function isReal({ urn, before, after }: Planned): boolean {
+  return Boolean((after ?? before)?.custom) && !typeOf(urn).startsWith('pulumi:providers:');
 }
 
 /** Pulumi deletes nothing that an excluded resource has depended on. */
@@ -74,9 +74,11 @@ function requireKnown(names: readonly string[], stacks: readonly Planned[]): voi
 
 /** A stack stores the managers, and must not be placed on nodes that are about to go, or have none of its images. */
 function requireSameNodes(resources: readonly Planned[]): void {
-  const swarm = resources.filter(({ kind }) => kind === 'Cluster' || kind === 'Node');
-  if (swarm.some(({ kind, before }) => kind === 'Cluster' && !before)) throw notDeployed();
-  const changed = swarm.filter((one) => one.ops.some((op) => op !== 'update') || valuesOf(one, 'role').length > 1);
+  const swarm = resources.filter(({ kind }) => kind === 'swarm' || kind === 'node');
+  if (swarm.some(({ kind, before }) => kind === 'swarm' && !before)) throw notDeployed();
+  const changed = swarm.filter(
+    (one) => (isChanged(one) && one.action !== 'update') || one.deletesOld || valuesOf(one, 'role').length > 1,
+  );
   if (changed.length === 0) return;
   const cause = `the members of the swarm or their roles change (${changed.map(labelOf).join(', ')})`;
   throw refusal(cause, `${WHOLE_RUN}, or take that change out of the file for now`);
@@ -110,7 +112,7 @@ function includesProxies(names: readonly string[], stacks: readonly Planned[]): 
 
 /** Returns the port filters if ports of these stacks change in them. @throws Error if they would change for others too */
 function filtersFor(chosen: readonly string[], resources: readonly Planned[], stacks: readonly Planned[]): Planned[] {
-  const filters = resources.filter(({ kind }) => kind === 'PortFilter');
+  const filters = resources.filter(({ kind }) => kind === 'port rules');
   // A stack records the rules, and `status` would show them as being in force.
   if (changesPortRules(filters))
     throw refusal('the rules for published ports change, which all stacks share', WHOLE_RUN);
@@ -126,14 +128,14 @@ function filtersFor(chosen: readonly string[], resources: readonly Planned[], st
 function imagesOf(parts: readonly Planned[], resources: readonly Planned[]): Planned[] {
   const inputs = JSON.stringify(parts.map(({ after }) => [after?.inputs?.variables, after?.inputs?.overrides]));
   const onNodes = resources.filter(
-    ({ kind, after }) => kind === 'NodeImage' && after && inputs.includes(JSON.stringify(after.inputs?.image)),
+    ({ kind, after }) => kind === 'image' && after && inputs.includes(JSON.stringify(after.inputs?.image)),
   );
   const pushed = new Map(resources.filter(({ urn }) => urn.includes('swarm:images:')).map((one) => [one.urn, one]));
-  const copied = new Map(resources.filter(({ kind }) => kind === 'NodeImage').map((one) => [one.urn, one]));
+  const copied = new Map(resources.filter(({ kind }) => kind === 'image').map((one) => [one.urn, one]));
   const needed = new Set([...onNodes, ...parts]);
   // The loop also visits the resources that it adds.
   for (const { kind, after } of needed)
-    for (const other of needsOf(after).flatMap((urn) => (kind === 'NodeImage' ? copied : pushed).get(urn) ?? []))
+    for (const other of needsOf(after).flatMap((urn) => (kind === 'image' ? copied : pushed).get(urn) ?? []))
       needed.add(other);
   return [...needed];
 }
@@ -141,7 +143,7 @@ function imagesOf(parts: readonly Planned[], resources: readonly Planned[]): Pla
 function requireNeeds(resource: Planned, uncreated: readonly Planned[]): void {
   const missing = uncreated.find(({ urn }) => needsOf(resource.after).includes(urn));
   if (!missing) return;
-  const fix = missing.kind === 'Stack' ? including(stacksOf(missing)) : WHOLE_RUN;
+  const fix = missing.kind === 'stack' ? including(stacksOf(missing)) : WHOLE_RUN;
   throw refusal(`${labelOf(resource)} needs ${labelOf(missing)}, which doesn’t exist yet`, fix);
 }
 

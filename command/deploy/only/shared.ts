@@ -7,8 +7,8 @@ import { type LabelledRoute, routesIn } from '../../../core/https/route-labels';
 import { FILES, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { stackEncoding } from '../../../core/state/stack-encoding';
 import type { PropertyMap } from '../../../core/state/values';
-import type { StepState } from '../removals';
-import { type Planned, stacksOf } from './steps';
+import { type Planned, type StepState } from '../../project/pulumi/steps';
+import { stacksOf } from './parts';
 
 /** Stands for settings of the environment, where a change belongs to no stack. */
 export const SETTINGS = '';
@@ -28,7 +28,7 @@ function proxyComposeOf(state: StepState | undefined): ProxyCompose | undefined 
 }
 
 export function isProxies({ kind, before, after }: Planned): boolean {
-  return kind === 'Stack' && proxyComposeOf(after ?? before) !== undefined;
+  return kind === 'stack' && proxyComposeOf(after ?? before) !== undefined;
 }
 
 /** Lists the stacks whose sites change in the proxies' stack, and {@link SETTINGS}. */
@@ -39,7 +39,7 @@ export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]
   const routes = [...routesOf(before), ...routesOf(after)];
   // Keys and passwords are hidden, and the names of passwords are only numbers.
   const changesSecret = (name: string): boolean =>
-    proxies.paths.some((path) => path === 'secrets' || (/^secrets\b/.test(path) && path.includes(name)));
+    Object.keys(proxies.diff).some((path) => path === 'secrets' || (/^secrets\b/.test(path) && path.includes(name)));
   const hasOtherFiles = ({ name, hasLogin }: LabelledRoute): boolean => {
     const site = { names: [name] } as const;
     const [old, next] = [before, after].map((compose) => compose?.configs[FILES.chain(site)]?.content);

@@ -1,6 +1,7 @@
 /** Warns if the checkout is behind the environment: `up` deploys the local files, and so would undo newer commits. */
 import { messageOf, withFix } from '../../../core/errors';
 import type { NamedEnvironment } from '../../target';
+import { printError } from '../../terminal/print';
 import { deploymentsOf, type Deployment } from '../state/history';
 import { compareCheckout } from './compare';
 
@@ -13,7 +14,7 @@ export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
   const { project, environment } = stack;
   const warnOfUnknown = (cause: string): CheckoutStatus => {
     const problem = [`warning: it is unknown whether this checkout is behind ${environment}`, cause];
-    console.error(withFix(problem, 'if somebody else has deployed since your last pull: git pull'));
+    printError(withFix(problem, 'if somebody else has deployed since your last pull: git pull'));
     return 'unknown';
   };
   let deployments: Deployment[];
@@ -28,7 +29,7 @@ export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
   }));
   const lacking = compared.find(({ result }) => result === 'lacks');
   if (lacking) {
-    console.error(
+    printError(
       withFix(
         `warning: ${environment} runs a commit that this checkout lacks: ${describe(lacking.deployment)}`,
         'git pull; if that does not bring the commit, have it pushed or merged first',

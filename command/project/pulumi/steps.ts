@@ -1,37 +1,79 @@
-/** Shortens Pulumi's output for logs. Without a terminal, it prints a line for each status of each step. */
-import { createInterface } from 'node:readline';
-import { stripVTControlCharacters } from 'node:util';
+/** Pulumi's steps, and the one rule for what counts as a change. Events and previews both consist of such steps. */
+import { type StoredResource } from '../../../core/state/exported';
+import { subjectOf, type Subject } from '../../../core/state/subject';
 
-/** Lines that only show progress. */
-const IN_PROGRESS = [
-  // As in ` +  swarm:index:Engine n1 creating (3s) installing`.
-  /^[ +~=<>-]{3} \S+:\S+ [^(]+ \w+ing( replacement| original)? \(\d[\d.]*s\)/,
-  /^[ +~=<>-]{3} pulumi:pulumi:Stack \S+ running\b/,
-  /^@ \w+ing.*\.$/,
-];
-const PROBLEM = /\b(warning|error): |\*\*\w+ failed\*\*/;
+export type StepState = Omit<StoredResource<Record<string, unknown>>, 'urn'>;
 
-/** A long step shows its status after this time without output. */
-const QUIET_MS = 30_000;
+/** A step as `pulumi preview --json` prints it. */
+export interface Step {
+  op: string;
+  urn: string;
+  oldState?: StepState;
+  newState?: StepState;
+  /** By path of the property. */
+  detailedDiff?: Record<string, { kind?: string }> | null;
+  /** Names of the changed properties, from providers without a detailed diff. */
+  diffReasons?: string[];
+}
 
-/** Prints Pulumi's output with one line for each step, when it ends. Warnings, errors and all other lines stay. */
-export function printSteps(output: NodeJS.ReadableStream): void {
-  let status: string | undefined;
-  const print = (line: string): void => {
-    console.log(line);
-    status = undefined;
-    timer.refresh();
-  };
-  const timer = setInterval(() => {
-    if (status !== undefined) print(status);
-  }, QUIET_MS).unref();
-  createInterface({ input: output })
-    .on('line', (line) => {
-      const plain = stripVTControlCharacters(line);
-      if (!IN_PROGRESS.some((pattern) => pattern.test(plain)) || PROBLEM.test(plain)) print(line);
-      else if (status === undefined || !plain.startsWith('@')) status = line;
-    })
-    .on('close', () => {
-      clearInterval(timer);
-    });
+export type Action = 'create' | 'update' | 'replace' | 'delete';
+
+/** What a run does to one resource. */
+export interface Planned extends Subject {
+  urn: string;
+  /** Undefined if the resource stays as it is. */
+  action?: Action;
+  /** True if the old resource is deleted for a replacement: its own, an earlier one, or that of a resource which it needs. */
+  deletesOld: boolean;
+  /** Undefined if the resource is created. */
+  before?: StepState;
+  /** Undefined if the resource is deleted. */
+  after?: StepState;
+  /** The properties that change, by path. */
+  diff: Record<string, { kind: 'add' | 'update' | 'delete' }>;
+}
+
+/** Returns undefined for a step that changes nothing. An operation that is new in Pulumi counts as an update. */
+export function actionOf({ op }: Pick<Step, 'op'>): Action | undefined {
+  if (/^(same|refresh|read|discard|remove-pending)/.test(op)) return undefined;
+  if (op.startsWith('delete')) return 'delete';
+  if (op.includes('replace')) return 'replace';
+  return op === 'create' || op === 'import' ? 'create' : 'update';
+}
+
+/** True for the step that deletes the old resource of a replacement. */
+export function deletesOld({ op }: Pick<Step, 'op'>): boolean {
+  return op === 'delete-replaced';
+}
+
+/**
+ * Joins the steps of each resource. The last step decides, because Pulumi prints what a refresh has found as an update or a
+ * deletion, before the step that it really takes.
+ * @param steps including those that change nothing
+ */
+export function plannedIn(steps: readonly Step[]): Planned[] {
+  const resources = new Map<string, Planned>();
+  for (const step of steps.filter(({ op }) => op !== 'refresh')) {
+    const { urn, oldState: before, newState: after } = step;
+    const earlier = resources.get(urn);
+    const own = { ...subjectOf(urn), urn, action: actionOf(step), before, after, diff: diffOf(step) };
+    resources.set(
+      urn,
+      deletesOld(step)
+        ? { ...own, ...earlier, action: earlier?.action ?? 'delete', deletesOld: true }
+        : { ...own, deletesOld: earlier?.deletesOld ?? false },
+    );
+  }
+  return [...resources.values()];
+}
+
+export function isChanged({ action }: Planned): boolean {
+  return action !== undefined;
+}
+
+function diffOf({ detailedDiff, diffReasons = [] }: Step): Planned['diff'] {
+  const kinds = detailedDiff
+    ? Object.entries(detailedDiff).map(([path, { kind = 'update' }]) => [path, { kind: kind.replace('-replace', '') }])
+    : diffReasons.map((name) => [name, { kind: 'update' }]);
+  return Object.fromEntries(kinds) as Planned['diff'];
 }

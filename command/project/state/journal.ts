@@ -8,6 +8,7 @@ import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { CONTINUED } from '../../../core/failure-notes';
 import type { Target } from '../../target';
+import { printError } from '../../terminal/print';
 import { wasKilled, type Exit } from '../../terminal/process';
 import { readEnvironment, removablePartsIn, type CommandSettings } from '../environment-file';
 
@@ -48,7 +49,7 @@ export async function upWithJournal(
     // A refresh only asks the managers in the state. If the killed run has replaced them, it would take the swarm for gone.
     const { status, isInterrupted } = await run([...options, '--refresh=false']);
     if (isInterrupted || wasKilled(status)) return status === 0 ? 130 : status;
-    console.error(`environment ${environment}: checking all machines for other changes of that run`);
+    printError(`environment ${environment}: checking all machines for other changes of that run`);
   }
   const { status } = await run(options);
   // Only a successful run of all resources has found everything that a killed one did.
@@ -74,7 +75,7 @@ function beginJournal(target: Target): void {
         ),
       );
     }
-    console.error(`environment ${environment}: continuing a run that was killed before it wrote the state`);
+    printError(`environment ${environment}: continuing a run that was killed before it wrote the state`);
   }
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, `${parts.join('\n')}\n`, { flush: true });

@@ -5,11 +5,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { withValue } from '../../../config/file/edit';
 import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { resourcesIn, type StoredResource } from '../../stored';
+import { resourcesIn, type StoredResource, type ExportedState } from '../../../core/state/exported';
 import { type NamedEnvironment } from '../../target';
 import { editFile } from '../edit-file';
 import { UsageError, type Project } from '../project';
 import { ownBackend } from '../pulumi/settings';
+import { exportState, importState } from '../pulumi/state';
 import { requireUnclaimed } from './exclusive';
 import { requireCompleteState } from './journal';
 import { ownStateFile, requirePassphrase, requireState, stackExists } from './presence';
@@ -25,9 +26,9 @@ export async function moveStates(project: Project, backend: string): Promise<voi
   process.env.PULUMI_BACKEND_URL = ownBackend(project.folder);
   // After the switch, nothing would show that an environment has a state in another checkout.
   for (const stack of unmoved) requireState(stack);
-  const states = here.map(exportState);
+  const states = here.map(readForMove);
   process.env.PULUMI_BACKEND_URL = backend;
-  for (const state of states) await importState(state);
+  for (const state of states) await writeToBackend(state);
   editFile(path.join(project.folder, 'Pulumi.yaml'), (text) => withValue(text, ['backend', 'url'], backend));
   if (here.length === 0) return;
   const former = project.statePath('before-move');
@@ -37,15 +38,15 @@ export async function moveStates(project: Project, backend: string): Promise<voi
   console.log('.state/before-move has the former state, which is no longer used.');
 }
 
-interface ExportedState {
+interface MovedState {
   stack: NamedEnvironment;
-  /** For `pulumi stack import`. Secrets stay encrypted, with the same passphrase. */
-  text: string;
+  /** Secrets stay encrypted, with the same passphrase. */
+  state: ExportedState;
   resources: StoredResource[];
 }
 
-function exportState(stack: NamedEnvironment): ExportedState {
-  const { project, environment } = stack;
+function readForMove(stack: NamedEnvironment): MovedState {
+  const { environment } = stack;
   const target = { ...stack, options: [] };
   requireUnclaimed(target);
   requireCompleteState(target);
@@ -60,11 +61,11 @@ function exportState(stack: NamedEnvironment): ExportedState {
       ),
     );
   }
-  return { stack, text: project.pulumi(['stack', 'export', '--stack', environment]), resources };
+  return { stack, state: exportState(stack), resources };
 }
 
-async function importState({ stack, text, resources }: ExportedState): Promise<void> {
-  const { project, environment } = stack;
+async function writeToBackend({ stack, state, resources }: MovedState): Promise<void> {
+  const { environment } = stack;
   requirePassphrase(stack);
   if (!stackExists(stack)) await initStack(stack);
   const present = storedResources(stack);
@@ -77,7 +78,7 @@ async function importState({ stack, text, resources }: ExportedState): Promise<v
       ),
     );
   }
-  project.pulumi(['stack', 'import', '--stack', environment], text);
+  importState(stack, state);
   if (!isDeepStrictEqual(storedResources(stack), resources)) {
     throw new Error(`the backend has not stored the whole state of ${environment}`);
   }
@@ -85,7 +86,7 @@ async function importState({ stack, text, resources }: ExportedState): Promise<v
 }
 
 /** Returns the resources with their secrets, whose encrypted texts differ in each copy. */
-function storedResources({ project, environment }: NamedEnvironment): StoredResource[] {
-  const exported = project.pulumi(['stack', 'export', '--show-secrets', '--stack', environment]);
+function storedResources(stack: NamedEnvironment): StoredResource[] {
+  const exported = exportState(stack, { withSecrets: true });
   return resourcesIn(exported).map(({ urn, type, id, inputs, outputs }) => ({ urn, type, id, inputs, outputs }));
 }

@@ -3,28 +3,17 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { hostname } from 'node:os';
 import * as path from 'node:path';
 import { readBegunStacks } from '../../../core/begun-stacks';
+import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
+import { type StoredResource } from '../../../core/state/exported';
 import type { Target } from '../../target';
+import { printError } from '../../terminal/print';
 import { describeProcess } from '../../terminal/process';
 import { removeRecord } from '../project';
 import { backendOf } from '../pulumi/settings';
+import { importState, tryExportState } from '../pulumi/state';
+import { describeLock, type Lock, readLocks } from './lock';
 import { removeEmptyAttributes, stateFiles } from './presence';
-
-interface Lock {
-  pid: number;
-  hostname: string;
-}
-
-interface ExportedResource {
-  urn: string;
-  type: string;
-  inputs?: Record<string, unknown>;
-}
-
-interface ExportedDeployment {
-  resources?: ExportedResource[];
-  pending_operations?: { resource: ExportedResource }[];
-}
 
 /** Removes the locks of this computer's dead processes, and interrupted creates. @throws Error if Pulumi still runs */
 export function recover(target: Target): void {
@@ -58,18 +47,16 @@ export function recordProcess(target: Target, pid: number | undefined): () => vo
 
 /** Only removes the locks of recorded processes: computers that share a bucket may have the same host name. */
 function recoverInBucket(target: Target): void {
-  const { project, environment } = target;
+  const { environment } = target;
   const pids = namesIn(recordsOf(target)).map(Number);
   if (pids.length === 0) return;
-  requireEnded(environment, pids);
-  // Pulumi has no command that lists locks. This one names them in its error; without any, it refuses the name.
-  const { stderr } = project.tryPulumi(['stack', 'rename', environment, '--stack', environment]);
-  const locks = [...stderr.matchAll(/created by .*@(.*) \(pid (\d+)\)/g)].map(([, host = '', pid]) => ({
-    hostname: host,
-    pid: Number(pid),
-  }));
+  requireEnded(
+    environment,
+    pids.map((pid) => ({ pid, hostname: hostname() })),
+  );
+  const locks = readLocks(target);
   // The records stay for the next run if the bucket hasn't answered.
-  if (locks.length === 0 && !/already exists|no stack named/.test(stderr)) return;
+  if (!locks) return;
   if (!locks.every(({ pid }) => pids.includes(pid)) || !removeStaleLocks(target, locks)) return;
   clearPendingCreates(target);
   for (const pid of pids) removeRecord(path.join(recordsOf(target), String(pid)));
@@ -77,31 +64,42 @@ function recoverInBucket(target: Target): void {
 
 /** @returns false if another computer has a lock; all stay then, as `pulumi cancel` can't remove single ones */
 function removeStaleLocks({ project, environment }: Target, locks: readonly Lock[]): boolean {
-  const pids = locks.filter((lock) => lock.hostname === hostname()).map(({ pid }) => pid);
-  requireEnded(environment, pids);
+  const own = locks.filter((lock) => lock.hostname === hostname());
+  const pids = own.map(({ pid }) => pid);
+  requireEnded(environment, own);
   if (pids.length < locks.length) return false;
   if (pids.length === 0) return true;
-  console.error(
+  printError(
     `removing the lock on environment ${environment} that was left by a killed pulumi (process ${pids.join(' ')})`,
   );
   if (project.tryPulumi(['cancel', '--yes', '--stack', environment]).status === 0) return true;
   throw new Error(
-    withFix(`the lock on environment ${environment} could not be removed`, `run: pulumi cancel --stack ${environment}`),
+    withFix(
+      `the lock on environment ${environment} could not be removed`,
+      `run: ${subcommandLine('state unlock', environment)}`,
+    ),
   );
 }
 
-function requireEnded(environment: string, pids: readonly number[]): void {
+/** @param locks of this computer @throws Error if the Pulumi of a lock still runs */
+export function requireEnded(environment: string, locks: readonly Lock[]): void {
   // A killed process keeps its name until init has reaped it, but has no arguments any more.
-  const running = pids.find(
-    (pid) => describeProcess(pid, 'comm').includes('pulumi') && describeProcess(pid, 'cmdline').some(Boolean),
+  const running = locks.find(
+    ({ pid }) => describeProcess(pid, 'comm').includes('pulumi') && describeProcess(pid, 'cmdline').some(Boolean),
   );
-  if (running !== undefined) throw busyError(environment, 'pulumi', running);
+  if (running)
+    throw busyError(
+      environment,
+      'pulumi',
+      running.pid,
+      running.timestamp ? [`locked by ${describeLock(running)}`] : [],
+    );
 }
 
-export function busyError(environment: string, program: string, pid: number): Error {
+export function busyError(environment: string, program: string, pid: number, details: readonly string[] = []): Error {
   return new Error(
     withFix(
-      `environment ${environment} is being changed by another ${program} (process ${pid})`,
+      [`environment ${environment} is being changed by another ${program} (process ${pid})`, ...details],
       `wait until it is done, or stop it: kill -INT ${pid}`,
     ),
   );
@@ -111,27 +109,30 @@ export function busyError(environment: string, program: string, pid: number): Er
  * Pulumi asks the user to check every interrupted create operation. For the types below this isn't needed, because creating
  * them again adopts what exists. Other types are left to the user.
  */
-function clearPendingCreates({ project, environment }: Target): void {
-  const { status, stdout } = project.tryPulumi(['stack', 'export', '--stack', environment]);
-  if (status !== 0) return;
-  const state = JSON.parse(stdout) as { deployment?: ExportedDeployment };
+export function clearPendingCreates(target: Target): void {
+  const { project, environment } = target;
+  const state = tryExportState(target);
+  if (!state) return;
   const { resources = [], pending_operations: pending = [] } = state.deployment ?? {};
   if (pending.length === 0 || !pending.every(({ resource }) => /^(swarm|command):/.test(resource.type))) return;
-  console.error(`environment ${environment}: clearing interrupted create operations; they will be repeated`);
+  printError(`environment ${environment}: clearing interrupted create operations; they will be repeated`);
   const begun = readBegunStacks(project.statePath('open', environment));
   for (const { resource } of pending) {
     const isUnrecorded = begun.includes(resource.urn) && !resources.some(({ urn }) => urn === resource.urn);
-    if (isUnrecorded && typeof resource.inputs?.name === 'string') resources.push(asFailedStack(resource));
+    if (isUnrecorded) resources.push(...asFailedStack(resource));
   }
-  // An import drops pending operations.
-  if (project.tryPulumi(['stack', 'import', '--stack', environment], JSON.stringify(state)).status === 0) return;
-  console.error('they could not be cleared; Pulumi will only print a warning');
+  try {
+    importState(target, state);
+  } catch {
+    printError('the interrupted operations could not be cleared; Pulumi will only print a warning');
+  }
 }
 
 /** Returns a stack as the state has it after a failed first deployment: the next run deploys it again, or removes it. */
-function asFailedStack(resource: ExportedResource): ExportedResource & { id: unknown; outputs: object } {
-  const { name, clusterId, file } = resource.inputs ?? {};
-  return { ...resource, id: name, outputs: { name, clusterId, file, services: {}, deployed: {} } };
+function asFailedStack(resource: StoredResource): StoredResource[] {
+  const { name, clusterId, file }: Record<string, unknown> = { ...resource.inputs };
+  if (typeof name !== 'string') return [];
+  return [{ ...resource, id: name, outputs: { name, clusterId, file, services: {}, deployed: {} } }];
 }
 
 /** A lock that can't be read, such as one that is just being removed, counts as that of another computer. */

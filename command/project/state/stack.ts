@@ -3,11 +3,13 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync,
 import * as path from 'node:path';
 import { parseEnvironmentFile } from '../../../config/file/environment-file';
 import { type NamedEnvironment } from '../../target';
-import { ProgramFailure, runProgram } from '../../terminal/process';
+import { print } from '../../terminal/print';
+import { ProgramFailure } from '../../terminal/process';
 import { editFile } from '../edit-file';
 import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
 import { type Project, removeRecord } from '../project';
 import { backendOf, createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
+import { exportState, importState } from '../pulumi/state';
 import { isPulumiCloud } from './backend-url';
 import { missingPassphrase, requireState, stackExists } from './presence';
 import { hasEncryptedValues, needsKeyOfState, usesPassphrase, withEncryptionOf, withoutSalt } from './salt';
@@ -44,10 +46,13 @@ export async function initStack(stack: NamedEnvironment): Promise<void> {
     createPassphrase(project.folder);
   }
   copyProject(project, file, copy);
-  // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
   const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...encryptionOptions(stack)];
-  const status = await runProgram('pulumi', args, { env: project.variables, stdio: [0, 2, 2] });
-  if (status !== 0) throw new ProgramFailure(status);
+  if (hasPassphrase(project.folder)) project.pulumi(args);
+  else {
+    // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
+    const status = await project.showPulumi(args, 2);
+    if (status !== 0) throw new ProgramFailure(status);
+  }
   takeSalt(stack);
 }
 
@@ -107,21 +112,20 @@ export function removeState(stack: NamedEnvironment, { force }: { force: boolean
     const reason = holdsKey
       ? `has the key for the encrypted values in Pulumi.${environment}.yaml`
       : 'is for the next up';
-    console.log(`The empty Pulumi stack ${environment} stays: it ${reason}.`);
+    print(`The empty Pulumi stack ${environment} stays: it ${reason}.`);
   } else {
     const args = ['stack', 'rm', environment, '--yes', '--preserve-config', ...(force ? ['--force'] : [])];
-    process.stdout.write(project.pulumi(args));
+    project.pulumi(args);
   }
   forgetState(stack);
   if (hasOwnBackend(project.folder) && existsSync(project.statePath('passphrase'))) {
-    console.log('The passphrase stays in .state/passphrase: encrypted values or other environments need it.');
+    print('The passphrase stays in .state/passphrase: encrypted values or other environments need it.');
   }
 }
 
-function emptyState({ project, environment }: NamedEnvironment): void {
-  const state = JSON.parse(project.pulumi(['stack', 'export', '--stack', environment])) as { deployment?: object };
-  const deployment = { ...state.deployment, resources: [], pending_operations: [] };
-  project.pulumi(['stack', 'import', '--stack', environment], JSON.stringify({ ...state, deployment }));
+function emptyState(stack: NamedEnvironment): void {
+  const state = exportState(stack);
+  importState(stack, { ...state, deployment: { ...state.deployment, resources: [], pending_operations: [] } });
 }
 
 /**
@@ -130,7 +134,7 @@ function emptyState({ project, environment }: NamedEnvironment): void {
  */
 export function forgetState({ project, environment }: NamedEnvironment): void {
   project.noteFinished(environment);
-  removeRecord(project.statePath('advice', environment));
+  for (const folder of ['advice', 'notes']) removeRecord(project.statePath(folder, environment));
   editFile(environmentFile(project, environment), withoutSalt);
   if (!hasOwnBackend(project.folder)) return;
   const stacks = project.statePath('.pulumi/stacks');

@@ -11,9 +11,12 @@ import { moveStates } from './move';
 import { findStack, requirePassphrase } from './presence';
 import { needsKeyOfState } from './salt';
 import { initStack } from './stack';
+import { unlock } from './unlock';
 
 export function addState(program: Command): void {
-  const state = program.command('state').description('share the state with a team, or begin again after its loss');
+  const state = program
+    .command('state')
+    .description('share the state with a team, unlock it, or begin again after its loss');
   state
     .command('move')
     .description('move the states of all environments from the folder .state to a shared backend')
@@ -24,6 +27,9 @@ export function addState(program: Command): void {
       await moveStates(project, backend);
       console.log(`Pulumi.yaml names the backend: commit it.\n${backendNeeds(backend, hasPassphrase(project.folder))}`);
     });
+  environmentCommand(state, 'unlock', 'remove the lock of a run that has died on another computer')
+    .option('-y, --yes', 'do not ask')
+    .action((name: string | undefined, options: { yes?: true }) => unlock(targetOf(name), options));
   environmentCommand(state, 'new', 'begin an empty state in place of a lost one').action(
     async (name: string | undefined) => {
       const target = targetOf(name);

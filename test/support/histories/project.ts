@@ -7,6 +7,7 @@ import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { Installation, type Result } from '../installation';
 import { killWithDescendants } from '../processes';
+import { OnScreen } from '../screen';
 import { keeperVariables, SECRETS_PROVIDER } from '../secrets-keeper';
 import { type Files, isBuilt, isJob, required, type Service, servicesOf, SITE, type Stack } from './files';
 import { REGISTRY, REPOSITORIES, type World } from './world';
@@ -86,6 +87,11 @@ export class Project {
     cancel?.();
     if (status === null && killAt === undefined) throw new Error(`${args.join(' ')} hangs:\n${text}`);
     return { status: status ?? 1, stdout, text, wasKilled: status === null };
+  }
+
+  async onScreen(args: readonly string[], variables: Record<string, string> = {}): Promise<OnScreen> {
+    const env = { ...this.installation.variables, ...(await keeperVariables()), NO_COLOR: '', ...variables };
+    return new OnScreen(['node_modules/.bin/pulumi-swarm', ...args], { cwd: this.folder, env });
   }
 
   remove(): void {

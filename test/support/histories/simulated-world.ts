@@ -25,6 +25,8 @@ import {
 } from './world';
 
 const ADDRESSES = { stranger: '192.0.2.1', friend: '192.0.2.2' };
+/** Only the logs of failed tasks are read. */
+const LOG = 'reading the settings\nfatal: the settings are not valid\n';
 const TICK_MS = 50;
 /** A swarm with a crash loop never comes to rest. */
 const TICKS = { atRest: 6, most: 80 };
@@ -65,7 +67,7 @@ export class SimulatedWorld implements World {
     // Several histories run at the same time, with the same ports.
     const network = `127.${randomInt(16, 64)}.${randomInt(256)}`;
     this.lan.hostOf = (address) => address.replace(/.*(?=\.)/, network);
-    this.simulation.programs = { restartDelay: 200, start: (task, { machine }) => this.start(task, machine) };
+    this.simulation.programs = { log: LOG, restartDelay: 200, start: (task, { machine }) => this.start(task, machine) };
     this.publish('swarm/caddy:1', 'caddy');
   }
 

@@ -61,7 +61,7 @@ async function serve(
       headers,
     });
     await simulation.faults.after(machine, route);
-    response.end(answer === undefined ? '' : JSON.stringify(answer));
+    response.end(answer === undefined || Buffer.isBuffer(answer) ? answer : JSON.stringify(answer));
   } catch (error) {
     const { status, message } = error instanceof Refusal ? error : { status: 500, message: String(error) };
     response.writeHead(status).end(JSON.stringify({ message }));

@@ -24,6 +24,8 @@ export interface Programs {
   restartDelay: number;
   /** Returns why the node rejects a task, or how its process ends. */
   start: (task: Task, member: Member) => { refusal?: string; ending?: Ending };
+  /** What each task has printed. Default: nothing. */
+  log?: string;
 }
 
 export class Workload {

@@ -1,7 +1,7 @@
 /** When `up` with `confirm` does without a preview. */
 import { keepsEverything } from '../../../command/deploy/keeps-everything';
 import { PROGRAMS } from '../../../command/project/pulumi/program';
-import type { StoredResource } from '../../../command/stored';
+import { type StoredResource } from '../../../core/state/exported';
 import { Clone } from '../../support/clone';
 
 function stored(parent: string, kind: string, name: string, outputs: object = {}): StoredResource {

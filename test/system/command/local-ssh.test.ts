@@ -1,4 +1,4 @@
-import { withoutAliases } from '../../../command/deploy/summary';
+import { withoutAliases } from '../../../command/deploy/endpoints';
 import { withSshConfig } from '../../support/ssh-config';
 
 describe('the URLs of a summary', () => {

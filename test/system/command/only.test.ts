@@ -1,7 +1,7 @@
 /** What `--only` leaves out of a run, and what it refuses. test/provider/only.test.ts runs it with Pulumi. */
 import * as fc from 'fast-check';
 import { select } from '../../../command/deploy/only/select';
-import type { PreviewStep, StepState } from '../../../command/deploy/removals';
+import { type StepState, plannedIn, type Step } from '../../../command/project/pulumi/steps';
 import { proxyCompose } from '../../../core/https/compose';
 import type { Proxies, Site } from '../../../core/https/sites';
 import { nameOf } from '../../../core/state/urn';
@@ -10,7 +10,7 @@ import { Clone } from '../../support/clone';
 type Inputs = Record<string, unknown>;
 
 /** Returns the step between two sets of inputs. @param type a kind of the provider `swarm`, or the types of a URN */
-function step(type: string, name: string, before?: Inputs, after?: Inputs, more: Partial<StepState> = {}): PreviewStep {
+function step(type: string, name: string, before?: Inputs, after?: Inputs, more: Partial<StepState> = {}): Step {
   const types = type.includes(':') ? type : `swarm:index:${type}`;
   const state = (inputs?: Inputs) => inputs && { type: types, custom: true, inputs: { name, ...inputs }, ...more };
   const isSame = JSON.stringify(before) === JSON.stringify(after);
@@ -28,8 +28,8 @@ const SWARM = [step('Cluster', 'home', {}, {}), step('Node', 'n1', { role: 'mana
 const SHOP = step('Stack', 'shop', runs('app:1'), runs('app:2'));
 const BLOG = step('Stack', 'blog', runs('app:1'), runs('app:2'));
 
-const excluded = (names: string[], ...steps: PreviewStep[]): string[] =>
-  select(names, [...SWARM, ...steps]).excluded.map(nameOf);
+const excluded = (names: string[], ...steps: Step[]): string[] =>
+  select(names, plannedIn([...SWARM, ...steps])).excluded.map(nameOf);
 
 it('lists the stacks of the file and of the state for an unknown name', () => {
   expect(() => excluded(['shpo'], SHOP, step('Stack', 'old', runs('old:1')))).toThrow(
@@ -49,9 +49,8 @@ it('leaves out every other stack with its parts, and no part of those that are n
       ];
     });
     const names = stacks.flatMap(([, , isNamed], index) => (isNamed || index === 0 ? `s${index}` : []));
-    const left = select(names, [...SWARM, ...steps]).excluded;
-    const isOut = ({ op, urn }: PreviewStep) =>
-      !names.includes(nameOf(urn)) && (op !== 'same' || urn.includes(':Stack:'));
+    const left = select(names, plannedIn([...SWARM, ...steps])).excluded;
+    const isOut = ({ op, urn }: Step) => !names.includes(nameOf(urn)) && (op !== 'same' || urn.includes(':Stack:'));
     expect(left).toEqual(steps.filter(isOut).map(({ urn }) => urn));
   });
   fc.assert(property, { seed: 1, numRuns: 200 });
@@ -73,20 +72,19 @@ it('takes a pushed image along, with the check of its builder', () => {
 it('leaves out changes of nodes, and refuses if nodes join, leave or change their role', () => {
   const [worker, manager] = [{ role: 'worker' }, { role: 'manager' }];
   const changes = [step('Node', 'n2', worker, { ...worker, labels: 1 }), step('Engine', 'n2', {}, { version: '29' })];
-  expect(select(['shop'], [...SWARM, SHOP, ...changes]).postponed).toEqual(['Engine n2', 'Node n2']);
+  expect(select(['shop'], plannedIn([...SWARM, SHOP, ...changes])).postponed).toEqual(['Docker on n2', 'node n2']);
   for (const node of [
     step('Node', 'n2', undefined, worker),
     step('Node', 'n2', worker),
     step('Node', 'n2', worker, manager),
   ])
     expect(() => excluded(['shop'], SHOP, node)).toThrow('the members of the swarm or their roles change (Node n2)');
-  expect(() => select(['shop'], [step('Cluster', 'home', undefined, {}), SHOP])).toThrow('has no swarm yet');
+  expect(() => select(['shop'], plannedIn([step('Cluster', 'home', undefined, {}), SHOP]))).toThrow('has no swarm yet');
 });
 
 it('asks for the other stack if it is needed and new, still needs a removed one, or hands a port over', () => {
   const db = step('Stack', 'db', undefined, runs('db:1'));
-  const needing = (other: PreviewStep) =>
-    step('Stack', 'shop', runs('a:1'), runs('a:2'), { dependencies: [other.urn] });
+  const needing = (other: Step) => step('Stack', 'shop', runs('a:1'), runs('a:2'), { dependencies: [other.urn] });
   expect(() => excluded(['shop'], db, needing(db))).toThrow(/needs stack db, which doesn’t exist yet.*\n.*--only db/);
   const old = step('Stack', 'old', runs('old:1'));
   expect(() => excluded(['old'], old, needing(old))).toThrow(/stack shop still needs stack old.*\n.*--only shop/);

@@ -1,28 +1,30 @@
 /** On which nodes `make run` runs a command, and how it shows what they say. */
 import { selectNodes } from '../../../command/nodes/run-on';
-import { nodesAmong, ofOneSwarm, resourcesIn } from '../../../command/stored';
+import { nodesAmong, ofOneSwarm } from '../../../command/stored';
 import { prefixLines } from '../../../command/terminal/node-lines';
+import { resourcesIn } from '../../../core/state/exported';
 
-const secret = (value: unknown): object => ({
+const secret = (value: unknown) => ({
   '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270',
   plaintext: JSON.stringify(value),
 });
-const node = (name: string, role: string, more = {}): object => ({
+const node = (name: string, role: string, more = {}) => ({
+  urn: '',
   type: 'swarm:index:Node',
   inputs: { name, role, connection: { host: name, privateKey: secret('the key'), proxy: secret({ host: 'door' }) } },
   ...more,
 });
-const exported = JSON.stringify({
+const exported = {
   deployment: {
     resources: [
-      { type: 'pulumi:pulumi:Stack' },
+      { urn: '', type: 'pulumi:pulumi:Stack' },
       node('node10', 'worker'),
       node('node2', 'worker'),
       node('node2', 'worker', { delete: true }),
       node('node1', 'manager'),
     ],
   },
-});
+};
 
 describe('the nodes of an environment', () => {
   const targets = nodesAmong(resourcesIn(exported));
@@ -34,22 +36,21 @@ describe('the nodes of an environment', () => {
       role: 'manager',
       connection: { host: 'node1', privateKey: 'the key', proxy: { host: 'door' } },
     });
-    expect(nodesAmong(resourcesIn('{"version":3}'))).toEqual([]);
+    expect(nodesAmong(resourcesIn({}))).toEqual([]);
   });
 
   it('have the login that they share, where they have none of their own', () => {
     const own = node('node1', 'manager');
     const without = {
+      urn: '',
       type: 'swarm:index:Node',
       provider: 'urn::id',
       inputs: { name: 'node2', role: 'worker', connection: { host: 'node2' } },
     };
     const login = { privateKey: secret('the shared key') };
-    const provider = { type: 'pulumi:providers:swarm', urn: 'urn', id: 'id', inputs: { login } };
+    const provider = { urn: '', type: 'pulumi:providers:swarm', urn: 'urn', id: 'id', inputs: { login } };
     const other = { ...provider, id: 'other', inputs: { login: { privateKey: 'of another environment' } } };
-    const connections = nodesAmong(
-      resourcesIn(JSON.stringify({ deployment: { resources: [provider, other, own, without] } })),
-    );
+    const connections = nodesAmong(resourcesIn({ deployment: { resources: [provider, other, own, without] } }));
     expect(connections.map(({ connection }) => connection.privateKey)).toEqual(['the key', 'the shared key']);
   });
 
@@ -67,8 +68,8 @@ describe('the nodes of an environment', () => {
   it('are reached as their connections say in the short form of the state', () => {
     const key = 'A'.repeat(43);
     const inputs = { name: 'node1', role: 'worker', connection: `odroid@192.0.2.1:2222 ${key}` };
-    const state = { deployment: { resources: [{ type: 'swarm:index:Node', inputs }] } };
-    const [found] = nodesAmong(resourcesIn(JSON.stringify(state)));
+    const state = { deployment: { resources: [{ urn: '', type: 'swarm:index:Node', inputs }] } };
+    const [found] = nodesAmong(resourcesIn(state));
     const hostKey = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${key}`;
     expect(found?.connection).toEqual({ host: '192.0.2.1', port: 2222, user: 'odroid', hostKey });
   });

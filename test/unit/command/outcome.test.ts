@@ -1,5 +1,5 @@
 import { taskTable } from '../../../command/services/tasks';
-import { outputsIn } from '../../../command/stored';
+import { outputsIn } from '../../../core/state/exported';
 import { SIGNATURE_KEY } from '../../../core/state/values';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
@@ -7,7 +7,7 @@ const nodes = [aNode({ name: 'n1' }), aNode({ name: 'n2', state: 'down' })];
 
 it('the outputs for the summary contain no secrets', () => {
   const outputs = { nodes: [{ labels: { [SIGNATURE_KEY]: '', plaintext: '"hidden"' } }] };
-  const exported = JSON.stringify({ deployment: { resources: [{ type: 'pulumi:pulumi:Stack', outputs }] } });
+  const exported = { deployment: { resources: [{ urn: '', type: 'pulumi:pulumi:Stack', outputs }] } };
   expect(outputsIn(exported)).toEqual({ nodes: [{ labels: '[secret]' }] });
 });
 

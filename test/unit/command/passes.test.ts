@@ -1,4 +1,5 @@
 import { type Pass, upInPasses } from '../../../command/deploy/passes';
+import { plannedIn } from '../../../command/project/pulumi/steps';
 
 const urn = (type: string, name: string): string => `urn:pulumi:home::swarm::swarm:index:${type}::${name}`;
 const [BAD, NEW, OLD] = [urn('Engine', 'bad'), urn('Node', 'new'), urn('Node', 'old')];
@@ -15,7 +16,7 @@ async function passes(results: Partial<Pass>[], options: string[] = [], steps: t
     return Promise.resolve({ status: result ? 1 : 0, isInterrupted: false, failed: [], ...result });
   };
   const exit = await upInPasses(
-    { up, preview: () => (steps === 'failure' ? undefined : steps), say: () => undefined },
+    { up, preview: () => (steps === 'failure' ? undefined : plannedIn(steps)), say: () => undefined },
     options,
   );
   return { ...exit, runs };

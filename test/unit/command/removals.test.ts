@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { describeRemovals, removalsIn, type PreviewStep } from '../../../command/deploy/removals';
-import type { StoredResource } from '../../../command/stored';
+import { describeRemovals, removalsIn } from '../../../command/deploy/removals';
+import { plannedIn, type Step } from '../../../command/project/pulumi/steps';
 import { wantsConfirmation } from '../../../config/file/environment-file';
+import { type StoredResource } from '../../../core/state/exported';
 
 const removingAll = (resources: StoredResource[]): string | undefined =>
   describeRemovals(resources, new Map(resources.map(({ urn }) => [urn, 'remove'])));
@@ -13,11 +14,11 @@ it.each([
   [{ address: '[secret]' }, true],
 ])('renaming a node with %j removes it: %s', (inputs, isRemoved) => {
   const state = { type: 'swarm:index:Node', inputs };
-  const steps: PreviewStep[] = [
+  const steps: Step[] = [
     { op: 'create', urn: 'new', newState: state },
     { op: 'delete', urn: 'old', oldState: state },
   ];
-  expect(removalsIn(steps).has('old')).toBe(isRemoved);
+  expect(removalsIn(plannedIn(steps)).has('old')).toBe(isRemoved);
 });
 
 it.each([
@@ -25,7 +26,7 @@ it.each([
   [['delete-replaced', 'replace', 'create-replacement'], 'replace'],
   [['create-replacement', 'replace', 'delete-replaced'], 'replace'],
 ])('the steps %j of a stack are called %s', (ops, action) => {
-  expect(removalsIn(ops.map((op) => ({ op, urn: 'web' }))).get('web')).toBe(action);
+  expect(removalsIn(plannedIn(ops.map((op) => ({ op, urn: 'web' })))).get('web')).toBe(action);
 });
 
 it('names each created machine of a released state once, and does not promise that volumes stay', () => {

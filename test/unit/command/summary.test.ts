@@ -3,13 +3,8 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createConnectionServer } from 'node:net';
 import { type NetworkInterfaceInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  isOnThisComputer,
-  askEndpoints,
-  askManagers,
-  renderSummary,
-  type Outputs,
-} from '../../../command/deploy/summary';
+import { isOnThisComputer, askEndpoints, askManagers, type Outputs } from '../../../command/deploy/endpoints';
+import { renderSummary } from '../../../command/deploy/summary';
 
 const outputs: Outputs = {
   nodes: [

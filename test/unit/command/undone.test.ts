@@ -30,8 +30,8 @@ it('an interruption stays on record until a whole run succeeds', () => {
 });
 
 it('the cause of a failure is one printable line', () => {
-  expect(
-    causeIn('\x1b[31m1 error occurred:\n\t* node2: building failed: \x07exit code 2\n  fix: correct it\x1b[0m'),
-  ).toBe('node2: building failed: \\u0007exit code 2');
+  expect(causeIn('\x1b[31mnode2: building failed: \x07exit code 2\n  fix: correct it\x1b[0m')).toBe(
+    'node2: building failed: \\u0007exit code 2',
+  );
   expect(causeIn('x'.repeat(5000))).toHaveLength(401);
 });

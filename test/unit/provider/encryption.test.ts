@@ -95,7 +95,11 @@ class Trial {
 
   private get cluster(): ClusterResource {
     const { run, simulation } = this.scene;
-    const stack = (name: string) => ({ type: 'swarm:index:Stack', inputs: { name, clusterId: simulation.swarm.id } });
+    const stack = (name: string) => ({
+      urn: '',
+      type: 'swarm:index:Stack',
+      inputs: { name, clusterId: simulation.swarm.id },
+    });
     const stored = new StoredStacks(() => Promise.resolve(['app', 'watch'].map(stack)));
     return new ClusterResource(run, new Importer(() => Promise.resolve(importSource)), new Encryption(run, stored));
   }

@@ -10,11 +10,13 @@ const SECRET = { [SIGNATURE_KEY]: 'secret', ciphertext: 'v1:…' };
 
 const machine = (name: string, more = {}) => ({ name, address: `at ${name}`, connection: { host: name, ...more } });
 const cluster = (managers: PropertyMap | PropertyMap[]) => ({
+  urn: '',
   type: 'swarm:index:Cluster',
   inputs: { managers },
   outputs: { clusterId: 'ours' },
 });
 const node = (name: string, role: string, clusterId = 'ours') => ({
+  urn: '',
   type: 'swarm:index:Node',
   inputs: machine(name),
   outputs: { clusterId, role },
@@ -93,7 +95,12 @@ describe('a node that has stored no managers', () => {
     ['stays in the swarm if a later version has stored it under another name', 'its id', 0],
   ])('%s', async (_, nodeId, deletions) => {
     const remove = jest.fn();
-    const later = { type: 'swarm:index:Node', inputs: { managers: [] }, outputs: { clusterId: 'ours', nodeId } };
+    const later = {
+      urn: '',
+      type: 'swarm:index:Node',
+      inputs: { managers: [] },
+      outputs: { clusterId: 'ours', nodeId },
+    };
     const resource = withStoredManagers({ delete: remove } as unknown as AnyResource, stored(later));
     await resource.delete({ id: 'id', inputs, outputs: { nodeId: 'its id' } }, context);
     expect(remove).toHaveBeenCalledTimes(deletions);

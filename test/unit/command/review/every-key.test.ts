@@ -4,8 +4,7 @@ import * as pulumi from '@pulumi/pulumi';
 import { stringify } from 'yaml';
 import { environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
 import { messageOf } from '../../../../core/errors';
-import { keysOf, type Key } from '../../../../tools/reference/keys';
-import { environmentJsonSchema, type JsonSchema } from '../../../../tools/reference/schema';
+import { type Key } from '../../../../tools/reference/keys';
 import { worthShowing } from '../../../../command/review/changes';
 import { renderComment } from '../../../../command/review/comment';
 import { planBetween } from '../../../../command/review/compare';
@@ -15,14 +14,10 @@ import { withoutEncryption } from '../../../../command/review/revisions';
 import { changedSettings, settingsOf } from '../../../../command/review/settings';
 import { declaredBy } from '../../../support/declared';
 import { liveInHome, PRIVATE_KEY } from '../../../support/environment-file';
-
-type Section = Record<string, unknown>;
+import { KEYS, type Section, sectionOf } from '../../../support/schema-keys';
 
 liveInHome({ '.ssh/id_ed25519': `${PRIVATE_KEY}mine`, '.ssh/cluster': `${PRIVATE_KEY}other`, '.ssh/known_hosts': '' });
 
-const SCHEMA = environmentJsonSchema();
-/** `extends` and `without` only say where other settings come from: test/unit/config/shared.test.ts. */
-const KEYS = keysOf(SCHEMA).filter(({ path }) => !['extends', 'without'].includes(path));
 const NODE = { name: 'c2-swarm-00', role: 'manager' };
 const EXISTING = {
   machines: { kind: 'existing' },
@@ -50,23 +45,6 @@ const CREATED: Record<string, Section> = {
     nodes: [{ ...NODE, address: '192.168.56.11' }],
   },
 };
-
-/** Returns the section of a key. Creates the sections on the way, with examples for their required keys. */
-function sectionOf(settings: Section, path: string): Section {
-  let [section, schema, at]: [Section, JsonSchema, string] = [settings, SCHEMA, ''];
-  for (const part of path.split('.').slice(0, -1)) {
-    const [, name = '', list, kind] = /^([\w<>]+)(\[\])?(?: \(kind: (\w+)\))?$/.exec(part) ?? [];
-    const key = name === '<name>' ? (Object.keys(section)[0] ?? 'some.name') : name;
-    section = (section[key] ??= list ? [{}] : {}) as Section;
-    if (list) section = section[0] as Section;
-    const inner = schema.properties?.[name] ?? (schema.additionalProperties as JsonSchema);
-    schema = inner.items ?? inner.oneOf?.find((one) => one.properties?.kind?.const === kind) ?? inner;
-    at += `${part}.`;
-    for (const required of schema.required ?? [])
-      section[required] ??= KEYS.find((one) => one.path === at + required)?.example;
-  }
-  return section;
-}
 
 /** Returns two environment files that differ in one key; or in its section, if that can't be without the key. */
 function filesFor({ path, example }: Key): [string, string] {

@@ -1,17 +1,5 @@
 /** Removes lost machines from an environment's state, so that the next `up` sets up new ones. */
-
-/** A resource in an exported state, with the fields that refer to other resources. */
-export interface StateResource {
-  urn: string;
-  type: string;
-  /** False for a component. */
-  custom?: boolean;
-  parent?: string;
-  dependencies?: string[];
-  propertyDependencies?: Record<string, string[] | null>;
-  deletedWith?: string;
-  replaceWith?: string[];
-}
+import { type StoredResource } from './exported';
 
 /** Keys that machines and users log in with are as good for new machines. */
 const KEPT = new Set(['swarm:index:KeyPair']);
@@ -20,12 +8,12 @@ const KEPT = new Set(['swarm:index:KeyPair']);
  * What was done on machines. Commands and resources of this provider adopt what still exists when they are created again;
  * machines of a cloud are found by a refresh.
  */
-function isOnMachine({ type, custom }: StateResource): boolean {
+function isOnMachine({ type, custom }: StoredResource): boolean {
   return custom !== false && /^(swarm:index|command|docker|docker-build):/.test(type) && !KEPT.has(type);
 }
 
 /** Returns the other resources, without references to those that were left out. */
-export function withoutMachines<Kept extends StateResource>(resources: readonly Kept[]): Kept[] {
+export function withoutMachines<Kept extends StoredResource>(resources: readonly Kept[]): Kept[] {
   const gone = new Set(resources.filter(isOnMachine).map(({ urn }) => urn));
   const left = (urns: readonly string[]): string[] => urns.filter((urn) => !gone.has(urn));
   return resources

@@ -1,4 +1,4 @@
-import { withoutMachines } from '../../../operations/backup/forget';
+import { withoutMachines } from '../../../core/state/forget';
 
 const urn = (type: string, name: string): string => `urn:pulumi:home::swarm::${type}::${name}`;
 const KEY = { urn: urn('swarm:index:KeyPair', 'key'), type: 'swarm:index:KeyPair' };

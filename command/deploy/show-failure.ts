@@ -1,0 +1,107 @@
+/** Ends a failed run with its errors, and with what runs now. */
+import { subcommandLine } from '../../core/command-line';
+import { HTTPS_STACK } from '../../core/https/sites';
+import { resourcesIn } from '../../core/state/exported';
+import { subjectOf } from '../../core/state/subject';
+import { currentRelease } from '../../core/swarm/releases/history';
+import { planRollback } from '../../core/swarm/releases/rollback';
+import { within } from '../../core/time-limit';
+import { readHealth } from '../../operations/health';
+import { type Health } from '../../operations/health/verdict';
+import { readHistory } from '../../operations/stacks/history';
+import { readRunningStack } from '../../operations/stacks/rollback';
+import { declaredIn } from '../declared';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { type Screen } from '../screen/screen';
+import { listNames } from '../screen/wording';
+import { ofOneSwarm, stacksAmong } from '../stored';
+import { type Target } from '../target';
+import { exportForVerdict } from '../verdict-state';
+import { printChangedTables, siteUrls } from './changed-tables';
+import { type CheckedSites, checkSites } from './https-summary';
+import { type Outcome } from './passes';
+import { recordFailure } from './undone';
+import { brokenServices, describeStackNow, type StackNow } from './what-runs';
+
+/** The run may have failed because no manager answers, and its error shouldn't wait long. */
+const ASKING_SECONDS = 15;
+
+/** Also records the failure in the swarm, for `status`. */
+export async function showFailure(target: Target, screen: Screen, outcome: Outcome): Promise<void> {
+  const { environment } = target;
+  const unknown = `unknown; to see what runs: ${subcommandLine('status', environment)}`;
+  let now = [screen.hasChanged ? unknown : 'this run has changed nothing'];
+  if (outcome.undone.length > 0 || outcome.hasBegun) {
+    // Ctrl-C ends the wait, and not the process, which still has to print the errors.
+    const interrupted = new AbortController();
+    const abort = (): void => {
+      interrupted.abort();
+    };
+    process.once('SIGINT', abort).once('SIGTERM', abort);
+    try {
+      const resources = ofOneSwarm(resourcesIn(exportForVerdict(target)), environment) ?? [];
+      await within({ seconds: ASKING_SECONDS, signal: interrupted.signal }, (signal) =>
+        withEnvironment(target, { resources, signal }, async (running) => {
+          if (running.storedNodes.length === 0) now = screen.hasChanged ? [`${environment} has no nodes yet`] : now;
+          else now = (await askSwarm(running, screen, outcome, target.options)) ?? now;
+        }),
+      );
+    } catch {
+      // The errors of the run matter more. `status` says why the swarm can't be asked.
+    }
+    process.off('SIGINT', abort).off('SIGTERM', abort);
+  }
+  screen.printFailure(now);
+}
+
+/** Returns what runs now; undefined if the screen doesn't show that. */
+async function askSwarm(
+  running: RunningEnvironment,
+  screen: Screen,
+  outcome: Outcome,
+  options: readonly string[],
+): Promise<string[] | undefined> {
+  const found = await screen.during('finding out what runs now', async () => {
+    await recordFailure(running, options, outcome);
+    if (!screen.hasChanged || outcome.isInterrupted) return undefined;
+    const [health, sites] = await Promise.all([readHealth(declaredIn(running), running), checkSites(running)]);
+    return { health, sites, stacks: await readStacks(running, screen, outcome, sites) };
+  });
+  if (!found) return undefined;
+  const { health, sites, stacks } = found;
+  screen.endSteps();
+  printChangedTables(running, screen, health, sites);
+  return [...stacks.map((stack) => describeStackNow(stack, health)), ...describeOthers(stacks, health)];
+}
+
+/** Reads the stacks that the run has changed, or has left undone. */
+function readStacks(
+  running: RunningEnvironment,
+  { changed }: Screen,
+  { undone }: Outcome,
+  sites: CheckedSites | undefined,
+): Promise<StackNow[]> {
+  const stored = new Map(stacksAmong(running.resources).map((stack) => [stack.urn, stack]));
+  const left = undone.map(({ urn }) => urn).filter((urn) => subjectOf(urn).kind === 'stack');
+  const released = [...stored.values()].filter(({ urn, name }) => changed.has(urn) && !(sites && name === HTTPS_STACK));
+  const read = (urn: string): Promise<StackNow> =>
+    running.onManager(async (manager) => {
+      const stack = stored.get(urn);
+      const { name } = stack ?? subjectOf(urn);
+      const release = currentRelease(await readHistory(manager, name, running));
+      const plan =
+        release && stack?.hasFailed && planRollback(release, await readRunningStack(manager, name, running.signal));
+      const differing = plan ? [...plan.specs.map(({ Name }) => Name), ...plan.removed] : [];
+      return { name, release, differing, isOld: left.includes(urn), urls: stack ? siteUrls(stack, sites) : [] };
+    });
+  return Promise.all([...new Set([...released.map(({ urn }) => urn), ...left])].sort().map(read));
+}
+
+function describeOthers(described: readonly StackNow[], health: Health): string[] {
+  const others = health.services.filter(
+    ({ stack }) => stack !== undefined && !described.some(({ name }) => name === stack),
+  );
+  const broken = brokenServices(health, (service) => others.some(({ name }) => name === service));
+  if (broken.length > 0) return [`not working fully: ${listNames(broken)}`];
+  return described.length > 0 ? [] : [others.length > 0 ? 'all services run' : 'no service is deployed'];
+}

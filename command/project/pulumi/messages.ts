@@ -1,0 +1,43 @@
+/** Pulumi's messages, without the words that Pulumi puts around those of providers and programs. */
+import { stripVTControlCharacters } from 'node:util';
+import { describeResource, subjectOf } from '../../../core/state/subject';
+
+export interface Message {
+  /** Empty if the message isn't about a resource. */
+  urn: string;
+  severity: 'info' | 'warning' | 'error';
+  text: string;
+}
+
+/** Only says again that something has failed. */
+const SUMMARY = /^((update|preview|destroy|refresh) (failed|cancell?ed))?$/;
+
+/** Returns no message for an empty diagnostic, one for debugging, or a mere `update failed`. */
+export function messagesIn({ urn = '', severity, message }: Diagnostic): Message[] {
+  const text = unwrapped(urn, stripVTControlCharacters(message).trimEnd());
+  if (severity === 'debug' || SUMMARY.test(text)) return [];
+  return [{ urn, severity: severity === 'error' || severity === 'warning' ? severity : 'info', text }];
+}
+
+export interface Diagnostic {
+  urn?: string;
+  severity: string;
+  message: string;
+}
+
+function unwrapped(urn: string, message: string): string {
+  const subject = ['check', 'record'].includes(subjectOf(urn).kind) ? '' : `${describeResource(urn)}: `;
+  return message
+    .replace(/^(error|warning): /, '')
+    .replace(/^(Preview failed: |diffing urn:pulumi:\S+: )/, '')
+    .replace(/^1 error occurred:\n\t\* /, '')
+    .replace(/^swarm:index:\w+ resource '.*?' has a problem: /, () => subject);
+}
+
+/** The S3 library prints this line for each file from a server that sends no checksum, and has no setting against that. */
+const CHECKSUM_WARNING = /^SDK [\d/]+ [\d:]+ WARN (Response has no supported checksum|Skipped validation of).*\n?/gm;
+
+/** @param text from Pulumi's standard error */
+export function withoutChecksumWarnings(text: string): string {
+  return text.replaceAll(CHECKSUM_WARNING, '');
+}

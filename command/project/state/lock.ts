@@ -1,0 +1,54 @@
+/** The lock with which Pulumi keeps two runs from changing one state. */
+import { subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { formatAge } from '../../../operations/health/backups';
+import type { NamedEnvironment } from '../../target';
+
+/** As in Pulumi's lock files. */
+export interface Lock {
+  pid: number;
+  hostname: string;
+  username?: string;
+  /** In the format of RFC 3339. */
+  timestamp?: string;
+}
+
+/** @param error of Pulumi, with a line `… created by ann@laptop (pid 17781) at 2026-12-30T13:21:43Z` for each lock */
+export function locksIn(error: string): Lock[] {
+  const lines = [...error.matchAll(/created by (.*)@(.*) \(pid (\d+)\)(?: at (\S+))?/g)];
+  return lines.map(([, username, hostname = '', pid, timestamp]) => ({
+    username,
+    hostname,
+    pid: Number(pid),
+    timestamp,
+  }));
+}
+
+/** Lists the locks of a state in a folder or a bucket; undefined if the bucket doesn't answer. */
+export function readLocks({ project, environment }: NamedEnvironment): Lock[] | undefined {
+  // Pulumi has no command that lists locks. This command names them in its error; without any, it refuses the name.
+  const { stderr } = project.tryPulumi(['stack', 'rename', environment, '--stack', environment]);
+  const locks = locksIn(stderr);
+  return locks.length > 0 || /already exists|no stack named/.test(stderr) ? locks : undefined;
+}
+
+/** Returns `ann on laptop (process 17781) since 2026-12-30 13:21 UTC, 5 min ago`. */
+export function describeLock({ username = 'a user', hostname, pid, timestamp = '' }: Lock, now = Date.now()): string {
+  const holder = `${username} on ${hostname} (process ${pid})`;
+  const time = Date.parse(timestamp);
+  if (Number.isNaN(time)) return holder;
+  return `${holder} since ${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC, ${formatAge((now - time) / 1000)}`;
+}
+
+/** Rewrites Pulumi's error about a lock, which advises a command that users of the package don't have. Others stay as they are. */
+export function explainLock(environment: string, error: string): string {
+  const holders = error.includes('currently locked') ? locksIn(error).map((lock) => describeLock(lock)) : [];
+  if (error.includes('Another update is currently in progress'))
+    holders.push('another run; Pulumi Cloud shows whose run it is');
+  if (holders.length === 0) return error;
+  return withFix(
+    `${environment} is locked by ${holders.join(', and by ')}`,
+    'wait until that run has ended',
+    `if it no longer runs: ${subcommandLine('state unlock', environment)}`,
+  );
+}

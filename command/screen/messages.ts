@@ -1,0 +1,69 @@
+/** Formats the notes, warnings and errors of a run, and tells each only once. */
+import { SEE_OTHER_NODE } from '../../core/failure-notes';
+import { grouped } from '../../core/records';
+import { NO_REGISTRY } from '../../core/registries';
+import { describeResource, subjectOf } from '../../core/state/subject';
+import { compareNames } from '../../core/swarm/membership/nodes';
+import { type Message } from '../project/pulumi/messages';
+import { listNames } from './wording';
+
+/** Notes under one line. More would hide the other lines. */
+export const MOST_NOTES = 6;
+
+/** The tags of a built image are hashes of its sources, which say nothing to a reader. */
+export const NEW_BUILD = new RegExp(`${NO_REGISTRY}/(\\S+):\\w+ => ${NO_REGISTRY}/\\1:\\w+`);
+
+/** Puts the subject before a message that doesn't name it. */
+export function withSubject({ urn, text }: Message): string {
+  const { kind, name } = subjectOf(urn);
+  const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
+  // The error of an image begins with the machine that builds it.
+  const needsNone = ['record', 'check', 'swarm', 'image'].includes(kind);
+  return isNamed || needsNone ? text : `${describeResource(urn)}: ${text}`;
+}
+
+function firstWords(text: string): string[] {
+  return text.split(/[\s:,]+/, 5).flatMap((word) => [word, word.replace(/_.*/, '')]);
+}
+
+/** Returns a line for each different message, with all machines that have it: `node1..node9: labels.zone: a => b`. */
+export function joinMessages(messages: readonly Message[]): string[] {
+  const split = messages.map((message) => {
+    const { name } = subjectOf(message.urn);
+    return {
+      message,
+      name,
+      rest: message.text.startsWith(`${name}: `) ? message.text.slice(name.length + 2) : message.text,
+    };
+  });
+  const sorted = split.sort((one, other) => compareNames(one.name, other.name));
+  const lines = [...grouped(sorted, ({ rest }) => rest)].flatMap(([rest, all]) => {
+    const own = [...new Set(all.map(({ message }) => withSubject(message)))];
+    return own.length === 1 ? own : `${listNames(all.map(({ name }) => name))}: ${rest}`;
+  });
+  return [...new Set(lines)];
+}
+
+/** The note about a new host key, with its fingerprint and its advice. */
+const FIRST_CONTACT = /recorded its host key on first contact: (.*); (to verify it.*)/;
+
+/** Returns the lines under a change. The advice for host keys comes once, before their fingerprints. */
+export function noteLines(notes: readonly Message[]): string[] {
+  const advice = notes.flatMap(({ text }) => FIRST_CONTACT.exec(text)?.[2]?.replace(' it', ' a key') ?? []);
+  const short = notes.map((note) => ({ ...note, text: note.text.replace(FIRST_CONTACT, '$1') }));
+  return [...advice.slice(0, 1), ...joinMessages(short)];
+}
+
+/**
+ * Returns the last lines of a failed run: each error with its cause, what runs now, and the fix.
+ * @param now a line for each stack. With one error, they stand before its fix.
+ */
+export function failureText(errors: readonly Message[], now: readonly string[]): string {
+  const causes = errors.filter(({ text }) => !text.endsWith(SEE_OTHER_NODE));
+  const texts = joinMessages(causes.length > 0 ? causes : errors).map((text) => `error: ${text}`);
+  const state = now.length > 0 ? `\n  now: ${now.join('\n       ')}` : '';
+  const all = texts.join('\n\n');
+  const [cause, fix, ...otherFixes] = all.split(/(?=\n {2}fix: )/);
+  if (texts.length > 1) return all + (state && `\n${state}`);
+  return fix !== undefined && otherFixes.length === 0 ? `${cause}${state}${fix}` : all + state;
+}

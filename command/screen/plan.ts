@@ -1,0 +1,41 @@
+/** The lines of a preview. */
+import { grouped } from '../../core/records';
+import { type Message } from '../project/pulumi/messages';
+import { type Planned } from '../project/pulumi/steps';
+import { MOST_NOTES, NEW_BUILD, noteLines } from './messages';
+import { byRank, joinTitles, titleOf } from './wording';
+
+const SIGNS = { create: '+', update: '~', replace: '-+', delete: '-' };
+
+/** Returns a line for each change, with its details below. Machines with the same change share a line. */
+export function planLines(resources: readonly Planned[], notes: readonly Message[]): string[] {
+  const notesByUrn = grouped(notes, ({ urn }) => urn);
+  const changes = resources.flatMap((resource) => {
+    const { action, urn, after } = resource;
+    const title = action && titleOf(resource, action, after !== undefined);
+    if (!action || !title?.label) return [];
+    const sign = SIGNS[action === 'replace' && !title.isRemoval ? 'update' : action];
+    const details = notesByUrn.get(urn) ?? changedProperties(resource);
+    notesByUrn.delete(urn);
+    return { ...title, sign, details };
+  });
+  const lines = [...grouped(changes.sort(byRank), ({ sign, label }) => sign + label).values()].flatMap((all) => {
+    const details = all.flatMap((change) => change.details);
+    const texts = all.length === 1 ? details.map(({ text }) => text.replace(NEW_BUILD, 'new build')) : limited(details);
+    return [`  ${all[0].sign.padEnd(3)}${joinTitles(all)}`, ...texts.map((text) => text.replace(/^/gm, '       '))];
+  });
+  return [...noteLines([...notesByUrn.values()].flat()).map((text) => `  note ${text}`), ...lines];
+}
+
+function limited(notes: readonly Message[]): string[] {
+  const lines = noteLines(notes);
+  const rest = lines.splice(2 * MOST_NOTES);
+  return rest.length > 0 ? [...lines, `and ${rest.length} more, which --verbose shows`] : lines;
+}
+
+/** Names the properties of a resource that doesn't describe its change. Their values may be secret. */
+function changedProperties({ urn, kind, diff }: Planned): Message[] {
+  const paths = Object.keys(diff).sort();
+  const isExplained = ['image', 'check', 'port rules'].includes(kind);
+  return paths.length === 0 || isExplained ? [] : [{ urn, severity: 'info', text: `changes: ${paths.join(', ')}` }];
+}

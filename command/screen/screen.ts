@@ -1,0 +1,209 @@
+/** The screen of `up`, `preview`, `down`, `on` and `restore`. One screen follows all the runs of Pulumi that a command makes. */
+import { type Subject, subjectOf } from '../../core/state/subject';
+import { type RunEvent } from '../project/pulumi/events';
+import { type Message } from '../project/pulumi/messages';
+import { actionOf, isChanged, plannedIn, type Step } from '../project/pulumi/steps';
+import { printError } from '../terminal/print';
+import { Board } from './board';
+import { type LiveLines } from './live-lines';
+import { failureText, joinMessages, NEW_BUILD, withSubject } from './messages';
+import { planLines } from './plan';
+import { formatElapsed, stepLine } from './wording';
+
+/** The notes of these kinds may announce a pause or a restart, so they can't wait for the end of their step. */
+const ANNOUNCED: readonly Subject['kind'][] = ['stack', 'swarm', 'engine', 'foreign'];
+
+/** The warnings of these kinds are printed at once. Those of machines are joined when Pulumi has ended. */
+const WARNED_AT_ONCE: readonly Subject['kind'][] = [...ANNOUNCED, 'record', 'check'];
+
+/** Changes of these kinds touch no machine. */
+const HARMLESS: readonly Subject['kind'][] = ['record', 'check', 'host key'];
+
+export interface ScreenOptions {
+  environment: string;
+  /** What the command does, for its first line: `deploying`. Undefined for a preview. */
+  activity?: string;
+  /** True to leave the screen to Pulumi. */
+  isVerbose: boolean;
+  live: LiveLines;
+  /** See {@link Board}. */
+  saveNotes: (lines: readonly string[]) => string;
+}
+
+export class Screen {
+  readonly isVerbose: boolean;
+  /** The resources that the command has begun to change, by URN. */
+  readonly changed = new Map<string, Subject>();
+  private readonly begin = Date.now();
+  private readonly board: Board;
+  private readonly planned: Step[] = [];
+  private readonly printed = new Set<string>();
+  private readonly held: Record<Message['severity'], Message[]> = { info: [], warning: [], error: [] };
+  /** What the command is doing while no step has a line. */
+  private status = '';
+  /** `empty`: nothing is printed yet. `steps`: the last line belongs to the list of steps. */
+  private position: 'empty' | 'steps' | 'result' = 'empty';
+
+  constructor(private readonly options: ScreenOptions) {
+    this.isVerbose = options.isVerbose;
+    this.board = new Board(options.saveNotes);
+  }
+
+  /** The time since the command's start, such as `19 s`. */
+  get elapsed(): string {
+    return formatElapsed(Date.now() - this.begin);
+  }
+
+  /** True if the command has begun to change anything but the state. */
+  get hasChanged(): boolean {
+    return [...this.changed.values()].some(({ kind }) => !HARMLESS.includes(kind));
+  }
+
+  get hasErrors(): boolean {
+    return this.held.error.length > 0;
+  }
+
+  /** Shows live lines while `work` runs. Nothing else may print meanwhile. @param status such as `finding the changes` */
+  async during<T>(status: string, work: () => Promise<T> | T): Promise<T> {
+    if (this.isVerbose) return work();
+    this.status = status;
+    this.options.live.start(() => this.liveLines());
+    try {
+      return await work();
+    } finally {
+      this.options.live.stop();
+      this.board.stop(Date.now());
+      this.printSteps(this.board.takeFinished());
+      if (this.options.activity !== undefined) this.printWarnings();
+    }
+  }
+
+  /** Says what the command waits for, within {@link during}. */
+  readonly showWait = (text: string): void => {
+    this.status = text;
+    if (this.isVerbose) console.error(text);
+    else if (!this.options.live.isRedrawn) this.printSteps([stepLine('...', text)]);
+  };
+
+  /** Prints a note of the command among the steps. */
+  readonly say = (text: string): void => {
+    if (this.isVerbose) console.error(`environment ${this.options.environment}: ${text}`);
+    else this.printSteps([stepLine('note', text)]);
+  };
+
+  sayInterrupted(): void {
+    const running = this.board.runningTitles();
+    const awaited =
+      running.length > 0 ? `waiting for these steps to stop: ${running.join('; ')}` : 'waiting for Pulumi to stop';
+    if (!this.isVerbose)
+      this.say(`interrupted; ${awaited}\nAnother Ctrl-C ends the run at once, without saving the state.`);
+  }
+
+  follow(event: RunEvent): void {
+    if (this.isVerbose) return;
+    if (event.type === 'planned') this.planned.push(event.step);
+    else if (event.type === 'begin') this.onBegin(event.step);
+    else if (event.type === 'message') this.tell(event.message);
+    else if (event.type === 'status') {
+      if (!this.board.setStatus(event.urn, event.text)) this.status = event.text || 'working';
+    } else if (event.type === 'progress') {
+      this.board.setProgress(event.urn, event.progress, Date.now());
+      if (event.progress.state !== 'running') this.printFinishedAfter(event.urn);
+    } else if (event.type === 'end' && actionOf(event.step)) {
+      this.board.end(event.step.urn, event.outcome, Date.now());
+      this.printFinishedAfter(event.step.urn);
+    }
+  }
+
+  /** Prints the changes that a preview has found, and its result. @param command such as `up` */
+  printPlan(command: string, hasFailed: boolean): void {
+    if (this.isVerbose) return;
+    const resources = plannedIn(this.planned);
+    const lines = planLines(resources, this.held.info);
+    this.printSteps(lines);
+    this.printWarnings();
+    this.endSteps();
+    const isListed = planLines(resources, []).length > 0;
+    const unlisted = resources.some(isChanged) ? 'only update its state' : 'change nothing';
+    if (hasFailed)
+      this.printFailure(isListed ? ['the preview has stopped there, so the list above is incomplete'] : []);
+    else
+      this.options.live.print(
+        `${this.options.environment}: ${command} would ${isListed ? 'make the changes above' : unlisted}`,
+      );
+  }
+
+  /** Sets the result off from the steps before it. */
+  endSteps(): void {
+    if (this.position !== 'steps') return;
+    this.options.live.print('');
+    this.position = 'result';
+  }
+
+  /** Prints the errors so far, if there are any. @param now what runs now */
+  printFailure(now: readonly string[] = []): void {
+    if (!this.hasErrors) return;
+    this.endSteps();
+    printError(failureText(this.held.error.splice(0), now));
+  }
+
+  private onBegin(step: Step): void {
+    if (step.op === 'refresh') this.status = 'reading the machines and the swarm';
+    if (!actionOf(step)) return;
+    this.status = 'working';
+    this.changed.set(step.urn, subjectOf(step.urn));
+    // A later pass tries the resource again.
+    this.held.error = this.held.error.filter(({ urn }) => urn !== step.urn);
+    if (!this.board.begin(step, Date.now())) return;
+    this.printHeading();
+    this.printFinishedAfter(step.urn);
+  }
+
+  /** Prints a message of Pulumi, or keeps it for its place on the screen. */
+  readonly tell = (message: Message): void => {
+    const { urn, severity, text } = message;
+    const { kind } = subjectOf(urn);
+    // Each engine announces the same change, and its line names all machines afterwards.
+    const key = kind === 'engine' ? text : withSubject(message);
+    const isHeld = severity === 'error' || (severity === 'warning' && !WARNED_AT_ONCE.includes(kind));
+    if (isHeld || this.options.activity === undefined) this.held[severity].push(message);
+    else if (severity === 'warning') this.printOnce(`warning: ${withSubject(message)}`);
+    // The lines of the build and of the service say that.
+    else if (kind === 'stack' && NEW_BUILD.test(text)) return;
+    else if (ANNOUNCED.includes(kind) || !this.board.addNote(message))
+      this.printOnce(stepLine('note', withSubject(message)), key);
+  };
+
+  /** Pulumi works on a few machines at a time. Their lines are held until a stack follows, so that they can be joined. */
+  private printFinishedAfter(urn: string): void {
+    if (['stack', 'foreign'].includes(subjectOf(urn).kind)) this.printSteps(this.board.takeFinished());
+  }
+
+  private printWarnings(): void {
+    for (const text of joinMessages(this.held.warning.splice(0))) this.printOnce(`warning: ${text}`);
+  }
+
+  /** Each pass repeats the messages of the program. */
+  private printOnce(text: string, key = text): void {
+    if (!this.printed.has(key)) this.printSteps([text]);
+    this.printed.add(key);
+  }
+
+  private printSteps(lines: readonly string[]): void {
+    if (lines.length === 0) return;
+    this.printHeading();
+    this.options.live.print(lines.join('\n'));
+  }
+
+  private printHeading(): void {
+    const { environment, activity = 'preview', live } = this.options;
+    if (this.position === 'empty') live.print(`${environment}: ${activity}`);
+    this.position = 'steps';
+  }
+
+  private liveLines(): string[] {
+    const running = this.board.runningLines(Date.now());
+    const current = running.length > 0 ? running : [stepLine('...', this.status, Date.now() - this.begin)];
+    return this.options.live.isRedrawn ? [...this.board.heldLines(), ...current] : current;
+  }
+}

@@ -1,0 +1,104 @@
+/** The words for changes, and the layout of a line. */
+import { type Subject } from '../../core/state/subject';
+import { compareNames } from '../../core/swarm/membership/nodes';
+import { type Action } from '../project/pulumi/steps';
+
+/** Each label is followed by names. `%` stands for the subject's item. An empty label: nothing changes outside the state. */
+type Labels = readonly [create: string, update: string, remove: string, replace?: string];
+
+/** In the order in which a first `up` gets to them. */
+const LABELS: Record<Subject['kind'], Labels> = {
+  record: ['', '', ''],
+  network: ['create the network', 'change the network', 'delete the network', 'replace the network'],
+  part: ['create %', 'update %', 'delete %', 'replace %'],
+  machine: ['create machine', 'change machine', 'delete machine', 'replace machine'],
+  'forwarded ports': ['forward the ports of', 'forward the ports of', ''],
+  'host key': ['record the host key of', 'check the host key of', ''],
+  check: ['check the machines of', 'check the machines of', ''],
+  address: ['set the address of', 'set the address of', ''],
+  host: ['set up', 'set up', ''],
+  script: ['run script', 'run script', ''],
+  'port rules': ['set the port rules of', 'set the port rules of', 'remove the port rules of'],
+  engine: ['set up Docker on', 'update Docker on', ''],
+  swarm: ['form the swarm', 'update the swarm', 'dissolve the swarm', 'replace the swarm'],
+  backups: ['set up the backups of', 'update the backups of', 'end the backups of'],
+  node: ['add node', 'update node', 'remove node', 'replace node'],
+  'pushed image': ['build and push', 'build and push', ''],
+  image: ['bring image % to', 'bring image % to', ''],
+  schedules: ['set the timer for % on', 'set the timer for % on', 'remove the timer for % on'],
+  stack: ['release', 'release', 'remove stack', 'replace stack'],
+  foreign: ['create %', 'update %', 'delete %', 'replace %'],
+};
+const KINDS = Object.keys(LABELS);
+
+/** The start of a line about a change. Changes with the same `label` share the line, which lists their names. */
+export interface Title {
+  /** Empty for a change that isn't worth a line. */
+  label: string;
+  name: string;
+  /** Sorts the lines. Deletions come last, in reverse order. */
+  rank: number;
+  /** True if the line names all its subjects, however many they are. */
+  isRemoval: boolean;
+}
+
+/** @param isOld true if the action deletes the old resource of a replacement */
+export function titleOf({ kind, name, item }: Subject, action: Action, isOld = false): Title {
+  const [create, update, remove, replace] = LABELS[kind];
+  const removeOld = replace === undefined ? '' : remove.replace(/ (the )?/, ' the old ');
+  const template = { create, update, delete: isOld ? removeOld : remove, replace: replace ?? create }[action];
+  const label = template.replace('%', () => item);
+  const rank = action === 'delete' ? 2 * KINDS.length - KINDS.indexOf(kind) : KINDS.indexOf(kind);
+  const isRemoval = replace !== undefined && (action === 'delete' || action === 'replace');
+  const hasOwnLine = kind === 'stack' || kind === 'foreign';
+  return hasOwnLine ? { label: `${label} ${name}`, name: '', rank, isRemoval } : { label, name, rank, isRemoval };
+}
+
+export function byRank(one: Title, other: Title): number {
+  return one.rank - other.rank || compareNames(one.label, other.label);
+}
+
+/** Returns the text of a line for changes with the same label, such as `add node node1, node2`. */
+export function joinTitles(titles: readonly [Title, ...Title[]]): string {
+  const [{ label, isRemoval }] = titles;
+  const names = listNames(
+    titles.map(({ name }) => name),
+    isRemoval ? Infinity : undefined,
+  );
+  const phrase = /, |\.\./.test(names) ? label.replace(/ (node|machine|script|host key)( of)?$/, ' $1s$2') : label;
+  return `${phrase} ${names}`.trim();
+}
+
+/** A shorter run of numbered names is easier to read in full. */
+const SHORTEST_RANGE = 4;
+
+/** Returns `node1, node2`, `node1..node100`, or `a, b, c, d, e and 7 more`. */
+export function listNames(names: readonly string[], most = 5): string {
+  const runs: string[][] = [];
+  for (const name of [...new Set(names)].sort(compareNames)) {
+    const run = runs.at(-1);
+    const next = run?.at(-1)?.replace(/\d+$/, (digits) => String(Number(digits) + 1).padStart(digits.length, '0'));
+    if (run && name === next) run.push(name);
+    else runs.push([name]);
+  }
+  const items = runs.flatMap((run) => (run.length < SHORTEST_RANGE ? run.map((name) => [name]) : [run]));
+  const shown = items.slice(0, most).map((run) => (run.length === 1 ? run.join() : `${run[0]}..${run.at(-1)}`));
+  return shown.join(', ') + (items.length > most ? ` and ${items.slice(most).flat().length} more` : '');
+}
+
+/** Returns `19 s` or `2 min 5 s`. */
+export function formatElapsed(milliseconds: number): string {
+  const seconds = Math.round(milliseconds / 1000);
+  return seconds < 100 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}
+
+const STATE_COLUMNS = 10;
+const TIME_ENDS_AT = 72;
+
+/** Returns a line such as `  done    add node node2     4 s`. @param milliseconds default: no time is shown */
+export function stepLine(state: string, text: string, milliseconds?: number): string {
+  const line = `  ${state}`.padEnd(STATE_COLUMNS) + text.replaceAll('\n', '\n'.padEnd(STATE_COLUMNS + 1));
+  return milliseconds === undefined
+    ? line
+    : line + `  ${formatElapsed(milliseconds)}`.padStart(TIME_ENDS_AT - line.length);
+}

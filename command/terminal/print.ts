@@ -1,0 +1,39 @@
+/** Prints messages: wrapped and coloured on a terminal, and as plain, whole lines in a log. */
+import { stripVTControlCharacters } from 'node:util';
+import { printable } from '../../core/printable';
+import { wrap } from './wrap';
+
+/** The words that get a colour, by its ANSI code: red, green and yellow. */
+const COLOURED = {
+  31: /^error:|(?<=^ {2})(failed|-\+?)(?= )/gm,
+  32: /(?<=^ {2})(done|\+)(?= )|(?<=^\S+: )healthy/gm,
+  33: /^warning:|(?<=^ {2})(skipped|stopped|~)(?= )|(?<=^\S+: )unhealthy/gm,
+};
+
+type Output = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'>;
+
+export function print(text: string): void {
+  console.log(formatFor(process.stdout, text));
+}
+
+export function printError(text: string): void {
+  console.error(formatFor(process.stderr, text));
+}
+
+/** False also for the terminal that some CI systems imitate, which can't move its cursor. */
+export function isTerminal({ isTTY, columns }: Output): boolean {
+  return isTTY && columns > 0 && process.env.TERM !== 'dumb';
+}
+
+/** Escapes control characters, as a text may quote the log of a container. */
+export function formatFor(output: Output, text: string): string {
+  const lines = stripVTControlCharacters(text).replaceAll('\t', '    ').split(/\r?\n/);
+  const plain = lines.map(printable).join('\n');
+  if (!isTerminal(output)) return plain;
+  const wrapped = wrap(plain, output.columns);
+  if (process.env.NO_COLOR) return wrapped;
+  return Object.entries(COLOURED).reduce(
+    (all, [code, words]) => all.replaceAll(words, `\x1b[${code}m$&\x1b[39m`),
+    wrapped,
+  );
+}

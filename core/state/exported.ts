@@ -1,0 +1,78 @@
+/** The format of `pulumi stack export`. Source: pulumi/pulumi, apitype.DeploymentV3. */
+import { isRecordOrList, mapValues } from '../records';
+import { SIGNATURE_KEY } from './values';
+
+/** A resource in a state. */
+export interface StoredResource<Properties = object> {
+  urn: string;
+  type: string;
+  /** False for a component. */
+  custom?: boolean;
+  /** The id that its provider has given it. */
+  id?: string;
+  inputs?: Properties;
+  outputs?: Properties;
+  parent?: string;
+  /** URN and id of its provider, joined by `::`. */
+  provider?: string;
+  /** URNs of the resources that it needs. */
+  dependencies?: string[];
+  propertyDependencies?: Record<string, string[] | null>;
+  deletedWith?: string;
+  replaceWith?: string[];
+  /** True if the resource has been replaced, and is still to be deleted. */
+  delete?: boolean;
+}
+
+export interface ExportedState<Properties = object> {
+  deployment?: {
+    resources?: StoredResource<Properties>[];
+    /** The steps that had begun when the state was written. */
+    pending_operations?: { resource: StoredResource<Properties> }[];
+    secrets_providers?: { type: string };
+  };
+}
+
+/** How Pulumi shows a secret value. */
+export const HIDDEN = '[secret]';
+
+/** Returns the arguments for Pulumi. Secrets stay encrypted by default, which needs no passphrase. */
+export function exportArguments(environment: string, { withSecrets = false } = {}): string[] {
+  return ['stack', 'export', ...(withSecrets ? ['--show-secrets'] : []), '--stack', environment];
+}
+
+/** Returns the current resources. Their secrets are plain values, or {@link HIDDEN} if the export has left them encrypted. */
+export function resourcesIn({ deployment }: ExportedState): StoredResource[] {
+  const resources = (deployment?.resources ?? []).filter(({ delete: isOld }) => !isOld);
+  return resources.map((resource) => ({
+    ...resource,
+    inputs: replaceSecrets(resource.inputs, reveal) as object,
+    outputs: replaceSecrets(resource.outputs, reveal) as object,
+  }));
+}
+
+/** Returns the outputs of an environment as `pulumi stack output` shows them, with its secrets hidden. */
+export function outputsIn({ deployment }: ExportedState): object {
+  const { outputs = {} } = deployment?.resources?.find(({ type }) => type === 'pulumi:pulumi:Stack') ?? {};
+  return replaceSecrets(outputs, () => HIDDEN) as object;
+}
+
+/** True if a run had begun a step when the state was written: the run is still going on, or was killed. */
+export function hasPendingOperations({ deployment }: ExportedState): boolean {
+  return (deployment?.pending_operations?.length ?? 0) > 0;
+}
+
+/** An exported secret is an object with a signature. A decrypted one has its value as JSON. */
+interface ExportedSecret {
+  plaintext?: string;
+}
+
+function reveal({ plaintext }: ExportedSecret): unknown {
+  return plaintext === undefined ? HIDDEN : replaceSecrets(JSON.parse(plaintext), reveal);
+}
+
+function replaceSecrets(value: unknown, replace: (secret: ExportedSecret) => unknown): unknown {
+  if (!isRecordOrList(value)) return value;
+  if (Array.isArray(value)) return value.map((item) => replaceSecrets(item, replace));
+  return SIGNATURE_KEY in value ? replace(value) : mapValues(value, (item) => replaceSecrets(item, replace));
+}
