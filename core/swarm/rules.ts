@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
 import { type Problem } from '../problem';
 import { checkLabels } from './membership/labels';
-import { tolerates } from './membership/quorum';
 import { canonicalAddress } from '../ip-addresses';
 
 /** The part of a node's declaration that has rules. */
@@ -42,9 +41,7 @@ export function checkManagerCount(managers: number, path: string): Problem[] {
   if (managers === 0) return [{ path, message: 'no node is a manager: a swarm needs 1, 3, 5 or 7 managers' }];
   const message =
     `${managers} managers: an odd number is needed, for example 1, 3, 5 or 7 ` +
-    `(${managers} managers tolerate the loss of ${tolerates(managers)}, ` +
-    `${managers - 1} of ${tolerates(managers - 1)}, ` +
-    `${managers + 1} of ${tolerates(managers + 1)})`;
+    `(${managers} managers tolerate no more failures than ${managers - 1})`;
   return [{ path, message }];
 }
 

@@ -27,7 +27,7 @@ describe('the nodes of a swarm', () => {
         path: 'nodes',
         message:
           '2 managers: an odd number is needed, for example 1, 3, 5 or 7 ' +
-          '(2 managers tolerate the loss of 0, 1 of 0, 3 of 1)',
+          '(2 managers tolerate no more failures than 1)',
       },
     ]);
     expect(checkManagerCount(0, 'nodes')).toHaveLength(1);
