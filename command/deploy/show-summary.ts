@@ -84,10 +84,11 @@ async function summarize(
   const settled = await screen
     .during('checking the services', () => settle(running, scope, occasion))
     .catch(async (error: unknown) => {
+      screen.endSteps();
       if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;
     });
-  screen.endSteps();
+  screen.endSteps(settled.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
   const undone = await undoLateFailures(running, settled, run.begin);
   // The tables would show the release that was taken back.
   if (undone.length === 0) {

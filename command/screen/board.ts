@@ -156,7 +156,7 @@ function beginOf(tasks: readonly Task[]): number {
 function resultLines(group: readonly Task[]): string[] {
   const byState = [...grouped(group, ({ state }) => state)].sort(([one], [other]) => one.localeCompare(other));
   return byState.map(([state, tasks]) => {
-    const text = [joinTitles(tasks), tasks[0].detail].filter(Boolean).join(': ');
+    const text = [joinTitles(tasks), state === 'skipped' ? 'unreachable' : tasks[0].detail].filter(Boolean).join(': ');
     return stepLine(state, text, Math.max(...tasks.map(({ end = 0 }) => end)) - beginOf(tasks));
   });
 }

@@ -19,11 +19,11 @@ export function withSubject({ urn, text }: Message): string {
   const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
   // The error of an image begins with the machine that builds it.
   const needsNone = ['record', 'check', 'swarm', 'image'].includes(kind);
-  return isNamed || needsNone ? text : `${describeResource(urn)}: ${text}`;
+  return isNamed || needsNone ? text : `${kind === 'stack' ? name : describeResource(urn)}: ${text}`;
 }
 
 function firstWords(text: string): string[] {
-  return text.split(/[\s:,]+/, 5).flatMap((word) => [word, word.replace(/_.*/, '')]);
+  return text.split(/:? |, /, 5).flatMap((word) => [word, word.replace(/_.*/, '')]);
 }
 
 /** Returns a line for each different message, with all machines that have it: `node1..node9: labels.zone: a => b`. */

@@ -13,7 +13,7 @@ import { formatElapsed, stepLine } from './wording';
 /** The notes of these kinds may announce a pause or a restart, so they can't wait for the end of their step. */
 const ANNOUNCED: readonly Subject['kind'][] = ['stack', 'swarm', 'engine', 'foreign'];
 
-/** The warnings of these kinds are printed at once. Those of machines are joined when Pulumi has ended. */
+/** The warnings of these kinds are printed at once. Those of machines are joined after the last step. */
 const WARNED_AT_ONCE: readonly Subject['kind'][] = [...ANNOUNCED, 'record', 'check'];
 
 /** Changes of these kinds touch no machine. */
@@ -37,6 +37,8 @@ export class Screen {
   private readonly begin = Date.now();
   private readonly board: Board;
   private readonly planned: Step[] = [];
+  /** URNs of the resources whose machine couldn't be reached. */
+  private readonly skipped = new Set<string>();
   private readonly printed = new Set<string>();
   private readonly held: Record<Message['severity'], Message[]> = { info: [], warning: [], error: [] };
   /** What the command is doing while no step has a line. */
@@ -74,7 +76,6 @@ export class Screen {
       this.options.live.stop();
       this.board.stop(Date.now());
       this.printSteps(this.board.takeFinished());
-      if (this.options.activity !== undefined) this.printWarnings();
     }
   }
 
@@ -110,6 +111,7 @@ export class Screen {
       this.board.setProgress(event.urn, event.progress, Date.now());
       if (event.progress.state !== 'running') this.printFinishedAfter(event.urn);
     } else if (event.type === 'end' && actionOf(event.step)) {
+      if (event.outcome === 'skipped') this.skipped.add(event.step.urn);
       this.board.end(event.step.urn, event.outcome, Date.now());
       this.printFinishedAfter(event.step.urn);
     }
@@ -121,7 +123,6 @@ export class Screen {
     const resources = plannedIn(this.planned);
     const lines = planLines(resources, this.held.info);
     this.printSteps(lines);
-    this.printWarnings();
     this.endSteps();
     const isListed = planLines(resources, []).length > 0;
     const unlisted = resources.some(isChanged) ? 'only update its state' : 'change nothing';
@@ -133,8 +134,14 @@ export class Screen {
       );
   }
 
-  /** Sets the result off from the steps before it. */
-  endSteps(): void {
+  /**
+   * Prints the remaining warnings, and sets the result off from them.
+   * @param downNodes names of the nodes whose skipped changes the verdict reports. Default: none
+   */
+  endSteps(downNodes: readonly string[] = []): void {
+    const isInVerdict = ({ urn }: Message): boolean => this.skipped.has(urn) && downNodes.includes(subjectOf(urn).name);
+    const warnings = this.held.warning.splice(0).filter((warning) => !isInVerdict(warning));
+    for (const text of joinMessages(warnings)) this.printOnce(`warning: ${text}`);
     if (this.position !== 'steps') return;
     this.options.live.print('');
     this.position = 'result';
@@ -177,10 +184,6 @@ export class Screen {
   /** Pulumi works on a few machines at a time. Their lines are held until a stack follows, so that they can be joined. */
   private printFinishedAfter(urn: string): void {
     if (['stack', 'foreign'].includes(subjectOf(urn).kind)) this.printSteps(this.board.takeFinished());
-  }
-
-  private printWarnings(): void {
-    for (const text of joinMessages(this.held.warning.splice(0))) this.printOnce(`warning: ${text}`);
   }
 
   /** Each pass repeats the messages of the program. */

@@ -47,7 +47,8 @@ export function titleOf({ kind, name, item }: Subject, action: Action, isOld = f
   const [create, update, remove, replace] = LABELS[kind];
   const removeOld = replace === undefined ? '' : remove.replace(/ (the )?/, ' the old ');
   const template = { create, update, delete: isOld ? removeOld : remove, replace: replace ?? create }[action];
-  const label = template.replace('%', () => item);
+  // The image of the service web in the stack shop is `shop.web` in a URN, and `shop-web` in Docker.
+  const label = template.replace('%', () => (kind === 'image' ? item.replace('.', '-') : item));
   const rank = action === 'delete' ? 2 * KINDS.length - KINDS.indexOf(kind) : KINDS.indexOf(kind);
   const isRemoval = replace !== undefined && (action === 'delete' || action === 'replace');
   const hasOwnLine = kind === 'stack' || kind === 'foreign';

@@ -11,8 +11,11 @@ import { SimulatedWorld } from '../support/histories/simulated-world';
 import { type Installation } from '../support/installation';
 import { type OnScreen } from '../support/screen';
 
-const files = firstFiles(1, 2);
+/** Simulated proxies can't be probed, and what DNS says of a site differs between computers. */
+const files = { ...firstFiles(1, 2), hasSite: false };
 const shop = required(files.stacks[0]);
+// The timer of a scheduled job is set during the release, so its line has no fixed place.
+shop.services = shop.services.filter(({ role }) => role !== 'report');
 const world = new SimulatedWorld();
 let installation: Installation;
 let project: Project;
@@ -63,8 +66,8 @@ it('a run without changes is one line, without colours for NO_COLOR', async () =
 });
 
 it('a preview', async () => {
-  writeSource('good-1');
   required(shop.services.find(({ role }) => role === 'db')).variable = 'value-1';
+  writeSource('good-1');
   await expectScreen('preview', await project.onScreen(['preview']));
 });
 
@@ -81,9 +84,9 @@ it('a failed build', async () => {
 });
 
 it('a failed release', async () => {
-  writeSource('good-3');
   required(shop.services.find(({ role }) => role === 'migrate')).variable = 'failing';
   required(shop.services.find(({ role }) => role === 'worker')).variable = 'value-3';
+  writeSource('good-3');
   await expectScreen('failed-release', await project.onScreen(['up']));
 });
 

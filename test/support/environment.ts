@@ -32,7 +32,7 @@ type Action =
   | 'down';
 
 export interface ExportedState {
-  deployment: { resources: { urn: string; type: string }[]; secrets_providers?: object };
+  deployment: { resources: { urn: string; type: string }[]; secrets_providers?: { type: string } };
 }
 
 export interface RunOptions {

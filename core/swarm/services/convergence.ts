@@ -242,7 +242,7 @@ function taskErrors(tasks: readonly ApiTask[], byId: NodesById): string[] {
   });
 }
 
-interface Look {
+interface TaskCounts {
   desired: number;
   done: readonly ApiTask[];
   waiting: readonly ApiTask[];
@@ -251,7 +251,7 @@ interface Look {
   updating: boolean;
 }
 
-function lineOf(service: ApiService, { desired, done, waiting, old, byId, updating }: Look): string {
+function lineOf(service: ApiService, { desired, done, waiting, old, byId, updating }: TaskCounts): string {
   const groups = groupTasks(waiting, (task) => {
     const node = nodeNameOf(task, byId);
     const reason = node === undefined && task.Status.Err ? ` (${task.Status.Err})` : '';

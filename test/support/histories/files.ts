@@ -39,6 +39,8 @@ export interface Node {
 export interface Files {
   nodes: Node[];
   stacks: Stack[];
+  /** Default: true. */
+  hasSite?: boolean;
 }
 
 /** The web services of both stacks move among these ports, so that one can get the former port of the other. */

@@ -124,11 +124,14 @@ function environmentOf(files: Files, world: World): object {
     volumes: { default: 'pinned' },
     startFirst: true,
     build: {},
-    https: {
-      issuer: 'internal',
-      image: `${REGISTRY}/swarm/caddy:1`,
-      sites: { [SITE]: `${shop.name}_${nameOf(shop, 'web')}:80` },
-    },
+    https:
+      files.hasSite === false
+        ? undefined
+        : {
+            issuer: 'internal',
+            image: `${REGISTRY}/swarm/caddy:1`,
+            sites: { [SITE]: `${shop.name}_${nameOf(shop, 'web')}:80` },
+          },
     stacks: Object.fromEntries(stacks),
   };
 }

@@ -48,7 +48,7 @@ describe('the nodes of an environment', () => {
       inputs: { name: 'node2', role: 'worker', connection: { host: 'node2' } },
     };
     const login = { privateKey: secret('the shared key') };
-    const provider = { urn: '', type: 'pulumi:providers:swarm', urn: 'urn', id: 'id', inputs: { login } };
+    const provider = { type: 'pulumi:providers:swarm', urn: 'urn', id: 'id', inputs: { login } };
     const other = { ...provider, id: 'other', inputs: { login: { privateKey: 'of another environment' } } };
     const connections = nodesAmong(resourcesIn({ deployment: { resources: [provider, other, own, without] } }));
     expect(connections.map(({ connection }) => connection.privateKey)).toEqual(['the key', 'the shared key']);

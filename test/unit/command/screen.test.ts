@@ -32,8 +32,9 @@ async function run(...events: object[]): Promise<string[]> {
   await screen.during('', () => {
     follow(...events);
   });
+  screen.endSteps();
   screen.printFailure(['shop: release 1 is still live']);
-  return lines.slice(1);
+  return lines.slice(1, lines.at(-1) === '' ? -1 : undefined);
 }
 
 beforeEach(() => {
