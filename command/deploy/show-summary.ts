@@ -4,6 +4,7 @@ import { usesOpenSsh } from '../../core/ssh/connection';
 import { outputsIn, resourcesIn } from '../../core/state/exported';
 import { currentRelease } from '../../core/swarm/releases/history';
 import { declaredServices } from '../../operations/health/declared';
+import { serviceOf } from '../../operations/health/routes';
 import { tasksCell } from '../../operations/health/service-findings';
 import { type Scope, type Settled } from '../../operations/health/settle';
 import { type Health } from '../../operations/health/verdict';
@@ -124,10 +125,16 @@ async function releaseLines(
     outputs.endpoints,
     running.nodes.map(({ connection }) => connection),
   );
+  const behindSites = sites?.sites.flatMap(({ targets }) => targets.map(serviceOf)) ?? [];
   const lines = stacks.map(async (stack) => {
     const { name } = stack;
-    const own = siteUrls(stack, sites);
-    const urls = own.length > 0 ? own : await urlsToOpen(endpoints[name] ?? {}, downHostsOf(running, health));
+    const withoutSite = Object.entries(endpoints[name] ?? {}).filter(
+      ([key]) => !behindSites.includes(`${name}_${key}`),
+    );
+    const urls = [
+      ...siteUrls(stack, sites),
+      ...(await urlsToOpen(Object.fromEntries(withoutSite), downHostsOf(running, health))),
+    ];
     return describeStackNow({ name, release: currentRelease(histories.get(name) ?? { releases: [] }), urls }, health);
   });
   return Promise.all(lines);

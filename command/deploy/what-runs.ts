@@ -37,7 +37,7 @@ export function describeStackNow({ name, release, isOld, differing = [], urls }:
   ];
   if (exceptions.length > 0)
     return [`${title} is ${isOld ? 'the last good one' : 'deployed'}`, ...exceptions].join('; ');
-  return `${title} is ${isOld ? 'still ' : ''}live${urls.length > 0 ? ` at ${listNames(urls)}` : ''}`;
+  return `${title} is ${isOld ? 'still ' : ''}live${urls.length > 0 ? ` at ${urls.join(', ')}` : ''}`;
 }
 
 /** Lists the services that lack tasks, or can't be reached, as in `shop_web (1/2)`. */

@@ -68,31 +68,26 @@ async function question(settings: Section): Promise<string | undefined> {
   );
 }
 
-/** Halves the keys until the refused ones are alone. @returns the paths of the others */
-async function expectNoRemovals(keys: readonly Key[]): Promise<string[]> {
-  const { settings, taken } = await edited(keys);
-  const asked = await question(settings);
-  if (asked !== 'refused') {
-    expect(asked).toBeUndefined();
-    return taken.map(({ path }) => path);
-  }
-  if (taken.length < 2) {
-    process.stderr.write(`REFUSED ${taken[0]?.path}\n`);
-    return [];
-  }
-  const half = taken.splice(taken.length / 2);
-  return [...(await expectNoRemovals(taken)), ...(await expectNoRemovals(half))];
-}
+/** The provider refuses to change these in a protected swarm, which would hide what the other keys do. */
+const isFixed = ({ path }: Key): boolean => /^cluster\.(dataPathPort|mtu|defaultAddressPools|subnetSize)$/.test(path);
+
+beforeEach(() => {
+  jest.spyOn(sdk.log, 'warn').mockResolvedValue();
+});
 
 it('a preview removes nothing wherever the shortcut says so', async () => {
-  jest.spyOn(sdk.log, 'warn').mockResolvedValue();
-  const orders = fc.shuffledSubarray(KEYS, { minLength: KEYS.length });
-  const property = fc.asyncProperty(orders, async (keys) => {
-    const n = (await expectNoRemovals(keys)).length;
-    process.stderr.write(`KEYS ${n} of ${KEYS.length}\n`);
-    expect(n).toBeGreaterThan(50);
+  const changeable = KEYS.filter((one) => !isFixed(one));
+  const property = fc.asyncProperty(fc.shuffledSubarray(changeable, { minLength: changeable.length }), async (keys) => {
+    const { settings, taken } = await edited(keys);
+    // Most of the other keys are for machines that the environment creates, or need files.
+    expect(taken.length).toBeGreaterThan(70);
+    expect(await question(settings)).toBeUndefined();
   });
-  await fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 1, endOnFailure: true });
+  await fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 3, endOnFailure: true });
+});
+
+it.each(KEYS.filter(isFixed))('a change of $path is refused, and replaces nothing', async (one) => {
+  expect(await question((await edited([one])).settings)).toBe('refused');
 });
 
 it('the same previews do find the removal of a renamed stack, for which the shortcut is not taken', async () => {

@@ -3,7 +3,7 @@
  * accepts changes of the screens in test/golden/screens.
  * @steps
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { firstFiles, required } from '../support/histories/files';
 import { installForHistories, Project } from '../support/histories/project';
@@ -25,7 +25,8 @@ function steady(screen: string): string {
   return screen
     .replaceAll(/ {2,}(\d+ min )?\d+ s$/gm, '  <time>')
     .replaceAll(/\((\d+ min )?\d+ s\)/g, '(<time>)')
-    .replaceAll(/\b127\.\d\d\.\d+\./g, '127.x.y.');
+    .replaceAll(/\b127\.\d\d\.\d+\./g, '127.x.y.')
+    .replaceAll(/:[0-9a-f]{16}\b/g, ':<tag>');
 }
 
 async function expectScreen(name: string, running: OnScreen): Promise<void> {
@@ -88,6 +89,20 @@ it('a failed release', async () => {
   required(shop.services.find(({ role }) => role === 'worker')).variable = 'value-3';
   writeSource('good-3');
   await expectScreen('failed-release', await project.onScreen(['up']));
+});
+
+it('a held lock names its holder, and the printed command removes it', async () => {
+  const [name = ''] = readdirSync(path.join(project.folder, '.state/.pulumi/stacks'));
+  const locks = path.join(project.folder, '.state/.pulumi/locks/organization', name, 'production');
+  const lock = { pid: 17781, username: 'deploy', hostname: 'elsewhere', timestamp: '2026-01-30T13:21:43Z' };
+  mkdirSync(locks, { recursive: true });
+  writeFileSync(path.join(locks, '1.json'), JSON.stringify(lock));
+  expect((await project.run(['up'])).text).toMatch(
+    /^error: production is locked by deploy on elsewhere \(process 17781\) since 2026-01-30 13:21 UTC[^]*state unlock production\n$/,
+  );
+  expect((await project.run(['state', 'unlock'])).text).toContain('to agree, add --yes');
+  expect((await project.run(['state', 'unlock', '--yes'])).text).toContain('production is unlocked');
+  expect((await project.run(['state', 'unlock'])).text).toBe('production is not locked\n');
 });
 
 it('--verbose shows Pulumi’s resources and all tables', async () => {

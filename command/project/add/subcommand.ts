@@ -11,6 +11,7 @@ import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { hintAt } from '../../../core/suggest';
 import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
+import { print } from '../../terminal/print';
 import { editFile } from '../edit-file';
 import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
 import { writeNewFiles, type NewFile } from '../new-files';
@@ -83,8 +84,8 @@ function add({ project, environment }: Target, name: keyof typeof CATALOG, alarm
   const folder = `stacks/${name}`;
   checkProtection(project.folder, folder, stack);
   const kept = writeNewFiles(path.join(project.folder, folder), files);
-  if (kept.length < Object.keys(files).length) console.log(`wrote ${folder}`);
-  if (kept.length > 0) console.log(`kept  ${folder}: ${kept.length} of its files exist already`);
+  if (kept.length < Object.keys(files).length) print(`wrote ${folder}`);
+  if (kept.length > 0) print(`kept  ${folder}: ${kept.length} of its files exist already`);
   editFile(file, (text) => {
     const changed = [...entries, ...copies].reduce(
       (at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value),
@@ -92,12 +93,12 @@ function add({ project, environment }: Target, name: keyof typeof CATALOG, alarm
     );
     return addition ? withItem(changed, ['config', CONFIG_KEY, ...addition.keys], addition.rule) : changed;
   });
-  for (const [keys] of entries) console.log(`added ${keys.join('.')} to ${path.basename(file)}`);
+  for (const [keys] of entries) print(`added ${keys.join('.')} to ${path.basename(file)}`);
   for (const [keys] of copies)
-    console.log(`copied ${keys.join('.')} from ${rulesFile}; later changes of that list don't reach ${environment}`);
-  if (addition) console.log(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file)}`);
+    print(`copied ${keys.join('.')} from ${rulesFile}; later changes of that list don't reach ${environment}`);
+  if (addition) print(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file)}`);
   const next = [...stack.before, commandLine('up', environment), ...stack.after];
-  console.log(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
+  print(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
 }
 
 /** @throws Error if the project has files of the stack that would be kept, and that lack its protection */

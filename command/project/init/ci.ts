@@ -5,6 +5,7 @@ import { page, subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import type { NamedEnvironment } from '../../target';
+import { print, printError } from '../../terminal/print';
 import { hasLocalMachines, readEnvironment, settingsIn } from '../environment-file';
 import { writeAndList } from '../new-files';
 import type { Project } from '../project';
@@ -27,7 +28,7 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
   );
   const kept = writeAndList(project.folder, Object.fromEntries(files));
   for (const environment of settings.environments) warnOfIgnoredFiles({ project, environment });
-  console.log(adviceFor(system, settings));
+  print(adviceFor(system, settings));
   const others = files.filter(
     ([file, text]) => kept.includes(file) && requireBytes(path.join(project.folder, file)).toString() !== text,
   );
@@ -45,7 +46,7 @@ function warnOfIgnoredFiles(stack: NamedEnvironment): void {
   const ignored = neededFiles(stack).filter(isIgnored);
   const outermost = ignored.filter((file) => !ignored.some((folder) => file.startsWith(`${folder}${path.sep}`)));
   if (outermost.length === 0) return;
-  console.error(
+  printError(
     withFix(
       [
         `warning: ${environment} needs files that git ignores, and that CI jobs therefore lack:`,

@@ -6,6 +6,7 @@ import { page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { quote } from '../../../core/ssh/shell';
+import { printError } from '../../terminal/print';
 import type { Project } from '../project';
 
 export const IGNORED = ['/node_modules/', '/.state/'];
@@ -55,7 +56,7 @@ export function warnOfTrackedPassphrase({ folder }: Project): void {
     if (spawnSync('git', args, { cwd: path.dirname(real), env: process.env, stdio: 'ignore' }).status !== 0) continue;
     const shown = path.relative(folder, real);
     const untracked = shown === '.state/passphrase' ? '.state' : shown;
-    console.error(
+    printError(
       withFix(
         `warning: git tracks ${shown}, which decrypts the secrets of the state and of the environment files`,
         `add ${untracked} to .gitignore, and run in the project's folder: git rm -rf --cached ${quote(untracked)}`,

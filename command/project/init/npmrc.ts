@@ -2,6 +2,7 @@
 import { appendFileSync, existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { requireBytes } from '../../../core/read-text';
+import { print } from '../../terminal/print';
 import { npmPermission } from '../package-source';
 
 /** `root` allows the URLs in the project's own package.json, and none in its dependencies. An existing value is kept. */
@@ -11,5 +12,5 @@ export function allowPackageSource(folder: string): void {
   const text = existsSync(file) ? requireBytes(file).toString() : '';
   if (new RegExp(`^\\s*${key}\\s*=`, 'm').test(text)) return;
   appendFileSync(file, `${/(^|\n)$/.test(text) ? '' : '\n'}${key}=root\n`);
-  console.log(`wrote ${key}=root to .npmrc: npm 12 needs it to install the package`);
+  print(`wrote ${key}=root to .npmrc: npm 12 needs it to install the package`);
 }

@@ -6,6 +6,7 @@ import { commandLine, PACKAGE, page, subcommandLine } from '../../../core/comman
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireBytes } from '../../../core/read-text';
+import { print } from '../../terminal/print';
 import { type NewFile, writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
@@ -65,7 +66,7 @@ export function addInit(program: Command): void {
       allowPackageSource(folder);
       // Loaded on demand, as it includes the parser of compose files.
       if (ci) (await import('./ci')).setUpCi(new Project(folder), ci);
-      if (next !== undefined) console.log(next);
+      if (next !== undefined) print(next);
     });
 }
 
@@ -97,11 +98,11 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   }
   const kept = writeAndList(folder, files);
   const added = completeGitignore(folder);
-  if (added.length > 0) console.log(`added ${added.join(' and ')} to .gitignore`);
+  if (added.length > 0) print(`added ${added.join(' and ')} to .gitignore`);
   checkKept(folder, kept, { [`Pulumi.${environment}.yaml`]: needed });
-  if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) console.log(notice);
+  if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) print(notice);
   if (!isNew && new Project(folder).environments.length > 1 && !kept.includes(`Pulumi.${environment}.yaml`))
-    console.log(
+    print(
       `\nEnvironments can take their common settings from one file, by extends:\n  ${page('teams.md#staging-shared-settings')}`,
     );
   if (!isNew || backend === undefined) return next;

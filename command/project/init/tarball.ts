@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
+import { print, printError } from '../../terminal/print';
 import { editFile } from '../edit-file';
 import { writeNewFiles } from '../new-files';
 import { packageSource } from '../package-source';
@@ -16,7 +17,7 @@ export function keepTarballIn(folder: string): void {
   const copy = `vendor/${path.basename(tarball)}`;
   // The lock files of other package managers are not rewritten.
   if (!existsSync(lock) || !existsSync(tarball) || existsSync(path.join(folder, copy))) {
-    console.error(
+    printError(
       withFix(
         `warning: other checkouts will lack ${tarball}`,
         'copy the tarball into this folder, and install it from there',
@@ -28,5 +29,5 @@ export function keepTarballIn(folder: string): void {
   for (const file of [manifest, lock]) {
     editFile(file, (text) => text.replaceAll(JSON.stringify(source), () => JSON.stringify(`file:${copy}`)));
   }
-  console.log(`wrote ${copy}, and made package.json use it`);
+  print(`wrote ${copy}, and made package.json use it`);
 }

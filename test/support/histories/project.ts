@@ -32,7 +32,7 @@ export async function installForHistories(tarball?: string): Promise<Installatio
 }
 
 export class Project {
-  private readonly folder = mkdtempSync(path.join(tmpdir(), 'history-'));
+  readonly folder = mkdtempSync(path.join(tmpdir(), 'history-'));
 
   constructor(
     private readonly installation: Installation,

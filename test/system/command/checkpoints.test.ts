@@ -14,7 +14,7 @@ afterEach(() => {
 /** @param end the shell command by which Pulumi ends */
 function up(stack: string, end: string, options = '') {
   clone.environment('home', `machines: { kind: existing }, checkpoints: false, stacks: { ${stack}: {} }`);
-  return clone.command(`up home -- ${options}`, { END: end });
+  return clone.command(`up home --verbose -- ${options}`, { END: end });
 }
 
 it('is not kept after a run that fails, which has written the state', () => {

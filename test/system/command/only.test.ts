@@ -78,7 +78,7 @@ it('leaves out changes of nodes, and refuses if nodes join, leave or change thei
     step('Node', 'n2', worker),
     step('Node', 'n2', worker, manager),
   ])
-    expect(() => excluded(['shop'], SHOP, node)).toThrow('the members of the swarm or their roles change (Node n2)');
+    expect(() => excluded(['shop'], SHOP, node)).toThrow('the members of the swarm or their roles change (node n2)');
   expect(() => select(['shop'], plannedIn([step('Cluster', 'home', undefined, {}), SHOP]))).toThrow('has no swarm yet');
 });
 
@@ -196,8 +196,8 @@ describe('the command', () => {
   });
 
   it.each(['up', 'preview'])('%s previews once, names what waits, and asks nothing about it', (subcommand) => {
-    const { status, stderr } = clone.command(`${subcommand} home --only shop`);
-    expect([status, stderr]).toEqual([0, expect.stringContaining('without --only: stack blog, stack old')]);
+    const { status, stdout } = clone.command(`${subcommand} home --only shop`);
+    expect([status, stdout]).toEqual([0, expect.stringContaining('without --only: stack blog, stack old')]);
     const [first, second] = clone.takeCalls();
     expect(first).toMatch(/^preview --show-sames /);
     expect(second).toMatch(new RegExp(`^${subcommand} .* --exclude \\*\\S+::blog --exclude \\*\\S+::old$`));

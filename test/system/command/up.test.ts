@@ -67,7 +67,7 @@ it.each([true, false])('refreshes first only with autolock: %s', (autolock) => {
 it('refreshes first after a failed run, tells the provider so, and does neither after a successful one', () => {
   clone.pulumi('[ "$1" != up ] || { echo "unfinished: ${SWARM_UNFINISHED:-no}"; exit $STATUS; }');
   const runs = ['3', '0', '0'].map((STATUS) => {
-    const { status, stdout } = clone.command('up home', { STATUS });
+    const { status, stdout } = clone.command('up home --verbose', { STATUS });
     return [status, stdout.split('\n')[0], clone.takeCalls()[0]?.includes('--refresh')];
   });
   expect(runs).toEqual([
@@ -111,20 +111,20 @@ it('passes on an SSH agent that answers, for the client openssh', async () => {
   await once(agent, 'listening');
   clone.program('ssh-add', 'exit 0');
   clone.pulumi('[ "$1" != up ] || echo "agent ${SSH_AUTH_SOCK-none}"');
-  const { stdout } = clone.command('up home', { SSH_AUTH_SOCK: socket });
+  const { stdout } = clone.command('up home --verbose', { SSH_AUTH_SOCK: socket });
   agent.close();
   expect(stdout).toContain(`agent ${socket}\n`);
 });
 
 it('hides an SSH agent that is gone from Pulumi', () => {
   clone.pulumi('[ "$1" != up ] || echo "agent ${SSH_AUTH_SOCK-none}"');
-  expect(clone.command('up home', { SSH_AUTH_SOCK: '/run/agent' }).stdout).toMatch(/^agent none\n/);
+  expect(clone.command('up home --verbose', { SSH_AUTH_SOCK: '/run/agent' }).stdout).toMatch(/^agent none\n/);
 });
 
 describe('a signal', () => {
   /** Runs `send`, reports a signal as Pulumi does, and exits with 10 plus the number of signals within 5 s. */
   const statusAfter = (send: string): number | null => {
-    clone.pulumi(`for events; do :; done; count=10
+    clone.pulumi(`for word; do [ "$last" != --event-log ] || events=$word; last=$word; done; count=10
       trap 'count=$((count + 1)); echo "{\\"stdoutEvent\\":{\\"message\\":\\"^C received; cancelling.\\"}}" >>"$events"' INT TERM
       ${send}
       for second in 1 2 3 4 5; do sleep 1; done
@@ -142,7 +142,7 @@ describe('a signal', () => {
   });
 });
 
-describe('without a terminal', () => {
+describe('--verbose without a terminal', () => {
   const KEPT = [
     'Updating (home):',
     ' +  swarm:index:Host n1 creating (0s) warning: its clock is 6 s ahead',
@@ -165,7 +165,7 @@ describe('without a terminal', () => {
     clone.pulumi('echo "$OUTPUT"; exit 1');
     const OUTPUT = [...DROPPED, ...KEPT].join('\n');
     return clone
-      .command('up home', { OUTPUT, ...variables })
+      .command('up home --verbose', { OUTPUT, ...variables })
       .stdout.trimEnd()
       .split('\n');
   };
@@ -177,4 +177,24 @@ describe('without a terminal', () => {
   it('SWARM_VERBOSE keeps every line', () => {
     expect(linesWith({ SWARM_VERBOSE: '1' })).toEqual([...DROPPED, ...KEPT]);
   });
+});
+
+it('a failure without an event shows Pulumi’s own last lines', () => {
+  clone.pulumi('[ "$1" != up ] || { echo something new; exit 7; }');
+  const { status, stderr } = clone.command('up home');
+  expect([status, stderr]).toEqual([
+    7,
+    expect.stringContaining('error: Pulumi has ended with status 7\n  something new\n'),
+  ]);
+});
+
+it('Pulumi’s --json keeps Pulumi’s output', () => {
+  clone.pulumi('[ "$1" != up ] || { echo {}; exit 1; }');
+  expect(clone.command('up home -- --json').stdout).toBe('{}\n');
+});
+
+it.each(['', '--verbose'])('up %s drops the warnings about checksums', (option) => {
+  clone.pulumi('echo "SDK 2026/12/30 13:21:53 WARN Response has no supported checksum. Not validating." >&2');
+  const { stdout, stderr } = clone.command(`up home ${option}`);
+  expect(stdout + stderr).not.toContain('checksum');
 });

@@ -20,6 +20,7 @@ import { isRecord } from '../../../../core/records';
 import { quote } from '../../../../core/ssh/shell';
 import { hintAt } from '../../../../core/suggest';
 import type { NamedEnvironment } from '../../../target';
+import { print, printError } from '../../../terminal/print';
 import { canAsk, choose } from '../../../terminal/question';
 import { editFile } from '../../edit-file';
 import { environmentFile, hasLocalMachines, mergedSettingsIn, readEnvironment } from '../../environment-file';
@@ -73,7 +74,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     const kept = `${stackFile} has stacks.${stack} already`;
     if (Object.keys(options).some((flag) => flag !== 'name'))
       throw new Error(withFix(kept, `change stacks.${stack}.mounts there`));
-    console.log(`${kept}; change its settings there`);
+    print(`${kept}; change its settings there`);
     return;
   }
 
@@ -154,7 +155,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       commandLine('up', environment),
     ]),
   ];
-  console.log(lines.join('\n'));
+  print(lines.join('\n'));
 }
 
 /** Returns the variables that replace the `.env` file; undefined if the user keeps the file, or there is no terminal. */
@@ -171,7 +172,7 @@ async function offerEncryption(
     `  keep     read ${file} at each up, so that ${environment} gets the values of whichever checkout runs it`,
   ];
   if ((await choose(question.join('\n'), ['encrypt', 'keep'], 'encrypt')) !== 'encrypt') return undefined;
-  console.error(`encrypting ${Object.keys(secret).join(', ')}`);
+  printError(`encrypting ${Object.keys(secret).join(', ')}`);
   const { Secrets } = await import('../../secret/secrets');
   return { ...plain, ...(await new Secrets(target).encryptAll(secret)) };
 }
@@ -281,7 +282,7 @@ async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath
     const cause = ['there is no terminal to ask on', ...guesses.map(about), ...meanings].join('\n');
     throw new Error(withFix(cause, `if these guesses are right, run this again with: ${flags}`));
   }
-  console.error(meanings.join('\n'));
+  printError(meanings.join('\n'));
   const decided: MountedPath[] = [];
   for (const one of paths)
     decided.push(one.isGuess ? { ...one, kind: await choose<MountKind>(about(one), kinds, one.kind) } : one);

@@ -6,6 +6,7 @@ import type { Owner } from '../../../../core/swarm/owner';
 import { type FoundStack, VARIABLES_FILE } from '../../../../core/swarm/takeover/found-stacks';
 import { Access } from '../../../../operations/access/access';
 import { readWholeSwarm } from '../../../../operations/access/first-login';
+import { print, printError } from '../../../terminal/print';
 import type { NewFile } from '../../new-files';
 import { Logins, parsePlace } from './logins';
 import { planOf } from './plan';
@@ -34,13 +35,13 @@ export interface WrittenSwarm {
 export async function describeSwarm(source: SwarmSource, folder: string, owner: Owner): Promise<WrittenSwarm> {
   const [first, others] = [parsePlace(source.from), source.others.map(parsePlace)];
   const access = new Access();
-  const context = { signal: new AbortController().signal, status: console.error };
+  const context = { signal: new AbortController().signal, status: printError };
   try {
     const logins = new Logins(first, source, access, context);
-    console.log(`reading the swarm of ${first.host}`);
+    print(`reading the swarm of ${first.host}`);
     const manager = await logins.toManager();
     const found = await readWholeSwarm(manager.machine, context);
-    if (found.nodes.length > 1) console.log(`logging in to its ${found.nodes.length} nodes`);
+    if (found.nodes.length > 1) print(`logging in to its ${found.nodes.length} nodes`);
     const plan = planOf(found, await logins.toNodes(found.nodes, manager, others));
     const folders = new Map(plan.stacks.map((stack) => [stack.name, folderFor(stack, folder, owner.environment)]));
     const files = plan.stacks.flatMap((stack) =>
