@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
-import { withValue } from '../../config/file/edit';
+import { withItem, withValue } from '../../config/file/edit';
 import { quote } from '../../core/ssh/shell';
 import { projectRoot } from './plugin';
 
@@ -15,7 +15,10 @@ export interface Block {
 
 const PAGE = readFileSync(path.join(projectRoot, 'docs/tutorial.md'), 'utf8');
 
-/** The code blocks of the page: first that with the reader's values, then those of each numbered step. */
+/**
+ * The code blocks of the page: first the reader's values, then the blocks of each numbered step. Blocks of output have no
+ * language, and are left out.
+ */
 export const STEPS: Block[][] = PAGE.split(/^## \d+\. /m).map((step) =>
   [...step.matchAll(/^```(\w+)\n([^]*?)^```/gm)].map(([, language = '', text = '']) => ({ language, text })),
 );
@@ -87,6 +90,12 @@ export class Reader {
   set(keys: readonly string[], value: unknown): void {
     const file = path.join(this.place, 'Pulumi.production.yaml');
     writeFileSync(file, withValue(readFileSync(file, 'utf8'), ['config', 'swarm:environment', ...keys], value));
+  }
+
+  /** Appends an item to a list in the environment file. */
+  append(keys: readonly string[], item: object): void {
+    const file = path.join(this.place, 'Pulumi.production.yaml');
+    writeFileSync(file, withItem(readFileSync(file, 'utf8'), ['config', 'swarm:environment', ...keys], item));
   }
 }
 

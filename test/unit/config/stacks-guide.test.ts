@@ -35,18 +35,18 @@ async function environmentOf(example: object, names = ['node1', 'node2']): Promi
   return result;
 }
 
-it('the first example of stacks.md is a valid environment with its overrides and port', async () => {
-  const { stacks, nodes } = await environmentOf(exampleOf('# Stacks'));
+it('the example of settings in stacks.md is a valid environment with its overrides and port', async () => {
+  const { stacks, nodes } = await environmentOf(exampleOf('## Settings of a stack'));
   expect(stacks).toMatchObject([
     { name: 'web', compose: 'stacks/web', overrides: { web: { replicas: 5 } }, serviceImages: {} },
   ]);
   expect(nodes[0]?.machine).toMatchObject({ ports: [80] });
 });
 
-it('the example of the README is a valid environment with a site', async () => {
+it('the example of the README is a valid environment with a site, once its backup has a password', async () => {
   const { config } = exampleOf('# pulumi-swarm', '../README.md') as { config: { 'swarm:environment': object } };
   const example = changedAt(config['swarm:environment'], ['stacks', 'shop', 'compose'], 'stacks/web') as object;
-  const { stacks } = await environmentOf({ ...example, ...BOARDS });
+  const { stacks } = await environmentOf({ ...(changedAt(example, ['backup', 'password'], 'x') as object), ...BOARDS });
   expect(stacks.map(({ name }) => name)).toEqual(['https', 'shop']);
 });
 
@@ -61,8 +61,8 @@ it('the example of pull in stacks.md is a valid environment', async () => {
   expect(stacks).toMatchObject([{ name: 'dataapp', pull: '2026-11-21' }]);
 });
 
-it('the example of stacks.md is a valid environment with two images and two stacks', async () => {
-  const example = changedAt(exampleOf('## With the data on NFS', 'stacks.md'), ['stacks', 'wordpress', 'secrets'], {
+it('the example of wordpress.md is a valid environment with two images and two stacks', async () => {
+  const example = changedAt(exampleOf('## With the data on NFS', 'wordpress.md'), ['stacks', 'wordpress', 'secrets'], {
     'db-password': 'x',
   });
   const { images, stacks } = await environmentOf({ ...BOARDS, ...(example as object) }, ['c2-swarm-00', 'c2-swarm-01']);
