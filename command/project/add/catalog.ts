@@ -91,7 +91,7 @@ function wordpress({ environment }: AddRequest): ShippedStack {
     after: [subcommandLine('exec', environment, 'wordpress_wordpress -- cat /run/installer-password')],
     note:
       'The installer asks for a password, which the last command prints. Open the installer at the address that visitors will use,\n' +
-      `as WordPress stores that address: http://<a node>:8000/, or a domain with HTTPS (${page('stacks.md#wordpress')}).`,
+      `as WordPress stores that address: http://<a node>:8000/, or a domain with HTTPS (${page('wordpress.md')}).`,
   };
 }
 
