@@ -25,13 +25,16 @@ beforeAll(() => swarm.begin());
 afterAll(() => swarm.end());
 
 describe('make up', () => {
-  it('makes all of it, and shows nodes, services and whether these answer', async () => {
+  it('makes all of it, and shows nodes, services and their URLs, which answer', async () => {
     const text = await swarm.environment.make('up');
-    expect(text).toContain('Environment e2e: 5 nodes, 2 services');
+    expect(text.match(/^node\d +(manager|worker) /gm)).toHaveLength(5);
+    expect(text).toMatch(/^ {2}done +home_httpd: 3 of 3 tasks running /m);
+    expect(text).toMatch(/^ {2}done +home_visualizer: 1 of 1 task running /m);
     for (const { name, role, address } of config.nodes) {
       expect(text).toMatch(new RegExp(`^${name} +${role} +${address.replaceAll('.', '\\.')} +zone=`, 'm'));
     }
-    expect(text.match(/http:\/\/127\.78\.0\.1[1-5](:8080)?\/ +ok$/gm)).toHaveLength(10);
+    expect(text).toContain('is live at http://127.78.0.11/, http://127.78.0.11:8080/\ne2e: healthy (');
+    expect(await Promise.all([...swarm.urls(), ...swarm.urls(':8080')].map(fetchText))).toHaveLength(10);
     expect(await swarm.members()).toEqual(swarm.wanted);
   });
 
@@ -174,7 +177,8 @@ describe('the running swarm', () => {
 
 describe('make down', () => {
   it('leaves nothing behind', async () => {
-    expect(await swarm.environment.make('down')).toContain("Stack 'e2e' has been removed");
+    expect(await swarm.environment.make('down')).toMatch(/^e2e: deleted \(/m);
+    await expect(swarm.environment.state()).rejects.toThrow('no stack named');
     expect(await lab(['status'], swarm.lab)).not.toMatch(/node\d/);
     expect(existsSync('/run/netns/lab-e2e')).toBe(false);
     const processes = execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' });

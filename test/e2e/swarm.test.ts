@@ -33,7 +33,9 @@ afterAll(() => swarm.end());
 
 describe('make up', () => {
   it('makes the machines and the swarm, and every node answers for each service', async () => {
-    expect(await swarm.environment.make('up')).toContain('Environment e2eswarm: 3 nodes');
+    const text = await swarm.environment.make('up');
+    expect(text.match(/^node\d +(manager|worker) /gm)).toHaveLength(3);
+    expect(text).toMatch(/^e2eswarm: healthy \(/m);
     expect(await swarm.members()).toEqual(swarm.wanted);
     for (const url of swarm.urls()) expect((await swarm.containers(url, 3)).size).toBe(3);
     for (const url of swarm.urls(':8081')) expect((await fetchText(url)).trim()).toBe('v1');

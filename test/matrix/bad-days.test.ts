@@ -60,7 +60,8 @@ async function underLoad(name: string, work: () => Promise<unknown>): Promise<Pa
   return { ...(result as Partial<Result>), ...count };
 }
 
-const up = (name: string) => underLoad(name, () => installation.command(['up', '--yes']));
+const up = (name: string, ...options: string[]) =>
+  underLoad(name, () => installation.command(['up', '--yes', ...options]));
 
 const tasks = (): Promise<string[]> =>
   machines.run(2, "docker service ps shop_web -f desired-state=running --format '{{.ID}} {{.Node}} {{.CurrentState}}'");
@@ -106,7 +107,7 @@ it('a hot fix is released while a worker is off', async () => {
   writeApplication(3);
   const result = await up('worker off');
   expect(result).toMatchObject({ status: 0, failures: [] });
-  expect(result.text).toContain('no answer: its node is down');
+  expect(result.text).toContain('warning: node4: down');
   expect(result.text).toMatch(/node4 was down, and lacks the image shop-web:/);
   expect(await versionAt(2)).toBe('v3');
 });
@@ -157,7 +158,8 @@ it('a failing release that moves the port leaves the old version on the old port
 
 it('the fix needs no refresh, and closes the old port', async () => {
   writeApplication(6, { port: 8001 });
-  const result = await up('fix (the old port closes)');
+  // Only Pulumi's screen shows a refresh.
+  const result = await up('fix (the old port closes)', '--verbose');
   expect(result).toMatchObject({ status: 0 });
   expect(result.text).not.toContain('refresh');
   expect(await Promise.all([1, 2, 3, 4].map((node) => versionAt(node, 8001)))).toEqual(['v6', 'v6', 'v6', 'v6']);

@@ -99,7 +99,9 @@ it('keeps all locks while one is of another computer, even one with the same nam
   const foreign = path.join(LOCKS, 'foreign.json');
   for (const host of ['elsewhere', hostname()]) {
     writeFileSync(foreign, JSON.stringify({ pid: 4194305, username: 'other', hostname: host }));
-    expect(up().text).toContain('the stack is currently locked by 2 lock(s)');
+    const { text } = up();
+    expect(text).toMatch(/^error: home is locked by .*, and by /m);
+    expect(text).toContain(`by other on ${host} (process 4194305)`);
   }
   rmSync(foreign);
 });
@@ -108,7 +110,7 @@ it('removes the lock and the pending create of the killed Pulumi, and completes 
   expect(readFileSync(stored('stacks/bucket/home.json'), 'utf8')).toContain('"pending_operations"');
   const { status, text } = up();
   expect(text).toMatch(/removing the lock[^]*clearing interrupted create operations/);
-  expect(text).toContain('slow created');
+  expect(text).toMatch(/^ {2}done +create command:local:Command slow /m);
   expect(text).not.toContain('warning');
   expect(status).toBe(0);
   expect(existsSync(path.join(folder, '.state/running/home'))).toBe(false);

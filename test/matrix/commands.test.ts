@@ -64,7 +64,8 @@ it.each(['outputs', 'preview'])('%s warns that the environment is off', async (t
 it('on asks before it removes a node, and brings the services back', async () => {
   shop.configure({ n1: { role: 'manager' }, n2: { role: 'worker' } });
   expect(await shop.failure('on')).toMatch(/remove +node n3[^]*add YES=1/);
-  expect(await shop.environment.make('on', 'YES=1')).toMatch(/^shop_agent +2\/2 /m);
+  expect(await shop.environment.make('on', 'YES=1')).toMatch(/^ {2}done +remove node n3 /m);
+  expect(await shop.environment.makeOrFail('status')).toMatch(/^shop_agent +2\/2 /m);
 });
 
 it('up asks nothing for a node that is added or renamed', async () => {
@@ -78,7 +79,7 @@ it('up asks nothing for a new node if the addresses of all nodes are detected', 
   shop.configure(before);
   await shop.environment.make('up', 'YES=1');
   shop.configure({ ...before, n3: worker });
-  expect(await shop.environment.make('up')).toContain('3 nodes');
+  expect((await shop.environment.make('up')).match(/^n\d +(manager|worker) /gm)).toHaveLength(3);
 });
 
 it('up removes a stack after the right answer', async () => {
@@ -98,7 +99,7 @@ it('on fails if a worker is down at its end, of which up only warns', async () =
       }, 200),
   });
   expect(await shop.failure('on', 'YES=1')).toMatch(/not everything in .* is running\n {2}n3: down/);
-  expect(await shop.environment.make('up')).toContain('3 nodes');
+  expect(await shop.environment.make('up')).toContain(`${NAME}: unhealthy, see the warnings above`);
 });
 
 it('down asks nothing without the key', async () => {

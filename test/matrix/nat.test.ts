@@ -93,7 +93,7 @@ it('a file that advertises the public addresses is refused, with the two lines f
 it('the file of init gives an encrypted swarm, whose only task answers at both public addresses', async () => {
   expect(await command('up')).toMatchObject({
     status: 0,
-    text: expect.stringContaining(`http://${publicOf(2)}/`) as string,
+    text: expect.stringContaining(`is live at http://${publicOf(1)}/`) as string,
   });
   for (const number of NODES)
     expect(

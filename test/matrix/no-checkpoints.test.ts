@@ -56,7 +56,8 @@ describe('a run without checkpoints that is killed', () => {
 
   it('is completed by the next one, which trusts no host key a second time', async () => {
     configure({ n1: 'manager', n2: 'worker' });
-    expect(await environment.make('up')).not.toContain('on first contact');
+    // That advice comes with each key that is trusted on first contact.
+    expect(await environment.make('up')).not.toContain('to verify');
     await expectSwarm({ n1: 'manager', n2: 'worker' });
   });
 

@@ -170,7 +170,7 @@ describe('a project of the package in the folder of its application', () => {
   });
 
   it('changes nothing in the next runs, and writes nothing else that a context could include', async () => {
-    expect(await command('preview', 'home', '--', '--expect-no-changes')).toContain('unchanged');
+    expect(await command('preview', 'home', '--', '--expect-no-changes')).toContain('home: up would change nothing');
     await command('secret', 'set', 'home', 'ssh.sudoPassword', '--generate');
     await command('secret', 'remove', 'home', 'ssh.sudoPassword');
     await command('up', 'home', '--', '--expect-no-changes');

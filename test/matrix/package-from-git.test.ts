@@ -24,7 +24,7 @@ it('makes a project that brings up a swarm, and then changes nothing', async () 
   installation.write('Pulumi.home.yaml', stringify(file));
   expect(await installation.command(['up'])).toMatchObject({
     status: 0,
-    text: expect.stringContaining('Environment home: 1 node') as string,
+    text: expect.stringMatching(/^n1 +manager [^]*^home: healthy \(/m) as string,
   });
-  expect((await installation.command(['preview', 'home'])).text).toMatch(/^Resources:\n\s+\d+ unchanged\n/m);
+  expect((await installation.command(['preview', 'home'])).text).toContain('home: up would change nothing');
 });

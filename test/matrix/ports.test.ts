@@ -36,7 +36,8 @@ function set(keys: Keys, value: unknown): void {
 
 /** Begins after preflight, which listens on the swarm's ports for a moment, to see whether the machines reach each other. */
 async function scanDuringUp(number: number): Promise<{ ports: string[]; text: string }> {
-  const up = installation.start(['up']);
+  // The default screen holds the line of preflight back until the first stack begins.
+  const up = installation.start(['up', '--verbose']);
   await up.shows(/Preflight production (created|updated)/);
   const ports = await stranger.scanDuring(number, () => up.status);
   if ((await up.status) !== 0) throw new Error(up.text);

@@ -149,7 +149,7 @@ it('keeps the rows of a renamed stack, whose site is back as after a deployment,
   expect(await site()).toContain('<html');
   expect(await networks()).toEqual(['https_default', 'ingress', 'store_default']);
   // Its tasks get ten seconds to stop.
-  expect(Number(/Stack shop deleted original \(([\d.]+)s\)/.exec(text)?.[1])).toBeLessThan(60);
+  expect(Number(/^ {2}done +remove the old stack shop +(\d+) s$/m.exec(text)?.[1])).toBeLessThan(60);
 });
 
 it('keeps the rows of a pinned service if all is renamed at once, and passes on a network with a fixed name', async () => {

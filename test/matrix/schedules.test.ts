@@ -121,7 +121,7 @@ describe('scheduled jobs', () => {
     expect(await lasting(running)).toEqual([]);
     machines.shell.renew();
     await machines.boot(...NODES);
-    expect(await swarm.environment.make('on')).toMatch(/shop_tick +scheduled/);
+    expect(await swarm.environment.make('on', 'VERBOSE=1')).toMatch(/shop_tick +scheduled/);
     expect(await swarm.health('everywhere')).toMatchObject({ state: 'complete', next: expect.any(String) as string });
     expect(await starts()).toEqual([7, 9]);
   });

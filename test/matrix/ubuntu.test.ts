@@ -95,7 +95,7 @@ it('servers keep their Docker, with a warning, and serve a site over an encrypte
 
 it('a release copies one layer', async () => {
   installation.write('shop/page', 'two');
-  expect(await command('up')).toContain('copied 1 of 2 layers');
+  expect(await command('up', '--verbose')).toContain('copied 1 of 2 layers');
   expect(await page()).toEqual(['two']);
 });
 

@@ -49,7 +49,7 @@ if (root === undefined) process.stderr.write('skipped; tools/virtualbox could no
 
   it('init writes an environment whose preview has three machines', async () => {
     await swarm('init', 'local', '--kind', 'virtualbox');
-    expect((await swarm('preview')).match(/swarm:machines:VirtualBox .*create/g)).toHaveLength(3);
+    expect(await swarm('preview')).toMatch(/^ {2}\+ +create machines manager1, worker1, worker2$/m);
   });
 
   it('up boots the first of them, and its service answers in the host-only network', async () => {
@@ -63,7 +63,8 @@ if (root === undefined) process.stderr.write('skipped; tools/virtualbox could no
     });
     installation.write(FILE, stringify(file));
     installation.write(COMPOSE, installation.read(COMPOSE).replace(/nginx:.*/, `${REGISTRY}/swarm/httpd:1`));
-    expect(await swarm('up', '--yes')).toMatch(new RegExp(`2/2 +http://${ADDRESS}/`));
+    // The default screen leaves out a URL that answers late, as that of an emulated machine may.
+    expect(await swarm('up', '--yes', '--verbose')).toMatch(new RegExp(`2/2 +http://${ADDRESS}/`));
     expect(await askService()).toMatch(/^container: /);
   });
 
@@ -91,7 +92,9 @@ if (root === undefined) process.stderr.write('skipped; tools/virtualbox could no
   });
 
   it('a second up, with a refresh, changes nothing', async () => {
-    expect(await swarm('up', '--refresh', '--yes', '--', '--expect-no-changes')).toMatch(/^ +\d+ unchanged$/m);
+    expect(await swarm('up', '--refresh', '--yes', '--', '--expect-no-changes')).toMatch(
+      /^local: .*; nothing to change \(/m,
+    );
   });
 
   it('off and at once on boot the machine again, and its service answers', async () => {

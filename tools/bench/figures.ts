@@ -171,7 +171,7 @@ export type ReleaseCase = Application | 'far';
 
 /** One release, from its start until each step has ended. */
 export interface ReleaseSeconds {
-  /** Pulumi begins its update; 0 for the script. */
+  /** `up` has found the first change, and prints its heading; 0 for the script. */
   start: number;
   /** The image is on all nodes, or in the registry. */
   image: number;

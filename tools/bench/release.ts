@@ -37,7 +37,12 @@ const ADD_DELAY = `set -e; ${FIND_LINK}
 /** Lines of output that end the steps of a release; the last one that matches counts. */
 const STEP_ENDS: Record<Way, Partial<Record<keyof ReleaseSeconds, RegExp>>> = {
   script: { image: /^done image/, services: /^done services/ },
-  pulumi: { start: /^Updating \(/, image: /:NodeImage .* updated/, services: /index:Stack .* updated/ },
+  // The heading comes with the first step, and the lines of the image when the stack begins.
+  pulumi: {
+    start: /^\w+: deploying$/,
+    image: /^ {2}done +(build|copy) /,
+    services: /^ {2}done +\S+: \d+ of \d+ tasks? /,
+  },
 };
 
 export async function measureRelease(context: Context, rounds: number): Promise<ReleaseFigures> {

@@ -16,8 +16,8 @@ type Step = (run: ReleaseSeconds) => number;
 const whole: Step = ({ end }) => end;
 
 const STEPS: [title: string, seconds: Step][] = [
-  ['until Pulumi begins', ({ start }) => start],
-  ['program and image', ({ start, image }) => image - start],
+  ['until the first step', ({ start }) => start],
+  ['image', ({ start, image }) => image - start],
   ['migration and services', ({ image, services }) => services - image],
   ['verdict and summary', ({ services, end }) => end - services],
   ['**whole release**', whole],

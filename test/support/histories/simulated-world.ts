@@ -153,12 +153,12 @@ export class SimulatedWorld implements World {
     return this.simulation.machines.filter(({ power }) => power === 'on');
   }
 
-  /** The summary of `up` requests the published ports on loopback, and would wait 20 s for them. No rule reads its result. */
+  /** `up` shows a URL on loopback only if it answers, so the published ports get a listener. No rule reads those URLs. */
   private addMachine(): void {
     const host = this.lan.hostOf(required(this.simulation.addMachines(1)[0]).address);
     for (const port of PORTS) {
       const listener = createServer((_, response) => response.end());
-      // If the port is taken, the summary has something to connect to as well.
+      // If the port is taken, `up` has something to connect to as well.
       this.listeners.push(listener.on('error', () => undefined).listen(port, host));
     }
   }
