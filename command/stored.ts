@@ -15,8 +15,8 @@ import { type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/membership/nodes';
 import type { Limits } from '../operations/access/limits';
 import type { Logins } from '../operations/access/registry-logins';
-import { describeImage, type PendingChange } from '../operations/health/pending';
-import { type DeployedHttps } from '../operations/health/read-certificates';
+import { describeImage, type PendingChange } from '../operations/health/workloads/pending';
+import { type DeployedHttps } from '../operations/health/network/read-certificates';
 import type { StackOrder } from '../operations/power/stop-order';
 
 /** A node as recorded in the state. */

@@ -1,7 +1,7 @@
 /** Fills in the environment's name on a command line that leaves it out. */
 import type { Command } from 'commander';
 import { withFix } from '../core/errors';
-import { suggest } from '../core/suggest';
+import { suggest } from '../core/text/suggest';
 import { Project, UsageError } from './project/project';
 import { findStack } from './project/state/presence';
 import { onlyEnvironment } from './target';

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { isDeferred } from '../components/deferred';
 import type { Problem } from '../core/problem';
 import { isRecord } from '../core/records';
-import { suggest } from '../core/suggest';
+import { suggest } from '../core/text/suggest';
 import { pathText } from './file/places';
 import { NOT_DEFERRED } from './schema/values';
 

@@ -1,6 +1,6 @@
 import * as fs from 'node:fs';
 import { MOST_BYTES, MOST_TEXT_BYTES, tooLarge } from './input-limits';
-import { decodeText } from './text-encoding';
+import { decodeText } from './text/text-encoding';
 
 /** Why a file can't be read; `failure` continues a sentence that starts with the file's name. */
 export interface Unread {

@@ -8,7 +8,7 @@ import { withoutMachines } from '../../core/state/forget';
 import { restoreCommand } from '../../core/swarm/volumes/advice';
 import { mounts } from '../../core/swarm/volumes/local';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
-import { showSummary } from '../deploy/show-summary';
+import { showSummary } from '../deploy/summary/show-summary';
 import { up } from '../deploy/up';
 import { runOn } from '../nodes/run-on';
 import { withEnvironment } from '../open';

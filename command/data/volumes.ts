@@ -1,8 +1,8 @@
 /** Lists, moves and removes the volumes of a running swarm. */
 import type { Command } from 'commander';
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { grouped } from '../../core/records';
-import { sizeText } from '../../core/sizes';
+import { sizeText } from '../../core/text/sizes';
 import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { type Move, moveVolume } from '../../operations/volumes/move';
 import { ENVIRONMENT_HELP, environmentCommand, targetOf } from '../target';

@@ -17,7 +17,7 @@ const HARMLESS = /^(swarm:(?!machines:(Aws|Uml|VirtualBox))|pulumi:|docker:|comm
 /**
  * Returns true only if it is certain that the package's program, without a refresh, deletes or replaces no node, stack or
  * machine. The provider replaces a node for another address or swarm, a stack for another swarm, and the swarm only without
- * `protect`, or to repair it. test/provider/keeps-everything.test.ts holds these rules against real previews.
+ * `protect`, or to repair it. test/provider/command/keeps-everything.test.ts holds these rules against real previews.
  * @param environment the value of `swarm:environment`, not validated
  * @param resources the whole state, with those that are still to be deleted; secrets may be encrypted
  */

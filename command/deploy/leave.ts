@@ -1,5 +1,5 @@
 /** Forgets an environment, and leaves everything on its machines running (docs/import.md). */
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { commandLine, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';

@@ -1,5 +1,5 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { type StoredResource, HIDDEN } from '../../core/state/exported';
 import { subjectOf } from '../../core/state/subject';
 import { type PropertyMap } from '../../core/state/values';

@@ -1,6 +1,6 @@
 /** Lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { commandLine, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';

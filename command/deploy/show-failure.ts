@@ -17,11 +17,11 @@ import { listNames } from '../screen/wording';
 import { ofOneSwarm, stacksAmong } from '../stored';
 import { type Target } from '../target';
 import { exportForVerdict } from '../verdict-state';
-import { printChangedTables, siteUrls } from './changed-tables';
-import { type CheckedSites, checkSites } from './https-summary';
+import { printChangedTables, siteUrls } from './summary/changed-tables';
+import { type CheckedSites, checkSites } from './summary/https-summary';
 import { type Outcome } from './passes';
 import { recordFailure } from './undone';
-import { brokenServices, describeStackNow, type StackNow } from './what-runs';
+import { brokenServices, describeStackNow, type StackNow } from './summary/what-runs';
 
 /** The run may have failed because no manager answers, and its error shouldn't wait long. */
 const ASKING_SECONDS = 15;

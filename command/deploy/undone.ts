@@ -1,6 +1,6 @@
 /** Keeps the swarm's record of what deployments have left undone, by which `status` knows of a failed `up`. */
 import { stripVTControlCharacters } from 'node:util';
-import { printable } from '../../core/printable';
+import { printable } from '../../core/text/printable';
 import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { type SwarmAccess } from '../../operations/access/access';
 import { changeUnfinishedDeployment } from '../../operations/stacks/unfinished';

@@ -23,7 +23,7 @@ import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { showFailure } from './show-failure';
-import { type Run, showSummary } from './show-summary';
+import { type Run, showSummary } from './summary/show-summary';
 import { causeIn } from './undone';
 
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */

@@ -11,7 +11,7 @@ import { instancesAmong, startInstances, withAddresses, type Ec2Instance } from 
 import { readRecord, writeRecord, type PowerRecord } from '../../operations/power/record';
 import { wake } from '../../operations/power/wake';
 import { release } from '../../operations/volumes/holds';
-import { showSummary } from '../deploy/show-summary';
+import { showSummary } from '../deploy/summary/show-summary';
 import { up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { commandLine } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { hostnameOf, isAt } from '../../core/swarm/membership/nodes';

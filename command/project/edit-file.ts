@@ -2,7 +2,7 @@ import { realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
-import { decodeText } from '../../core/text-encoding';
+import { decodeText } from '../../core/text/text-encoding';
 
 /** Edits a file atomically, in its encoding, and only if its text changes. @throws Error if `edit` can't be done */
 export function editFile(file: string, edit: (text: string) => string): void {

@@ -8,7 +8,7 @@ import { CONSEQUENCE } from '../../provider/resources/cluster/fixed-settings';
 import { expectedRank } from '../../provider/resources/engine/diff';
 import { type EngineInputs, type EngineOutputs } from '../../provider/resources/engine/properties';
 import { exposureOf } from '../../provider/resources/stack/ports';
-import { type StackInputs } from '../../provider/resources/stack/properties';
+import { type StackInputs } from '../../provider/resources/stack/state/properties';
 import { switchesBetween } from '../deploy/volume-switches';
 import { titleOf } from './changes';
 import { md } from './markdown';

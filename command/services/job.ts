@@ -6,7 +6,7 @@ import { messageOf, withFix } from '../../core/errors';
 import { isScheduled, jobStateOf, withRunStopped } from '../../core/swarm/schedules/marks';
 import { nodeNameOf } from '../../core/swarm/services/tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
-import { tasksOfLastRun } from '../../operations/health/jobs';
+import { tasksOfLastRun } from '../../operations/health/workloads/jobs';
 import { describeFailedRun } from '../../operations/schedules/failed-run';
 import { runJob } from '../../operations/schedules/jobs';
 import { stopServices } from '../../operations/services/stop';

@@ -9,7 +9,7 @@ import { readHealth } from '../../operations/health';
 import { healthText } from '../../operations/health/text';
 import { type Health } from '../../operations/health/verdict';
 import { declaredIn } from '../declared';
-import { neededRecords } from '../deploy/https-summary';
+import { neededRecords } from '../deploy/summary/https-summary';
 import { withEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
 import { hasJournal } from '../project/state/journal';
@@ -74,13 +74,16 @@ function withHealth<T>(
     const declared = declaredIn(running, hasPendingOperations(exported) || hasJournal(target));
     const tables = await neededRecords(running);
     return work(() =>
-      readHealth(declared, running).then((health) => ({ health, tables }), (error: unknown) => {
-        if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
-        const fix = `to switch it on: ${commandLine('on', target.environment)}`;
-        throw new Error(withFix(`${target.environment} is off on purpose: it was shut down with \`off\``, fix), {
-          cause: error,
-        });
-      }),
+      readHealth(declared, running).then(
+        (health) => ({ health, tables }),
+        (error: unknown) => {
+          if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
+          const fix = `to switch it on: ${commandLine('on', target.environment)}`;
+          throw new Error(withFix(`${target.environment} is off on purpose: it was shut down with \`off\``, fix), {
+            cause: error,
+          });
+        },
+      ),
     );
   });
 }

@@ -1,6 +1,6 @@
 /** Shows current and earlier tasks of a service. */
 import type { Command } from 'commander';
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { inspectCommand } from '../../core/command-line';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
 import { compareNames, isReady } from '../../core/swarm/membership/nodes';
@@ -9,7 +9,7 @@ import { isEnded, isWanted, nodeNameOf, reasonOf } from '../../core/swarm/servic
 import { judgeSnapshot } from '../../operations/health';
 import { findingText } from '../../operations/health/findings';
 import { withDiagnoses } from '../../operations/health/read';
-import { serviceFindings } from '../../operations/health/service-findings';
+import { serviceFindings } from '../../operations/health/workloads/service-findings';
 import { markUnhealthy } from '../../operations/services/unhealthy';
 import { withEnvironment } from '../open';
 import { targetOf } from '../target';

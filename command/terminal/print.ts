@@ -1,6 +1,6 @@
 /** Prints messages: wrapped and coloured on a terminal, and as plain, whole lines in a log. */
 import { stripVTControlCharacters } from 'node:util';
-import { printable } from '../../core/printable';
+import { printable } from '../../core/text/printable';
 import { wrap } from './wrap';
 
 /** The words that get a colour, by its ANSI code: red, green and yellow. */

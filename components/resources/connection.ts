@@ -1,6 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
 import { isSameLogin, withoutLogin } from '../../core/ssh/login';
-import { isAbsentKey } from '../../core/ssh/private-key';
+import { isAbsentKey } from '../../core/ssh/keys/private-key';
 import type { ConnectionArgs, ManagerEndpoint } from './arguments';
 
 type Mark = (value: pulumi.Input<string>) => pulumi.Input<string>;

@@ -5,7 +5,7 @@ import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { readSource, type Read } from '../../core/read-text';
 import { isRecord } from '../../core/records';
-import { hintAt } from '../../core/suggest';
+import { hintAt } from '../../core/text/suggest';
 import { placesOf, valueAt, type Keys } from './edit';
 import { CONFIG_KEY, EnvironmentFileError, isEncrypted, parseEnvironmentDocument } from './environment-file';
 import { follow, merge, omit, sourcesOf } from './merge';

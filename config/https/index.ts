@@ -2,7 +2,7 @@
 import { proxyCompose } from '../../core/https/compose';
 import { FILES, HTTPS_STACK, PROXY_LABEL, PROXY_VOLUME, type Proxies, publishedPorts } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
-import { hintAt } from '../../core/suggest';
+import { hintAt } from '../../core/text/suggest';
 import { compareNames } from '../../core/swarm/membership/nodes';
 import type { EnvironmentFile } from '../schema';
 import { type HttpsEntry, LETS_ENCRYPT } from '../schema/https';

@@ -3,7 +3,7 @@ import type { StackModel } from '../../core/compose/model';
 import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
 import { PROXY_SERVICE, type Route, type Site } from '../../core/https/sites';
 import { grouped } from '../../core/records';
-import { hintAt } from '../../core/suggest';
+import { hintAt } from '../../core/text/suggest';
 
 /** `invalid`: the stack's problems are reported elsewhere. `unknown`: its services are only known later. */
 export type Model = StackModel | 'invalid' | 'unknown';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { nodeImage } from '../../core/settings/node-image';
-import { SECRET_ID, SECRET_ID_RULE } from '../../core/docker/image-source';
+import { SECRET_ID, SECRET_ID_RULE } from '../../core/docker/build/image-source';
 import { about, file, input, text, texts } from './values';
 
 const { inputs } = nodeImage;

@@ -3,7 +3,7 @@ import { knownText } from '../../components/deferred';
 import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
 import { type Connection, DEFAULT_PORT, DEFAULT_USER, usesOpenSsh } from '../../core/ssh/connection';
-import { absentKey, isAbsentKey, publicHalf } from '../../core/ssh/private-key';
+import { absentKey, isAbsentKey, publicHalf } from '../../core/ssh/keys/private-key';
 import { cacheFolder, expandHome } from '../file/paths';
 import type { EnvironmentFile, JumpHostEntry, Login, NodeEntry } from '../schema';
 import { HostKeys, type Place, type SshTarget } from './host-keys';

@@ -1,8 +1,14 @@
 import { commandLine } from '../../core/command-line';
 import type { Problem } from '../../core/problem';
 import { readText } from '../../core/read-text';
-import { USE_OPENSSH } from '../../core/ssh/dial-errors';
-import { absentKey, foreignFormat, needsPassphrase, publicKeyIn, withoutIndentation } from '../../core/ssh/private-key';
+import { USE_OPENSSH } from '../../core/ssh/errors/dial-errors';
+import {
+  absentKey,
+  foreignFormat,
+  needsPassphrase,
+  publicKeyIn,
+  withoutIndentation,
+} from '../../core/ssh/keys/private-key';
 import { expandHome } from '../file/paths';
 import type { Login } from '../schema';
 

@@ -1,7 +1,7 @@
 import type * as pulumi from '@pulumi/pulumi';
 import { isDeferred } from '../../components/deferred';
 import { secretText, withSecrets, type ConnectionArgs, type ProviderArgs } from '../../components/resources';
-import { isAbsentKey } from '../../core/ssh/private-key';
+import { isAbsentKey } from '../../core/ssh/keys/private-key';
 
 /**
  * Marks the keys and passwords of an environment as secret. Equal ones get the same output, by which resources tell that

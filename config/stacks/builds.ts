@@ -8,7 +8,7 @@ import { parseCompose } from '../../core/compose/parse';
 import { planBuilds, type PlannedImage, settingsOf, type StackBuild } from '../../core/compose/plan-builds';
 import { buildsOf, type ServiceBuild } from '../../core/compose/read/build';
 import { type ComposeProblem, formatProblem, type Use } from '../../core/compose/yaml/source';
-import { dockerfilePath } from '../../core/docker/build-context';
+import { dockerfilePath } from '../../core/docker/build/build-context';
 import { isSamePlatform } from '../../core/docker/platform';
 import { readBytes } from '../../core/read-text';
 import { mapValues, ownValue } from '../../core/records';

@@ -1,8 +1,8 @@
 /** Warns of files with secrets of the environment that a build context includes. */
 import * as path from 'node:path';
 import { besideCompose } from '../../core/compose/files';
-import { contextPaths, ignoreFileOf, patternFor } from '../../core/docker/build-context';
-import { realPath, STATE_FOLDER } from '../../core/docker/withheld';
+import { contextPaths, ignoreFileOf, patternFor } from '../../core/docker/build/build-context';
+import { realPath, STATE_FOLDER } from '../../core/docker/build/withheld';
 import { withFix } from '../../core/errors';
 import { expandHome } from '../file/paths';
 import { DEFAULT_KEY_FILE } from '../ssh';

@@ -1,6 +1,6 @@
 /** Finds the order in which stacks and images can be deployed: stacks wait for stacks and images, images for stacks. */
 import type { Problem } from '../../core/problem';
-import { suggest } from '../../core/suggest';
+import { suggest } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
 import type { RegistryDependency } from './registry-dependencies';
 import { imagesOfStack } from './stack-images';

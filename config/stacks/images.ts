@@ -1,11 +1,11 @@
 import type { ConnectionArgs } from '../../components/resources';
 import { isImageReference } from '../../core/compose/image';
-import { dockerfilePath } from '../../core/docker/build-context';
+import { dockerfilePath } from '../../core/docker/build/build-context';
 import type { Problem } from '../../core/problem';
 import { readBytes } from '../../core/read-text';
 import { hasRegistry } from '../../core/registries';
 import { usesOpenSsh } from '../../core/ssh/connection';
-import { suggest } from '../../core/suggest';
+import { suggest } from '../../core/text/suggest';
 import type { NodeSettings } from '../environment';
 import type { EnvironmentFile } from '../schema';
 

@@ -1,5 +1,5 @@
 /** Warns of tags that earlier versions wrote into projects, and that get no more fixes. */
-import { dockerfilePath } from '../../core/docker/build-context';
+import { dockerfilePath } from '../../core/docker/build/build-context';
 import { page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import type { BuiltEnvironment } from './builds';

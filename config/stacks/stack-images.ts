@@ -1,8 +1,8 @@
 /** Images that are built for the stacks of an environment. */
 import { isDeferred, knownTexts } from '../../components/deferred';
 import type { ServiceOverride } from '../../core/compose/merge/overrides';
-import { dockerfilePath } from '../../core/docker/build-context';
-import { basesOf } from '../../core/docker/dockerfile-images';
+import { dockerfilePath } from '../../core/docker/build/build-context';
+import { basesOf } from '../../core/docker/build/dockerfile-images';
 import { readText } from '../../core/read-text';
 import { NO_REGISTRY } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';

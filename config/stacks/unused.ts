@@ -6,7 +6,7 @@ import { normalPath, pathMounts } from '../../core/compose/mounted';
 import type { ComposeFile } from '../../core/compose/parse';
 import type { Problem } from '../../core/problem';
 import { registryOf } from '../../core/registries';
-import { hintAt, suggest } from '../../core/suggest';
+import { hintAt, suggest } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 import type { ParsedStack } from './checks';

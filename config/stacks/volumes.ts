@@ -3,7 +3,7 @@ import { dataVolumeKey } from '../../core/compose/mounted';
 import { writtenOnNode } from '../../core/compose/start-first';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
-import { nearest } from '../../core/suggest';
+import { nearest } from '../../core/text/suggest';
 import { policyLine } from '../../core/swarm/volumes/advice';
 import { declaredMounts, DEFAULT_KEY, localNames, policyOf, type VolumePolicies } from '../../core/swarm/volumes/local';
 import type { EnvironmentFile } from '../schema';

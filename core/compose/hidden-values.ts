@@ -1,5 +1,5 @@
 /** A `.env` file mixes passwords with tags and ports, so its values are secret except where `docker service ls` shows them. */
-import { maskOf } from '../mask';
+import { maskOf } from '../text/mask';
 import { isRecord } from '../records';
 import { type ModelPlace, placesOf } from './flow';
 import { looksSecret } from './from-swarm/variables';

@@ -1,6 +1,6 @@
 /** How full and how busy a machine is. */
 import { JSON_FILE } from '../engine/daemon-file';
-import { sizeText } from '../sizes';
+import { sizeText } from '../text/sizes';
 import { type LogDefault } from '../swarm/services/log-limit';
 import { wholeNumber } from './numbers';
 

@@ -2,9 +2,9 @@
 import { type Duplex, type Readable } from 'node:stream';
 import { untilAborted } from '../time-limit';
 import { type Connection } from './connection';
-import { type HostKey } from './host-key';
+import { type HostKey } from './keys/host-key';
 
-/** Each call is one attempt. Its errors are explained in dial-errors.ts. */
+/** Each call is one attempt. Its errors are explained in errors/dial-errors.ts. */
 export interface SshClient {
   logIn(connection: Connection, attempt: Attempt): Promise<Link>;
   /**

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { expandHome } from '../home-folder';
 import { readText } from '../read-text';
-import { blobOf } from './host-key';
-import { KnownHosts } from './known-hosts';
+import { blobOf } from './keys/host-key';
+import { KnownHosts } from './keys/known-hosts';
 
 /** Returns the absolute path. A relative one starts at the project's folder, also if a command runs in a folder below. */
 export function localPath(file: string): string {

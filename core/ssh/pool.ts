@@ -5,7 +5,7 @@ import { isRecord } from '../records';
 import { untilAborted } from '../time-limit';
 import { builtIn } from './built-in';
 import { type Connection, usesOpenSsh } from './connection';
-import { type HostKey } from './host-key';
+import { type HostKey } from './keys/host-key';
 import { type Attempt, type Link, type SshClient } from './link';
 import { openSsh } from './openssh';
 import { type GetOptions, withRetries } from './retries';

@@ -2,7 +2,7 @@
 import { messageOf } from '../errors';
 import { pause, within } from '../time-limit';
 import { addressOf, type Connection, DEFAULT_DIAL_ERROR_LIMIT, DEFAULT_PER_DIAL_TIMEOUT } from './connection';
-import { connectionFailure, isTransient, stoppedError } from './dial-errors';
+import { connectionFailure, isTransient, stoppedError } from './errors/dial-errors';
 
 /** Pauses between attempts: 0.15 s, then 1.5 times longer each, at most 5 s; 11 s in total for ten attempts. */
 const BACKOFF = { firstSeconds: 0.15, factor: 1.5, longestSeconds: 5 };

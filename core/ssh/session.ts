@@ -5,7 +5,7 @@ import { whenAborted, within } from '../time-limit';
 import { attach, type Attachment } from './attach';
 import { collect, type ExecResult, NotRunError, type OutputOptions, toStream } from './channel';
 import { type Connection } from './connection';
-import { explainExit, explainFailure } from './exec-errors';
+import { explainExit, explainFailure } from './errors/exec-errors';
 import { forward, hangUp, isConnectFailure, isNotStarted, isRefused, type Link } from './link';
 import { lastLines } from './output';
 import { explainClosedSocket, relayCommand } from './relay';
@@ -18,7 +18,7 @@ import {
   type MarkedCommand,
   remoteCommand,
 } from './shell';
-import { sudoFix } from './sudo-refusals';
+import { sudoFix } from './errors/sudo-refusals';
 
 const DEFAULT_TIMEOUT_SECONDS = 600;
 

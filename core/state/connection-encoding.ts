@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord, isRecordOrList } from '../records';
 import { DEFAULT_USER } from '../ssh/connection';
-import { formatHostKey } from '../ssh/host-key';
+import { formatHostKey } from '../ssh/keys/host-key';
 import { childPath, type PropertyMap, type PropertyPath, type Value, type StateEncoding } from './values';
 
 /** Connections with more settings, such as a jump host or a login of their own, stay objects. */

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineApi } from '../../core/docker/engine-api';
 import { type ApiSwarm } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { type HostKey } from '../../core/ssh/host-key';
+import { type HostKey } from '../../core/ssh/keys/host-key';
 import { ConnectionPool, type GetOptions } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';

@@ -2,7 +2,7 @@
 import { type ApiInfo, type ApiSwarm } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { hostOf } from '../../core/ip-addresses';
-import { formatHostKey } from '../../core/ssh/host-key';
+import { formatHostKey } from '../../core/ssh/keys/host-key';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type RunningSwarm } from '../../core/swarm/takeover/stacks';
 import { type Access, type AccessContext, type ConnectedMachine } from './access';

@@ -1,5 +1,5 @@
 /** Formats the list of backups. */
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { formatAge } from '../health/backups';
 import { liveBackupsOf } from './live-copies';
 import { formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';

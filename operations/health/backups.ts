@@ -1,5 +1,5 @@
 /** Judges the last backup of each machine, for `status`. */
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { commandLine } from '../../core/command-line';
 import { type BackupResult, parseResult } from '../backup/result';
 import { formatTime } from '../backup/snapshots';

@@ -8,8 +8,8 @@ import { type Exposure } from '../../core/hosts/published-ports';
 import { type MachineEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { isJob } from '../../core/swarm/services/mode';
-import { type PendingChange } from './pending';
-import { type DeployedHttps } from './read-certificates';
+import { type PendingChange } from './workloads/pending';
+import { type DeployedHttps } from './network/read-certificates';
 
 export interface DeclaredNode extends NodeEndpoint {
   role: string;

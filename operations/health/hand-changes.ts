@@ -19,7 +19,7 @@ interface HandChanges {
 }
 
 export function handChanges(declared: DeclaredService, { Spec }: ApiService): HandChanges {
-  // A stop for a move or restore of volumes is no change by hand. services.ts reports it.
+  // A stop for a move or restore of volumes is no change by hand. workloads/services.ts reports it.
   if (replicasBeforeStop(Spec) !== undefined) return { problems: [] };
   const { replicas, ports = [], released } = declared;
   const scaled = Spec.Mode.Replicated?.Replicas;

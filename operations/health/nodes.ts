@@ -1,5 +1,5 @@
 /** Judges the nodes of a swarm, and compares them with the declared ones. */
-import { align } from '../../core/columns';
+import { align } from '../../core/text/columns';
 import { commandLine, dockerCommand } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { type Usage, usageCells } from '../../core/hosts/usage';

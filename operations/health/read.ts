@@ -1,4 +1,4 @@
-/** Reads the data that the other files of this folder judge. For certificates, see read-certificates.ts. */
+/** Reads the data that the other files of this folder judge. For certificates, see network/read-certificates.ts. */
 import { type ApiService, type ApiTask } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { EARLIER_RULES_FILE } from '../../core/hosts/published-ports';
@@ -15,10 +15,10 @@ import { diagnose, type Investigation, lastLogLines } from '../services/diagnose
 import { markUnhealthy } from '../services/unhealthy';
 import stateScript from './backup-state.sh';
 import { type BackupHealth, backupHealthOf, unknownBackup } from './backups';
-import { type JobHealth, jobHealthOf } from './jobs';
-import { type FilterProblem } from './ports';
-import { isRecent } from './restarts';
-import { failingService, type ServiceHealth } from './services';
+import { type JobHealth, jobHealthOf } from './workloads/jobs';
+import { type FilterProblem } from './network/ports';
+import { isRecent } from './workloads/restarts';
+import { failingService, type ServiceHealth } from './workloads/services';
 
 /**
  * Reads the swarm, and finds out which tasks of its services were stopped as unhealthy.

@@ -1,16 +1,16 @@
 /** Waits for the verdict after a change: tasks, ports and certificates take a while to come. */
 import { type ApiTask } from '../../core/docker/types';
-import { type CrashVerdict, describeTrial } from '../../core/swarm/services/crashes';
+import { type CrashVerdict, describeTrial } from '../../core/swarm/services/rollout/crashes';
 import { reasonOf } from '../../core/swarm/services/tasks';
 import { type Observation, pollUntilDone } from '../access/wait';
 import { diagnose, diagnosisLines } from '../services/diagnose';
 import { type Deployments, examine, type HealthAccess, judgeSnapshot, readDeployments } from '.';
-import { type CertificateHealth } from './certificates';
-import { CrashWatch } from './crash-watch';
+import { type CertificateHealth } from './network/certificates';
+import { CrashWatch } from './workloads/crash-watch';
 import { type DeclaredEnvironment } from './declared';
 import { bySeverity, type Finding, isProblem } from './findings';
 import { readSnapshot } from './read';
-import { serviceOf } from './routes';
+import { serviceOf } from './network/routes';
 import { type Health, type Observations } from './verdict';
 
 /** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */

@@ -1,11 +1,11 @@
 /** Formats a verdict as `status` prints it. */
 import { backupsTable } from './backups';
-import { certificatesTable } from './certificates';
+import { certificatesTable } from './network/certificates';
 import { findingText } from './findings';
-import { jobsTable } from './jobs';
+import { jobsTable } from './workloads/jobs';
 import { nodesTable, quorumText } from './nodes';
-import { portsText } from './ports';
-import { servicesTable } from './service-findings';
+import { portsText } from './network/ports';
+import { servicesTable } from './workloads/service-findings';
 import { type Health } from './verdict';
 
 /** Returns the tables, and below them the findings. @param moreTables default: none */

@@ -2,20 +2,20 @@
 import { commandLine } from '../../core/command-line';
 import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
-import { certificateFindings, type CertificateHealth } from './certificates';
+import { certificateFindings, type CertificateHealth } from './network/certificates';
 import { type DeclaredEnvironment } from './declared';
 import { deploymentFindings, type ReleaseNotice } from './deployments';
 import { bySeverity, type Finding, isProblem } from './findings';
-import { imageFindings, type MissingImage } from './images';
-import { jobFindings, type JobHealth } from './jobs';
+import { imageFindings, type MissingImage } from './workloads/images';
+import { jobFindings, type JobHealth } from './workloads/jobs';
 import { nodeFindings, type NodeHealth, type Quorum } from './nodes';
-import { pausedFindings, type PausedTask } from './paused';
-import { type PendingChange, pendingFindings } from './pending';
-import { filterFindings, type FilterProblem, type PortStatus, reachabilityFindings } from './ports';
-import { type PortReach } from './reachability';
-import { deadEndFindings, routeFindings, type RouteHealth } from './routes';
-import { serviceFindings } from './service-findings';
-import { type ServiceHealth } from './services';
+import { pausedFindings, type PausedTask } from './workloads/paused';
+import { type PendingChange, pendingFindings } from './workloads/pending';
+import { filterFindings, type FilterProblem, type PortStatus, reachabilityFindings } from './network/ports';
+import { type PortReach } from './network/reachability';
+import { deadEndFindings, routeFindings, type RouteHealth } from './network/routes';
+import { serviceFindings } from './workloads/service-findings';
+import { type ServiceHealth } from './workloads/services';
 
 /** Parts that an environment doesn't have are left out. */
 export interface Observations {

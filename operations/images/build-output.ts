@@ -1,6 +1,6 @@
 /** Reads the output of `docker build`, with BuildKit and without. */
 import { stripVTControlCharacters } from 'node:util';
-import { type Instruction, parseInstructions } from '../../core/docker/dockerfile';
+import { type Instruction, parseInstructions } from '../../core/docker/build/dockerfile';
 import { explainPullFailure, registryOf } from '../../core/registries';
 
 export const DISK_FULL = /no space left on device/i;

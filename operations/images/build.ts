@@ -3,11 +3,11 @@ import { lstatSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { repositoryOf } from '../../core/compose/image';
 import { contentBytes } from '../../core/compose/objects/content';
-import { contextPaths, DOCKERFILE, dockerfilePath, readRules } from '../../core/docker/build-context';
-import { buildKitFeatures } from '../../core/docker/dockerfile';
-import { basesOf, withImages } from '../../core/docker/dockerfile-images';
+import { contextPaths, DOCKERFILE, dockerfilePath, readRules } from '../../core/docker/build/build-context';
+import { buildKitFeatures } from '../../core/docker/build/dockerfile';
+import { basesOf, withImages } from '../../core/docker/build/dockerfile-images';
 import { EngineApi } from '../../core/docker/engine-api';
-import { type ImageSource, tagOfSource } from '../../core/docker/image-source';
+import { type ImageSource, tagOfSource } from '../../core/docker/build/image-source';
 import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { requireBytes } from '../../core/read-text';
@@ -22,7 +22,7 @@ import buildScript from './build.sh';
 import buildKitScript from './buildkit.sh';
 import { sendContext } from './context';
 import { BUILT_LABEL, ImageStore } from './transfer/store';
-import { sizeText } from '../../core/sizes';
+import { sizeText } from '../../core/text/sizes';
 
 export interface Build extends ImageSource {
   /** Name and tag. */

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { type Entries, type Entry, readEntries } from '../../core/docker/build-context';
+import { type Entries, type Entry, readEntries } from '../../core/docker/build/build-context';
 import { messageOf, StepError } from '../../core/errors';
 import { lastLines } from '../../core/ssh/output';
 import { scriptCall } from '../../core/ssh/script';

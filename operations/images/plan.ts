@@ -1,6 +1,6 @@
 /** Decides which machine builds an image, and which layers and files are sent to a machine. */
 import { repositoryOf } from '../../core/compose/image';
-import { type Entries, type Entry } from '../../core/docker/build-context';
+import { type Entries, type Entry } from '../../core/docker/build/build-context';
 import { type ApiListedImage } from '../../core/docker/types';
 import { grouped } from '../../core/records';
 

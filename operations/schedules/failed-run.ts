@@ -4,8 +4,8 @@ import { withFix } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, NO_REGISTRY } from '../../core/registries';
 import { imageOf } from '../../core/swarm/releases/undo';
 import { jobStateOf } from '../../core/swarm/schedules/marks';
-import { failedPullOf } from '../../core/swarm/services/failure-signs';
-import { tasksOfLastRun } from '../health/jobs';
+import { failedPullOf } from '../../core/swarm/services/rollout/failure-signs';
+import { tasksOfLastRun } from '../health/workloads/jobs';
 import { diagnose, type Investigation } from '../services/diagnose';
 
 /**

@@ -4,7 +4,7 @@ import { STACK_LABEL } from '../../core/compose/objects';
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { shortImage } from '../../core/swarm/missing-images';
-import { type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import { volumesText } from '../../core/swarm/volumes/local';

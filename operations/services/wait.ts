@@ -2,11 +2,15 @@
 import { type ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { judgeConvergence, type Convergence, type ServiceConvergence } from '../../core/swarm/services/convergence';
-import { isCrash } from '../../core/swarm/services/crashes';
-import { Progress, type ProgressOptions } from '../../core/swarm/services/progress';
+import {
+  judgeConvergence,
+  type Convergence,
+  type ServiceConvergence,
+} from '../../core/swarm/services/rollout/convergence';
+import { isCrash } from '../../core/swarm/services/rollout/crashes';
+import { Progress, type ProgressOptions } from '../../core/swarm/services/rollout/progress';
 import { type ReplicaVerdict, type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { TaskHistory } from '../../core/swarm/services/task-history';
+import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { lastOf, reasonOf } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { readSwarm, viewStack } from '../access/services';

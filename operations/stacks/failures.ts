@@ -2,8 +2,8 @@
 import { type Cursor } from '../../core/compose/yaml/cursor';
 import { formatProblem } from '../../core/compose/yaml/source';
 import { StepError } from '../../core/errors';
-import { type ServiceConvergence } from '../../core/swarm/services/convergence';
-import { type FailedPull } from '../../core/swarm/services/failure-signs';
+import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { type FailedPull } from '../../core/swarm/services/rollout/failure-signs';
 import { diagnose, type Investigation, diagnosisLines } from '../services/diagnose';
 import { nameInStack } from './view';
 

@@ -13,7 +13,7 @@ import {
   withRelease,
 } from '../../core/swarm/releases/history';
 import { withoutRuns } from '../../core/swarm/schedules/marks';
-import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { type ConnectedMachine } from '../access/access';
 import { ignoreConflict, ignoreNotFound, stackFilter, type StackView } from '../access/services';
 import { type StepContext } from '../context';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { subcommandLine } from '../../core/command-line';
 import { messageOf } from '../../core/errors';
-import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { hasFailedTask, isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
 import { isJob } from '../../core/swarm/services/mode';
 import { type RunOnManager } from '../access/access';

@@ -2,7 +2,7 @@
 import { type ApiTask } from '../../core/docker/types';
 import { type PartProgress } from '../../core/progress';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { type Convergence, type ServiceConvergence } from '../../core/swarm/services/convergence';
+import { type Convergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isJob } from '../../core/swarm/services/mode';
 import { type Wave } from './services';
 

@@ -3,7 +3,7 @@ import { type ApiService, type ApiTask, type ServiceSpec } from '../../core/dock
 import { messageOf } from '../../core/errors';
 import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
 import { needsHalt } from '../../core/swarm/services/slow-stop';

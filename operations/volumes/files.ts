@@ -3,7 +3,7 @@ import { type Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { messageOf, StepError } from '../../core/errors';
 import { wholeNumber } from '../../core/hosts/numbers';
-import { sizeText } from '../../core/sizes';
+import { sizeText } from '../../core/text/sizes';
 import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type ConnectedMachine } from '../access/access';

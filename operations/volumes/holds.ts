@@ -7,7 +7,7 @@
  */
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { nameOf, takesTasks } from '../../core/swarm/membership/nodes';
-import { judgeConvergence } from '../../core/swarm/services/convergence';
+import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isScaledByHalt } from '../../core/swarm/services/halt';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { replicasOf } from '../../core/swarm/volumes/choose-nodes';

@@ -1,7 +1,7 @@
 /** Moves a local volume to another node, with its services. */
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
-import { nearest } from '../../core/suggest';
+import { nearest } from '../../core/text/suggest';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { removeCommand } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/volumes/handover';
@@ -9,7 +9,7 @@ import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine } from '../access/access';
 import { copyFolder, runOnFiles, sizesOf } from './files';
-import { sizeText } from '../../core/sizes';
+import { sizeText } from '../../core/text/sizes';
 import { startUsers, stopUsers, switchCopies } from './handover';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 

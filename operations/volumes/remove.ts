@@ -1,6 +1,6 @@
 /** Removes an unused volume, or the previous contents that restores and moves have kept. */
 import { type ApiNode } from '../../core/docker/types';
-import { nearest } from '../../core/suggest';
+import { nearest } from '../../core/text/suggest';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';

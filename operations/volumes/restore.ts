@@ -1,7 +1,7 @@
 /** Restores one volume on a running swarm. */
 import { isPackaged, optionName } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
-import { nearest } from '../../core/suggest';
+import { nearest } from '../../core/text/suggest';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { policyLine, removeCommand } from '../../core/swarm/volumes/advice';

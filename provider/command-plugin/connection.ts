@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { messageOf, withFix } from '../../core/errors';
 import { isRecord } from '../../core/records';
 import { type Connection } from '../../core/ssh/connection';
-import { parseHostKey } from '../../core/ssh/host-key';
+import { parseHostKey } from '../../core/ssh/keys/host-key';
 import { type PropertyMap, type PropertyPath, UNKNOWN } from '../../core/state/values';
 import { type CheckFailure, type CheckResult } from '../protocol/resource';
 

@@ -1,5 +1,5 @@
 /** Decides what is masked in the messages of a resource. */
-import { maskOf } from '../../core/mask';
+import { maskOf } from '../../core/text/mask';
 import { environmentOf } from '../../core/state/urn';
 import { type AnyResource } from './resource';
 import { type Decoded, secretTexts } from './values';

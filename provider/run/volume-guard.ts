@@ -9,7 +9,7 @@ import { moveCommand, policyLine, restoreCommand } from '../../core/swarm/volume
 import { policyOf, type VolumePolicies, volumesText } from '../../core/swarm/volumes/local';
 import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/volumes/location';
 import { type OperationContext } from '../protocol/resource';
-import { allowsVolumeLoss, VOLUME_OVERRIDE } from './override';
+import { allowsVolumeLoss, VOLUME_OVERRIDE } from './outages/override';
 
 /** Nodes that are about to leave the swarm. */
 export interface Departure {

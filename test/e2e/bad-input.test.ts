@@ -1,5 +1,5 @@
 /** Previews of an environment that doesn't exist: what would be made, and bad input in one line. Nothing is touched. */
-import { devInLab, type EnvironmentConfig } from '../support/e2e-config';
+import { devInLab, type EnvironmentConfig } from '../support/labs/e2e-config';
 import { Environment, succeed } from '../support/environment';
 import { lab } from '../support/lab';
 

@@ -1,8 +1,8 @@
 /**
- * A database without a constraint keeps its rows, on two machines with a sudo login. The long form: matrix/volumes.
+ * A database without a constraint keeps its rows, on two machines with a sudo login. The long form: matrix/data/volumes.
  * @steps
  */
-import { Database, DATABASE_NODE, DATABASE_STACKS, DATABASE_TASK, databaseBackup } from '../support/database';
+import { Database, DATABASE_NODE, DATABASE_STACKS, DATABASE_TASK, databaseBackup } from '../support/probes/database';
 import { Environment, succeed } from '../support/environment';
 import { existingEnvironment, LabMachines } from '../support/existing';
 import { labKeyFile } from '../support/lab';

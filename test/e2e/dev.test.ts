@@ -5,9 +5,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
-import { DevSwarm } from '../support/dev-swarm';
+import { DevSwarm } from '../support/labs/dev-swarm';
 import { succeed } from '../support/environment';
-import { type Outcome } from '../support/outcome';
+import { type Outcome } from '../support/pulumi/outcome';
 import { fetchText, lab } from '../support/lab';
 
 interface Outputs {

@@ -1,4 +1,4 @@
-/** Where `ssh` gets in, so does the client `openssh`. More rows: test/matrix/rare-logins.test.ts. */
+/** Where `ssh` gets in, so does the client `openssh`. More rows: test/matrix/ssh/rare-logins.test.ts. */
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { execFile, spawn } from 'node:child_process';

@@ -4,12 +4,12 @@
  * @steps
  */
 import { readFileSync } from 'node:fs';
-import { DevSwarm } from '../support/dev-swarm';
+import { DevSwarm } from '../support/labs/dev-swarm';
 import { succeed } from '../support/environment';
 import { fetchText, labKeyFile } from '../support/lab';
-import { pushImage } from '../support/lab-stacks';
-import { type Outcome } from '../support/outcome';
-import { labImage } from '../support/stack-trial';
+import { pushImage } from '../support/labs/lab-stacks';
+import { type Outcome } from '../support/pulumi/outcome';
+import { labImage } from '../support/labs/stack-trial';
 
 /** A longer wait is a pause. It allows for one lost SYN, which TCP sends again after a second (RFC 6298). */
 const PAUSE_MS = 2000;
@@ -58,7 +58,7 @@ describe('make up', () => {
   });
 });
 
-describe('the verdict (the long form: matrix/verdict)', () => {
+describe('the verdict (the long form: matrix/failures/verdict)', () => {
   it('is red for a removed service and a mesh without its rules, and green once they are back', async () => {
     const { environment } = swarm;
     await swarm.docker('service rm shop_worker');
@@ -73,7 +73,7 @@ describe('the verdict (the long form: matrix/verdict)', () => {
   });
 });
 
-describe('an application under load (the long form: matrix/releases)', () => {
+describe('an application under load (the long form: matrix/stacks/releases)', () => {
   const release = (variables: Record<string, string>): Promise<Outcome> => {
     config.stacks.shop = shop(variables);
     return swarm.tryUp();

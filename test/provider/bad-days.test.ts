@@ -10,7 +10,7 @@ import { type Environment, succeed } from '../support/environment';
 import { projectRoot } from '../support/plugin';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
-import { type Power } from '../support/simulation/machine';
+import { type Power } from '../support/simulation/machines/machine';
 import { QUICK } from '../support/simulation/pace';
 
 const { simulation, lan, key, createEnvironment } = machinesForPulumi();

@@ -3,10 +3,10 @@
  * @steps
  */
 import { changesOf, type Environment, succeed } from '../support/environment';
-import { type Outcome } from '../support/outcome';
+import { type Outcome } from '../support/pulumi/outcome';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
-import { Refusal } from '../support/simulation/refusal';
+import { Refusal } from '../support/simulation/docker/refusal';
 
 describe('the hosts of an environment', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();

@@ -1,4 +1,4 @@
-/** A killed run, with the real Pulumi engine on simulated machines. test/matrix/killed.test.ts has more moments. */
+/** A killed run, with the real Pulumi engine on simulated machines. test/matrix/failures/killed.test.ts has more moments. */
 import { truncateSync } from 'node:fs';
 import { endPulumiOf } from '../support/processes';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';

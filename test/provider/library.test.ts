@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import * as path from 'node:path';
 import { Installation, type Result } from '../support/installation';
 import { projectRoot } from '../support/plugin';
-import { keeperVariables, SECRETS_PROVIDER } from '../support/secrets-keeper';
+import { keeperVariables, SECRETS_PROVIDER } from '../support/pulumi/secrets-keeper';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
 const installation = new Installation();

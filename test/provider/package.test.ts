@@ -8,13 +8,13 @@ import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { type Environment, succeed } from '../support/environment';
 import { Installation, type Result, type Tarball } from '../support/installation';
-import { expectPlainPulumiToWork } from '../support/plain-pulumi';
+import { expectPlainPulumiToWork } from '../support/pulumi/plain-pulumi';
 import { planOf } from '../support/plan/plan';
 import { projectRoot } from '../support/plugin';
-import { withOwnAddress } from '../support/program';
+import { withOwnAddress } from '../support/pulumi/program';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
-import { TEMPLATE_OPTIONS } from '../support/typescript-template';
+import { TEMPLATE_OPTIONS } from '../support/pulumi/typescript-template';
 
 const GOLDEN = path.join(projectRoot, 'test/golden/package.txt');
 const MEGABYTE = 1_000_000;

@@ -1,9 +1,9 @@
 /** Plain Pulumi in a clone that has its npm packages and nothing else. package.test.ts has the same for the package. */
 import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
-import { expectPlainPulumiToWork } from '../support/plain-pulumi';
+import { expectPlainPulumiToWork } from '../support/pulumi/plain-pulumi';
 import { projectRoot } from '../support/plugin';
-import { copyOfProject } from '../support/sdk-version';
+import { copyOfProject } from '../support/pulumi/sdk-version';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 

@@ -7,7 +7,7 @@ import * as path from 'node:path';
 import { createInterface } from 'node:readline';
 import { needs } from '../support/needs';
 import { projectRoot } from '../support/plugin';
-import { SECRETS_PROVIDER } from '../support/secrets-keeper';
+import { SECRETS_PROVIDER } from '../support/pulumi/secrets-keeper';
 
 needs('namespaces', 'ip');
 
@@ -15,7 +15,7 @@ const FILE = 'Pulumi.home.yaml';
 const SETTINGS = 'config:\n  swarm:environment:\n    machines: { kind: existing }\n';
 const ADA = { PULUMI_ACCESS_TOKEN: 'acme' };
 
-const cloud = spawn('unshare', ['--net', process.execPath, '--import', 'tsx', 'test/support/pulumi-cloud.ts'], {
+const cloud = spawn('unshare', ['--net', process.execPath, '--import', 'tsx', 'test/support/pulumi/pulumi-cloud.ts'], {
   cwd: projectRoot,
   stdio: ['pipe', 'pipe', 'inherit'],
 });

@@ -7,7 +7,7 @@ import * as path from 'node:path';
 import { withoutConnectionLines } from '../../core/state/connection-encoding';
 import { type PropertyMap } from '../../core/state/values';
 import { changesOf, succeed, type Environment } from '../support/environment';
-import { pulumi } from '../support/pulumi';
+import { pulumi } from '../support/pulumi/pulumi';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 

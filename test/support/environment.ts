@@ -7,11 +7,11 @@ import { parse, stringify } from 'yaml';
 import { upInPasses } from '../../command/deploy/passes';
 import { PREVIEW_OPTIONS, readPreview } from '../../command/project/pulumi/preview';
 import { messageOf } from '../../core/errors';
-import { cutOff, make, type Interruption } from './make';
-import { emptyOutcome, record, type Outcome } from './outcome';
+import { cutOff, make, type Interruption } from './command/make';
+import { emptyOutcome, record, type Outcome } from './pulumi/outcome';
 import { projectRoot } from './plugin';
-import { pulumi } from './pulumi';
-import { keeperVariables, SECRETS_PROVIDER } from './secrets-keeper';
+import { pulumi } from './pulumi/pulumi';
+import { keeperVariables, SECRETS_PROVIDER } from './pulumi/secrets-keeper';
 
 /** Targets of the Makefile that act on an environment. */
 type Action =

@@ -6,7 +6,7 @@ import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { needs } from './needs';
 import { projectRoot } from './plugin';
-import { answering, Running } from './terminal';
+import { answering, Running } from './command/terminal';
 
 needs('flock');
 

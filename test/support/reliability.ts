@@ -1,7 +1,7 @@
 /** Writes the results of fault injections to their section of docs/measurements.md. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { section, withSection } from '../../tools/bench/page';
-import { type Outcome } from './outcome';
+import { section, withSection } from '../../tools/bench/report/page';
+import { type Outcome } from './pulumi/outcome';
 
 export interface FaultReport {
   /** Description of the fault. */

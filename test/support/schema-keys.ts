@@ -5,7 +5,7 @@ import { environmentJsonSchema, type JsonSchema } from '../../tools/reference/sc
 export type Section = Record<string, unknown>;
 
 const SCHEMA = environmentJsonSchema();
-/** `extends` and `without` only say where other settings come from: test/unit/config/shared.test.ts. */
+/** `extends` and `without` only say where other settings come from: test/unit/config/file/shared.test.ts. */
 export const KEYS = keysOf(SCHEMA).filter(({ path }) => !['extends', 'without'].includes(path));
 
 /** Returns the section of a key. Creates the sections on the way, with examples for their required keys. */

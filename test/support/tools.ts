@@ -1,4 +1,4 @@
-/** Runs the scripts in tools/ that put programs for tests into the cache. */
+/** Runs the scripts in tools/programs, which put programs for tests into the cache. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import * as path from 'node:path';
@@ -9,6 +9,6 @@ import { projectRoot } from './plugin';
 export function providedBy(script: string): string {
   const locks = path.join(path.dirname(labCache), 'locks');
   mkdirSync(locks, { recursive: true });
-  const args = [path.join(locks, script), path.join(projectRoot, 'tools', script)];
+  const args = [path.join(locks, script), path.join(projectRoot, 'tools/programs', script)];
   return execFileSync('flock', args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 24 }).trim();
 }

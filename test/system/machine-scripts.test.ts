@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { machineScripts } from '../support/machine-scripts';
+import { machineScripts } from '../support/hosts/machine-scripts';
 import { needs } from '../support/needs';
 
 needs('shellcheck');
@@ -64,7 +64,7 @@ it.each([
   expect(problemsIn({ misspelt })).toContainEqual(expect.stringContaining(message));
 });
 
-it('every fragment is part of a script in test/support/machine-scripts.ts', () => {
+it('every fragment is part of a script in test/support/hosts/machine-scripts.ts', () => {
   const joined = Object.values(scripts).map(withoutComments).join('');
   const textOf = (file: string): string => fs.readFileSync(path.join(ROOT, file), 'utf8');
   const fragments = FOLDERS.flatMap((folder) =>

@@ -1,4 +1,4 @@
-/** The programs that docs/library.md shows are those of examples/, which test/matrix/languages.test.ts runs. */
+/** The programs that docs/library.md shows are those of examples/, which test/matrix/package/languages.test.ts runs. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 

@@ -7,7 +7,7 @@ import * as path from 'node:path';
 import { parse } from 'yaml';
 import { makeHome, PRIVATE_KEY, removeHome } from '../support/environment-file';
 import { planOf, type Plan } from '../support/plan/plan';
-import { environmentFile } from '../support/program';
+import { environmentFile } from '../support/pulumi/program';
 
 const ROOT = path.join(__dirname, '../..');
 const GOLDEN = path.join(ROOT, 'test/golden');

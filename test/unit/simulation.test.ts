@@ -1,6 +1,6 @@
 /** The provider tests run on simulated engines: here these are held against what two real ones have answered. */
-import { differencesFrom, QUESTIONS } from '../support/simulation/compare';
-import { recordedAnswers } from '../support/simulation/recorded-answers';
+import { differencesFrom, QUESTIONS } from '../support/simulation/comparison/compare';
+import { recordedAnswers } from '../support/simulation/comparison/recorded-answers';
 
 describe('a simulated engine', () => {
   const recorded = recordedAnswers();

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { labKeyFile } from '../../test/support/lab';
-import { SshConfig } from '../../test/support/ssh-config';
+import { SshConfig } from '../../test/support/hosts/ssh-config';
 import { type Client, type ClientFigures, type ClientRun, clients } from './figures';
 import { bootMachines, devConfig, environmentName, removeLab, writeEnvironmentFile } from './lab';
 import { originNow } from './origin';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
-import { devInLab, type EnvironmentConfig } from '../../test/support/e2e-config';
+import { devInLab, type EnvironmentConfig } from '../../test/support/labs/e2e-config';
 import { lab, labKeyFile, machineSettings, machineUp, type LabMachine } from '../../test/support/lab';
 import { run } from './process';
 
@@ -26,7 +26,7 @@ export function writeEnvironmentFile(folder: string, name: string, config: objec
 export type LabConfig = EnvironmentConfig;
 
 /**
- * Boots machines in parallel, as by-hand.sh does.
+ * Boots machines in parallel, as scripts/by-hand.sh does.
  * @param base what their disks hold, see lab/README.md
  * @param more other settings of the machines
  */
@@ -73,5 +73,5 @@ export async function removeLab(root: string, env: Record<string, string | undef
 /** Waits until the services of `home` answer at every node. */
 export async function waitForAnswers(root: string, signal: AbortSignal): Promise<void> {
   const options = { title: 'waiting for answers', cwd: root, limitSeconds: 240, signal };
-  await run('tools/bench/wait-for-answers', [...endpoints], options);
+  await run('tools/bench/scripts/wait-for-answers', [...endpoints], options);
 }

@@ -8,7 +8,7 @@ export interface Step {
   what: string;
 }
 
-/** Parses a line of by-hand.sh: `done docker node3`. */
+/** Parses a line of scripts/by-hand.sh: `done docker node3`. */
 export function stepOfLine(line: string): Step | undefined {
   const [word, phase, what] = line.split(' ');
   const known = phases.find((name) => name === phase);

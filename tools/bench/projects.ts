@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Installation } from '../../test/support/installation';
-import { TEMPLATE_OPTIONS } from '../../test/support/typescript-template';
+import { TEMPLATE_OPTIONS } from '../../test/support/pulumi/typescript-template';
 
 /** Installs the packed working tree, and runs `init`. The benchmark writes its own environment files. */
 export async function createPackageProject(installation: Installation): Promise<void> {

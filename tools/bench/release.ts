@@ -4,7 +4,7 @@ import * as path from 'node:path';
 import { type Keys, withValue } from '../../config/file/edit';
 import { CONFIG_KEY } from '../../config/file/environment-file';
 import { labKeyFile, type LabMachine, Shell } from '../../test/support/lab';
-import { labImage } from '../../test/support/stack-trial';
+import { labImage } from '../../test/support/labs/stack-trial';
 import { MAKE_LARGE_BASE, PORTS, VERSION_FILE, writeApplication } from './applications';
 import {
   type Application,
@@ -166,7 +166,7 @@ class ReleaseProject {
     const { root: cwd, project, signal } = this.context;
     const args = [which, path.join(project, application), `hand-${application}`, `v${this.version}`];
     const options = { title: 'the script', cwd, env: labSettings, limitSeconds: LIMIT_SECONDS, signal, onLine };
-    return run('tools/bench/release-by-hand', args, options);
+    return run('tools/bench/scripts/release-by-hand', args, options);
   }
 
   private set(keys: Keys, value: unknown): void {

@@ -48,7 +48,13 @@ function show(seconds: object): string {
 
 async function byHand({ root, signal }: Context, step: 'pull' | 'deploy' | 'remove'): Promise<number> {
   const title = `stack-by-hand ${step}`;
-  return run('tools/bench/stack-by-hand', [step], { title, cwd: root, env: labSettings, limitSeconds: 240, signal });
+  return run('tools/bench/scripts/stack-by-hand', [step], {
+    title,
+    cwd: root,
+    env: labSettings,
+    limitSeconds: 240,
+    signal,
+  });
 }
 
 async function byPulumi(environment: BenchEnvironment): Promise<DeployFigures['pulumi'][number]> {

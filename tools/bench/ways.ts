@@ -33,10 +33,10 @@ export interface Context {
   say: (message: string) => void;
 }
 
-/** Runs by-hand.sh. Its machines stay. */
+/** Runs scripts/by-hand.sh. Its machines stay. */
 export async function byHand({ root, signal, say }: Context): Promise<PhaseSeconds> {
   const stopwatch = new Stopwatch();
-  await run('tools/bench/by-hand.sh', [], {
+  await run('tools/bench/scripts/by-hand.sh', [], {
     title: 'the shell script',
     cwd: root,
     env: labSettings,

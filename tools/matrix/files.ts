@@ -11,7 +11,8 @@ const SUFFIX = '.test.ts';
 export function testFiles(folders: readonly string[] = ['test/e2e', 'test/matrix']): Map<string, string> {
   const files = new Map<string, string>();
   for (const folder of folders) {
-    for (const file of readdirSync(folder).filter((entry) => entry.endsWith(SUFFIX))) {
+    const entries = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    for (const file of entries.filter((entry) => entry.endsWith(SUFFIX))) {
       const [name, path] = [basename(file, SUFFIX), join(folder, file)];
       const other = files.get(name);
       if (other !== undefined) throw new Error(`${other} and ${path} have the same name; rename one`);

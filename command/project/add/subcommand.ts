@@ -9,7 +9,7 @@ import type { MergedSettings } from '../../../config/file/shared';
 import { commandLine, isPackaged, home } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
-import { hintAt } from '../../../core/suggest';
+import { hintAt } from '../../../core/text/suggest';
 import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { print } from '../../terminal/print';
 import { editFile } from '../edit-file';

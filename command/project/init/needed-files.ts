@@ -8,7 +8,7 @@ import { listingsOf, textsOf } from '../../../core/compose/load/reading';
 import type { ComposeFile } from '../../../core/compose/parse';
 import { buildsOf } from '../../../core/compose/read/build';
 import { readSource } from '../../../core/read-text';
-import { dockerfilePath } from '../../../core/docker/build-context';
+import { dockerfilePath } from '../../../core/docker/build/build-context';
 import { isRecord } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
 import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';

@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { routeLine } from '../../https/route-labels';
-import { MASK } from '../../mask';
+import { MASK } from '../../text/mask';
 import { isRecord } from '../../records';
 import { byText } from '../yaml/cursor';
 import { overlap } from '../yaml/paths';

@@ -1,6 +1,6 @@
 /** Writes the text of a compose file, in which every value is read back as it was. */
 import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
-import { printable } from '../../printable';
+import { printable } from '../../text/printable';
 import { isRecord } from '../../records';
 import { Variable } from './variables';
 

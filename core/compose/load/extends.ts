@@ -2,7 +2,7 @@
 import * as path from 'node:path';
 import { MOST_LEVELS, TOO_DEEP } from '../../input-limits';
 import { grouped, isRecord } from '../../records';
-import { hintAt } from '../../suggest';
+import { hintAt } from '../../text/suggest';
 import type { Layer } from '../merge';
 import { inheritService } from '../merge/inherit';
 import { type UseIn, usesIn } from '../merge/layered-source';

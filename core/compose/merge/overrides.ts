@@ -1,6 +1,6 @@
 import { isRecord } from '../../records';
 import { type ServiceOverride } from '../../settings/values';
-import { hintAt } from '../../suggest';
+import { hintAt } from '../../text/suggest';
 import { parseCron, timeZoneProblem } from '../../swarm/schedules/cron';
 import { Cursor } from '../yaml/cursor';
 import type { Source } from '../yaml/source';

@@ -1,6 +1,6 @@
 import * as path from 'node:path';
-import { DOCKERFILE } from '../../docker/build-context';
-import { SECRET_ID, SECRET_ID_RULE } from '../../docker/image-source';
+import { DOCKERFILE } from '../../docker/build/build-context';
+import { SECRET_ID, SECRET_ID_RULE } from '../../docker/build/image-source';
 import { isRecord } from '../../records';
 import { BUILD_KEYS, BUILD_SECRET_KEYS } from '../support/build';
 import { compact, type Cursor } from '../yaml/cursor';

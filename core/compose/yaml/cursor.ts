@@ -1,5 +1,5 @@
 import { isRecord, ownValue } from '../../records';
-import { suggest } from '../../suggest';
+import { suggest } from '../../text/suggest';
 import type { SupportTable } from '../support';
 import { formatDuration, parseBytes, parseDuration } from '../units';
 import { type ComposeProblem, fileIn, type Path, type Scope, type Source } from './source';

@@ -1,6 +1,6 @@
 import { expansionProblem, MOST_LEVELS, TOO_DEEP } from '../../input-limits';
 import { ownValue } from '../../records';
-import { suggest } from '../../suggest';
+import { suggest } from '../../text/suggest';
 
 /** A problem in a text with variables. Completes a sentence that starts with the path of the value. */
 export type InterpolationError = string;

@@ -9,10 +9,10 @@ import {
 } from 'ssh2';
 import { readText } from '../../read-text';
 import { type Connection, DEFAULT_USER } from '../connection';
-import { CredentialsError } from '../dial-errors';
-import { blobOf } from '../host-key';
+import { CredentialsError } from '../errors/dial-errors';
+import { blobOf } from '../keys/host-key';
 import { localPath } from '../local-files';
-import { publicKeyIn } from '../private-key';
+import { publicKeyIn } from '../keys/private-key';
 
 /** Tries the login methods in order, and records what was tried and what the machine accepts, for the error message. */
 export class Authentication {

@@ -2,8 +2,8 @@
 import { Client, type ClientErrorExtensions, type ExecOptions, type ServerHostKeyAlgorithm } from 'ssh2';
 import { untilAborted, within } from '../../time-limit';
 import { type Connection } from '../connection';
-import { HostKeyError, LoginError, pinnedKey, revocationOf } from '../dial-errors';
-import { hostKeyAlgorithms } from '../host-key';
+import { HostKeyError, LoginError, pinnedKey, revocationOf } from '../errors/dial-errors';
+import { hostKeyAlgorithms } from '../keys/host-key';
 import { type Attempt, KEEPALIVE_MISSES, type Link, type SessionTarget } from '../link';
 import { Authentication } from './authentication';
 import { openTransport, revokedFor } from './transport';

@@ -3,8 +3,8 @@ import { type Duplex } from 'node:stream';
 import { Client, type ServerHostKeyAlgorithm } from 'ssh2';
 import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
-import { revocationOf } from '../dial-errors';
-import { firstContactAlgorithms, type HostKey, hostKeyAlgorithms } from '../host-key';
+import { revocationOf } from '../errors/dial-errors';
+import { firstContactAlgorithms, type HostKey, hostKeyAlgorithms } from '../keys/host-key';
 import { type Attempt } from '../link';
 import { openTransport, revokedFor } from './transport';
 

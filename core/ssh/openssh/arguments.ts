@@ -1,6 +1,6 @@
 /** Decides how ssh is started. Of two values for an option, ssh takes the first. */
 import { type Connection } from '../connection';
-import { algorithmsFor, formatHostKey, type HostKey } from '../host-key';
+import { algorithmsFor, formatHostKey, type HostKey } from '../keys/host-key';
 import { type Attempt, KEEPALIVE_MISSES } from '../link';
 import { localPath } from '../local-files';
 import { quote } from '../shell';

@@ -4,8 +4,8 @@
  */
 import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
-import { HostKeyError, OpenSshError, pinnedKey, revocationOf } from '../dial-errors';
-import { type HostKey, parseHostKey } from '../host-key';
+import { HostKeyError, OpenSshError, pinnedKey, revocationOf } from '../errors/dial-errors';
+import { type HostKey, parseHostKey } from '../keys/host-key';
 import { type Attempt, type Link, type SshClient } from '../link';
 import { type RevokedKey, revokedKeys } from '../local-files';
 import { firstContactPlan, loginPlan, type SshInvocation } from './arguments';

@@ -1,7 +1,7 @@
 /** Reads what ssh prints. It has one exit code for all failures, and doesn't translate its messages. */
 import { type Connection } from '../connection';
-import { OpenSshError } from '../dial-errors';
-import { fingerprint, type HostKey } from '../host-key';
+import { OpenSshError } from '../errors/dial-errors';
+import { fingerprint, type HostKey } from '../keys/host-key';
 import { lastLines } from '../output';
 import { destination } from './options';
 

@@ -1,7 +1,7 @@
 /** Asks `ssh -G` what its configuration says about a machine. */
 import { execFile } from 'node:child_process';
 import { type Connection, DEFAULT_PORT, DEFAULT_USER } from '../connection';
-import { OpenSshError } from '../dial-errors';
+import { OpenSshError } from '../errors/dial-errors';
 import { lastLines } from '../output';
 import { destination } from './options';
 

@@ -1,7 +1,7 @@
 /** Finds out from a task's container why it has ended, or doesn't become ready. */
 import type { ApiContainer, ApiTask } from '../../docker/types';
-import { printable } from '../../printable';
-import { sizeText } from '../../sizes';
+import { printable } from '../../text/printable';
+import { sizeText } from '../../text/sizes';
 import type { Cause } from './cause';
 
 /** 128 + SIGKILL. */

@@ -1,7 +1,7 @@
 /** Checks the replicas of services while one of their nodes is drained and activated again. */
 import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
 import { isReady } from '../membership/nodes';
-import { judgeConvergence, type ServiceConvergence } from './convergence';
+import { judgeConvergence, type ServiceConvergence } from './rollout/convergence';
 import { isAnyJob } from './mode';
 import { isEnded } from './tasks';
 

@@ -13,7 +13,7 @@ import { grouped } from '../../records';
 import { cluster } from '../../settings/cluster';
 import { type ClusterSettings, firstOverlayNetworks } from '../cluster-settings';
 import { isScheduled, jobStateOf, withoutSchedule } from '../schedules/marks';
-import { judgeConvergence } from '../services/convergence';
+import { judgeConvergence } from '../services/rollout/convergence';
 import { withoutKeepalive } from '../services/keepalive';
 import { hasContainer } from '../services/tasks';
 import { isJob } from '../services/mode';

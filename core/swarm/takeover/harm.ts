@@ -1,5 +1,5 @@
 /** Describes how a takeover would change the nodes and stacks of an existing swarm. */
-import { printable } from '../../printable';
+import { printable } from '../../text/printable';
 import { grouped } from '../../records';
 
 export interface Harm {

@@ -3,7 +3,7 @@
  * and the target loads them, so no machine reads a layer that hasn't changed.
  */
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
-import { sizeText } from '../../../core/sizes';
+import { sizeText } from '../../../core/text/sizes';
 import { type SshConnection } from '../../../core/ssh/session';
 import { Mutex } from '../../access/mutex';
 import { type StepContext } from '../../context';

@@ -30,8 +30,8 @@ import {
   limitFailures,
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { connectIfReachable, isUnreachable } from '../../run/unreachable';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
+import { connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { restoreMachine } from './restore';

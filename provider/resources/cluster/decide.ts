@@ -9,7 +9,7 @@ import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
 import { isTakingFromOwner } from '../../../operations/access/ownership';
 import { type Diff, type Existing, type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
 import { getResolved, isResolved, valueDiff } from '../../run/inputs';
-import { allowsLostManagers } from '../../run/override';
+import { allowsLostManagers } from '../../run/outages/override';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
 /** Returns the path of the input with a setting that the rules for a cluster check. */

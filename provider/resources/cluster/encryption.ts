@@ -27,7 +27,7 @@ import {
 } from '../../protocol/resource';
 import { valueDiff } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { StoredStacks } from '../stack/stored-stacks';
+import { StoredStacks } from '../stack/state/stored-stacks';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { NetworkReplacement } from './replace-networks';
 

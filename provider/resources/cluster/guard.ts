@@ -3,7 +3,7 @@ import { StepError } from '../../../core/errors';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
 import { planTransition } from '../../../core/swarm/membership/transition';
 import { type Existing, type OperationContext } from '../../protocol/resource';
-import { allowsQuorumLoss, overrideHint } from '../../run/override';
+import { allowsQuorumLoss, overrideHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
 import { listNodes } from '../node/observe';
 import { type ClusterInputs, type ClusterOutputs } from './properties';

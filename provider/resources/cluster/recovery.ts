@@ -14,7 +14,7 @@ import { NoManager } from '../../../operations/access/no-manager';
 import { survey } from '../../../operations/access/survey';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type OperationContext } from '../../protocol/resource';
-import { allowsQuorumLoss, overrideHint } from '../../run/override';
+import { allowsQuorumLoss, overrideHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
 import { swarmIdOf } from '../node/certificate';
 import { listNodes } from '../node/observe';

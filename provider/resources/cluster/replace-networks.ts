@@ -6,7 +6,7 @@ import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } fr
 import { withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../core/swarm/network-change';
-import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/convergence';
+import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
 import { isPaused, paused, unpaused } from '../../../core/swarm/services/pause';

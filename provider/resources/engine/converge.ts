@@ -7,9 +7,9 @@ import { applyDaemonFile, validateDaemonFile, type DaemonConfiguration } from '.
 import { type EngineUpdater } from '../../../operations/update/engine-updater';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type OperationContext } from '../../protocol/resource';
-import { allowsTakeover, assertHarmless } from '../../run/override';
+import { allowsTakeover, assertHarmless } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
-import { requireMachine } from '../../run/unreachable';
+import { requireMachine } from '../../run/outages/unreachable';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type MachineFacts } from './facts';
 import { carryImages, mayChangeStore } from './image-store';

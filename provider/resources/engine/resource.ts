@@ -30,7 +30,7 @@ import {
   limitFailures,
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { isUnreachable } from '../../run/unreachable';
+import { isUnreachable } from '../../run/outages/unreachable';
 import { convergeEngine } from './converge';
 import { describeEngine, splitWarning } from './describe';
 import { engineChanges, expectedRank, isSameSource, splitsEncryption } from './diff';

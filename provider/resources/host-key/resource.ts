@@ -11,7 +11,7 @@ import {
   NO_HOST_KEY,
   parseHostKey,
   type HostKey,
-} from '../../../core/ssh/host-key';
+} from '../../../core/ssh/keys/host-key';
 import { UNKNOWN } from '../../../core/state/values';
 import { type Access } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';

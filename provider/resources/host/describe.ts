@@ -4,7 +4,7 @@ import { UNKNOWN, type Unknown } from '../../../core/state/values';
 import { type Existing, type PreviewInputs } from '../../protocol/resource';
 import { changeLine } from '../../run/drift';
 import { describeIdentity, getResolved } from '../../run/inputs';
-import { UNCHECKED } from '../../run/unchecked';
+import { UNCHECKED } from '../../run/outages/unchecked';
 import { driftedPaths, OTHER_HOSTS } from './diff';
 import { digestOf } from './member';
 import {

@@ -3,7 +3,7 @@ import { isRecord, mapValues } from '../../../core/records';
 import { childPath, type Unknown } from '../../../core/state/values';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { deepDiff, identityDiff, isResolved, valueDiff } from '../../run/inputs';
-import { uncheckedDiff } from '../../run/unchecked';
+import { uncheckedDiff } from '../../run/outages/unchecked';
 import { PART_NAMES, partOf, type HostInputs, type HostOutputs, type PartName } from './properties';
 
 type Changes = Diff['changes'];

@@ -6,7 +6,7 @@ import { namesPort, type PortRule, type RuledPort, runningPorts } from '../../..
 import { DATA_PATH_PORT } from '../../../core/settings/cluster';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
-import { connectionFailure, warnOfUnreachable } from '../../run/unreachable';
+import { connectionFailure, warnOfUnreachable } from '../../run/outages/unreachable';
 import { formatTraffic } from './describe';
 import { type HostInputs, type HostOutputs } from './properties';
 

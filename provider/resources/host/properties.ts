@@ -1,6 +1,6 @@
 /** Inputs and outputs of the resource Host. */
 import { type HostInputs } from '../../../core/settings/values';
-import { type Checked } from '../../run/unchecked';
+import { type Checked } from '../../run/outages/unchecked';
 
 export type { HostInputs } from '../../../core/settings/values';
 

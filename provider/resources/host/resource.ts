@@ -14,8 +14,8 @@ import {
 } from '../../protocol/resource';
 import { assertNotImported, getResolved } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { connectForRefresh, UNCHECKED } from '../../run/unchecked';
-import { isUnreachable, requireMachine } from '../../run/unreachable';
+import { connectForRefresh, UNCHECKED } from '../../run/outages/unchecked';
+import { isUnreachable, requireMachine } from '../../run/outages/unreachable';
 import { hostFailures } from './check';
 import { describeHost } from './describe';
 import { hostChanges, OTHER_HOSTS } from './diff';

@@ -1,6 +1,6 @@
 /** `swarm:index:NodeImage`: an image that a machine has without a registry. */
 import { isImageReference } from '../../../core/compose/image';
-import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/image-source';
+import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/build/image-source';
 import { messageOf, StepError } from '../../../core/errors';
 import { SEE_OTHER_NODE } from '../../../core/failure-notes';
 import { isBuiltOnNodes } from '../../../core/registries';
@@ -32,8 +32,8 @@ import {
   limitFailures,
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { connectionFailure, isUnreachable, UNREACHABLE_KINDS, warnOfUnreachable } from '../../run/unreachable';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
+import { connectionFailure, isUnreachable, UNREACHABLE_KINDS, warnOfUnreachable } from '../../run/outages/unreachable';
 
 export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'>, Checked {
   /** True if a refresh hasn't found the image on the machine. */

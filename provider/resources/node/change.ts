@@ -14,7 +14,7 @@ import { holdOnNode, release, withDataOn } from '../../../operations/volumes/hol
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { identityDiff } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { isUnreachable } from '../../run/unreachable';
+import { isUnreachable } from '../../run/outages/unreachable';
 import { allowedSteps, isLost, wantedNode } from './decide';
 import { executeSteps } from './execute';
 import { hasFailedToJoin, joinSwarm } from './join';

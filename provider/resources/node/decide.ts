@@ -8,7 +8,7 @@ import { managersOf, type MembershipPlan } from '../../../core/swarm/membership/
 import { afterStep } from '../../../core/swarm/membership/quorum';
 import { type MembershipStep, type WantedNode } from '../../../core/swarm/membership/steps';
 import { type OperationContext, type PreviewInputs } from '../../protocol/resource';
-import { allowsQuorumLoss, overrideHint } from '../../run/override';
+import { allowsQuorumLoss, overrideHint } from '../../run/outages/override';
 import { type NodeInputs, type NodeOutputs } from './properties';
 
 /** Returns the inputs with defaults for those that are not set. */

@@ -13,7 +13,7 @@ import { changeManagersAlone } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { IncompleteError, type OperationContext } from '../../protocol/resource';
-import { allowsTakeover, assertHarmless } from '../../run/override';
+import { allowsTakeover, assertHarmless } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode, withDefaults } from './decide';

@@ -9,7 +9,7 @@ import { type Access, type ConnectedMachine, type SwarmTarget } from '../../../o
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { findNode } from '../../../operations/access/nodes';
 import { type OperationContext } from '../../protocol/resource';
-import { warnAboutDownNodes } from '../../run/down-nodes';
+import { warnAboutDownNodes } from '../../run/outages/down-nodes';
 import { type RunParts } from '../../run/run';
 import { outputsOf } from './decide';
 import { type NodeInputs, type NodeOutputs } from './properties';

@@ -18,7 +18,7 @@ import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
-import { StoredStacks } from '../stack/stored-stacks';
+import { StoredStacks } from '../stack/state/stored-stacks';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersFirst } from './decide';
 import { executeSteps } from './execute';

@@ -6,7 +6,7 @@ import { type FilteredPort } from '../../../core/settings/values';
 import { type OperationContext } from '../../protocol/resource';
 import { type FilterState } from '../../run/checked-resources';
 import { type RunParts } from '../../run/run';
-import { connectionFailure } from '../../run/unreachable';
+import { connectionFailure } from '../../run/outages/unreachable';
 
 /**
  * Lists the ports of the wanted filter that the applied filter leaves open to more sources.

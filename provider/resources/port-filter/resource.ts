@@ -29,8 +29,8 @@ import {
 } from '../../run/inputs';
 import { type FilterState } from '../../run/checked-resources';
 import { type RunParts } from '../../run/run';
-import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/unchecked';
-import { connectionFailure, isUnreachable, warnOfUnreachable } from '../../run/unreachable';
+import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
+import { connectionFailure, isUnreachable, warnOfUnreachable } from '../../run/outages/unreachable';
 import { allowedTrafficFailures } from '../host/check';
 import { formatTraffic } from '../host/describe';
 import { digestOf } from '../host/member';

@@ -3,7 +3,7 @@ import { EngineApi } from '../../../core/docker/engine-api';
 import { type ApiInfo } from '../../../core/docker/types';
 import { StepError, messageOf, type FailureParts } from '../../../core/errors';
 import { isInNetwork } from '../../../core/ip-addresses';
-import { NO_HOST_KEY } from '../../../core/ssh/host-key';
+import { NO_HOST_KEY } from '../../../core/ssh/keys/host-key';
 import { type SshConnection } from '../../../core/ssh/session';
 import { Slots } from '../../../core/ssh/slots';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
@@ -21,7 +21,7 @@ import {
 import { TimeLimitError, within } from '../../../core/time-limit';
 import { type Access } from '../../../operations/access/access';
 import { type OperationContext } from '../../protocol/resource';
-import { UNREACHABLE_KINDS } from '../../run/unreachable';
+import { UNREACHABLE_KINDS } from '../../run/outages/unreachable';
 import { SINGLE_ATTEMPT, findMachine } from '../static-address/find';
 import { checkConnections, type Candidate } from './connection-check';
 import { readState } from './machine-state';

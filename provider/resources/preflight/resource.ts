@@ -21,7 +21,7 @@ import {
   type WithUnknowns,
 } from '../../protocol/resource';
 import { assertNotImported, machineFailures, getResolved, toCheckFailure } from '../../run/inputs';
-import { PowerCheck } from '../../run/power-check';
+import { PowerCheck } from '../../run/outages/power-check';
 import { type Run } from '../../run/run';
 import { membersAmong } from '../host/member';
 import { checkConnections, type Candidate } from './connection-check';

@@ -15,7 +15,7 @@ import { type ConnectedMachine, type LiveManager } from '../../../operations/acc
 import { assertOwnedBy } from '../../../operations/access/ownership';
 import { readRunningSwarm } from '../../../operations/access/services';
 import { type Existing, type OperationContext } from '../../protocol/resource';
-import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/override';
+import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
 import { collectFacts } from '../engine/facts';
 import { planFor } from '../engine/plan';

@@ -19,9 +19,9 @@ import { isForeignKey } from '../../../operations/stacks/view';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
-import { networkOf } from './observe';
+import { networkOf } from './state/observe';
 import { pauseLines } from './pauses';
-import { type StackInputs, type StackOutputs } from './properties';
+import { type StackInputs, type StackOutputs } from './state/properties';
 import { rebalanceLines } from './rebalance';
 import { tagLines } from './tags';
 

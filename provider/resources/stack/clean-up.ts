@@ -13,7 +13,7 @@ import { type ConnectedMachine, type RunOnManager } from '../../../operations/ac
 import { labelNodes } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
-import { machineOf } from './pins';
+import { machineOf } from './data/pins';
 
 interface Past {
   stack: string;

@@ -7,7 +7,7 @@ import { type ApiService } from '../../../core/docker/types';
 import { environmentOf } from '../../../core/state/urn';
 import { filesOf } from '../../../core/swarm/releases/history';
 import { storageOf } from '../../../core/swarm/services/change';
-import { judgeConvergence } from '../../../core/swarm/services/convergence';
+import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
 import { withKeepalive } from '../../../core/swarm/services/keepalive';
@@ -28,12 +28,12 @@ import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { type Deployment } from './deployment';
 import { findImages, type ServiceImage, withImage } from './images';
-import { labelLeavingNodes } from './leaving-nodes';
+import { labelLeavingNodes } from './data/leaving-nodes';
 import { logLimiter } from './log-limit';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
-import { observeStack } from './observe';
-import { assertNoneLost, machineOf, pinServices, releaseServices, waitingForVolumes } from './pins';
+import { observeStack } from './state/observe';
+import { assertNoneLost, machineOf, pinServices, releaseServices, waitingForVolumes } from './data/pins';
 import { removeAbandonedNetworks } from './remove';
 
 /**

@@ -9,7 +9,7 @@ import { type StackView } from '../../../operations/access/services';
 import { readUsage } from '../../../operations/health/usage';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
-import { machineOf } from './pins';
+import { machineOf } from './data/pins';
 
 /** Time for a node's answer. A node that has just failed still counts as Ready for about 15 s. */
 const NODE_SECONDS = 5;

@@ -19,7 +19,7 @@ import { ignoreConflict, stackFilter } from '../../../operations/access/services
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { pruneServices } from '../../../operations/stacks/services';
 import { type OperationContext } from '../../protocol/resource';
-import { networkKey } from './observe';
+import { networkKey } from './state/observe';
 
 interface DeployedStack {
   name: string;

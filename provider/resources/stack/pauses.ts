@@ -12,7 +12,7 @@ import { UNKNOWN } from '../../../core/state/values';
 import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/services/slow-stop';
 import { type Existing, type PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
-import { type StackInputs, type StackOutputs } from './properties';
+import { type StackInputs, type StackOutputs } from './state/properties';
 
 type Before = Existing<StackInputs, StackOutputs>;
 

@@ -23,7 +23,7 @@ import { type PreviewInputs } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
 import { type FilterState } from '../../run/checked-resources';
 import { type RunParts } from '../../run/run';
-import { type StackInputs } from './properties';
+import { type StackInputs } from './state/properties';
 
 type Inputs = Pick<PreviewInputs<StackInputs>, 'name' | 'model' | 'portRules'>;
 type Secrets = ReadonlySet<PropertyPath>;

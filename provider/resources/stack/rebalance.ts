@@ -10,7 +10,7 @@ import {
 } from '../../../core/swarm/services/rebalance';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
-import { type StackInputs, type StackOutputs } from './properties';
+import { type StackInputs, type StackOutputs } from './state/properties';
 
 type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
 

@@ -19,7 +19,7 @@ import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { isConnected, removeIfFree } from './networks';
 import { removeUnused } from './objects';
-import { type StackInputs } from './properties';
+import { type StackInputs } from './state/properties';
 
 /** Seconds to wait for a network that services of other stacks use: the same run may remove them too. */
 const SHARED_NETWORK_SECONDS = 20;

@@ -40,16 +40,16 @@ import {
   limitFailures,
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
-import { uncheckedDiff } from '../../run/unchecked';
+import { uncheckedDiff } from '../../run/outages/unchecked';
 import { describeStack, stackChanges, volumeChanges } from './changes';
 import { commitOf } from './commit';
-import { DataGuard } from './data-guard';
+import { DataGuard } from './data/data-guard';
 import { deploy } from './deploy';
-import { asFound, importStack } from './import';
-import { observeStack } from './observe';
-import { parseDeclared, parseResolved } from './parse';
+import { asFound, importStack } from './state/import';
+import { observeStack } from './state/observe';
+import { parseDeclared, parseResolved } from './state/parse';
 import { assertFilterDeclared, exposureLines, newLoopbackPorts } from './ports';
-import { type StackInputs, type StackOutputs } from './properties';
+import { type StackInputs, type StackOutputs } from './state/properties';
 import { appliedTriggers, rebalanceChanges } from './rebalance';
 import { removeStack } from './remove';
 import { secretOutputs } from './secrets';

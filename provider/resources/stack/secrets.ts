@@ -2,7 +2,7 @@
 import { secretPlaces } from '../../../core/state/stack-encoding';
 import { childPath, type PropertyPath } from '../../../core/state/values';
 import { type WithUnknowns } from '../../protocol/resource';
-import { type StackOutputs } from './properties';
+import { type StackOutputs } from './state/properties';
 import { summaryPlaces } from './summary';
 
 /**

@@ -9,7 +9,7 @@ import { type SwarmTarget } from '../../../operations/access/access';
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { type OperationContext } from '../../protocol/resource';
-import { warnAboutDownNodes } from '../../run/down-nodes';
+import { warnAboutDownNodes } from '../../run/outages/down-nodes';
 import { type RunParts } from '../../run/run';
 import { assertFiltered } from './ports';
 

@@ -7,7 +7,7 @@ import { isBuiltOnNodes } from '../../../core/registries';
 import { storageOf } from '../../../core/swarm/services/change';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { isResolved } from '../../run/inputs';
-import { type StackInputs, type StackOutputs } from './properties';
+import { type StackInputs, type StackOutputs } from './state/properties';
 
 type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
 type Pull = Pick<PreviewInputs<StackInputs>, 'pull'>;

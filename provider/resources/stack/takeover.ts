@@ -5,9 +5,9 @@ import { stackHarms } from '../../../core/swarm/takeover/stacks';
 import { readRunningSwarm, stackFilter } from '../../../operations/access/services';
 import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
-import { assertHarmless } from '../../run/override';
+import { assertHarmless } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
-import { type StackInputs } from './properties';
+import { type StackInputs } from './state/properties';
 
 /**
  * Returns true if the swarm already runs the stack, and logs which services are taken over.

@@ -68,7 +68,7 @@ export class Account {
   private readonly waiting: ((line: Pick<Line, 'answer' | 'error'>) => void)[] = [];
   private readonly servers: Server[] = [];
 
-  /** Builds the parts at first use, see tools/aws-rig. */
+  /** Builds the parts at first use, see tools/programs/aws-rig. */
   constructor(private readonly hardware: Hardware) {
     const rig = providedBy('aws-rig');
     const harmless = Object.entries(process.env).filter(([name]) => !/^AWS_|_proxy$|^MAKE/i.test(name));

@@ -2,9 +2,9 @@
 import { type Socket } from 'node:net';
 import { type ParsedKey, utils } from 'ssh2';
 import { parse } from 'yaml';
-import { SimulatedMachine } from '../simulation/machine';
+import { SimulatedMachine } from '../simulation/machines/machine';
 import { Simulation } from '../simulation/simulation';
-import { MachineSshServer } from '../simulation/ssh-server';
+import { MachineSshServer } from '../simulation/machines/ssh-server';
 import { type Account, type Hardware, type Instance } from './account';
 
 /** An instance counts as running long before its SSH server answers. */

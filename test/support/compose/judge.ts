@@ -92,7 +92,7 @@ function meaningOf({ model, root, problems }: ParsedCompose): unknown {
 
 const RECORDED = path.resolve(__dirname, '../../golden/docker-compose.json');
 
-/** Returns what docker compose has answered in test/matrix/compose.test.ts, by the name of the application. */
+/** Returns what docker compose has answered in test/matrix/stacks/compose.test.ts, by the name of the application. */
 export function recordedVerdicts(): Record<string, Verdict> {
   return JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<string, Verdict>;
 }

@@ -13,7 +13,7 @@ export interface Answer extends IgnoreCase {
   included: string[] | null;
 }
 
-/** Written by test/matrix/dockerignore.test.ts with UPDATE_GOLDEN=1. */
+/** Written by test/matrix/images/dockerignore.test.ts with UPDATE_GOLDEN=1. */
 export const ANSWERS_FILE = path.join(__dirname, 'answers.jsonl');
 
 export function recordedAnswers(): Answer[] {

@@ -7,8 +7,8 @@ import * as path from 'node:path';
 import { parse, stringify } from 'yaml';
 import { Installation, type Result } from '../installation';
 import { killWithDescendants } from '../processes';
-import { OnScreen } from '../screen';
-import { keeperVariables, SECRETS_PROVIDER } from '../secrets-keeper';
+import { OnScreen } from '../command/screen';
+import { keeperVariables, SECRETS_PROVIDER } from '../pulumi/secrets-keeper';
 import { type Files, isBuilt, isJob, required, type Service, servicesOf, SITE, type Stack } from './files';
 import { REGISTRY, REPOSITORIES, type World } from './world';
 

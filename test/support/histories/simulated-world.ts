@@ -5,11 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiService, type ApiSwarmFile } from '../../../core/docker/types';
 import { KeyFile } from '../simulation/environment';
 import { Lan } from '../simulation/lan';
-import { type SimulatedMachine } from '../simulation/machine';
-import { passesFilter } from '../simulation/port-filter';
+import { type SimulatedMachine } from '../simulation/machines/machine';
+import { passesFilter } from '../simulation/machines/port-filter';
 import { Simulation } from '../simulation/simulation';
-import { type Task } from '../simulation/task';
-import { type Programs } from '../simulation/workload';
+import { type Task } from '../simulation/docker/task';
+import { type Programs } from '../simulation/docker/workload';
 import { CLIENTS, isJob, PORTS, required, type Role } from './files';
 import {
   type Answer,

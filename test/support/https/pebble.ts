@@ -26,7 +26,7 @@ export class Pebble {
   private readonly children: ChildProcess[] = [];
   private servers = 0;
 
-  /** @param programs from tools/https-programs @param address of the lab's bridge @param folder for its files */
+  /** @param programs from tools/programs/https-programs @param address of the lab's bridge @param folder for its files */
   constructor(
     private readonly lab: string,
     private readonly programs: string,

@@ -5,8 +5,8 @@ import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Environment, succeed } from '../environment';
 import { existingEnvironment, LabMachines } from '../existing';
-import type { Outcome } from '../outcome';
-import { labImage } from '../stack-trial';
+import type { Outcome } from '../pulumi/outcome';
+import { labImage } from '../labs/stack-trial';
 import { type Answer, Browser, type Request } from './browser';
 import { selfSigned } from './certificates';
 import { type AcmeServer, Pebble } from './pebble';
@@ -149,7 +149,7 @@ export async function pushCurrentCaddy(machines: LabMachines): Promise<string> {
 /** Returns a stack with the service `web`, on the machine that never loses power. */
 export function stackOf(NAME: string, variables = {}): object {
   return {
-    compose: 'test/matrix/https.compose.yaml',
+    compose: 'test/matrix/network/https.compose.yaml',
     variables: { NAME, ...variables },
     services: { web: { constraints: ['node.hostname == node1'] } },
   };

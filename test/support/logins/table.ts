@@ -6,10 +6,10 @@ import { Connections, type SshTarget } from '../../../config/ssh';
 import { EngineApi } from '../../../core/docker/engine-api';
 import { messageOf } from '../../../core/errors';
 import { type Connection } from '../../../core/ssh/connection';
-import { formatHostKey } from '../../../core/ssh/host-key';
+import { formatHostKey } from '../../../core/ssh/keys/host-key';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { type SshConnection } from '../../../core/ssh/session';
-import { SshConfig } from '../ssh-config';
+import { SshConfig } from '../hosts/ssh-config';
 import { LoginMachine } from './machine';
 
 export const ALIAS = 'alpha.invalid';

@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import * as path from 'node:path';
-import { keeperVariables } from '../secrets-keeper';
+import { keeperVariables } from '../pulumi/secrets-keeper';
 import { serveStandIn } from './stand-in';
 
 async function main([program = '', ...args]: string[]): Promise<void> {

@@ -9,8 +9,8 @@ import { buildSync } from 'esbuild';
 import { parse, stringify } from 'yaml';
 import { type ExportedState } from '../environment';
 import { projectRoot } from '../plugin';
-import { pulumi } from '../pulumi';
-import { keeperVariables, SECRETS_PROVIDER } from '../secrets-keeper';
+import { pulumi } from '../pulumi/pulumi';
+import { keeperVariables, SECRETS_PROVIDER } from '../pulumi/secrets-keeper';
 
 export interface ProjectOptions {
   /** Path of a TypeScript program that is built as if it were the clone's index.ts. Default: the clone's own. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parseDocument } from 'yaml';
-import { databaseBackup } from '../database';
+import { databaseBackup } from '../probes/database';
 import type { LabMachines } from '../existing';
 import { pushCurrentCaddy } from '../https/swarm';
 import { Installation } from '../installation';

@@ -1,7 +1,7 @@
 /** Injects faults into simulated machines. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type SimulatedMachine } from './machine';
-import { type Refusal } from './refusal';
+import { type SimulatedMachine } from './machines/machine';
+import { type Refusal } from './docker/refusal';
 
 export interface Fault {
   /** Name of the machine that receives the request. Default: any. */

@@ -16,8 +16,8 @@ import {
 import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
 import { type SimulatedNode } from './environment';
-import { type SimulatedMachine } from './machine';
-import { scriptOf } from './shell';
+import { type SimulatedMachine } from './machines/machine';
+import { scriptOf } from './machines/shell';
 import { type Simulation } from './simulation';
 
 /** Connects to engines with in-memory streams. */

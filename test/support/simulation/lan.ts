@@ -2,9 +2,9 @@
 import { type ParsedKey, utils } from 'ssh2';
 import { generateKey, type KeyPair } from '../../unit/ssh/server';
 import { type Connection } from '../../../core/ssh/connection';
-import { type SimulatedMachine } from './machine';
+import { type SimulatedMachine } from './machines/machine';
 import { type Simulation } from './simulation';
-import { MachineSshServer } from './ssh-server';
+import { MachineSshServer } from './machines/ssh-server';
 import { needs } from '../needs';
 
 // macOS has no loopback address but 127.0.0.1.

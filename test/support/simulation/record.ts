@@ -1,8 +1,8 @@
 /** Records all requested changes of a swarm, and detects those that are dangerous. */
 import { type NodeSpec } from '../../../core/docker/types';
-import { type SimulatedMachine } from './machine';
-import { type Member } from './member';
-import { type SimulatedSwarm } from './swarm';
+import { type SimulatedMachine } from './machines/machine';
+import { type Member } from './docker/member';
+import { type SimulatedSwarm } from './docker/swarm';
 
 /** A request that changes the nodes of a swarm or their specs, whether it succeeds or not. */
 export type Step =

@@ -6,10 +6,10 @@ import {
   type ApiSwarm,
   type ApiSwarmFile,
 } from '../../../core/docker/types';
-import { setUpHost } from './host';
-import { type SimulatedMachine } from './machine';
+import { setUpHost } from './machines/host';
+import { type SimulatedMachine } from './machines/machine';
 import { type Simulation } from './simulation';
-import { SimulatedSwarm } from './swarm';
+import { SimulatedSwarm } from './docker/swarm';
 
 /** State of the machines and their swarm, mostly in the format of the Engine API. */
 export interface StoredSwarm {

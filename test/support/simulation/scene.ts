@@ -14,7 +14,7 @@ import { deploy } from '../../../provider/resources/stack/deploy';
 import { removeStack } from '../../../provider/resources/stack/remove';
 import { assertDeployable } from '../../../provider/resources/stack/survey';
 import { Run } from '../../../provider/run/run';
-import { modelOf } from '../../unit/core/compose/read';
+import { modelOf } from '../../unit/core/compose/fixtures/read';
 import { Deployment, MemoryAccess } from './in-process';
 import { QUICK } from './pace';
 import { Simulation } from './simulation';

@@ -2,9 +2,9 @@
 import { rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Environment, succeed } from '../environment';
-import { optionsWith } from '../make';
+import { optionsWith } from '../command/make';
 import { projectRoot } from '../plugin';
-import { answering } from '../terminal';
+import { answering } from '../command/terminal';
 import { simulatedEnvironment, type SimulatedNode } from './environment';
 import { machinesForPulumi } from './for-pulumi';
 

@@ -1,12 +1,12 @@
 /** Simulated machines for tests that would need too many real ones, take too long, or inject faults. */
 import { type Server } from 'node:http';
-import { engineOf } from './engine';
+import { engineOf } from './docker/engine';
 import { Faults } from './faults';
-import { SimulatedMachine } from './machine';
+import { SimulatedMachine } from './machines/machine';
 import { type Pace, QUICK } from './pace';
 import { StepRecord } from './record';
-import { type SimulatedSwarm } from './swarm';
-import { type Programs } from './workload';
+import { type SimulatedSwarm } from './docker/swarm';
+import { type Programs } from './docker/workload';
 
 /** Machines and their swarms, with a record of the requested changes. */
 export class Simulation {

@@ -6,7 +6,7 @@ import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type RunOnManager } from '../../../operations/access/access';
 import { readSwarm } from '../../../operations/access/services';
 import { healthText } from '../../../operations/health/text';
-import { healthOf } from '../health';
+import { healthOf } from '../provider/health';
 import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
 import { StackRun } from './stack-run';

@@ -5,7 +5,7 @@ import { Secrets } from '../../../command/project/secret/secrets';
 import { canAsk, choose } from '../../../command/terminal/question';
 import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
 import { mapValues } from '../../../core/records';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { readYaml } from '../../support/environment-file';
 import { needs } from '../../support/needs';
 

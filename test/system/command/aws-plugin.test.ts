@@ -1,6 +1,6 @@
 /** Pulumi's plugin for AWS is hundreds of megabytes: who fetches it, and who doesn't. */
 import { devDependencies } from '../../../package.json';
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 
 const VERSION = devDependencies['@pulumi/aws'];
 const FETCH = `plugin install resource aws ${VERSION}`;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 
 const README = join(__dirname, '../../../README.md');
 

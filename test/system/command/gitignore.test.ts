@@ -4,7 +4,7 @@ import { readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { warnOfTrackedPassphrase } from '../../../command/project/init/gitignore';
 import { Project } from '../../../command/project/project';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { needs } from '../../support/needs';
 
 needs('git');

@@ -1,4 +1,4 @@
-/** `init --from` with this computer's `ssh` and simulated machines; test/matrix/init-from.test.ts has real ones. */
+/** `init --from` with this computer's `ssh` and simulated machines; test/matrix/command/init-from.test.ts has real ones. */
 import { existsSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
@@ -6,13 +6,13 @@ import { parsePlace } from '../../../command/project/init/from/logins';
 import { environmentSchema, type EnvironmentFile } from '../../../config/schema';
 import { serviceSpecs } from '../../../core/compose/swarm-spec';
 import { mapValues } from '../../../core/records';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { KeyFile } from '../../support/simulation/environment';
 import { Lan, type ReachableMachine } from '../../support/simulation/lan';
-import { init, join } from '../../support/simulation/membership';
+import { init, join } from '../../support/simulation/docker/membership';
 import { Simulation } from '../../support/simulation/simulation';
-import { withSshConfig } from '../../support/ssh-config';
-import { modelOf } from '../../unit/core/compose/read';
+import { withSshConfig } from '../../support/hosts/ssh-config';
+import { modelOf } from '../../unit/core/compose/fixtures/read';
 
 const { run, write, read, said, folder } = commandInFolder();
 const ssh = withSshConfig();

@@ -1,11 +1,11 @@
-/** What `init` writes for a team; test/matrix/tutorial.test.ts and workflows.test.ts run it. */
+/** What `init` writes for a team; test/matrix/command/tutorial.test.ts and workflows.test.ts run it. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { CI_SYSTEMS, workflowFiles } from '../../../command/project/init/workflows';
 import { homeFolder } from '../../../core/home-folder';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { needs } from '../../support/needs';
 import { projectRoot } from '../../support/plugin';
 

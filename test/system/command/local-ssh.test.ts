@@ -1,5 +1,5 @@
-import { withoutAliases } from '../../../command/deploy/endpoints';
-import { withSshConfig } from '../../support/ssh-config';
+import { withoutAliases } from '../../../command/deploy/summary/endpoints';
+import { withSshConfig } from '../../support/hosts/ssh-config';
 
 describe('the URLs of a summary', () => {
   const config = withSshConfig();

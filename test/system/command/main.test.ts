@@ -5,9 +5,9 @@ import * as path from 'node:path';
 import { parse } from 'yaml';
 import { createProgram } from '../../../command/main';
 import { completionFor } from '../../../command/terminal/completion';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { readYaml } from '../../support/environment-file';
-import { withSshConfig } from '../../support/ssh-config';
+import { withSshConfig } from '../../support/hosts/ssh-config';
 
 const { run, write, read, said, folder } = commandInFolder();
 

@@ -1,4 +1,4 @@
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 
 let clone: Clone;
 beforeEach(() => {

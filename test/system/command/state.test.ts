@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 
 let clone: Clone;
 beforeEach(() => {

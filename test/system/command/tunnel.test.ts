@@ -1,4 +1,4 @@
-/** A tunnel through an SSH server without forwarding, to ports of this process. Real containers: test/matrix/daily.test.ts. */
+/** A tunnel through an SSH server without forwarding, to ports of this process. Real containers: test/matrix/command/daily.test.ts. */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';

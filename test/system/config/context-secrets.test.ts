@@ -5,7 +5,7 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { dockerfileForPlugin } from '../../../components/images/image';
-import { contentTag, readContext, readEntries } from '../../../core/docker/build-context';
+import { contentTag, readContext, readEntries } from '../../../core/docker/build/build-context';
 import { pack } from '../../../operations/images/context';
 import { filesOf } from '../../support/docker-plugin/context';
 import { PRIVATE_KEY, readYaml } from '../../support/environment-file';

@@ -9,7 +9,7 @@ import {
   unknownBackup,
 } from '../../../operations/health/backups';
 import { findingText } from '../../../operations/health/findings';
-import { BackupRoot } from '../../support/backup-root';
+import { BackupRoot } from '../../support/hosts/backup-root';
 
 const NOW = Date.parse('2026-12-20T12:00:00Z') / 1000;
 const GOOD = '2026-12-20T03:00:00Z\n0\nvolume a: saved in 1 s\n';

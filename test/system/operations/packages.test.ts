@@ -3,7 +3,7 @@ import { parseUpdates, UPDATE_SCRIPT } from '../../../operations/update/packages
 import { installFailure } from '../../../provider/resources/engine/install-output';
 import { packages } from '../../../provider/resources/host/packages';
 import { failureIn } from '../../../provider/resources/host/set-up';
-import { MachineRoot, type RunResult } from '../../support/machine-root';
+import { MachineRoot, type RunResult } from '../../support/hosts/machine-root';
 import { needs } from '../../support/needs';
 
 needs('dnf', 'rpmbuild', 'createrepo_c');

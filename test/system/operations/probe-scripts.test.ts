@@ -2,8 +2,8 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { scriptCall } from '../../../core/ssh/script';
-import reachability from '../../../operations/health/reachability.sh';
-import routes from '../../../operations/health/routes.sh';
+import reachability from '../../../operations/health/network/reachability.sh';
+import routes from '../../../operations/health/network/routes.sh';
 import { needs } from '../../support/needs';
 
 needs('namespaces', 'ip', 'ss', 'nsenter', 'perl');

@@ -4,8 +4,8 @@ import * as path from 'node:path';
 import { INSTALL_SCRIPTS } from '../../../provider/resources/engine/install';
 import { installFailure } from '../../../provider/resources/engine/install-output';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
-import { withVariables } from '../../support/scripts';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/hosts/machine-root';
+import { withVariables } from '../../support/hosts/scripts';
 
 let root: MachineRoot;
 beforeEach(() => {

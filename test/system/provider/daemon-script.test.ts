@@ -1,8 +1,8 @@
 /** How a machine's dockerd is asked about a daemon.json before anything is changed. */
 import { quote } from '../../../core/ssh/shell';
 import daemonScript from '../../../operations/update/daemon.sh';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/machine-root';
-import { withVariables } from '../../support/scripts';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/hosts/machine-root';
+import { withVariables } from '../../support/hosts/scripts';
 
 let root: MachineRoot;
 beforeEach(() => {

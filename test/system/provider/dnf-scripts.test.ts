@@ -1,6 +1,6 @@
 /**
  * The scripts for machines with dnf, run for real in namespaces, where dnf and rpm answer what dnf 4.14 and rpm 4.18 of
- * Debian 12 said of a repository with packages called as Docker's are (test/support/recorded). test/matrix/dnf.test.ts
+ * Debian 12 said of a repository with packages called as Docker's are (test/support/recorded). test/matrix/hosts/dnf.test.ts
  * has the real dnf.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
@@ -13,7 +13,7 @@ import { INSTALL_SCRIPTS } from '../../../provider/resources/engine/install';
 import { installFailure, installProgress } from '../../../provider/resources/engine/install-output';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { needs } from '../../support/needs';
-import { withVariables } from '../../support/scripts';
+import { withVariables } from '../../support/hosts/scripts';
 
 needs('namespaces', 'python3');
 

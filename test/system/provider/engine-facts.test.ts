@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { parseFacts } from '../../../provider/resources/engine/facts';
 import script from '../../../provider/resources/engine/facts.sh';
-import { MachineRoot, type RunResult } from '../../support/machine-root';
+import { MachineRoot, type RunResult } from '../../support/hosts/machine-root';
 
 let root: MachineRoot;
 beforeEach(() => {

@@ -7,10 +7,10 @@ import { fingerprintsOf } from '../../../core/openpgp';
 import { type SshConnection } from '../../../core/ssh/session';
 import { quote } from '../../../core/ssh/shell';
 import { writeRepository } from '../../../provider/resources/engine/repository';
-import { MachineRoot } from '../../support/machine-root';
-import { operation } from '../../support/operation';
+import { MachineRoot } from '../../support/hosts/machine-root';
+import { operation } from '../../support/provider/operation';
 
-const KEY_FILE = path.join(__dirname, '../../support/repository-key.asc');
+const KEY_FILE = path.join(__dirname, '../../support/hosts/repository-key.asc');
 const FINGERPRINT = 'D4E822C3AAFAEFB2D6DBFA8C5062272DDD8E9CDC';
 const OTHER = '0'.repeat(40);
 const PLACE = { id: 'debian', release: 13, codename: 'trixie', packageArchitecture: 'amd64' };

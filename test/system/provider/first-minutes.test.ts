@@ -4,9 +4,9 @@ import { UPDATE_SCRIPT } from '../../../operations/update/packages';
 import { INSTALL_SCRIPTS } from '../../../provider/resources/engine/install';
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { packages } from '../../../provider/resources/host/packages';
-import { MachineRoot, type RunResult } from '../../support/machine-root';
+import { MachineRoot, type RunResult } from '../../support/hosts/machine-root';
 import { needs } from '../../support/needs';
-import { withVariables } from '../../support/scripts';
+import { withVariables } from '../../support/hosts/scripts';
 
 needs('perl');
 

@@ -7,9 +7,9 @@ import { type AnyResource, type Existing } from '../../../provider/protocol/reso
 import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
-import { DOCKER, type SimulatedMachine } from '../../support/simulation/machine';
+import { DOCKER, type SimulatedMachine } from '../../support/simulation/machines/machine';
 import { Simulation } from '../../support/simulation/simulation';
-import { contextOf } from '../../support/swarm';
+import { contextOf } from '../../support/provider/swarm';
 
 type Stored = Existing<PropertyMap, PropertyMap>;
 

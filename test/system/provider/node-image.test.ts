@@ -2,15 +2,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { tagOfSource } from '../../../core/docker/image-source';
+import { tagOfSource } from '../../../core/docker/build/image-source';
 import { type NodeImageInputs } from '../../../core/settings/values';
 import { NodeImageResource } from '../../../provider/resources/node-image/resource';
 import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
-import { DOCKER } from '../../support/simulation/machine';
-import { Refusal } from '../../support/simulation/refusal';
+import { DOCKER } from '../../support/simulation/machines/machine';
+import { Refusal } from '../../support/simulation/docker/refusal';
 import { Simulation } from '../../support/simulation/simulation';
-import { contextOf } from '../../support/swarm';
+import { contextOf } from '../../support/provider/swarm';
 
 const SOURCE = { context: 'test/released/environments/image' };
 const IMAGE = `localhost:0/web:${tagOfSource(SOURCE)}`;

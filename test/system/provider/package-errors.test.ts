@@ -6,8 +6,8 @@ import { managePackages } from '../../../operations/update/packages';
 import { installFailure } from '../../../provider/resources/engine/install-output';
 import { packages } from '../../../provider/resources/host/packages';
 import { failureIn } from '../../../provider/resources/host/set-up';
-import { MachineRoot } from '../../support/machine-root';
-import { contextOf } from '../../support/swarm';
+import { MachineRoot } from '../../support/hosts/machine-root';
+import { contextOf } from '../../support/provider/swarm';
 
 /** Runs the script of hosts, which passes on the output of either package manager in the same way. */
 function hostFailure(output: string): StepError {

@@ -5,10 +5,10 @@ import { type HostScript, joinScripts } from '../../../core/hosts/script';
 import type { FilteredPort } from '../../../core/settings/values';
 import { parseSettings } from '../../../provider/resources/host/read-settings';
 import { filterId, filterPart, filterRemoval, type FilterSettings } from '../../../provider/resources/port-filter/part';
-import { END, NETWORK, PROBES } from '../../support/firewall-probes';
-import { MachineRoot, SILENT_SUCCESS } from '../../support/machine-root';
+import { END, NETWORK, PROBES } from '../../support/probes/firewall-probes';
+import { MachineRoot, SILENT_SUCCESS } from '../../support/hosts/machine-root';
 import { needs } from '../../support/needs';
-import { settingsScript } from '../../support/scripts';
+import { settingsScript } from '../../support/hosts/scripts';
 
 needs('ip', 'nft', 'iptables', 'perl');
 

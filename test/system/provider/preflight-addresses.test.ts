@@ -11,7 +11,7 @@ import {
 } from '../../../provider/resources/preflight/properties';
 import { PreflightResource } from '../../../provider/resources/preflight/resource';
 import { Run } from '../../../provider/run/run';
-import { operation } from '../../support/operation';
+import { operation } from '../../support/provider/operation';
 import { Lan } from '../../support/simulation/lan';
 import { Simulation } from '../../support/simulation/simulation';
 

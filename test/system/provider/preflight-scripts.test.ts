@@ -7,7 +7,7 @@ import { type MachineState, type Plans } from '../../../core/swarm/preflight/mac
 import { clockFindings } from '../../../core/swarm/preflight/together';
 import { readState } from '../../../provider/resources/preflight/machine-state';
 import { needs } from '../../support/needs';
-import { certificateOf } from '../../support/simulation/certificate';
+import { certificateOf } from '../../support/simulation/docker/certificate';
 import { fit, settings } from '../../unit/core/swarm/preflight/builders';
 
 needs('namespaces', 'ip', 'perl');

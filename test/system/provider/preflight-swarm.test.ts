@@ -4,9 +4,9 @@ import { Access } from '../../../operations/access/access';
 import { type PreflightInputs, type PreflightMachine } from '../../../provider/resources/preflight/properties';
 import { PreflightResource } from '../../../provider/resources/preflight/resource';
 import { Run } from '../../../provider/run/run';
-import { operation } from '../../support/operation';
+import { operation } from '../../support/provider/operation';
 import { Lan } from '../../support/simulation/lan';
-import { init } from '../../support/simulation/membership';
+import { init } from '../../support/simulation/docker/membership';
 import { Simulation } from '../../support/simulation/simulation';
 
 describe('the manager of a swarm that was made by hand', () => {

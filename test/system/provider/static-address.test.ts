@@ -4,8 +4,8 @@ import { type ExecOptions } from '../../../core/ssh/session';
 import { UNKNOWN } from '../../../core/state/values';
 import { Access } from '../../../operations/access/access';
 import { StaticAddressResource, type StaticAddressInputs } from '../../../provider/resources/static-address/resource';
-import { MachineRoot } from '../../support/machine-root';
-import { contextOf } from '../../support/swarm';
+import { MachineRoot } from '../../support/hosts/machine-root';
+import { contextOf } from '../../support/provider/swarm';
 
 const addresses = new StaticAddressResource(new Access());
 const connection = { host: '10.0.0.5', hostKey: 'ssh-ed25519 AAAA', privateKey: 'the key' };

@@ -1,5 +1,5 @@
 /** The script in front of the Node.js language host that is built from Go modules. */
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 
 let clone: Clone;
 beforeEach(() => {

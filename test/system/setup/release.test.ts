@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 import { needs } from '../../support/needs';
 
 needs('curl');

@@ -1,7 +1,7 @@
 /** Which Pulumi is used: a person's own, or the project's. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Clone } from '../../support/clone';
+import { Clone } from '../../support/command/clone';
 
 let clone: Clone;
 beforeEach(() => {

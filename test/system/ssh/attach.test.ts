@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { type SshConnection } from '../../../core/ssh/session';
 import { TestTerminal } from '../../support/logins/terminal';
-import { withSshConfig } from '../../support/ssh-config';
+import { withSshConfig } from '../../support/hosts/ssh-config';
 import { SshServer, until } from '../../unit/ssh/server';
 
 describe.each(['built-in', 'openssh'] as const)('an attached command with the client %s', (client) => {

@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { type Connection } from '../../../core/ssh/connection';
-import { fingerprint, parseHostKey } from '../../../core/ssh/host-key';
+import { fingerprint, parseHostKey } from '../../../core/ssh/keys/host-key';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { generateKey, SshServer } from '../../unit/ssh/server';
 

@@ -6,8 +6,8 @@ import { parseSettings } from '../../../core/ssh/openssh/settings';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { Access } from '../../../operations/access/access';
 import { ScriptResource } from '../../../provider/resources/script/resource';
-import { operation } from '../../support/operation';
-import { withSshConfig } from '../../support/ssh-config';
+import { operation } from '../../support/provider/operation';
+import { withSshConfig } from '../../support/hosts/ssh-config';
 import { SshServer } from '../../unit/ssh/server';
 
 describe('the client openssh', () => {

@@ -4,7 +4,7 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import fc from 'fast-check';
 import { utils } from 'ssh2';
-import { foreignFormat, needsPassphrase, publicHalf, withoutIndentation } from '../../../core/ssh/private-key';
+import { foreignFormat, needsPassphrase, publicHalf, withoutIndentation } from '../../../core/ssh/keys/private-key';
 import { needs } from '../../support/needs';
 
 needs('ssh-keygen', 'openssl');

@@ -1,7 +1,7 @@
 /** Packages of this computer that the tests and the lab need, in namespaces where some are missing. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { MachineRoot } from '../../support/machine-root';
+import { MachineRoot } from '../../support/hosts/machine-root';
 
 const project = resolve(__dirname, '../../..');
 const UPDATES = 'lib/dpkg/updates';

@@ -1,5 +1,5 @@
 import * as path from 'node:path';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 
 const { run, write, said, folder } = commandInFolder();
 

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { valueAt } from '../../../config/file/edit';
 import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { readYaml } from '../../support/environment-file';
 
 const { run, write, read, said, folder } = commandInFolder();

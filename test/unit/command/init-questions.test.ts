@@ -1,5 +1,5 @@
 import { createInterface, type Interface } from 'node:readline/promises';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 
 jest.mock('node:readline/promises', () => ({ createInterface: jest.fn() }));
 jest.mock('../../../command/project/local-ssh', () => ({ hasOpenSsh: () => false }));

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { Project } from '../../../command/project/project';
 import { requireState } from '../../../command/project/state/presence';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 
 // `up` and `preview` would install Pulumi.
 jest.mock('../../../command/project/toolchain', () => ({

@@ -6,7 +6,7 @@ import { createProgram } from '../../../command/main';
 import { withEnvironmentName } from '../../../command/target-name';
 import { separateRemoteCommand } from '../../../command/terminal/remote-command';
 import { projectRoot } from '../../support/plugin';
-import { commandLinesIn, textsIn } from '../../support/printed-commands';
+import { commandLinesIn, textsIn } from '../../support/command/printed-commands';
 import { filesIn } from '../../support/project-files';
 
 const SOURCES = ['command', 'components', 'config', 'core', 'environment', 'operations', 'provider'];
@@ -50,7 +50,7 @@ function refused(file: string, text: string): string[] {
 }
 
 it('the parser accepts the command lines in all messages', () => {
-  // Workflows are scripts, which test/matrix/workflows.test.ts runs.
+  // Workflows are scripts, which test/matrix/ci/workflows.test.ts runs.
   const sources = filesOf('.ts', ...SOURCES).filter(([file]) => file !== 'command/project/init/workflows.ts');
   // That file builds the lines of all subcommands from its parameters; its callers count.
   const texts = textsIn(sources).filter(({ file }) => file !== 'core/command-line.ts');

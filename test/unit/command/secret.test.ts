@@ -1,6 +1,6 @@
 /** What `secret` does without Pulumi; test/provider/package.test.ts has it encrypt and decrypt. */
 import { valueIn } from '../../../command/project/secret/value';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 import { readYaml } from '../../support/environment-file';
 
 const { run, write, read, said, folder } = commandInFolder();

@@ -3,7 +3,7 @@ import { createProgram } from '../../../command/main';
 import { targetOf } from '../../../command/target';
 import { withEnvironmentName } from '../../../command/target-name';
 import { separateRemoteCommand } from '../../../command/terminal/remote-command';
-import { commandInFolder } from '../../support/command';
+import { commandInFolder } from '../../support/command/command';
 
 const { run, write, said } = commandInFolder();
 

@@ -1,6 +1,6 @@
 /** What a whole environment on AWS hands to the swarm's resources, with Pulumi's mocks. */
 import { Environment, type EnvironmentArgs } from '../../../environment';
-import { deployed } from '../../support/program';
+import { deployed } from '../../support/pulumi/program';
 import { record, valueOf, type RecordOptions } from '../../support/record';
 
 const MACHINES = { kind: 'aws', region: 'eu-west-1', sshFrom: ['11.0.0.7/32'], publish: [{ port: 80 }] };

@@ -1,7 +1,7 @@
 /** Changes of an environment on AWS that its machines wouldn't outlive, told to the program itself. */
 import { makeHome, PRIVATE_KEY, removeHome } from '../../support/environment-file';
 import { FailedRun, planOf, type RunOptions } from '../../support/plan/plan';
-import { environmentFile } from '../../support/program';
+import { environmentFile } from '../../support/pulumi/program';
 
 let home: string;
 beforeAll(() => {

@@ -2,7 +2,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import { ComposeStack, Environment, type EnvironmentArgs } from '../../../environment';
 import { liveInHome, PRIVATE_KEY } from '../../support/environment-file';
-import { deployed, run } from '../../support/program';
+import { deployed, run } from '../../support/pulumi/program';
 import { record, secret, UNKNOWN } from '../../support/record';
 
 liveInHome({ '.ssh/id_ed25519': PRIVATE_KEY });

@@ -2,7 +2,7 @@
 import { RunError } from '@pulumi/pulumi';
 import { liveInHome, PRIVATE_KEY } from '../../support/environment-file';
 import { keyPairOutputs } from '../../support/machines';
-import { byId, deployed, environmentFile, run, runProgram, shown, type Outputs } from '../../support/program';
+import { byId, deployed, environmentFile, run, runProgram, shown, type Outputs } from '../../support/pulumi/program';
 import { record, UNKNOWN, valueOf, type Recording, type RecordOptions } from '../../support/record';
 
 const boards = [0, 1, 2, 3, 4].map((board) => `192.168.1.10${board} ssh-ed25519 AAAA${board}\n`);

@@ -1,6 +1,6 @@
 /** What the stacks of an environment have for themselves alone. */
 import { exclusiveResources } from '../../../config/stacks/exclusive-resources';
-import { modelOf, serviceWith } from '../core/compose/read';
+import { modelOf, serviceWith } from '../core/compose/fixtures/read';
 
 const claims = (files: Record<string, string>): Record<string, string[]> =>
   exclusiveResources(Object.entries(files).map(([name, text]) => ({ name, model: modelOf(text) })));

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { buildKitFeatures } from '../../../core/docker/dockerfile';
-import { basesOf, withImages } from '../../../core/docker/dockerfile-images';
+import { buildKitFeatures } from '../../../core/docker/build/dockerfile';
+import { basesOf, withImages } from '../../../core/docker/build/dockerfile-images';
 
 it.each([
   ['RUN <<EOF\nmake\nEOF', ['a heredoc']],

@@ -2,8 +2,8 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import fc from 'fast-check';
-import { contextPaths } from '../../../core/docker/build-context';
-import { IgnoreRules } from '../../../core/docker/ignore-file';
+import { contextPaths } from '../../../core/docker/build/build-context';
+import { IgnoreRules } from '../../../core/docker/build/ignore-file';
 import { recordedAnswers, writeCase } from '../../support/dockerignore/cases';
 
 /** BuildKit may overlook such an exception. It then drops the file from the builder's copy too. */

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { MASK, maskOf } from '../../../core/mask';
+import { MASK, maskOf } from '../../../core/text/mask';
 
 describe('masking secrets in a text', () => {
   it('leaves nothing of them, wherever they stand', () => {

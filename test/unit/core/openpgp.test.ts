@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { binaryKey, canonicalFingerprint, fingerprintsOf, keyRefusal } from '../../../core/openpgp';
 
 const FINGERPRINT = 'D4E822C3AAFAEFB2D6DBFA8C5062272DDD8E9CDC';
-const armored = readFileSync(path.join(__dirname, '../../support/repository-key.asc'));
+const armored = readFileSync(path.join(__dirname, '../../support/hosts/repository-key.asc'));
 
 describe('a key file', () => {
   it('has the fingerprint that gpg says it has, armored or not', () => {

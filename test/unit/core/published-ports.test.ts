@@ -10,7 +10,7 @@ import {
   sourcesOf,
 } from '../../../core/hosts/published-ports';
 import { portHarms } from '../../../core/swarm/takeover/ports';
-import { portStatuses, portsText } from '../../../operations/health/ports';
+import { portStatuses, portsText } from '../../../operations/health/network/ports';
 import { aNode } from './swarm/builders';
 
 const port = (published: number, more: Partial<ServicePort> = {}): ServicePort => ({

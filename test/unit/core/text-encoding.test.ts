@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { decodeText } from '../../../core/text-encoding';
+import { decodeText } from '../../../core/text/text-encoding';
 
 const TEXT = 'name: Grüße\r\n';
 const utf16 = Buffer.from(`\uFEFF${TEXT}`, 'utf16le');

@@ -1,5 +1,5 @@
 import { type ApiTask } from '../../../core/docker/types';
-import { CrashWatch } from '../../../operations/health/crash-watch';
+import { CrashWatch } from '../../../operations/health/workloads/crash-watch';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
 const BEGIN = Date.parse('2026-01-01T12:00:00Z');

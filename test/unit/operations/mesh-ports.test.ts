@@ -1,4 +1,4 @@
-/** A change of ports in the routing mesh, on a simulated swarm. Real ones: test/matrix/bad-days.test.ts. */
+/** A change of ports in the routing mesh, on a simulated swarm. Real ones: test/matrix/failures/bad-days.test.ts. */
 import { isHalted } from '../../../core/swarm/services/halt';
 import type * as simulatedTime from '../../support/simulated-time';
 import { Scene } from '../../support/simulation/scene';

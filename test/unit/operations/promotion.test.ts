@@ -2,7 +2,7 @@
 import { ApiError } from '../../../core/docker/engine-api';
 import { setRole } from '../../../operations/access/roles';
 import type * as simulatedTime from '../../support/simulated-time';
-import { contextOf } from '../../support/swarm';
+import { contextOf } from '../../support/provider/swarm';
 import { aNode } from '../core/swarm/builders';
 
 jest.mock('node:timers/promises', () =>

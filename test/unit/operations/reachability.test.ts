@@ -3,10 +3,10 @@ import type { ApiPort, ApiService, ApiTask } from '../../../core/docker/types';
 import { type PortRules, runningPorts } from '../../../core/hosts/published-ports';
 import { nameOf } from '../../../core/swarm/membership/nodes';
 import type { ConnectedMachine } from '../../../operations/access/access';
-import { type PortReach, readReachability } from '../../../operations/health/reachability';
-import { portProblems, portWarnings } from '../../support/health';
-import { scriptOf } from '../../support/simulation/shell';
-import { SimulatedMachine } from '../../support/simulation/machine';
+import { type PortReach, readReachability } from '../../../operations/health/network/reachability';
+import { portProblems, portWarnings } from '../../support/provider/health';
+import { scriptOf } from '../../support/simulation/machines/shell';
+import { SimulatedMachine } from '../../support/simulation/machines/machine';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
 const LISTENS = {

@@ -1,4 +1,4 @@
-/** Restarts on a simulated swarm. Real ones: test/matrix/daily.test.ts. */
+/** Restarts on a simulated swarm. Real ones: test/matrix/command/daily.test.ts. */
 import { type ApiNode } from '../../../core/docker/types';
 import { assertRestartable } from '../../../command/services/restart';
 import { withSchedule } from '../../../core/swarm/schedules/marks';

@@ -4,7 +4,7 @@ import type { ApiService, ApiTask } from '../../../core/docker/types';
 import { mapValues } from '../../../core/records';
 import type { ConnectedMachine } from '../../../operations/access/access';
 import { findingText } from '../../../operations/health/findings';
-import { readRoutes, routeFindings, routeState } from '../../../operations/health/routes';
+import { readRoutes, routeFindings, routeState } from '../../../operations/health/network/routes';
 import { modelOf, read } from '../../support/https/settings';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 

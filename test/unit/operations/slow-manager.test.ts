@@ -7,7 +7,7 @@ import { Access } from '../../../operations/access/access';
 import { ForeignSwarm } from '../../../operations/access/ownership';
 import { survey } from '../../../operations/access/survey';
 import type * as simulatedTime from '../../support/simulated-time';
-import { contextOf } from '../../support/swarm';
+import { contextOf } from '../../support/provider/swarm';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),

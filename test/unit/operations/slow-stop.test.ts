@@ -1,4 +1,4 @@
-/** Services that take longer to stop than swarm waits, on a simulated swarm. Real ones: test/matrix/slow-stop.test.ts. */
+/** Services that take longer to stop than swarm waits, on a simulated swarm. Real ones: test/matrix/stacks/slow-stop.test.ts. */
 import { assertRestartable } from '../../../command/services/restart';
 import { type ServiceSpec } from '../../../core/docker/types';
 import { isHalted } from '../../../core/swarm/services/halt';
@@ -10,7 +10,7 @@ import { rollBackStack } from '../../../operations/stacks/rollback';
 import { drain, fullyReplicatedServices } from '../../../operations/update/drain';
 import type * as simulatedTime from '../../support/simulated-time';
 import { on, PINNED, VolumeScene } from '../../support/simulation/volume-scene';
-import { Workload } from '../../support/simulation/workload';
+import { Workload } from '../../support/simulation/docker/workload';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),

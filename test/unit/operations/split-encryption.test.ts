@@ -3,7 +3,7 @@ import type { ApiService, ServiceSpec } from '../../../core/docker/types';
 import { releaseConfig } from '../../../core/swarm/releases/history';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { type Finding } from '../../../operations/health/findings';
-import { withSplit } from '../../../operations/health/split-encryption';
+import { withSplit } from '../../../operations/health/network/split-encryption';
 import { type Health } from '../../../operations/health/verdict';
 import { restartAfterSplit } from '../../../operations/update/split-encryption';
 import { aService, aTask } from '../core/swarm/builders';

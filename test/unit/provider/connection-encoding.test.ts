@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { formatHostKey } from '../../../core/ssh/host-key';
+import { formatHostKey } from '../../../core/ssh/keys/host-key';
 import { withConnectionLines } from '../../../core/state/connection-encoding';
 import { UNKNOWN, type PropertyMap } from '../../../core/state/values';
 

@@ -4,7 +4,7 @@ import type * as simulatedTime from '../../support/simulated-time';
 import { type SimulatedNode } from '../../support/simulation/environment';
 import { Deployment, type Wanted } from '../../support/simulation/in-process';
 import { REAL } from '../../support/simulation/pace';
-import { Refusal } from '../../support/simulation/refusal';
+import { Refusal } from '../../support/simulation/docker/refusal';
 import { Simulation } from '../../support/simulation/simulation';
 
 jest.mock('node:timers/promises', () =>

@@ -1,5 +1,5 @@
 /** `swarm:index:HostKey` against real SSH servers. */
-import { fingerprint, parseHostKey } from '../../../core/ssh/host-key';
+import { fingerprint, parseHostKey } from '../../../core/ssh/keys/host-key';
 import { UNKNOWN } from '../../../core/state/values';
 import { Access } from '../../../operations/access/access';
 import { type Existing } from '../../../provider/protocol/resource';
@@ -8,7 +8,7 @@ import {
   type HostKeyInputs,
   type HostKeyOutputs,
 } from '../../../provider/resources/host-key/resource';
-import { operation } from '../../support/operation';
+import { operation } from '../../support/provider/operation';
 import { generateKey, SshServer, type KeyPair } from '../ssh/server';
 
 const TOKEN = 'swarm:index:HostKey';

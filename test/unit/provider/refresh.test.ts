@@ -6,7 +6,7 @@ import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
 import { MemoryAccess } from '../../support/simulation/in-process';
 import { Simulation } from '../../support/simulation/simulation';
-import { contextOf, FakeSwarm } from '../../support/swarm';
+import { contextOf, FakeSwarm } from '../../support/provider/swarm';
 
 describe('a refresh of a swarm of which no manager answers', () => {
   const context = contextOf('dev');

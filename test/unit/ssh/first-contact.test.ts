@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { type Connection } from '../../../core/ssh/connection';
-import { formatHostKey, parseHostKey } from '../../../core/ssh/host-key';
+import { formatHostKey, parseHostKey } from '../../../core/ssh/keys/host-key';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { generateKey, SshServer } from './server';
 

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { KnownHosts } from '../../../core/ssh/known-hosts';
+import { KnownHosts } from '../../../core/ssh/keys/known-hosts';
 
 const findHostKeys = (text: string, host: string, port: number): string[] => new KnownHosts(text).keysOf(host, port);
 

@@ -1,4 +1,4 @@
-import { sudoFix } from '../../../core/ssh/sudo-refusals';
+import { sudoFix } from '../../../core/ssh/errors/sudo-refusals';
 
 describe('advice for a refusal of sudo', () => {
   it.each([

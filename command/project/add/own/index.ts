@@ -18,7 +18,7 @@ import { withFix } from '../../../../core/errors';
 import { isRegularFile, readSource } from '../../../../core/read-text';
 import { isRecord } from '../../../../core/records';
 import { quote } from '../../../../core/ssh/shell';
-import { hintAt } from '../../../../core/suggest';
+import { hintAt } from '../../../../core/text/suggest';
 import type { NamedEnvironment } from '../../../target';
 import { print, printError } from '../../../terminal/print';
 import { canAsk, choose } from '../../../terminal/question';

@@ -6,8 +6,8 @@ import { isAnonymous, type MountKind, normalPath, type PathMount, pathMounts } f
 import { listMounted } from '../../../../core/compose/mounted/listing';
 import { readBuild } from '../../../../core/compose/read/build';
 import type { Cursor } from '../../../../core/compose/yaml/cursor';
-import { contextPaths, dockerfilePath } from '../../../../core/docker/build-context';
-import { copiesOf } from '../../../../core/docker/dockerfile';
+import { contextPaths, dockerfilePath } from '../../../../core/docker/build/build-context';
+import { copiesOf } from '../../../../core/docker/build/dockerfile';
 import { readSource } from '../../../../core/read-text';
 import { grouped } from '../../../../core/records';
 import { isIgnored } from '../../init/gitignore';

@@ -8,7 +8,7 @@ import { canonicalAddress, isPublicAddress } from '../../../../core/ip-addresses
 import type { Connection } from '../../../../core/ssh/connection';
 import { readSettings } from '../../../../core/ssh/openssh/settings';
 import { Slots } from '../../../../core/ssh/slots';
-import { asksForPassword } from '../../../../core/ssh/sudo-refusals';
+import { asksForPassword } from '../../../../core/ssh/errors/sudo-refusals';
 import { addressOf, hostnameOf } from '../../../../core/swarm/membership/nodes';
 import { checkAddress, checkNodeName } from '../../../../core/swarm/rules';
 import type { Access, AccessContext } from '../../../../operations/access/access';

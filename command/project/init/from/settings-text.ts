@@ -1,7 +1,7 @@
 /** Writes the settings of an environment for a running swarm. */
 import { page } from '../../../../core/command-line';
 import { inRanges, type ServicePort } from '../../../../core/hosts/published-ports';
-import { printable } from '../../../../core/printable';
+import { printable } from '../../../../core/text/printable';
 import { VARIABLES_FILE, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
 import { yamlText } from '../../../../core/swarm/takeover/harm';
 import { buildLine } from '../project-files';

@@ -1,11 +1,11 @@
 import * as path from 'node:path';
 import { neededContents } from '../../../../core/compose/objects';
 import { renderDeployable } from '../../../support/compose/render';
-import { CORPUS, corpus, corpusEnvFiles, CORPUS_VARIABLES } from '../../../support/corpus';
-import { dockerReads } from '../../../support/docker-cli';
-import { SHIPPED, shippedCompose, shippedFolder, SHIPPED_VARIABLES } from '../../../support/shipped-stacks';
-import { normalStack } from '../../../unit/core/compose/normal';
-import { modelOf, problemsOf } from '../../../unit/core/compose/read';
+import { CORPUS, corpus, corpusEnvFiles, CORPUS_VARIABLES } from '../../../support/compose/corpus';
+import { dockerReads } from '../../../support/compose/docker-cli';
+import { SHIPPED, shippedCompose, shippedFolder, SHIPPED_VARIABLES } from '../../../support/stacks/shipped-stacks';
+import { normalStack } from '../../../unit/core/compose/fixtures/normal';
+import { modelOf, problemsOf } from '../../../unit/core/compose/fixtures/read';
 
 interface Origin {
   folder: string;

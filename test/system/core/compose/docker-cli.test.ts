@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { renderDeployable } from '../../../support/compose/render';
-import { dockerReads } from '../../../support/docker-cli';
-import { EVERYTHING } from '../../../unit/core/compose/everything';
-import { modelOf, serviceWith } from '../../../unit/core/compose/read';
+import { dockerReads } from '../../../support/compose/docker-cli';
+import { EVERYTHING } from '../../../unit/core/compose/fixtures/everything';
+import { modelOf, serviceWith } from '../../../unit/core/compose/fixtures/read';
 
 const nothing = { configs: {}, secrets: {} };
 const deployable = (text: string): string => renderDeployable(modelOf(text), 'home', nothing, 'key').compose;

@@ -6,8 +6,8 @@ import fc from 'fast-check';
 import { parseEnvFile } from '../../../../core/compose/env-files';
 import { parseWithFiles } from '../../../../core/compose/files';
 import { readSource } from '../../../../core/read-text';
-import { dockerMerges, dockerReads } from '../../../support/docker-cli';
-import { serviceWith } from '../../../unit/core/compose/read';
+import { dockerMerges, dockerReads } from '../../../support/compose/docker-cli';
+import { serviceWith } from '../../../unit/core/compose/fixtures/read';
 
 let folder: string;
 beforeAll(() => {

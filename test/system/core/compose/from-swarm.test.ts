@@ -2,9 +2,9 @@
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../core/docker/types';
 import { changeOf } from '../../../../core/swarm/services/change';
-import { dockerReads } from '../../../support/docker-cli';
-import { modelOf } from '../../../unit/core/compose/read';
-import { swarmOf, WITH_EVERYTHING, written } from '../../../unit/core/compose/running';
+import { dockerReads } from '../../../support/compose/docker-cli';
+import { modelOf } from '../../../unit/core/compose/fixtures/read';
+import { swarmOf, WITH_EVERYTHING, written } from '../../../unit/core/compose/fixtures/running';
 import { shown } from '../../../unit/core/swarm/shown';
 
 describe('the docker command', () => {

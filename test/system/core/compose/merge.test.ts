@@ -1,10 +1,10 @@
 /** Layered compose files are merged as docker merges them. */
 import fc from 'fast-check';
 import type { StackModel } from '../../../../core/compose/model';
-import { dockerMerges } from '../../../support/docker-cli';
-import { layered, web } from '../../../unit/core/compose/layered';
-import { modelOf } from '../../../unit/core/compose/read';
-import { ONE, OTHER, OTHER_REST, REST } from '../../../unit/core/compose/two-layers';
+import { dockerMerges } from '../../../support/compose/docker-cli';
+import { layered, web } from '../../../unit/core/compose/fixtures/layered';
+import { modelOf } from '../../../unit/core/compose/fixtures/read';
+import { ONE, OTHER, OTHER_REST, REST } from '../../../unit/core/compose/fixtures/two-layers';
 
 /** What docker makes of files, read as one file. */
 const docker = (...files: readonly unknown[]): StackModel =>

@@ -5,11 +5,11 @@ import { swarmObjects } from '../../../../core/compose/objects';
 import { networksOf, serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../core/docker/types';
 import { renderDeployable } from '../../../support/compose/render';
-import { corpus, corpusEnvFiles, CORPUS_VARIABLES } from '../../../support/corpus';
-import { FakeSwarmEngine, idOf, type Distribution } from '../../../support/fake-swarm-engine';
-import { SHIPPED, shippedCompose, SHIPPED_VARIABLES } from '../../../support/shipped-stacks';
-import { EVERYTHING } from '../../../unit/core/compose/everything';
-import { modelOf } from '../../../unit/core/compose/read';
+import { corpus, corpusEnvFiles, CORPUS_VARIABLES } from '../../../support/compose/corpus';
+import { FakeSwarmEngine, idOf, type Distribution } from '../../../support/compose/fake-swarm-engine';
+import { SHIPPED, shippedCompose, SHIPPED_VARIABLES } from '../../../support/stacks/shipped-stacks';
+import { EVERYTHING } from '../../../unit/core/compose/fixtures/everything';
+import { modelOf } from '../../../unit/core/compose/fixtures/read';
 
 const STACK = 'home';
 

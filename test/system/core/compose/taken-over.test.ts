@@ -2,9 +2,9 @@
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../core/docker/types';
 import { changeOf, updateFor } from '../../../../core/swarm/services/change';
-import { FakeSwarmEngine } from '../../../support/fake-swarm-engine';
+import { FakeSwarmEngine } from '../../../support/compose/fake-swarm-engine';
 import { NETWORKS, shown } from '../../../unit/core/swarm/shown';
-import { modelOf } from '../../../unit/core/compose/read';
+import { modelOf } from '../../../unit/core/compose/fixtures/read';
 
 const STACKS: Record<string, string> = {
   'mounts in another order than that of the alphabet': `

@@ -1,4 +1,4 @@
-/** The registry behind the real listeners, and the archive as tar reads it. test/matrix/image-transfer has real engines. */
+/** The registry behind the real listeners, and the archive as tar reads it. test/matrix/images/image-transfer has real engines. */
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';

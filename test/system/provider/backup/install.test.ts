@@ -2,9 +2,9 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { backupPackages, backupPart, noBackup, trySettings } from '../../../../provider/resources/backup/settings';
-import { BackupRoot } from '../../../support/backup-root';
-import { SILENT_SUCCESS } from '../../../support/machine-root';
-import { settingsScript } from '../../../support/scripts';
+import { BackupRoot } from '../../../support/hosts/backup-root';
+import { SILENT_SUCCESS } from '../../../support/hosts/machine-root';
+import { settingsScript } from '../../../support/hosts/scripts';
 
 describe('the set-up of backups', () => {
   let root: BackupRoot;

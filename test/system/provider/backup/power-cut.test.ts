@@ -1,6 +1,6 @@
 /** Restores with real restic onto a real ext4 disk, which loses what the kernel hasn't written to it at each power cut. */
 import type { Restoration } from '../../../../operations/backup/snapshots';
-import { BackupRoot, VOLUME } from '../../../support/backup-root';
+import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
 import { needs } from '../../../support/needs';
 
 needs('loop devices', 'mkfs.ext4');

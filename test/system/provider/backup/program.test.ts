@@ -1,6 +1,6 @@
-/** The program that backs up a machine, with real restic. test/matrix/backup-restic.test.ts repeats this with other versions. */
+/** The program that backs up a machine, with real restic. test/matrix/data/backup-restic.test.ts repeats this with other versions. */
 import startScript from '../../../../operations/backup/start.sh';
-import { BackupRoot, VOLUME } from '../../../support/backup-root';
+import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
 
 let root: BackupRoot;
 

@@ -1,8 +1,8 @@
 /** What a machine does in the restore of a whole environment, with real restic. */
 import { restoreMachine } from '../../../../provider/resources/backup/restore';
-import docker from '../../../support/backup-docker.sh';
-import { BackupRoot, VOLUME } from '../../../support/backup-root';
-import { operation } from '../../../support/operation';
+import docker from '../../../support/hosts/backup-docker.sh';
+import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
+import { operation } from '../../../support/provider/operation';
 
 const FOLDER = '/var/lib/photos';
 const DECLARED = { volumes: { shop_database: { pause: false } }, folders: { [FOLDER]: {} } };

@@ -2,7 +2,7 @@
 import { restoreStep } from '../../../../operations/backup/program';
 import type { Restoration } from '../../../../operations/backup/snapshots';
 import { fetchVolume, placeVolume } from '../../../../operations/backup/volume';
-import { BackupRoot, VOLUME } from '../../../support/backup-root';
+import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
 
 const { signal } = new AbortController();
 let root: BackupRoot;

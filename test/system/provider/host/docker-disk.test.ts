@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { HostScript } from '../../../../core/hosts/script';
 import { dockerDisk } from '../../../../provider/resources/host/parts';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/hosts/machine-root';
 import { needs } from '../../../support/needs';
 
 needs('loop devices', 'mkfs.ext4');

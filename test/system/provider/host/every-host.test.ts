@@ -2,7 +2,7 @@
 import * as fs from 'node:fs';
 import { joinScripts } from '../../../../core/hosts/script';
 import { partsOf } from '../../../../provider/resources/host/parts';
-import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS } from '../../../support/hosts/machine-root';
 
 let root: MachineRoot;
 beforeEach(() => {

@@ -3,8 +3,8 @@ import * as fs from 'node:fs';
 import type { HostScript } from '../../../../core/hosts/script';
 import type { FirewallRules } from '../../../../provider/resources/host/firewall-rules';
 import { firewall, noFirewall } from '../../../../provider/resources/host/parts';
-import { END, NETWORK, PROBES } from '../../../support/firewall-probes';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+import { END, NETWORK, PROBES } from '../../../support/probes/firewall-probes';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/hosts/machine-root';
 import { needs } from '../../../support/needs';
 
 needs('nft', 'iptables');

@@ -1,6 +1,6 @@
 import * as fs from 'node:fs';
 import { kernelModules, kernelParameters } from '../../../../provider/resources/host/kernel';
-import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS } from '../../../support/hosts/machine-root';
 
 let root: MachineRoot;
 beforeEach(() => {

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { HostScript } from '../../../../core/hosts/script';
 import { nfs, noNfs } from '../../../../provider/resources/host/nfs';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/hosts/machine-root';
 import { members, settings } from '../../../unit/provider/host/nfs-settings';
 import { needs } from '../../../support/needs';
 

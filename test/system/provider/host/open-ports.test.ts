@@ -1,14 +1,14 @@
 /**
  * The scripts that open the swarm's ports, with stand-ins for ufw and firewall-cmd that keep their rules in files.
- * test/matrix/mixed.test.ts has the real ones.
+ * test/matrix/hosts/mixed.test.ts has the real ones.
  */
 import { mkdirSync } from 'node:fs';
 import { commandsFor, rulesFor } from '../../../../core/hosts/firewalls';
 import { partsOf, type Part } from '../../../../provider/resources/host/parts';
 import { parseSettings, type HostState } from '../../../../provider/resources/host/read-settings';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/hosts/machine-root';
 import { needs } from '../../../support/needs';
-import { settingsScript } from '../../../support/scripts';
+import { settingsScript } from '../../../support/hosts/scripts';
 
 needs('iptables');
 

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { packages } from '../../../../provider/resources/host/packages';
 import { failureIn } from '../../../../provider/resources/host/set-up';
-import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../../support/hosts/machine-root';
 
 let root: MachineRoot;
 beforeEach(() => {

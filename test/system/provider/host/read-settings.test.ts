@@ -11,9 +11,9 @@ import {
   unfinishedParts,
   type HostState,
 } from '../../../../provider/resources/host/read-settings';
-import { MachineRoot } from '../../../support/machine-root';
+import { MachineRoot } from '../../../support/hosts/machine-root';
 import { needs } from '../../../support/needs';
-import { settingsScript } from '../../../support/scripts';
+import { settingsScript } from '../../../support/hosts/scripts';
 
 needs('nft', 'iptables', 'systemd-escape');
 

@@ -6,12 +6,12 @@ import { environmentSchema } from '../../../../config/schema';
 import { partsOf, type Part } from '../../../../provider/resources/host/parts';
 import { type HostInputs } from '../../../../provider/resources/host/properties';
 import { parseSettings } from '../../../../provider/resources/host/read-settings';
-import { MachineRoot } from '../../../support/machine-root';
+import { MachineRoot } from '../../../support/hosts/machine-root';
 import { existingMachine } from '../../../support/machines';
 import { needs } from '../../../support/needs';
 import { record, Secret } from '../../../support/record';
 import { outputsOf, readReleased, releasedEnvironments, scriptsRunOn } from '../../../support/released/fixtures';
-import { settingsScript } from '../../../support/scripts';
+import { settingsScript } from '../../../support/hosts/scripts';
 
 needs('nft');
 

@@ -2,7 +2,7 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { sshKeys } from '../../../../provider/resources/host/ssh-keys';
-import { MachineRoot, SILENT_SUCCESS } from '../../../support/machine-root';
+import { MachineRoot, SILENT_SUCCESS } from '../../../support/hosts/machine-root';
 
 let root: MachineRoot;
 beforeEach(() => {

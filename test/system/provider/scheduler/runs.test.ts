@@ -5,7 +5,7 @@ import { quote } from '../../../../core/ssh/shell';
 import { jobStateOf, suspended, withoutRuns, withSchedule } from '../../../../core/swarm/schedules/marks';
 import { withPlacement } from '../../../../core/swarm/volumes/marks';
 import { findingText } from '../../../../operations/health/findings';
-import { jobFindings, jobHealthOf, jobsTable } from '../../../../operations/health/jobs';
+import { jobFindings, jobHealthOf, jobsTable } from '../../../../operations/health/workloads/jobs';
 import calendar from '../../../../operations/schedules/program/calendar.sh';
 import runs from '../../../../operations/schedules/program/runs.sh';
 import service from '../../../../operations/schedules/program/service.sh';

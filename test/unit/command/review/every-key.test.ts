@@ -12,7 +12,7 @@ import { effectsOf } from '../../../../command/review/effects';
 import { NO_PLAN, type Plan, type Resources } from '../../../../command/review/plan';
 import { withoutEncryption } from '../../../../command/review/revisions';
 import { changedSettings, settingsOf } from '../../../../command/review/settings';
-import { declaredBy } from '../../../support/declared';
+import { declaredBy } from '../../../support/pulumi/declared';
 import { liveInHome, PRIVATE_KEY } from '../../../support/environment-file';
 import { KEYS, type Section, sectionOf } from '../../../support/schema-keys';
 

@@ -2,7 +2,7 @@
 import { forgeOf, type Variables } from '../../../../command/review/forge';
 import { MARK } from '../../../../command/review/comment';
 import { publishComment, publishDrift } from '../../../../command/review/publish';
-import { FakeForge } from '../../../support/fake-forge';
+import { FakeForge } from '../../../support/ci/fake-forge';
 
 describe.each([
   [

@@ -4,7 +4,12 @@ import { createServer } from 'node:net';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import * as fc from 'fast-check';
-import { contentTag, readContext, type ContextFile, type ImageContent } from '../../../../core/docker/build-context';
+import {
+  contentTag,
+  readContext,
+  type ContextFile,
+  type ImageContent,
+} from '../../../../core/docker/build/build-context';
 
 jest.mock('node:fs', () => {
   const real = jest.requireActual<typeof fs>('node:fs');

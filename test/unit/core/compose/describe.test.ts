@@ -1,7 +1,7 @@
 /** What is said of changes of a stack. */
 import { diffStacks } from '../../../../core/compose/diff';
 import { changeLines, contentLine, creationLine, driftLines, limited } from '../../../../core/compose/diff/describe';
-import { modelOf, serviceWith } from './read';
+import { modelOf, serviceWith } from './fixtures/read';
 
 const REST = `networks: {front: {}, back: {external: true}}
 volumes: {data: {}}

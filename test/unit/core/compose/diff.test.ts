@@ -1,5 +1,5 @@
 import { collapseBelow, diffStacks } from '../../../../core/compose/diff';
-import { modelOf, serviceWith } from './read';
+import { modelOf, serviceWith } from './fixtures/read';
 
 const changes = (old: string, next: string) => diffStacks(modelOf(old), modelOf(next));
 

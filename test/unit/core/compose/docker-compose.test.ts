@@ -1,4 +1,4 @@
-/** The answers of `docker compose config` are those that test/matrix/compose.test.ts has recorded. */
+/** The answers of `docker compose config` are those that test/matrix/stacks/compose.test.ts has recorded. */
 import { APPLICATIONS } from '../../../support/compose/applications';
 import { readings, recordedVerdicts } from '../../../support/compose/judge';
 

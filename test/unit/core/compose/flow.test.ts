@@ -5,8 +5,8 @@ import { envFileName } from '../../../../core/compose/load/reading';
 import { overrideName } from '../../../../core/compose/merge/overrides';
 import { type ComposeFile, parseCompose, type ParsedCompose } from '../../../../core/compose/parse';
 import { formatProblem } from '../../../../core/compose/yaml/source';
-import { BESIDE, fileWith, LINES } from './lines';
-import { serviceWith } from './read';
+import { BESIDE, fileWith, LINES } from './fixtures/lines';
+import { serviceWith } from './fixtures/read';
 
 const envFiles = {
   'a.env': { text: 'A=1\nB=2' },

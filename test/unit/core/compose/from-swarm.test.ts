@@ -13,8 +13,8 @@ import type { RunningSwarm } from '../../../../core/swarm/takeover/stacks';
 import { withPin } from '../../../../core/swarm/volumes/marks';
 import { anyStack } from '../../../support/compose/any-stack';
 import { aTask } from '../swarm/builders';
-import { modelOf } from './read';
-import { asText, namesOf, swarmOf, swarmWith, WITH_EVERYTHING, written } from './running';
+import { modelOf } from './fixtures/read';
+import { asText, namesOf, swarmOf, swarmWith, WITH_EVERYTHING, written } from './fixtures/running';
 
 function readBack({ compose, variables = '' }: WrittenStack): StackModel {
   return modelOf(compose, {}, { variablesFrom: ['.env'], envFiles: asRead({ '.env': variables }) });

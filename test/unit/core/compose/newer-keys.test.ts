@@ -2,7 +2,7 @@
 import { keysIgnoredBy } from '../../../../core/compose/newer-keys';
 import { swarmObjects } from '../../../../core/compose/objects';
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
-import { modelOf, problemsOf, serviceWith } from './read';
+import { modelOf, problemsOf, serviceWith } from './fixtures/read';
 
 const mount = (options: string, source = 'source: data, '): string =>
   `${serviceWith(`volumes: [{type: volume, ${source}target: /config, volume: {${options}}}]`)}volumes: {data: {}}\n`;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { findCycle, wavesOf } from '../../../../core/compose/order';
-import { modelOf, problemsOf } from './read';
+import { modelOf, problemsOf } from './fixtures/read';
 
 type Services = Parameters<typeof wavesOf>[0];
 

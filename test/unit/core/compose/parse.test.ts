@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { modelOf, serviceOf, serviceWith } from './read';
+import { modelOf, serviceOf, serviceWith } from './fixtures/read';
 
 describe('a compose file becomes a model', () => {
   it('with every default written out', () => {

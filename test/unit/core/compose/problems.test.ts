@@ -1,7 +1,7 @@
 import { parseCompose } from '../../../../core/compose/parse';
 import { SUPPORT } from '../../../../core/compose/support/levels';
 import { formatProblem } from '../../../../core/compose/yaml/source';
-import { problemsOf, serviceWith } from './read';
+import { problemsOf, serviceWith } from './fixtures/read';
 
 describe('a compose file that swarm cannot honour', () => {
   it('is reported with file, line, key, cause and fix', () => {

@@ -1,6 +1,6 @@
 import { missingContents, neededContents, type Contents } from '../../../../core/compose/objects';
 import { renderDeployable, type Deployable } from '../../../support/compose/render';
-import { modelOf, serviceWith } from './read';
+import { modelOf, serviceWith } from './fixtures/read';
 
 const nothing: Contents = { configs: {}, secrets: {} };
 

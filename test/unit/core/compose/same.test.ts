@@ -1,7 +1,7 @@
 /** A compose file that says the same in other words, or in another order, is the same stack. */
 import fc from 'fast-check';
 import { diffStacks } from '../../../../core/compose/diff';
-import { modelOf, serviceWith } from './read';
+import { modelOf, serviceWith } from './fixtures/read';
 
 /** Of each key, entries of its list; of each entry, the ways to write it. */
 const LISTS: Readonly<Record<string, readonly (readonly string[])[]>> = {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { suggest } from '../../../../core/suggest';
+import { suggest } from '../../../../core/text/suggest';
 
 const known = ['image', 'environment', 'container_name', 'ports', 'volumes', 'WEB_PORT'];
 

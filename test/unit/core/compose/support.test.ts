@@ -1,8 +1,8 @@
 import { parseCompose } from '../../../../core/compose/parse';
 import { SUPPORT } from '../../../../core/compose/support/levels';
 import { formatProblem } from '../../../../core/compose/yaml/source';
-import { problemsOf, serviceWith } from './read';
-import { SPECIFICATION } from './specification';
+import { problemsOf, serviceWith } from './fixtures/read';
+import { SPECIFICATION } from './fixtures/specification';
 
 const warningsOf = (text: string): string[] => parseCompose({ text, file: 'compose.yaml' }).warnings.map(formatProblem);
 

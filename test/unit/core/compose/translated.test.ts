@@ -3,7 +3,7 @@ import { keysIgnoredBy } from '../../../../core/compose/newer-keys';
 import { parseCompose } from '../../../../core/compose/parse';
 import { networksOf, serviceSpecs } from '../../../../core/compose/swarm-spec';
 import { formatProblem } from '../../../../core/compose/yaml/source';
-import { modelOf, problemsOf, serviceOf, serviceWith } from './read';
+import { modelOf, problemsOf, serviceOf, serviceWith } from './fixtures/read';
 
 const taskOf = (...lines: string[]) =>
   serviceSpecs(modelOf(serviceWith(...lines)), 'shop', { configs: {}, secrets: {} }).web?.TaskTemplate;

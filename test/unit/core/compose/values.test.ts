@@ -1,4 +1,4 @@
-import { problemsOf, serviceWith } from './read';
+import { problemsOf, serviceWith } from './fixtures/read';
 
 describe('the image name of a service', () => {
   const problems = (image: string) => problemsOf(`services:\n  web: {image: "${image}"}\n`);

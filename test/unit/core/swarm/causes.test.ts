@@ -6,8 +6,8 @@ import { causeInContainer } from '../../../../core/swarm/causes/container';
 import { invalidCertificate } from '../../../../core/swarm/causes/node';
 import { brokenRoute } from '../../../../core/swarm/causes/route';
 import { fixForErrors } from '../../../../core/swarm/causes/task';
-import { judgeConvergence } from '../../../../core/swarm/services/convergence';
-import { recentCrashLoops } from '../../../../core/swarm/services/failure-signs';
+import { judgeConvergence } from '../../../../core/swarm/services/rollout/convergence';
+import { recentCrashLoops } from '../../../../core/swarm/services/rollout/failure-signs';
 import { aNode, aService, aTask } from './builders';
 
 const web = aService();

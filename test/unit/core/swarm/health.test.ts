@@ -1,8 +1,8 @@
 import { taskTable } from '../../../../command/services/tasks';
-import { failingService } from '../../../../operations/health/services';
+import { failingService } from '../../../../operations/health/workloads/services';
 import { healthText } from '../../../../operations/health/text';
 import { verdictOn } from '../../../../operations/health/verdict';
-import { healthOf } from '../../../support/health';
+import { healthOf } from '../../../support/provider/health';
 import { aNode, aService, aTask } from './builders';
 import { running } from './judge';
 

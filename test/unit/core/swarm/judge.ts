@@ -1,6 +1,6 @@
 /** Services and tasks on three nodes, judged. */
 import type { ApiService, ApiTask } from '../../../../core/docker/types';
-import { judgeConvergence } from '../../../../core/swarm/services/convergence';
+import { judgeConvergence } from '../../../../core/swarm/services/rollout/convergence';
 import { aNode, aTask } from './builders';
 
 export const nodes = [

@@ -1,7 +1,7 @@
 /** Services as a compose file has them, and as the Engine API shows them once they were made. */
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ApiService, ServiceSpec } from '../../../../core/docker/types';
-import { modelOf, serviceWith } from '../compose/read';
+import { modelOf, serviceWith } from '../compose/fixtures/read';
 
 export const NETWORKS = { 'id-of-default': 'home_default', 'id-of-front': 'home_front' };
 

@@ -13,7 +13,7 @@ import {
   type DeclaredStack,
   type RunningSwarm,
 } from '../../../../core/swarm/takeover/stacks';
-import { modelOf } from '../compose/read';
+import { modelOf } from '../compose/fixtures/read';
 import { aNode, aService, aTask } from './builders';
 
 const lines = (harms: Harm[]): string[][] => harms.map(({ effect, keep }) => [effect, ...keep]);

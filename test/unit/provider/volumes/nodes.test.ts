@@ -4,7 +4,7 @@ import { stopServices } from '../../../../operations/services/stop';
 import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../operations/update/drain';
 import { hold, servicesToHold } from '../../../../operations/volumes/holds';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { volumeNamed } from '../../../support/simulation/machine';
+import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>

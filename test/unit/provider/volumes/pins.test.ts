@@ -4,7 +4,7 @@ import { waitDown } from '../../../../operations/access/nodes';
 import { moveVolume } from '../../../../operations/volumes/move';
 import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { volumeNamed } from '../../../support/simulation/machine';
+import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 

@@ -2,11 +2,11 @@
 import { type VolumePolicies } from '../../../../core/swarm/volumes/local';
 import { outlineOf } from '../../../../core/swarm/volumes/outline';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { volumeNamed } from '../../../support/simulation/machine';
+import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { refusalOf } from '../../../support/simulation/scene';
 import { StackRun } from '../../../support/simulation/stack-run';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
-import { modelOf } from '../../core/compose/read';
+import { modelOf } from '../../core/compose/fixtures/read';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),

@@ -1,10 +1,10 @@
 /** The comparison is only fair if the shell script creates the same as the environment dev. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { devInLab } from '../../../support/e2e-config';
+import { devInLab } from '../../../support/labs/e2e-config';
 import { projectRoot } from '../../../support/plugin';
 
-const script = readFileSync(path.join(projectRoot, 'tools/bench/by-hand.sh'), 'utf8');
+const script = readFileSync(path.join(projectRoot, 'tools/bench/scripts/by-hand.sh'), 'utf8');
 const config = devInLab('bench', '10.76.0');
 
 /** Returns the value of a variable in single quotes. */

@@ -1,4 +1,4 @@
-import { section, withSection } from '../../../../tools/bench/page';
+import { section, withSection } from '../../../../tools/bench/report/page';
 
 const [head, first, last] = ['# Page\n\n', section('Runs', ['1', '### Later', '2']), section('Runs again', ['3'])];
 const page = head + first + last;

@@ -1,5 +1,5 @@
 import { type ApplicationFigures } from '../../../../tools/bench/figures';
-import { releaseSection } from '../../../../tools/bench/report-release';
+import { releaseSection } from '../../../../tools/bench/report/report-release';
 import { origin } from './origin';
 
 const release = (end: number) => ({ start: 1, image: 4, services: end - 1, end });

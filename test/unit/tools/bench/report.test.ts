@@ -1,6 +1,6 @@
 import { type ServiceFigures } from '../../../../tools/bench/figures';
-import { serviceSection } from '../../../../tools/bench/report-service';
-import { setupSection } from '../../../../tools/bench/report-setup';
+import { serviceSection } from '../../../../tools/bench/report/report-service';
+import { setupSection } from '../../../../tools/bench/report/report-setup';
 import { origin } from './origin';
 
 /** Returns the times of a run whose services answer after this many seconds. */

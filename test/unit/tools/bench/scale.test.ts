@@ -1,5 +1,5 @@
 import { cpuSecondsOf, type ScaleRun, type SizeFigures } from '../../../../tools/bench/figures';
-import { scaleSection } from '../../../../tools/bench/report-scale';
+import { scaleSection } from '../../../../tools/bench/report/report-scale';
 import { cpuSeconds, roleOf } from '../../../../tools/bench/usage';
 import { origin } from './origin';
 

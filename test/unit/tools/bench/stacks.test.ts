@@ -2,9 +2,9 @@ import { parseCompose } from '../../../../core/compose/parse';
 import { type PreviewRun, type StackFigures } from '../../../../tools/bench/figures';
 import { withStacks } from '../../../../tools/bench/lab';
 import { startedBy } from '../../../../tools/bench/progress';
-import { stacksSection } from '../../../../tools/bench/report-stacks';
+import { stacksSection } from '../../../../tools/bench/report/report-stacks';
 import { manyServices, SERVICES } from '../../../../tools/bench/stacks';
-import { devInLab } from '../../../support/e2e-config';
+import { devInLab } from '../../../support/labs/e2e-config';
 import { origin } from './origin';
 
 const preview = (seconds: number): PreviewRun => {

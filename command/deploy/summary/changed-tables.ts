@@ -1,0 +1,62 @@
+/** Prints the tables of nodes, ports and sites after a run that has changed them. `status` always has them. */
+import { HTTPS_STACK } from '../../../core/https/sites';
+import { portsText } from '../../../operations/health/network/ports';
+import { serviceOf } from '../../../operations/health/network/routes';
+import { type Health } from '../../../operations/health/verdict';
+import { type RunningEnvironment } from '../../open';
+import { type Screen } from '../../screen/screen';
+import { stacksAmong, type StoredStack } from '../../stored';
+import { print, printError } from '../../terminal/print';
+import { type CheckedSites, summarizeHttps } from './https-summary';
+import { nodesTable } from './summary';
+
+/** A longer table would push the steps off the screen. */
+const MOST_NODES = 10;
+
+export function printChangedTables(
+  running: RunningEnvironment,
+  screen: Screen,
+  health: Health,
+  sites: CheckedSites | undefined,
+): void {
+  const { storedNodes: nodes } = running;
+  const changed = [...screen.changed.values()];
+  const stacks = changedStacks(running, screen);
+  const tables: string[] = [];
+  if (changed.some(({ kind }) => kind === 'node')) {
+    const managers = nodes.filter(({ role }) => role === 'manager').length;
+    tables.push(
+      nodes.length > MOST_NODES ? `Nodes: ${nodes.length}; managers among them: ${managers}` : nodesTable(nodes),
+    );
+  }
+  // A stack has a record for each port that it publishes.
+  const changesPorts = changed.some(
+    ({ kind, name }) => kind === 'port rules' || (kind === 'record' && /\bport \d/.test(name)),
+  );
+  if (changesPorts && health.ports) tables.push(portsText(health.ports));
+  const https = sites && summarizeHttps(running, sites, health);
+  const changesSites = stacks.some(({ name }) => name === HTTPS_STACK);
+  if (https && changesSites) tables.push(https.text.trimEnd());
+  for (const table of tables) print(`${table}\n`);
+  // A site isn't live for its visitors until DNS leads to it.
+  const urls = stacks.flatMap((stack) => siteUrls(stack, sites));
+  for (const { name, warning } of sites?.dns ?? [])
+    if (warning && (changesSites || urls.includes(urlOf(name)))) printError(`warning: ${warning}`);
+}
+
+export function changedStacks({ resources }: RunningEnvironment, { changed }: Screen): StoredStack[] {
+  const stacks = stacksAmong(resources).filter(({ urn }) => changed.has(urn));
+  return stacks.sort((one, other) => one.name.localeCompare(other.name));
+}
+
+/** Lists the URLs of the sites that lead to a stack. */
+export function siteUrls({ name, model }: StoredStack, sites: CheckedSites | undefined): string[] {
+  const services = Object.keys(model?.services ?? {}).map((service) => `${name}_${service}`);
+  const own =
+    sites?.sites.filter(({ targets }) => targets.some((target) => services.includes(serviceOf(target)))) ?? [];
+  return own.map((site) => urlOf(site.name));
+}
+
+function urlOf(site: string): string {
+  return `https://${site}/`;
+}

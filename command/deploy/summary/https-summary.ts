@@ -1,0 +1,128 @@
+/** The part of the summary after `up` that is about HTTPS: URLs, certificates, and the DNS records to set. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { align } from '../../../core/text/columns';
+import { type HttpsAccess, hostFor } from '../../../core/https/sites';
+import { type StoredResource } from '../../../core/state/exported';
+import { type CertificateHealth } from '../../../operations/health/network/certificates';
+import { type DeployedHttps } from '../../../operations/health/network/read-certificates';
+import { type RouteHealth, routeState } from '../../../operations/health/network/routes';
+import { type Health } from '../../../operations/health/verdict';
+import { type RunningEnvironment } from '../../open';
+import { hostNamesOf } from '../../project/local-ssh';
+import { httpsAmong } from '../../stored';
+import { type NamedEnvironment } from '../../target';
+import { checkDns, type DnsFinding, resolveHere, type Resolver } from './dns';
+
+export interface HttpsSummary {
+  text: string;
+  warnings: string[];
+}
+
+/** The sites of an environment, and what DNS says about them. */
+export interface CheckedSites extends DeployedHttps {
+  dns: DnsFinding[];
+  /** Returns true for a certificate that may still come by itself. */
+  isComing: (certificate: CertificateHealth) => boolean;
+}
+
+/** Returns undefined if the environment has no sites. */
+export async function checkSites(
+  running: RunningEnvironment,
+  resolve: Resolver = resolveHere,
+): Promise<CheckedSites | undefined> {
+  const { resources } = running;
+  const https = httpsAmong(resources);
+  if (!https) return undefined;
+  const access = accessAmong(resources);
+  const connections = https.proxies.map(({ connection }) => connection);
+  const aliases = await hostNamesOf(connections);
+  const addresses = (access?.addresses ?? connections.map(({ host }) => host)).map((host) => aliases.get(host) ?? host);
+  const dns = await checkDns(
+    https.sites.map(({ name }) => name),
+    addresses,
+    resolve,
+    https.sites.flatMap(({ name, issuer }) => (issuer === 'acme' && access?.usesLetsEncrypt ? name : [])),
+  );
+  const isComing = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
+    const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
+    return state === 'missing' && reason === undefined && isReachable;
+  };
+  return { ...https, dns, isComing };
+}
+
+/** Saves the certificate of the internal authority. @param health undefined if it is unknown */
+export function summarizeHttps(
+  running: RunningEnvironment,
+  { sites, proxies, dns }: CheckedSites,
+  health: Health | undefined,
+): HttpsSummary {
+  const { routes = [], certificates = [] } = health ?? {};
+  const rootFile = saveRoot(running, accessAmong(running.resources)?.rootCertificate);
+  return renderHttps({ sites, nodes: proxies.map(({ name }) => name), routes }, certificates, dns, rootFile);
+}
+
+/** Returns undefined if the program doesn't export `access`. */
+function accessAmong(resources: readonly StoredResource[]): HttpsAccess | undefined {
+  const outputs: { access?: { https?: HttpsAccess } } =
+    resources.find(({ type }) => type === 'pulumi:pulumi:Stack')?.outputs ?? {};
+  return outputs.access?.https;
+}
+
+/** @returns the path of the file, from the current folder */
+function saveRoot({ project, environment }: NamedEnvironment, rootCertificate: string | undefined): string | undefined {
+  if (rootCertificate === undefined) return undefined;
+  const file = project.statePath('https', `${environment}.crt`);
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, rootCertificate);
+  return path.relative('.', file);
+}
+
+/** @param rootFile path of the internal authority's certificate, if there is one */
+export function renderHttps(
+  { sites, nodes, routes }: Pick<DeployedHttps, 'sites'> & { nodes: readonly string[]; routes: readonly RouteHealth[] },
+  certificates: readonly CertificateHealth[],
+  dns: readonly DnsFinding[],
+  rootFile?: string,
+): HttpsSummary {
+  const rows = sites.map(({ name, service, targets }) => {
+    const own = certificates.filter((certificate) => certificate.name === name);
+    const ways = targets.flatMap((target) => routeState(routes.filter((route) => route.target === target)) ?? []);
+    const problems = [...(stateOf(own) === 'ok' ? [] : [stateOf(own)]), ...new Set(ways)];
+    return [`https://${name}/`, service, problems.join('; ') || 'ok'];
+  });
+  const sections = [
+    `HTTPS, through ${nodes.join(', ')}:\n${table(rows)}`,
+    ...recordsTable(
+      'DNS records to set',
+      dns.filter(({ warning }) => warning),
+    ),
+  ];
+  if (rootFile !== undefined) sections.push(`Clients have to trust the internal authority: ${rootFile}`);
+  const warnings = dns.flatMap(({ warning }) => warning ?? []);
+  return { text: `${sections.join('\n\n')}\n`, warnings };
+}
+
+/** Returns the table of all DNS records for `status`, without looking the sites up; nothing without domains. */
+export async function neededRecords(running: RunningEnvironment): Promise<string[]> {
+  const names = httpsAmong(running.resources)?.sites.map(({ name }) => hostFor(name)) ?? [];
+  const sites = await checkSites(running, async (name) => (names.includes(name) ? [] : resolveHere(name)));
+  return recordsTable('DNS records that the sites need', sites?.dns ?? []);
+}
+
+function recordsTable(heading: string, dns: readonly DnsFinding[]): string[] {
+  const records = dns.flatMap((finding) => finding.records);
+  return records.length > 0 ? [`${heading}:\n${table(records)}`] : [];
+}
+
+function table(rows: readonly string[][]): string {
+  return align(rows).replace(/^/gm, '  ');
+}
+
+function stateOf(certificates: readonly CertificateHealth[]): string {
+  const count = (...states: CertificateHealth['state'][]): number =>
+    certificates.filter(({ state }) => states.includes(state)).length;
+  const usable = count('valid', 'ending');
+  if (usable === 0) return count('missing', 'expired') > 0 ? 'no valid certificate yet' : 'certificate unknown';
+  return usable === certificates.length ? 'ok' : `certificate on ${usable} of ${certificates.length} proxies`;
+}

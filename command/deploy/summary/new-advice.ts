@@ -1,0 +1,20 @@
+/** Lets `up` give each piece of advice once in a checkout. `status` always has it. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { readText } from '../../../core/read-text';
+import { type Finding } from '../../../operations/health/findings';
+import { removeRecord } from '../../project/project';
+import { type NamedEnvironment } from '../../target';
+
+/** Returns the advice that the last `up` didn't have, and records all of it. */
+export function takeNewAdvice({ project, environment }: NamedEnvironment, findings: readonly Finding[]): Finding[] {
+  const file = project.statePath('advice', environment);
+  const read = readText(file);
+  const given = 'text' in read ? read.text.split('\n') : [];
+  const advice = findings.filter(({ severity }) => severity === 'advice');
+  if (advice.length === 0) removeRecord(file);
+  else {
+    mkdirSync(project.statePath('advice'), { recursive: true });
+    writeFileSync(file, advice.map(({ message }) => `${message}\n`).join(''));
+  }
+  return advice.filter(({ message }) => !given.includes(message));
+}

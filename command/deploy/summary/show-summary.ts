@@ -1,0 +1,200 @@
+import { messageOf } from '../../../core/errors';
+import { HTTPS_STACK } from '../../../core/https/sites';
+import { usesOpenSsh } from '../../../core/ssh/connection';
+import { outputsIn, resourcesIn } from '../../../core/state/exported';
+import { currentRelease } from '../../../core/swarm/releases/history';
+import { declaredServices } from '../../../operations/health/declared';
+import { serviceOf } from '../../../operations/health/network/routes';
+import { tasksCell } from '../../../operations/health/workloads/service-findings';
+import { type Scope, type Settled } from '../../../operations/health/settle';
+import { type Health } from '../../../operations/health/verdict';
+import { type RunningEnvironment, withEnvironment } from '../../open';
+import { type Screen } from '../../screen/screen';
+import { stacksAmong, ofOneSwarm, type StoredNode } from '../../stored';
+import type { Target } from '../../target';
+import { print } from '../../terminal/print';
+import { reportVerdict, settle } from '../../verdict';
+import { exportForVerdict } from '../../verdict-state';
+import { changedStacks, printChangedTables, siteUrls } from './changed-tables';
+import { withoutAliases, askEndpoints, askManagers, type Outputs, urlsToOpen } from './endpoints';
+import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
+import { undoLateFailures } from '../late-failure';
+import { takeNewAdvice } from './new-advice';
+import { renderSummary, type ServiceRow } from './summary';
+import { describeStackNow } from './what-runs';
+
+/** More logins at once would delay the one to the manager. */
+const EARLY_LOGINS = 8;
+
+/** A run of Pulumi that has ended. */
+export interface Run {
+  /** Pulumi's exit status. */
+  status: number;
+  /** Milliseconds since 1970. */
+  begin: number;
+  /** The options that Pulumi has got. */
+  options: readonly string[];
+}
+
+interface SummaryOptions {
+  /** True to fail unless all nodes are ready. */
+  allNodes?: boolean;
+  /** Names of the stacks whose services are shown and have to run. Default: all. */
+  only?: readonly string[];
+}
+
+/** Prints the summary that is shown after a successful run of Pulumi, and fails unless the services work. */
+export async function showSummary(
+  target: Target,
+  screen: Screen,
+  run: Run,
+  options: SummaryOptions = {},
+): Promise<void> {
+  const exported = exportForVerdict(target);
+  const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
+  await withEnvironment(target, { resources }, (running) =>
+    summarize(running, screen, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
+  );
+}
+
+async function summarize(
+  running: RunningEnvironment,
+  screen: Screen,
+  all: Outputs,
+  run: Run,
+  options: SummaryOptions,
+): Promise<void> {
+  const { environment, storedNodes: nodes } = running;
+  const { allNodes = false, only } = options;
+  const outputs = only ? outputsOf(only, all, nodes) : all;
+  // The verdict asks the nodes after the manager, and reports those that don't answer.
+  for (const node of nodes.slice(0, EARLY_LOGINS)) running.logIn(node).catch(() => undefined);
+  const sites = await checkSites(running);
+  // A program may deploy stacks to a swarm that it doesn't manage.
+  if (nodes.length === 0) {
+    screen.endSteps();
+    if (screen.isVerbose) await printTables(running, outputs, undefined, sites, only);
+    else print(`${environment}: ${screen.changed.size > 0 ? 'deployed' : 'nothing to change'} (${screen.elapsed})`);
+    return;
+  }
+  const scope: Scope = {
+    hasService: (_, stack) => only?.includes(stack) ?? true,
+    ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
+  };
+  const occasion = { isComing: sites?.isComing, finished: run.options, status: screen.showWait };
+  const settled = await screen
+    .during('checking the services', () => settle(running, scope, occasion))
+    .catch(async (error: unknown) => {
+      screen.endSteps();
+      if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
+      throw error;
+    });
+  screen.endSteps(settled.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
+  const undone = await undoLateFailures(running, settled, run.begin);
+  // The tables would show the release that was taken back.
+  if (undone.length === 0) {
+    if (screen.isVerbose) await printTables(running, outputs, settled.health, sites, only);
+    else printChangedTables(running, screen, settled.health, sites);
+  }
+  const ending = {
+    advice: takeNewAdvice(running, settled.health.findings),
+    results: await releaseLines(running, screen, outputs, settled, sites),
+    remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
+  };
+  try {
+    reportVerdict(environment, settled, ending);
+  } catch (error) {
+    throw new Error([messageOf(error), ...undone].join('\n'), { cause: error });
+  }
+}
+
+/** Returns a line for each stack that the run has released, unless the verdict has an error for the stack. */
+async function releaseLines(
+  running: RunningEnvironment,
+  screen: Screen,
+  outputs: Outputs,
+  { health, histories, failures }: Settled,
+  sites: CheckedSites | undefined,
+): Promise<string[]> {
+  const failing = health.services.filter(({ name }) => failures.some(({ services }) => services?.includes(name)));
+  const stacks = changedStacks(running, screen).filter(
+    ({ name }) => !(sites && name === HTTPS_STACK) && !failing.some(({ stack }) => stack === name),
+  );
+  if (stacks.length === 0) return [];
+  const endpoints = await withoutAliases(
+    outputs.endpoints,
+    running.nodes.map(({ connection }) => connection),
+  );
+  const behindSites = sites?.sites.flatMap(({ targets }) => targets.map(serviceOf)) ?? [];
+  const lines = stacks.map(async (stack) => {
+    const { name } = stack;
+    const withoutSite = Object.entries(endpoints[name] ?? {}).filter(
+      ([key]) => !behindSites.includes(`${name}_${key}`),
+    );
+    const urls = [
+      ...siteUrls(stack, sites),
+      ...(await urlsToOpen(Object.fromEntries(withoutSite), downHostsOf(running, health))),
+    ];
+    return describeStackNow({ name, release: currentRelease(histories.get(name) ?? { releases: [] }), urls }, health);
+  });
+  return Promise.all(lines);
+}
+
+function downHostsOf({ storedNodes }: RunningEnvironment, health: Health | undefined): string[] {
+  const down = storedNodes.filter(({ name }) =>
+    health?.nodes.some((node) => node.name === name && node.state === 'down'),
+  );
+  return down.flatMap(({ address, connection }) => [address, connection.host]);
+}
+
+/** Prints all tables, for `--verbose`. @param health undefined if it is unknown */
+async function printTables(
+  running: RunningEnvironment,
+  stored: Outputs,
+  health: Health | undefined,
+  sites: CheckedSites | undefined,
+  only: readonly string[] | undefined,
+): Promise<void> {
+  const { environment, storedNodes: nodes } = running;
+  const connections = nodes.map(({ connection }) => connection);
+  const outputs = { ...stored, endpoints: await withoutAliases(stored.endpoints, connections) };
+  const [managers, answers] = await Promise.all([
+    // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
+    askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
+    askEndpoints(outputs, undefined, downHostsOf(running, health)),
+  ]);
+  // The proxies have a section of their own.
+  const isShown = (stack: string): boolean => (only?.includes(stack) ?? true) && !(sites && stack === HTTPS_STACK);
+  const details = { services: serviceRows(running, health, isShown), ports: health?.ports };
+  console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
+  if (!sites) return;
+  const https = summarizeHttps(running, sites, health);
+  console.log(https.text);
+  for (const line of https.warnings) console.error(`warning: ${line}`);
+}
+
+function serviceRows(
+  { resources }: RunningEnvironment,
+  health: Health | undefined,
+  isShown: (stack: string) => boolean,
+): ServiceRow[] {
+  const stacks = stacksAmong(resources).filter(({ name }) => isShown(name));
+  return stacks
+    .flatMap((stack) => declaredServices(stack))
+    .map(({ name }) => {
+      const job = health?.jobs?.find((one) => one.name === name);
+      if (job) return { name, tasks: job.state === 'suspended' ? 'suspended' : 'scheduled' };
+      const service = health?.services.find((one) => one.name === name);
+      return { name, tasks: service ? tasksCell(service) : 'unknown' };
+    });
+}
+
+/** The outputs are those of the whole program, with labels that a run for some stacks hasn't set. */
+function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly StoredNode[]): Outputs {
+  const labels = new Map(stored.map((node) => [node.name, node.labels]));
+  return {
+    ...all,
+    nodes: all.nodes.map((node) => ({ ...node, labels: labels.get(node.name) })),
+    endpoints: Object.fromEntries(Object.entries(all.endpoints).filter(([stack]) => stacks.includes(stack))),
+  };
+}

@@ -1,0 +1,52 @@
+/** Says in a line what runs of a stack: the result of a release, and the comfort or the alarm after a failure. */
+import { type Release } from '../../../core/swarm/releases/history';
+import { isJob } from '../../../core/swarm/services/mode';
+import { isProblem } from '../../../operations/health/findings';
+import { tasksCell } from '../../../operations/health/workloads/service-findings';
+import { type Health } from '../../../operations/health/verdict';
+import { listNames } from '../../screen/wording';
+
+export interface StackNow {
+  name: string;
+  /** Its current release; undefined if no deployment has succeeded yet. */
+  release?: Pick<Release, 'number' | 'commit' | 'services'>;
+  /** True if the run has failed to replace that release. */
+  isOld?: boolean;
+  /** Names of the services that a failed deployment has left different from the release. */
+  differing?: readonly string[];
+  urls: readonly string[];
+}
+
+/** Returns a line such as `shop: release 7 (3f2a90c) is live at https://shop.example.org/`. */
+export function describeStackNow({ name, release, isOld, differing = [], urls }: StackNow, health: Health): string {
+  if (!release) {
+    const up = health.services.filter(
+      ({ stack, running, state }) => stack === name && running > 0 && state !== 'complete',
+    );
+    const running =
+      up.length > 0 ? `running: ${listNames(up.map((service) => service.name))}` : 'none of its services runs';
+    return `${name}: has no release yet; ${running}`;
+  }
+  const [hash] = release.commit?.split(' ') ?? [];
+  const title = `${name}: release ${release.number}${hash === undefined ? '' : ` (${hash})`}`;
+  const lasting = release.services.filter(({ Mode }) => !isJob(Mode)).map(({ Name }) => Name);
+  const broken = brokenServices(health, (service) => lasting.includes(service));
+  const exceptions = [
+    ...(differing.length > 0 ? [`not back at that release: ${listNames(differing)}`] : []),
+    ...(broken.length > 0 ? [`not working fully: ${listNames(broken)}`] : []),
+  ];
+  if (exceptions.length > 0)
+    return [`${title} is ${isOld ? 'the last good one' : 'deployed'}`, ...exceptions].join('; ');
+  return `${title} is ${isOld ? 'still ' : ''}live${urls.length > 0 ? ` at ${urls.join(', ')}` : ''}`;
+}
+
+/** Lists the services that lack tasks, or can't be reached, as in `shop_web (1/2)`. */
+export function brokenServices({ services, findings }: Health, isWanted: (service: string) => boolean): string[] {
+  const disturbed = new Set(findings.filter(isProblem).flatMap((finding) => finding.services ?? []));
+  return services.flatMap((service) => {
+    const { name, running, desired, state } = service;
+    if (!isWanted(name) || state === 'complete') return [];
+    if (running < desired || state === 'missing') return `${name} (${tasksCell(service)})`;
+    return disturbed.has(name) ? name : [];
+  });
+}

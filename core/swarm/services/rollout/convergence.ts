@@ -1,0 +1,272 @@
+import type { ApiNode, ApiService, ApiTask } from '../../../docker/types';
+import { isReady, takesTasks } from '../../membership/nodes';
+import { isScheduled } from '../../schedules/marks';
+import { matchesConstraints } from '../constraints';
+import {
+  startedTooEarly,
+  crashLoops,
+  endedForGood,
+  type FailedPull,
+  failedPullOf,
+  meantToRunOnce,
+  placesOf,
+  suspectAmong,
+  type TasksBySlot,
+  unsatisfiable,
+} from './failure-signs';
+import { isHalted, unhalted } from '../halt';
+import { isGlobal, isJob } from '../mode';
+import {
+  isScheduledRestart,
+  groupTasks,
+  isComplete,
+  isCurrent,
+  isFailed,
+  isWanted,
+  lacksAddresses,
+  lastOf,
+  nodeNameOf,
+  reasonOf,
+  type NodesById,
+} from '../tasks';
+import { pausesOf, portsApplied, updateOf } from './updates';
+
+/**
+ * The state of a service's deployment. Only counts tasks of the current version that should run, on nodes that are
+ * Ready.
+ */
+export interface ServiceConvergence {
+  id: string;
+  name: string;
+  /** Number of tasks that should run; for a job, that should complete. */
+  desired: number;
+  /** Number of running tasks; for a job, of completed ones. */
+  running: number;
+  /** Number of the other tasks in each state. */
+  states: Record<string, number>;
+  /** Ids of the running tasks. */
+  tasks: string[];
+  /** Names of the nodes with running tasks. */
+  nodes: string[];
+  /** Seconds that swarm waits between tasks during an update. */
+  delay: number;
+  /** Seconds that swarm monitors a new task for failures. */
+  monitor: number;
+  /** One line for the user: `home_web 2/3 running, 1 starting on node4`. */
+  line: string;
+  /** Errors of tasks and of swarm, without duplicates. */
+  errors: string[];
+  /** The tasks of its current version. */
+  places: TasksBySlot;
+  /** The task whose container, node or log may show why the service fails. */
+  suspect?: ApiTask;
+  /** A task that has no addresses. Every task is like that for a moment. */
+  unaddressed?: ApiTask;
+  failedPull?: FailedPull;
+  /** What to do if it doesn't converge, where its tasks show that. */
+  fix?: string;
+  converged: boolean;
+  /**
+   * True if it will not converge by itself: a crash loop, a task that isn't restarted, or an update that was paused or
+   * rolled back.
+   */
+  failed: boolean;
+  /**
+   * True if swarm will do nothing more until the service changes, because a task has ended for good or an update is
+   * paused.
+   */
+  ended: boolean;
+  /** True if all failures have the same cause: the task started on a node before its network or its files were ready there. */
+  early: boolean;
+}
+
+export interface Convergence {
+  services: ServiceConvergence[];
+  converged: boolean;
+  failed: boolean;
+}
+
+/** What a deployment knows about the state before it. */
+export interface Deployed {
+  /** Ids of older tasks, whose failures don't count. Default none. */
+  before?: ReadonlySet<string>;
+  /**
+   * The version from which this deployment updated each service, by id. Results of earlier updates don't count.
+   * Default: none.
+   */
+  touched?: ReadonlyMap<string, number>;
+}
+
+/** Determines how far services have converged. */
+export function judgeConvergence(
+  services: readonly ApiService[],
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+  deployed: Deployed = {},
+): Convergence {
+  const judged = services
+    .map((service) => judgeService(service, tasks, nodes, deployed))
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  return {
+    services: judged,
+    converged: judged.every(({ converged }) => converged),
+    failed: judged.some(({ failed }) => failed),
+  };
+}
+
+/** Determines how far one service has converged. @param tasks may include those of other services */
+export function judgeService(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+  deployed: Deployed = {},
+): ServiceConvergence {
+  if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
+  const own = tasks.filter((task) => task.ServiceID === service.ID);
+  return (isHalted(service.Spec) ? judgeHalted : judge)(service, own, nodes, deployed);
+}
+
+/** Nothing waits for the runs of a scheduled job, whose report tells how they went. */
+function withoutReplicas(service: ApiService): ApiService {
+  return { ...service, Spec: { ...service.Spec, Mode: { Replicated: { Replicas: 0 } } }, UpdateStatus: undefined };
+}
+
+/** A halted service lacks the tasks that it had before its halt, and doesn't converge until a run ends the halt. */
+function judgeHalted(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+  deployed: Deployed,
+): ServiceConvergence {
+  // The scheduler's complaint about the halt's constraint would hide the reason.
+  const assigned = tasks.filter(({ NodeID }) => NodeID !== undefined);
+  const judged = judge({ ...service, Spec: unhalted(service.Spec) }, assigned, nodes, deployed);
+  // Swarm's rollback of a failed update returns to the halted spec.
+  if (judged.failed) return { ...judged, converged: false };
+  const reason = 'stopped until its old tasks have ended; if the command that stopped it was interrupted, run it again';
+  return { ...judged, converged: false, errors: [reason, ...judged.errors] };
+}
+
+function judge(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+  { before = new Set(), touched = new Map() }: Deployed,
+): ServiceConvergence {
+  const byId = new Map(nodes.map((node) => [node.ID, node]));
+  // On a paused node, swarm doesn't touch the task of a global service, whatever happens to the service.
+  const counts = service.Spec.Mode.Global ? takesTasks : isReady;
+  const onReady = ({ NodeID }: ApiTask): boolean => {
+    const node = byId.get(NodeID ?? '');
+    return NodeID === undefined || (node !== undefined && counts(node));
+  };
+  const current = tasks.filter((task) => isCurrent(task, service));
+  const wanted = current.filter(isWanted).filter(onReady);
+  const lasts = (task: ApiTask): boolean => isRunning(task) || isScheduledRestart(task, current);
+  const done = isJob(service.Spec.Mode) ? current.filter(isComplete) : wanted.filter(lasts);
+  const waiting = wanted.filter((task) => !done.includes(task));
+  const old = tasks.filter((task) => !current.includes(task) && isWanted(task) && onReady(task)).length;
+  const desired =
+    service.Spec.Mode.GlobalJob && current.length > 0 ? begunBy(current, onReady) : desiredOf(service, nodes);
+  const update = updateOf(service, touched.get(service.ID));
+  const recent = tasks.filter((task) => onReady(task) && !before.has(task.ID));
+  const troubled = recent.filter((task) => current.includes(task));
+  // After a rollback, the failed tasks aren't current any more, but their errors are the cause.
+  const tried = update.isRolledBack ? recent : troubled;
+  const failures = tried.filter(isFailed);
+  const places = placesOf(service, troubled, byId);
+  // A replica on a node that is down still counts, because swarm replaces it.
+  const lives = tasks.filter((task) => isWanted(task) && (onReady(task) || !isGlobal(service.Spec.Mode)));
+  const ended = endedForGood(service, places, desired - placesOf(service, [...lives, ...done], byId).size);
+  const problems = [
+    ...crashLoops(service, places),
+    ...ended,
+    ...update.errors,
+    ...(waiting.length > 0 ? unsatisfiable(service, nodes) : []),
+  ];
+  return {
+    id: service.ID,
+    name: service.Spec.Name,
+    desired,
+    running: done.length,
+    states: countStates(waiting),
+    tasks: done.filter(isRunning).map(({ ID }) => ID),
+    nodes: [...new Set(done.flatMap((task) => nodeNameOf(task, byId) ?? []))].sort(),
+    ...pausesOf(service),
+    line: lineOf(service, { desired, done, waiting, old, byId, updating: update.inProgress }),
+    errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
+    places,
+    suspect: suspectAmong(service, tried, waiting),
+    unaddressed: [...waiting, ...failures].find(lacksAddresses),
+    failedPull: failedPullOf(failures),
+    fix: meantToRunOnce(service, tried),
+    converged:
+      done.length === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
+    failed: problems.length > 0,
+    ended: ended.length > 0 || service.UpdateStatus?.State === 'paused',
+    early: startedTooEarly(failures),
+  };
+}
+
+function isRunning({ Status }: ApiTask): boolean {
+  return Status.State === 'running';
+}
+
+/**
+ * Returns on how many nodes a global job should complete. Swarm chooses the nodes when the job starts, so nodes that
+ * were added later don't count, nor do nodes that were drained in the meantime.
+ */
+function begunBy(run: readonly ApiTask[], onReady: (task: ApiTask) => boolean): number {
+  const last = [...groupTasks(run, ({ NodeID = '' }) => NodeID).values()].flatMap((tasks) => lastOf(tasks) ?? []);
+  return last.filter((task) => isComplete(task) || (onReady(task) && (isWanted(task) || isFailed(task)))).length;
+}
+
+/**
+ * Returns the desired number of tasks. A global service runs on every node that is Ready, active and matches its
+ * constraints.
+ */
+function desiredOf(service: ApiService, nodes: readonly ApiNode[]): number {
+  const { Mode, TaskTemplate } = service.Spec;
+  if (Mode.Replicated) return Mode.Replicated.Replicas ?? 1;
+  if (Mode.ReplicatedJob) return Mode.ReplicatedJob.TotalCompletions ?? Mode.ReplicatedJob.MaxConcurrent ?? 1;
+  const constraints = TaskTemplate.Placement?.Constraints ?? [];
+  return nodes.filter((node) => takesTasks(node) && matchesConstraints(node, constraints)).length;
+}
+
+function taskErrors(tasks: readonly ApiTask[], byId: NodesById): string[] {
+  return tasks.flatMap((task) => {
+    const { Err, Message, State } = task.Status;
+    if (!Err && !isFailed(task)) return [];
+    const where = nodeNameOf(task, byId);
+    return [`${where === undefined ? '' : `${where}: `}${reasonOf(task) ?? Message ?? State}`];
+  });
+}
+
+interface TaskCounts {
+  desired: number;
+  done: readonly ApiTask[];
+  waiting: readonly ApiTask[];
+  old: number;
+  byId: NodesById;
+  updating: boolean;
+}
+
+function lineOf(service: ApiService, { desired, done, waiting, old, byId, updating }: TaskCounts): string {
+  const groups = groupTasks(waiting, (task) => {
+    const node = nodeNameOf(task, byId);
+    const reason = node === undefined && task.Status.Err ? ` (${task.Status.Err})` : '';
+    return `${task.Status.State}${node === undefined ? reason : ` on ${node}`}`;
+  });
+  const parts = [
+    `${service.Spec.Name} ${done.length}/${desired} ${isJob(service.Spec.Mode) ? 'complete' : 'running'}`,
+    ...[...groups].map(([state, inState]) => `${inState.length} ${state}`),
+    ...(old > 0 ? [`${old} of the old version`] : []),
+    ...(updating ? ['updating'] : []),
+  ];
+  return parts.join(', ');
+}
+
+function countStates(tasks: readonly ApiTask[]): Record<string, number> {
+  const groups = groupTasks(tasks, (task) => task.Status.State);
+  return Object.fromEntries([...groups].map(([state, inState]) => [state, inState.length]));
+}

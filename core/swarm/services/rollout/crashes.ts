@@ -1,0 +1,90 @@
+/** Decides what the crashes of a new version mean: a bad start, or a failed release. */
+import type { ApiTask } from '../../../docker/types';
+import { CRASH_LOOP, type TasksBySlot } from './failure-signs';
+import { changedAt, endedWithItsNode, hasContainer, isComplete, isWanted, lastOf, lifeOf, reasonOf } from '../tasks';
+
+/** A successor has outlasted a crash once it has run twice as long as the crashed task lived, within these bounds. */
+const SHORTEST_TRIAL_MS = 10_000;
+const LONGEST_TRIAL_MS = 120_000;
+
+/** A task without a health check runs before its server listens: PostgreSQL takes 10 to 30 s to create its data. */
+const WARM_UP_MS = 30_000;
+
+/** `crash` is the last crashed task of a place, such as `replica 2`, and `count` the number of crashes there. */
+export type CrashVerdict =
+  | { kind: 'none' }
+  /** The successor has to run for `seconds` more. The countdown begins when it is running. */
+  | { kind: 'waiting'; crash: ApiTask; place: string; count: number; seconds: number }
+  | { kind: 'outlasted'; crash: ApiTask; place: string; count: number }
+  | { kind: 'repeated'; crash: ApiTask; place: string; count: number };
+
+export interface Circumstances {
+  /** The tasks of the swarm, to tell whether another service was starting at the time of a crash. Default: none. */
+  tasks?: readonly ApiTask[];
+  /**
+   * When the caller first saw each task running, by id, on the clock of `now`. Default: the task's timestamp, which
+   * makes the wait too long or too short by the error of its node's clock.
+   */
+  runningSince?: ReadonlyMap<string, number>;
+}
+
+/** True if a task's process has started and ended with an error. A job's task is left to its restart policy. */
+export function isCrash(task: ApiTask): boolean {
+  const { State, Err = '' } = task.Status;
+  if (State !== 'failed' || task.JobIteration || endedWithItsNode(task)) return false;
+  return Err.includes('non-zero exit') || (hasContainer(task) && !/starting container|No such container/.test(Err));
+}
+
+/**
+ * Judges each replica of a service, and returns the worst verdict. After a crash, the next task has to run twice as
+ * long as the crashed task did: a crash after 20 s is forgiven once the next task has run for 40 s. A second crash
+ * fails the release. If another service, such as the database, was still starting, only the third crash does.
+ * @param places the tasks of the current version that count
+ * @param now milliseconds since 1970
+ */
+export function judgeCrashes(places: TasksBySlot, now: number, circumstances: Circumstances = {}): CrashVerdict {
+  const verdicts = [...places].map(([place, tasks]) => judgePlace(place, tasks, now, circumstances));
+  return verdicts.reduce((worst, one) => (weightOf(one) > weightOf(worst) ? one : worst), { kind: 'none' });
+}
+
+/** Returns the line that explains the wait for a successor. The seconds go in steps of 10, as logs keep each new line. */
+export function describeTrial(service: string, { crash, seconds }: { crash: ApiTask; seconds: number }): string {
+  const left = Math.ceil(seconds / 10) * 10;
+  return `${service} has crashed (${reasonOf(crash) ?? 'no reason known'}): watching its new task for up to ${left} s more`;
+}
+
+function weightOf(verdict: CrashVerdict): number {
+  return verdict.kind === 'waiting' ? verdict.seconds : { none: -1, outlasted: 0, repeated: Infinity }[verdict.kind];
+}
+
+function judgePlace(
+  place: string,
+  own: readonly ApiTask[],
+  now: number,
+  { tasks = [], runningSince }: Circumstances,
+): CrashVerdict {
+  const crashes = own.filter(isCrash);
+  const crash = lastOf(crashes);
+  if (!crash) return { kind: 'none' };
+  const found = { crash, place, count: crashes.length };
+  const limit = tasks.some((task) => wasStartingAt(crash, task)) ? CRASH_LOOP : 2;
+  if (crashes.length >= limit) return { kind: 'repeated', ...found };
+  // A worker that exits after each batch may never run for long.
+  if (own.some((task) => isComplete(task) && task.CreatedAt > crash.CreatedAt)) return { kind: 'outlasted', ...found };
+  // No successor will come: the service was scaled down, or it has failed because of its restart policy.
+  if (crash.DesiredState !== 'running' && !own.some(isWanted)) return { kind: 'none' };
+  const trial = Math.min(Math.max(2 * Math.max(...crashes.map(lifeOf)), SHORTEST_TRIAL_MS), LONGEST_TRIAL_MS);
+  const successor = own.find((task) => isWanted(task) && task.Status.State === 'running');
+  const since = successor ? (runningSince?.get(successor.ID) ?? changedAt(successor)) : now;
+  const left = trial - Math.max(now - since, 0);
+  return left > 0 ? { kind: 'waiting', ...found, seconds: Math.ceil(left / 1000) } : { kind: 'outlasted', ...found };
+}
+
+/** True if a task of another service, or a job such as a migration, may not have been ready. Goes by the leader's clock. */
+function wasStartingAt(crash: ApiTask, other: ApiTask): boolean {
+  if (other.ServiceID === crash.ServiceID) return false;
+  // A task that waits for its restart delay or for a node isn't starting: a scheduled job may wait like that for a day.
+  if (other.Status.State !== (other.JobIteration ? 'complete' : 'running'))
+    return isWanted(other) && other.DesiredState !== 'ready' && !other.Status.Err;
+  return Date.parse(crash.UpdatedAt) - Date.parse(other.UpdatedAt) < WARM_UP_MS;
+}

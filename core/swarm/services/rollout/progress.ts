@@ -1,0 +1,94 @@
+/** Decides when a deployment is finished or stuck. */
+import type { ApiTask } from '../../../docker/types';
+import type { Convergence, ServiceConvergence } from './convergence';
+import { type CrashVerdict, describeTrial, judgeCrashes } from './crashes';
+
+export interface ProgressOptions {
+  /** Ids of tasks that existed before the deployment. */
+  before: ReadonlySet<string>;
+  /**
+   * Seconds without another running task after which the deployment has failed. The pauses of rolling updates are
+   * added.
+   */
+  limitSeconds: number;
+  /** True if new tasks must keep running during the monitoring period of an update, and outlast a crash. */
+  lasting: boolean;
+}
+
+/** The final state of the services, or a description of what is still missing. */
+export type Outcome = { done: Convergence } | { pending: string };
+
+/** Follows a deployment. Times are milliseconds since any fixed moment. */
+export class Progress {
+  /** When each task was first seen running, by id. */
+  private readonly runningSince = new Map<string, number>();
+  private mostRunning = -1;
+  private furtherAt = 0;
+  private convergedPolls = 0;
+
+  constructor(private readonly options: ProgressOptions) {}
+
+  /**
+   * Needs two successful checks in a row: if only ports change, the first one may still show the state before the
+   * update.
+   * @param tasks the tasks of the swarm, among which may be a database that is starting
+   */
+  judge(convergence: Convergence, now: number, tasks: readonly ApiTask[] = []): Outcome {
+    if (convergence.failed) return { done: convergence };
+    this.note(convergence, now);
+    const crashesOf = ({ places }: ServiceConvergence): CrashVerdict =>
+      judgeCrashes(places, now, { tasks, runningSince: this.runningSince });
+    const judged = withFailures(convergence, (service) => {
+      const crashes = crashesOf(service);
+      return crashes.kind === 'repeated' ? `${crashes.place} failed ${crashes.count} times` : undefined;
+    });
+    if (judged.failed) return { done: judged };
+    const trials = convergence.services.flatMap((service) => {
+      const crashes = crashesOf(service);
+      if (!this.options.lasting || crashes.kind !== 'waiting') return [];
+      const hasSuccessor = service.places.get(crashes.place)?.some(({ ID }) => service.tasks.includes(ID));
+      return hasSuccessor ? [describeTrial(service.name, crashes)] : [];
+    });
+    // The wait for a running successor has a bound of its own, so it doesn't count towards the time limit.
+    if (trials.length > 0) this.furtherAt = now;
+    this.convergedPolls = convergence.converged ? this.convergedPolls + 1 : 0;
+    const pending = convergence.services.filter((service) => !service.converged || this.isOnTrial(service, now));
+    if (this.convergedPolls > 1 && pending.length === 0 && trials.length === 0) return { done: convergence };
+    const pauses = convergence.services.map(({ delay, monitor }) => delay + monitor);
+    const patience = this.options.limitSeconds + Math.max(...pauses, 0);
+    if (pending.length > 0 && now - this.furtherAt > patience * 1000) {
+      const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
+      return { done: withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined)) };
+    }
+    const missing = pending.filter(({ converged }) => !converged).map(({ line }) => line);
+    return { pending: [...missing, ...trials].join('; ') || 'all tasks running, monitoring them for failures' };
+  }
+
+  private note({ services }: Convergence, now: number): void {
+    for (const id of services.flatMap(({ tasks }) => tasks)) {
+      if (!this.runningSince.has(id)) this.runningSince.set(id, now);
+    }
+    const running = services.reduce((sum, service) => sum + service.running, 0);
+    if (running <= this.mostRunning) return;
+    this.mostRunning = running;
+    this.furtherAt = now;
+  }
+
+  private isOnTrial({ tasks, monitor }: ServiceConvergence, now: number): boolean {
+    const { before, lasting } = this.options;
+    const isYoung = (id: string): boolean => now - (this.runningSince.get(id) ?? now) < monitor * 1000;
+    return lasting && tasks.some((id) => !before.has(id) && isYoung(id));
+  }
+}
+
+/** Marks each service as failed for which `reasonFor` returns a reason. */
+function withFailures(
+  convergence: Convergence,
+  reasonFor: (service: ServiceConvergence) => string | undefined,
+): Convergence {
+  const services = convergence.services.map((service) => {
+    const reason = reasonFor(service);
+    return reason === undefined ? service : { ...service, failed: true, errors: [reason, ...service.errors] };
+  });
+  return { ...convergence, services, failed: services.some(({ failed }) => failed) };
+}

@@ -1,0 +1,138 @@
+/** Reports who may reach the published ports of a running swarm, and the problems of these ports. */
+import { align } from '../../../core/text/columns';
+import { commandLine } from '../../../core/command-line';
+import { isBefore, type Release, releaseOf } from '../../../core/engine/release';
+import {
+  describeSources,
+  type Exposure,
+  inRanges,
+  portName,
+  runningPorts,
+  type ServicePort,
+  sourcesOf,
+} from '../../../core/hosts/published-ports';
+import { grouped } from '../../../core/records';
+import { NODE_IN_FIX } from '../../../core/swarm/causes/port';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type Finding } from '../findings';
+import { type PortReach } from './reachability';
+
+/** From this release, a program of the node also takes IPv6 connections for the routing mesh (moby pull request 53118). */
+const MESH_OVER_IPV6: Release = [29, 8];
+
+/** A published port or a range of them, as `status --json` shows it. */
+export interface PortStatus {
+  /** `8080/tcp` or `8000-8010/udp`. */
+  port: string;
+  service: string;
+  mode: ServicePort['mode'];
+  /** In words: `anybody`, `no other machine`, or addresses, networks and `members`. */
+  reachedBy: string;
+}
+
+/**
+ * Says who may reach each port, also those of services that the environment doesn't declare.
+ * @param declared the stacks of the environment, which all have the same rules or none
+ */
+export function portStatuses(
+  snapshot: Pick<SwarmSnapshot, 'services' | 'nodes'>,
+  declared: readonly Exposure[],
+): PortStatus[] {
+  const running = runningPorts(snapshot.services);
+  const hasMeshOverIPv6 = snapshot.nodes.some(({ Description }) => {
+    const { major = 0, minor = 0 } = releaseOf(Description.Engine.EngineVersion) ?? {};
+    return !isBefore([major, minor], MESH_OVER_IPV6);
+  });
+  const rules = declared.find((stack) => stack.rules)?.rules;
+  const known = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
+  const reachedBy = (port: ServicePort): string => {
+    const own = known.get(portName(port));
+    const sources = describeSources({ ...port, loopback: own?.loopback }, rules);
+    const lacksRule = port.mode === 'host' ? own?.mode !== 'host' : hasMeshOverIPv6 && !own;
+    const isOpenForIPv6 = lacksRule && sourcesOf(port, rules) !== 'anybody';
+    return isOpenForIPv6 ? `${sources}; over IPv6 maybe anybody` : sources;
+  };
+  return inRanges(running, (port) => `${port.service} ${port.mode} ${reachedBy(port)}`).map(({ first, numbers }) => ({
+    port: `${numbers}/${first.protocol}`,
+    service: first.service,
+    mode: first.mode,
+    reachedBy: reachedBy(first),
+  }));
+}
+
+/** @param tried the results of connections to the ports. Default: none were made, so that the table has no such column */
+export function portsText(ports: readonly PortStatus[], tried: readonly PortReach[] = []): string {
+  const rows = ports.map((port) => [
+    port.port,
+    port.service,
+    port.mode === 'host' ? 'nodes with a task' : 'all nodes',
+    port.reachedBy,
+    tried.length > 0 ? reachText(port, tried) : '',
+  ]);
+  return align([['PORT', 'SERVICE', 'PUBLISHED ON', 'OPEN TO', tried.length > 0 ? 'CONNECTS' : ''], ...rows]);
+}
+
+/** Returns `ok`, or the number of nodes with each result: `no on 1, ok on 2`. Of a range, the first port stands for all. */
+function reachText({ port, service }: PortStatus, tried: readonly PortReach[]): string {
+  const own = tried.filter((one) => one.service === service && one.port === port.replace(/-\d+/, ''));
+  const results = own.map(({ state, warning }) => (state === 'broken' || warning !== undefined ? 'no' : state));
+  const counts = [...grouped(results, String)].sort(([one], [other]) => (one < other ? -1 : 1));
+  if (counts.length <= 1) return results[0] ?? 'unknown';
+  return counts.map(([result, { length }]) => `${result} on ${length}`).join(', ');
+}
+
+/** A node on which closed ports may be open. */
+export interface FilterProblem {
+  node: string;
+  problem: string;
+  /** True if the node couldn't be asked. */
+  isUnknown?: true;
+}
+
+export function filterFindings(environment: string, problems: readonly FilterProblem[]): Finding[] {
+  return problems.map(({ node, problem, isUnknown }) => ({
+    severity: 'problem',
+    kind: 'port',
+    message: `${node}: ${isUnknown ? 'its rules for published ports are unknown' : 'closed ports may be open'}: ${problem}`,
+    fix: isUnknown ? 'check that the machine runs, and try again' : commandLine('up', environment, '--refresh'),
+  }));
+}
+
+/** Returns each cause once, with all ports and nodes that have it. Leaves out the ports that can never be tried. */
+export function reachabilityFindings(results: readonly PortReach[]): Finding[] {
+  const failed = results.filter(({ state, cause }) => state !== 'ok' && cause !== undefined);
+  const unused = results.filter(({ warning }) => warning !== undefined);
+  const causes = [...grouped(failed, ({ cause, fix }) => `${cause} ${fix}`).values()].map((all): Finding => {
+    const { state, cause, fix, node: first } = all[0];
+    const place = `on ${[...new Set(all.map(({ node }) => node))].join(', ')}: ${cause}`;
+    if (state === 'unknown')
+      return {
+        severity: 'warning',
+        kind: 'port',
+        message: `it is unknown whether ${listOf(all)} can be reached ${place}`,
+      };
+    return {
+      severity: 'problem',
+      kind: 'port',
+      services: [...new Set(all.map(({ service }) => service))],
+      message: `${listOf(all)} can’t be reached ${place}`,
+      fix: fix?.replace(NODE_IN_FIX, first),
+    };
+  });
+  const warnings = [...grouped(unused, ({ service, warning }) => `${service} ${warning}`).values()].map(
+    (all): Finding => ({
+      severity: 'warning',
+      kind: 'port',
+      message: `nothing answers at ${listOf(all)}: ${all[0].warning}`,
+    }),
+  );
+  return [...causes, ...warnings];
+}
+
+/** Returns `port 80/tcp, 81/tcp of shop_web and 5000/tcp of registry_registry`. */
+function listOf(results: readonly PortReach[]): string {
+  const texts = [...grouped(results, ({ service }) => service)].map(
+    ([service, all]) => `${[...new Set(all.map(({ port }) => port))].join(', ')} of ${service}`,
+  );
+  return `port ${texts.join(' and ')}`;
+}

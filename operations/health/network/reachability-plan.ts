@@ -1,0 +1,135 @@
+/** Chooses the connections that show whether the published ports can be reached. */
+import { isIPv4 } from 'node:net';
+import { type ApiNode, type ApiService } from '../../../core/docker/types';
+import {
+  type Exposure,
+  inRanges,
+  portName,
+  runningPorts,
+  type ServicePort,
+  sourcesOf,
+} from '../../../core/hosts/published-ports';
+import { type PortTarget } from '../../../core/swarm/causes/port';
+import { compareNames, isReady, nameOf } from '../../../core/swarm/membership/nodes';
+import { isJob } from '../../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
+
+/** Limits for one node, as each test connection starts a process there. */
+const MOST_PORTS = 50;
+const MOST_TASK_NODES = 10;
+const MOST_TASKS_OF_PORT = 3;
+
+export interface Port extends ServicePort, PortTarget {
+  /** The rule that lets other nodes in; undefined if they are kept out on purpose. */
+  openTo?: 'anybody' | 'members';
+  /** False for UDP, which has no answer to wait for, and for the ports in the middle of a range. */
+  canBeTried: boolean;
+  tasks: PortTask[];
+}
+
+export interface PortTask extends RunningTask {
+  /** In the ingress network. */
+  address?: string;
+}
+
+/** What to try for one node. */
+export interface Plan {
+  node: ApiNode;
+  /** All ports that the node publishes. */
+  ports: Port[];
+  tried: Port[];
+  /** The node that tests this node from outside, as a node's connection to itself bypasses its filters. */
+  neighbour?: ApiNode;
+  /** One task on each other node, to connect to directly: swarm's load balancer would hide a node that is cut off. */
+  direct: { port: Port; task: PortTask }[];
+}
+
+/** Returns a plan for each node that is Ready. The routing mesh also serves on a drained one. */
+export function plansOf(
+  snapshot: SwarmSnapshot,
+  declared: readonly Exposure[],
+  isWanted: (service: string) => boolean,
+): Plan[] {
+  const all = snapshot.services.flatMap((service) =>
+    isWanted(service.Spec.Name) ? portsOf(service, snapshot, declared) : [],
+  );
+  const nodes = snapshot.nodes.filter(isReady).sort((one, other) => compareNames(nameOf(one), nameOf(other)));
+  return nodes.map((node, index): Plan => {
+    const ports = all.filter(({ mode, tasks }) => mode !== 'host' || tasks.some((task) => task.node === node));
+    const tried = sample(
+      ports.filter(({ canBeTried }) => canBeTried),
+      index,
+      MOST_PORTS,
+    );
+    const remote = tried.flatMap((port) =>
+      port.tasks.flatMap((task) => (port.mode === 'host' || !task.address || task.node === node ? [] : { port, task })),
+    );
+    const onePerNode = [...new Map(remote.map((probe) => [probe.task.node, probe])).values()];
+    const neighbour = nodes.length > 1 ? nodes[(index + 1) % nodes.length] : undefined;
+    return { node, ports, tried, neighbour, direct: sample(onePerNode, index, MOST_TASK_NODES) };
+  });
+}
+
+function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonly Exposure[]): Port[] {
+  const own = declared.flatMap(({ ports }) => ports.filter((port) => port.service === service.Spec.Name));
+  if (own.length === 0 || isJob(service.Spec.Mode)) return [];
+  const tasks = snapshot.tasks.flatMap((task): PortTask[] => {
+    if (task.ServiceID !== service.ID || task.Status.State !== 'running' || task.DesiredState !== 'running') return [];
+    const ingress = task.NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress);
+    const address = ingress?.Addresses?.[0]?.replace(/\/.*/, '');
+    return runningTasks([task], snapshot.nodes).map((running) => ({ ...running, address }));
+  });
+  if (tasks.length === 0) return [];
+  const rules = declared.find((stack) => stack.rules)?.rules;
+  // In host mode, a port without a number has another one on each node.
+  const all = runningPorts([service]).filter(({ published }) => published !== undefined);
+  const tcp = all.filter(({ protocol }) => protocol === 'tcp');
+  // Of consecutive ports, the first two and the last are tried: 8000, 8001 and 8010 of 8000-8010.
+  const sampled = inRanges(tcp, ({ mode }) => mode).flatMap(({ numbers }) => {
+    const [first = 0, last = first] = numbers.split('-').map(Number);
+    return [first, Math.min(first + 1, last), last];
+  });
+  const onLoopback = new Set(own.filter(({ loopback }) => loopback).map(portName));
+  return all.map((port): Port => {
+    const sources = sourcesOf({ ...port, loopback: onLoopback.has(portName(port)) }, rules);
+    const isPublic = sources === 'anybody' || sources.includes('0.0.0.0/0');
+    const openTo = isPublic ? 'anybody' : sources.includes('members') ? 'members' : undefined;
+    return {
+      ...port,
+      all,
+      tasks,
+      openTo,
+      canBeTried: port.protocol === 'tcp' && sampled.includes(port.published ?? 0),
+    };
+  });
+}
+
+/** Gives each node another part of a long list. */
+function sample<Item>(items: readonly Item[], part: number, size: number): Item[] {
+  const start = items.length > size ? (part * size) % items.length : 0;
+  return [...items.slice(start), ...items.slice(0, start)].slice(0, size);
+}
+
+/** Returns some tasks that a connection to the node may reach, each on another node. */
+export function tasksBehind({ mode, tasks }: Port, node: ApiNode): PortTask[] {
+  const reached = tasks.filter((task) => mode !== 'host' || task.node === node);
+  return [...new Map(reached.map((task) => [task.node, task])).values()].slice(0, MOST_TASKS_OF_PORT);
+}
+
+/** Returns the target of reachability.sh for a node's own port. */
+export function ownTarget({ published }: Port): string {
+  return `own/${published}`;
+}
+
+/** Returns the target of reachability.sh for a task. In host mode, nothing lies between the port and the task. */
+export function taskTarget(port: Port, { address }: PortTask): string {
+  return port.mode === 'host' || address === undefined ? ownTarget(port) : `task/${port.published}/${address}`;
+}
+
+/** Returns the neighbour's target; undefined if it can't be expected to get through. The routing mesh has no IPv6. */
+export function outsideTarget({ node, neighbour }: Plan, { published, openTo }: Port): string | undefined {
+  // The Status.Addr of a manager may be 0.0.0.0.
+  const address = node.ManagerStatus?.Addr.replace(/:\d+$/, '') ?? node.Status.Addr;
+  return neighbour && openTo && isIPv4(address) ? `node/${published}/${address}` : undefined;
+}

@@ -1,0 +1,254 @@
+/**
+ * Finds out whether the published ports take connections on each node. One quick call for each node tries them all. Only
+ * the ports that fail there are tried again, and their causes are looked up.
+ */
+import { type ApiNode } from '../../../core/docker/types';
+import { type Exposure, portName } from '../../../core/hosts/published-ports';
+import { type RemoteScript, scriptCall } from '../../../core/ssh/script';
+import {
+  brokenFromOutside,
+  brokenOnNode,
+  type PacketRise,
+  type PortResult,
+  type PortVerdict,
+  unusedPort,
+} from '../../../core/swarm/causes/port';
+import { type Listener } from '../../../core/swarm/causes/route';
+import { nameOf } from '../../../core/swarm/membership/nodes';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type Investigation } from '../../services/diagnose';
+import countersScript from './port-counters.sh';
+import {
+  outsideTarget,
+  ownTarget,
+  type Plan,
+  plansOf,
+  type Port,
+  type PortTask,
+  tasksBehind,
+  taskTarget,
+} from './reachability-plan';
+import connectScript from './reachability.sh';
+import { firstLine, onNode, socketsOf } from './routes';
+
+/** A published port on one node. */
+export interface PortReach extends PortVerdict {
+  /** `8080/tcp`. */
+  port: string;
+  /** `shop_web`. */
+  service: string;
+  node: string;
+}
+
+type Ways = Pick<Investigation, 'environment' | 'machineOf' | 'signal'>;
+
+interface Probing extends Ways {
+  /** Returns the task's sockets as they were at some time after `since`; undefined if it has ended. */
+  listenersOf: (task: PortTask, since: number) => Promise<readonly Listener[] | undefined>;
+}
+
+/** Returns undefined for a target that wasn't tried. */
+type Results = (target: string) => PortResult | undefined;
+
+type Verdicts = [Port, PortVerdict][];
+
+/**
+ * Timeouts of the test connections. The first try needs a margin, as the other health checks load the node at the same
+ * time; a working port answers at once. Linux resends a SYN after 1 and 3 s (RFC 6298), so the patient retry survives
+ * two lost packets.
+ */
+const FIRST_SECONDS = 3;
+const QUICK_SECONDS = 1;
+const PATIENT_SECONDS = 5;
+
+/** The load balancer uses round robin, so a single task that is stopping can't fail this many connections. */
+const PATIENT_CONNECTIONS = 3;
+
+/**
+ * Leaves out nodes that aren't Ready, jobs, and services that aren't declared or have no running task.
+ * @param isWanted by the name of a service. Default: all
+ */
+export async function readReachability(
+  snapshot: SwarmSnapshot,
+  declared: readonly Exposure[],
+  ways: Ways,
+  isWanted: (service: string) => boolean = () => true,
+): Promise<PortReach[]> {
+  const plans = plansOf(snapshot, declared, isWanted);
+  const probing = { ...ways, listenersOf: sharedListeners(ways) };
+  const calls = new Map(
+    plans.map(({ node, tried, direct }) => {
+      const other = plans.find(({ neighbour }) => neighbour === node);
+      const targets = [
+        ...tried.map(ownTarget),
+        ...direct.map(({ port, task }) => taskTarget(port, task)),
+        ...(other?.tried.flatMap((port) => outsideTarget(other, port) ?? []) ?? []),
+      ];
+      return [node, connect(node, targets, FIRST_SECONDS, ways).catch(firstLine)];
+    }),
+  );
+  const byNode = plans.map(async (plan) => {
+    const [own = '', outside] = await Promise.all([calls.get(plan.node), plan.neighbour && calls.get(plan.neighbour)]);
+    const verdicts = new Map(
+      typeof own === 'string' ? allUnknown(plan.tried, own) : await judgeOwn(plan, own, probing),
+    );
+    // If the neighbour is unreachable, only the neighbour's own ports are reported as unknown.
+    const keptOut = plan.tried.filter((port) => {
+      const target = outsideTarget(plan, port);
+      return verdicts.get(port)?.state === 'ok' && target && typeof outside === 'function' && outside(target) !== 'ok';
+    });
+    const filtered = await judgeFilter(plan, keptOut, ways).catch((error: unknown) =>
+      allUnknown(keptOut, firstLine(error)),
+    );
+    for (const [port, verdict] of filtered) verdicts.set(port, verdict);
+    return plan.ports.map((port): PortReach => {
+      const verdict = verdicts.get(port) ?? { state: 'unknown' };
+      return { port: portName(port), service: port.service, node: nameOf(plan.node), ...verdict };
+    });
+  });
+  return (await Promise.all(byNode)).flat();
+}
+
+/** Caches the sockets of tasks, as the checks of all nodes need the same few tasks at about the same time. */
+function sharedListeners(ways: Ways): Probing['listenersOf'] {
+  const readings = new Map<string, { at: number; listeners: ReturnType<Probing['listenersOf']> }>();
+  return (task, since) => {
+    const known = readings.get(task.container);
+    if (known && known.at >= since) return known.listeners;
+    const listeners = socketsOf(task, ways).then((sockets) => sockets?.listeners);
+    readings.set(task.container, { at: performance.now(), listeners });
+    return listeners;
+  };
+}
+
+/** Judges the way from a node to the tasks behind its ports. */
+async function judgeOwn(plan: Plan, quick: Results, probing: Probing): Promise<Verdicts> {
+  const plain: Verdicts = [];
+  const suspects = new Map<Port, PortTask[]>();
+  const sorted = plan.tried.map(async (port) => {
+    const result = quick(ownTarget(port));
+    const tasks = tasksBehind(port, plan.node);
+    const cutOff = plan.direct.flatMap(({ port: other, task }) =>
+      other === port && quick(taskTarget(port, task)) === 'silent' ? task : [],
+    );
+    const seen = result === 'refused' ? await Promise.all(tasks.map((task) => probing.listenersOf(task, 0))) : [];
+    const [unused] = seen.flatMap((listeners) => (listeners && unusedPort(port, listeners)) ?? []);
+    if (unused) plain.push([port, unused]);
+    else if (result === 'ok' && cutOff.length === 0) plain.push([port, { state: 'ok' }]);
+    else suspects.set(port, [...new Set([...cutOff, ...tasks])]);
+  });
+  await Promise.all(sorted);
+  if (suspects.size === 0) return plain;
+  const again = tryAgain(plan.node, suspects, probing);
+  return [...plain, ...(await again.catch((error: unknown) => allUnknown([...suspects.keys()], firstLine(error))))];
+}
+
+/** Retries ports with a longer timeout, and also connects directly to the given tasks behind each port. */
+async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing: Probing): Promise<Verdicts> {
+  const targets = [...suspects].flatMap(([port, tasks]) => [
+    ...Array<string>(PATIENT_CONNECTIONS).fill(ownTarget(port)),
+    ...tasks.map((task) => taskTarget(port, task)),
+  ]);
+  const stopCounting = await startCounting(node, [...suspects.keys()], probing);
+  const results = await connect(node, targets, PATIENT_SECONDS, probing);
+  const end = performance.now();
+  const riseOf = await stopCounting();
+  const verdicts = [...suspects].map(async ([port, tasks]): Promise<Verdicts[number]> => {
+    const seen = tasks.map(async (task) => {
+      const result = results(taskTarget(port, task));
+      // The task may have ended since the snapshot.
+      const listeners = result === 'ok' ? undefined : await probing.listenersOf(task, end);
+      return { node: nameOf(task.node), result, listeners };
+    });
+    const verdict = brokenOnNode(
+      port,
+      results(ownTarget(port)),
+      await Promise.all(seen),
+      riseOf(port),
+      probing.environment,
+    );
+    return [port, verdict];
+  });
+  return Promise.all(verdicts);
+}
+
+/**
+ * Retries ports from the neighbour. The packet counters show a drop at once, so a short timeout is enough. A drop has
+ * to be seen twice, as the counters may have included a packet of a banned client.
+ */
+async function judgeFilter(plan: Plan, ports: readonly Port[], ways: Ways, isRepeated = false): Promise<Verdicts> {
+  if (!plan.neighbour || ports.length === 0) return [];
+  const targetOf = (port: Port): string => outsideTarget(plan, port) ?? '';
+  const stopCounting = await startCounting(plan.node, ports, ways);
+  const results = await connect(plan.neighbour, ports.map(targetOf), QUICK_SECONDS, ways);
+  const riseOf = await stopCounting();
+  const verdicts: Verdicts = ports.map((port) => [
+    port,
+    brokenFromOutside(results(targetOf(port)), riseOf(port), port.openTo === 'members', ways.environment),
+  ]);
+  const dropped = verdicts.flatMap(([port, { state }]) => (state === 'broken' ? port : []));
+  return isRepeated ? verdicts : [...verdicts, ...(await judgeFilter(plan, dropped, ways, true))];
+}
+
+/** Reads the node's counters for some ports. Returns a function that reads them again. */
+async function startCounting(
+  node: ApiNode,
+  ports: readonly Port[],
+  ways: Ways,
+): Promise<() => Promise<(port: Port) => PacketRise>> {
+  const named = ports.map(async (port): Promise<[Port, string[]]> => {
+    const [task] = port.mode === 'host' ? tasksBehind(port, node) : [];
+    const container =
+      task && (await onNode(node, ways, ({ api }, signal) => api.container(task.container, { signal })));
+    const pid = container?.State.Pid;
+    // A container has no counter per port, so the smaller rise of two counters is used: broadcasts also raise the
+    // interface's counter, and health checks the TCP counter.
+    return [port, pid === undefined ? [`mesh/${port.published}`] : [`interface/${pid}`, `tcp/${pid}`]];
+  });
+  const entered = new Map(await Promise.all(named));
+  const translated = ({ published }: Port): string => `translated/${published}`;
+  const read = async (parameters: string[]): Promise<Map<string, number>> => {
+    const lines = await runScript(node, 'counting packets', { text: countersScript, parameters }, ways);
+    return new Map(lines.flatMap(([counter = '', packets]) => (packets ? [[counter, Number(packets)]] : [])));
+  };
+  // In this order, a packet that passes between two readings never counts as translated without having entered.
+  const counters = [...new Set([...entered.values()].flat()), ...ports.map(translated)];
+  const before = await read(counters);
+  return async () => {
+    const after = await read([...counters].reverse());
+    const rise = (counter: string): number | undefined => {
+      const last = after.get(counter);
+      return last === undefined ? undefined : last - (before.get(counter) ?? 0);
+    };
+    return (port) => {
+      const rises = entered.get(port)?.flatMap((counter) => rise(counter) ?? []) ?? [];
+      return { translated: rise(translated(port)), entered: rises.length > 0 ? Math.min(...rises) : undefined };
+    };
+  };
+}
+
+/** Of several results for a target, the first of these counts. */
+const PRECEDENCE: PortResult[] = ['held', 'ok', 'refused', 'silent'];
+
+async function connect(node: ApiNode, targets: readonly string[], seconds: number, ways: Ways): Promise<Results> {
+  const script = { text: connectScript, variables: { WAIT_SECONDS: String(seconds) }, parameters: targets };
+  const lines = targets.length === 0 ? [] : await runScript(node, 'connecting to published ports', script, ways);
+  const printed = new Set(lines.map((words) => words.join(' ')));
+  return (target) => PRECEDENCE.find((result) => printed.has(`${target} ${result}`));
+}
+
+/** Returns the words of each line. */
+async function runScript(
+  node: ApiNode,
+  step: string,
+  script: Omit<RemoteScript, 'shell'>,
+  ways: Ways,
+): Promise<string[][]> {
+  const { command, stdin } = scriptCall({ shell: 'bash', ...script });
+  const text = await onNode(node, ways, ({ ssh }, signal) => ssh.run(step, command, { stdin, signal }));
+  return text.split('\n').map((line) => line.split(' '));
+}
+
+function allUnknown(ports: readonly Port[], cause: string): Verdicts {
+  return ports.map((port) => [port, { state: 'unknown', cause }]);
+}

@@ -1,0 +1,108 @@
+/** Asks the proxies of an environment for their certificates, as a client would, but through SSH: DNS plays no part. */
+import { isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { connect } from 'node:tls';
+import type { ApiTask } from '../../../core/docker/types';
+import { messageOf } from '../../../core/errors';
+import { type ServedName } from '../../../core/https/route-labels';
+import { hostFor, HTTPS_PORT, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { forward, isConnectFailure, isProhibited } from '../../../core/ssh/link';
+import type { SshConnection } from '../../../core/ssh/session';
+import { type NodeEndpoint } from '../../../core/swarm/endpoints';
+import { nameOf } from '../../../core/swarm/membership/nodes';
+import { type SwarmAccess } from '../../access/access';
+import { type CertificateHealth, judgeCertificate, lastOrderError, type Served } from './certificates';
+
+const HANDSHAKE_MS = 10_000;
+const LOG_SECONDS = 10;
+
+/** Lines of a proxy's log to search. It logs no requests, so they reach back far. */
+const LOG_LINES = 2000;
+
+/** The names that an environment serves, and the nodes of its proxies. */
+export interface DeployedHttps {
+  sites: ServedName[];
+  proxies: NodeEndpoint[];
+}
+
+/** Returns the state of each name on each proxy, sorted like the sites. Never throws: what fails is `unknown`. */
+export async function readCertificates(
+  https: DeployedHttps | undefined,
+  access: SwarmAccess,
+): Promise<CertificateHealth[]> {
+  if (!https) return [];
+  const byProxy = await Promise.all(https.proxies.map((node) => readProxy(https, node, access)));
+  return https.sites.flatMap((_, index) => byProxy.flatMap((certificates) => certificates[index] ?? []));
+}
+
+async function readProxy(
+  { sites }: DeployedHttps,
+  node: NodeEndpoint,
+  access: SwarmAccess,
+): Promise<CertificateHealth[]> {
+  const ssh = access.logIn(node);
+  let task: Promise<ApiTask | undefined> | undefined;
+  let log: Promise<string> | undefined;
+  const findTask = (): Promise<ApiTask | undefined> => (task ??= proxyTask(node, access));
+  const explain = async (error: unknown): Promise<Served> => {
+    if (isProhibited(error)) return { unknown: 'the node’s sshd forbids forwarding (AllowTcpForwarding)' };
+    if (!isConnectFailure(error)) return { unknown: firstLine(error) };
+    // A proxy that has just started doesn't listen yet.
+    const isRunning = (await findTask().catch(() => undefined))?.Status.State === 'running';
+    return isRunning ? { missing: true } : { unknown: `nothing listens on port ${HTTPS_PORT}` };
+  };
+  const certificates = sites.map(async ({ name, issuer }): Promise<CertificateHealth> => {
+    const served = await ssh.then((connection) => ask(connection, node, name, access.signal)).catch(explain);
+    const health = { name, node: node.name, issuer, ...judgeCertificate(served, Date.now()) };
+    if (health.state === 'valid' || health.state === 'unknown' || issuer === 'own') return health;
+    const reason = await (log ??= findTask().then((found) => logOf(found, access))).then(
+      (text) => lastOrderError(text, name),
+      (error: unknown) => `the proxy’s log can’t be read: ${firstLine(error)}`,
+    );
+    return { ...health, reason };
+  });
+  return Promise.all(certificates);
+}
+
+async function ask(ssh: SshConnection, { address }: NodeEndpoint, name: string, signal: AbortSignal): Promise<Served> {
+  const limit = AbortSignal.any([signal, AbortSignal.timeout(HANDSHAKE_MS)]);
+  const channel = await forward(ssh.link, { host: address, port: HTTPS_PORT }, limit);
+  return servedOn(channel, name, limit).finally(() => {
+    channel.close();
+  });
+}
+
+/** Makes a TLS handshake on an open connection. */
+export function servedOn(socket: Duplex, name: string, signal: AbortSignal): Promise<Served> {
+  return new Promise((resolve, reject) => {
+    // Nothing is sent: the certificate is only read, also if it has expired or this computer doesn't know its issuer.
+    const client = connect({ socket, servername: isIP(name) ? undefined : hostFor(name), rejectUnauthorized: false });
+    signal.addEventListener('abort', () => client.destroy(new Error('the proxy doesn’t answer')), { once: true });
+    client.once('secureConnect', () => {
+      const { valid_from: begin, valid_to: end } = client.getPeerCertificate();
+      resolve({ begin: Date.parse(begin), end: Date.parse(end) });
+    });
+    client.on('error', (error: NodeJS.ErrnoException) => {
+      // This is how Caddy ends a handshake for a name without a certificate.
+      if (error.code === 'ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR') resolve({ missing: true });
+      else reject(error);
+    });
+  });
+}
+
+function firstLine(error: unknown): string {
+  return messageOf(error).split('\n')[0] ?? '';
+}
+
+function proxyTask({ name }: NodeEndpoint, { onManager, signal }: SwarmAccess): Promise<ApiTask | undefined> {
+  return onManager(async ({ api }) => {
+    const wanted = { service: [`${HTTPS_STACK}_${PROXY_SERVICE}`], 'desired-state': ['running'] };
+    const [nodes, tasks] = await Promise.all([api.nodes({}, { signal }), api.tasks(wanted, { signal })]);
+    return tasks.find(({ NodeID }) => nodes.some((node) => node.ID === NodeID && nameOf(node) === name));
+  });
+}
+
+async function logOf(task: ApiTask | undefined, { onManager, signal }: SwarmAccess): Promise<string> {
+  if (!task) throw new Error('it has no task');
+  return onManager(({ api }) => api.taskLogs(task.ID, { tail: LOG_LINES, timeoutSeconds: LOG_SECONDS, signal }));
+}

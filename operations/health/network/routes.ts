@@ -1,0 +1,211 @@
+/** Finds out whether each proxy gets an answer from each service behind a site. */
+import { commandLine } from '../../../core/command-line';
+import { type ApiNode, type ApiTask } from '../../../core/docker/types';
+import { messageOf } from '../../../core/errors';
+import { type LabelledRoute, routesAmong, targetOf } from '../../../core/https/route-labels';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { grouped } from '../../../core/records';
+import { scriptCall } from '../../../core/ssh/script';
+import { ANSWER_SECONDS, brokenRoute, type ConnectionResult, type TaskSockets } from '../../../core/swarm/causes/route';
+import { compareNames, nameOf } from '../../../core/swarm/membership/nodes';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
+import { within } from '../../../core/time-limit';
+import { type ConnectedMachine } from '../../access/access';
+import { type Investigation } from '../../services/diagnose';
+import { listenersOf, networkOf } from '../../tunnel/container-port';
+import { type Finding } from '../findings';
+import routesScript from './routes.sh';
+
+/** The way from one proxy to one port of a service. */
+export interface RouteHealth {
+  /** `shop_web:8080`. */
+  target: string;
+  /** Name of the proxy's node. */
+  node: string;
+  /** `stopped`: the service has no running task, which another finding reports. `unknown`: the test couldn't be run. */
+  state: 'ok' | 'broken' | 'stopped' | 'unknown';
+  cause?: string;
+  fix?: string;
+  mayBeStarting?: true;
+}
+
+type Ways = Pick<Investigation, 'machineOf' | 'signal'>;
+
+/** Three tries of five seconds at most, and a login. */
+const NODE_SECONDS = 30;
+
+/** Maximum number of nodes to test for each service. Every connection takes three processes on the proxy's node. */
+const MOST_NODES = 10;
+
+/** @param isWanted by the name of a service. Default: all */
+export async function readRoutes(
+  snapshot: SwarmSnapshot,
+  ways: Ways,
+  isWanted: (service: string) => boolean = () => true,
+): Promise<RouteHealth[]> {
+  const serviceNamed = (name: string): SwarmSnapshot['services'][number] | undefined =>
+    snapshot.services.find(({ Spec }) => Spec.Name === name);
+  const tasksOf = (name: string): RunningTask[] => {
+    const id = serviceNamed(name)?.ID;
+    // A task that isn't healthy yet has no entry in swarm's DNS.
+    const own = snapshot.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
+    return runningTasks(own, snapshot.nodes);
+  };
+  const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
+  const routes = routesAmong(snapshot.services).filter(({ service }) => isWanted(service));
+  const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
+  const proxies = tasksOf(proxy).sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)));
+  const sockets = new Map<string, Promise<TaskSockets | undefined>>();
+  const byProxy = proxies.map(async (from) => {
+    const node = nameOf(from.node);
+    const probed = targets.map(([target, route]) => ({
+      target,
+      route,
+      probes: probesOf(route, tasksOf(route.service), from, snapshot),
+    }));
+    const results = await connectFrom(
+      from,
+      probed.flatMap(({ route, probes }) => probes.map(({ to }) => `${to}/${route.name}${route.path}`)),
+      ways,
+    );
+    const states = probed.map(async ({ target, route, probes }): Promise<RouteHealth> => {
+      if (probes.length === 0) return { target, node, state: 'stopped' };
+      if (typeof results === 'string') return { target, node, state: 'unknown', cause: results };
+      for (const { to, task } of probes) {
+        const result = results.get(to) ?? 'silent';
+        if (result === 'ok') continue;
+        if (!sockets.has(task.container)) sockets.set(task.container, socketsOf(task, ways));
+        return { target, node, state: 'broken', ...brokenRoute(route, result, await sockets.get(task.container)) };
+      }
+      return { target, node, state: 'ok' };
+    });
+    return Promise.all(states);
+  });
+  return (await Promise.all(byProxy)).flat();
+}
+
+/** A connection to try, and the task to look at if it fails. */
+interface Probe {
+  to: string;
+  task: RunningTask;
+}
+
+/**
+ * Returns the connections to test: one task on each node, then the service's name. With the name alone, swarm's load
+ * balancer would hide a node that is cut off.
+ */
+function probesOf(
+  route: LabelledRoute,
+  tasks: readonly RunningTask[],
+  proxy: RunningTask,
+  snapshot: SwarmSnapshot,
+): Probe[] {
+  const attachmentsOf = ({ container }: RunningTask): NonNullable<ApiTask['NetworksAttachments']> =>
+    snapshot.tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === container)?.NetworksAttachments ?? [];
+  const networks = new Set(attachmentsOf(proxy).map(({ Network }) => Network.ID));
+  const onePerNode = [...new Map(tasks.map((task) => [task.node.ID, task])).values()].slice(0, MOST_NODES);
+  const direct = onePerNode.flatMap((task) => {
+    const [address] = attachmentsOf(task).find(({ Network }) => networks.has(Network.ID))?.Addresses ?? [];
+    return address === undefined ? [] : { to: `${address.replace(/\/.*/, '')}:${route.port}`, task };
+  });
+  return [...direct, ...tasks.slice(0, 1).map((task) => ({ to: targetOf(route), task }))];
+}
+
+/** @returns the result by target, or why there is none */
+async function connectFrom(
+  { node, container }: RunningTask,
+  targets: readonly string[],
+  ways: Ways,
+): Promise<Map<string, ConnectionResult> | string> {
+  if (targets.length === 0) return new Map();
+  const ask = async ({ api, ssh }: ConnectedMachine, signal: AbortSignal): Promise<Map<string, ConnectionResult>> => {
+    const { State, ResolvConfPath = '' } = await api.container(container, { signal });
+    const variables = {
+      PROXY_PID: String(State.Pid),
+      RESOLV_CONF: ResolvConfPath,
+      ANSWER_SECONDS: String(ANSWER_SECONDS),
+    };
+    const { command, stdin } = scriptCall({ shell: 'bash', text: routesScript, variables, parameters: targets });
+    const text = await ssh.run('connecting from the proxy', command, { stdin, signal });
+    return new Map(text.split('\n').map((line) => line.split(' ') as [string, ConnectionResult]));
+  };
+  return onNode(node, ways, ask, NODE_SECONDS + ANSWER_SECONDS).catch(firstLine);
+}
+
+/** Returns an error's message without its fix. */
+export function firstLine(error: unknown): string {
+  return messageOf(error).split('\n')[0] ?? '';
+}
+
+/** Returns undefined if the task has ended, or its node doesn't answer. */
+export async function socketsOf({ node, container }: RunningTask, ways: Ways): Promise<TaskSockets | undefined> {
+  return onNode(node, ways, async (machine, signal) => {
+    const network = await networkOf(machine, container, signal);
+    return network && { node: machine.name, listeners: await listenersOf(network, signal) };
+  }).catch(() => undefined);
+}
+
+/** Works on a node, within a time limit. */
+export function onNode<T>(
+  node: ApiNode,
+  ways: Ways,
+  work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,
+  seconds: number = NODE_SECONDS,
+): Promise<T> {
+  return within({ signal: ways.signal, seconds }, async (signal) => {
+    const machine = await ways.machineOf(node);
+    if (!machine) throw new Error(`there is no login for ${nameOf(node)}`);
+    return work(machine, signal);
+  });
+}
+
+/** Returns each cause once, with all proxies that have it. */
+export function routeFindings(routes: readonly RouteHealth[]): Finding[] {
+  const bad = routes.filter(({ state }) => state === 'broken' || state === 'unknown');
+  return [...grouped(bad, ({ target, cause }) => `${target}: ${cause}`)].map(([problem, all]) => {
+    const { state, target, fix } = all[0];
+    const proxies = `${all.length > 1 ? 'proxies' : 'proxy'} on ${all.map(({ node }) => node).join(', ')}`;
+    if (state === 'unknown')
+      return {
+        severity: 'warning',
+        kind: 'site',
+        message: `it is unknown whether the ${proxies} can reach ${problem}`,
+      };
+    const message = `the ${proxies} can’t reach ${problem}`;
+    return { severity: 'problem', kind: 'site', services: [serviceOf(target)], message, fix };
+  });
+}
+
+/**
+ * Finds sites that lead to no service at all, as after a rollback, or a rename that was interrupted.
+ * @param services names of those that are declared or in the swarm, which have findings of their own
+ */
+export function deadEndFindings(
+  environment: string,
+  routes: readonly RouteHealth[],
+  services: readonly string[],
+): Finding[] {
+  const stopped = new Set(routes.filter(({ state }) => state === 'stopped').map(({ target }) => serviceOf(target)));
+  return [...stopped]
+    .filter((service) => !services.includes(service))
+    .map((service) => ({
+      severity: 'problem',
+      kind: 'site',
+      message: `a site leads to ${service}, which is not in the swarm`,
+      fix: commandLine('up', environment),
+    }));
+}
+
+/** Returns `shop_web` for `shop_web:8080`. */
+export function serviceOf(target: string): string {
+  return target.replace(/:.*/, '');
+}
+
+/** Summarizes the routes to one target in a few words; undefined if all proxies reach the target. */
+export function routeState(routes: readonly RouteHealth[]): string | undefined {
+  if (routes.some(({ state }) => state === 'stopped')) return 'the service has no running task';
+  const reached = routes.filter(({ state }) => state === 'ok').length;
+  if (routes.some(({ state }) => state === 'broken')) return `${reached} of ${routes.length} proxies reach the service`;
+  return reached === routes.length && reached > 0 ? undefined : 'the connection to the service was not tested';
+}

@@ -1,0 +1,47 @@
+/** Follows the crashes that a command sees while it waits for its verdict. */
+import { type ApiTask } from '../../../core/docker/types';
+import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
+import { type CrashVerdict, isCrash, judgeCrashes } from '../../../core/swarm/services/rollout/crashes';
+import { isAnyJob } from '../../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { TaskHistory } from '../../../core/swarm/services/rollout/task-history';
+import { lastOf } from '../../../core/swarm/services/tasks';
+
+export class CrashWatch {
+  private readonly history = new TaskHistory();
+  /** Ids of the tasks that had crashed in the first snapshot. */
+  private earlierCrashes?: Set<string>;
+  /** When each task that has started during the watch was first seen running, by id. The nodes' clocks may differ. */
+  private readonly runningSince = new Map<string, number>();
+  /** Ids of the tasks that were running in the first snapshot. */
+  private older?: Set<string>;
+
+  /** @param isWanted by the name of a service */
+  constructor(private readonly isWanted: (service: string) => boolean) {}
+
+  /** @param now milliseconds since 1970 @returns the verdict for each service, by its name */
+  judge(snapshot: SwarmSnapshot, now: number): Map<string, CrashVerdict> {
+    const tasks = this.history.add(snapshot.tasks);
+    const running = snapshot.tasks.filter(({ Status }) => Status.State === 'running').map(({ ID }) => ID);
+    const { runningSince } = this;
+    this.older ??= new Set(running);
+    for (const id of running) if (!this.older.has(id) && !runningSince.has(id)) runningSince.set(id, now);
+    const earlier = (this.earlierCrashes ??= new Set(tasks.filter(isCrash).map(({ ID }) => ID)));
+    const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
+    const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places }) => {
+      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, earlier)] as const);
+      return [name, judgeCrashes(new Map(counted), now, { tasks: snapshot.tasks, runningSince })] as const;
+    });
+    return new Map(verdicts);
+  }
+}
+
+/**
+ * Drops the crashes from before the watch, unless such a crash is the latest of all: the new task still has to run for
+ * longer than that crashed task did. Old and new crashes aren't added up, as the user may have fixed the cause while
+ * the next task was already running.
+ */
+function withoutOldCrashes(tasks: readonly ApiTask[], earlier: ReadonlySet<string>): ApiTask[] {
+  const last = lastOf(tasks.filter(isCrash));
+  return tasks.filter((task) => task === last || !earlier.has(task.ID));
+}

@@ -1,0 +1,82 @@
+/** Finds built images that nodes have lost, as by `docker system prune`. No node can pull them again. */
+import { commandLine } from '../../../core/command-line';
+import { isNotFound } from '../../../core/docker/engine-api';
+import { type ApiNode, type ServiceSpec } from '../../../core/docker/types';
+import { grouped } from '../../../core/records';
+import { isBuiltOnNodes } from '../../../core/registries';
+import { compareNames, nameOf, takesTasks } from '../../../core/swarm/membership/nodes';
+import { lacksImageOf, shortImage } from '../../../core/swarm/missing-images';
+import { fittingNodes } from '../../../core/swarm/outage';
+import { imageOf } from '../../../core/swarm/releases/undo';
+import { isJob } from '../../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type Investigation } from '../../services/diagnose';
+import { type Finding } from '../findings';
+
+export interface MissingImage {
+  image: string;
+  service: string;
+  /** Names of the nodes that may get a task of the service, and lack the image. */
+  nodes: string[];
+  /** True if no other node is left for the service. */
+  isNowhere: boolean;
+}
+
+/** A node that doesn't answer isn't listed: it has a finding of its own. @param isWanted by the name of a service */
+export async function readMissingImages(
+  snapshot: SwarmSnapshot,
+  { machineOf, signal }: Pick<Investigation, 'machineOf' | 'signal'>,
+  isWanted: (service: string) => boolean,
+): Promise<MissingImage[]> {
+  const answers = new Map<string, Promise<boolean>>();
+  const ask = async (node: ApiNode, image: string): Promise<boolean> => {
+    try {
+      await (await machineOf(node))?.api.image(image, { signal });
+      return false;
+    } catch (error) {
+      return isNotFound(error);
+    }
+  };
+  const lacks = (node: ApiNode, image: string): Promise<boolean> => {
+    const key = `${node.ID} ${image}`;
+    const answer = answers.get(key) ?? ask(node, image);
+    answers.set(key, answer);
+    return answer;
+  };
+  const specs = snapshot.services
+    .map(({ Spec }) => Spec)
+    .filter((spec) => isWanted(spec.Name) && needsBuiltImage(spec));
+  const results = specs.map(async (spec): Promise<MissingImage[]> => {
+    const image = imageOf(spec);
+    // Tasks are kept off a node that has missed the image while it was down.
+    const candidates = fittingNodes(spec, snapshot.nodes).filter(
+      (node) => takesTasks(node) && !lacksImageOf(node, spec),
+    );
+    const isLacking = await Promise.all(candidates.map((node) => lacks(node, image)));
+    const nodes = candidates.filter((_, index) => isLacking[index]).map(nameOf);
+    if (nodes.length === 0) return [];
+    return [{ image, service: spec.Name, nodes: nodes.sort(compareNames), isNowhere: !isLacking.includes(false) }];
+  });
+  return (await Promise.all(results)).flat();
+}
+
+/** A job without a schedule only runs in a deployment. */
+function needsBuiltImage(spec: ServiceSpec): boolean {
+  return isBuiltOnNodes(imageOf(spec)) && !isJob(spec.Mode) && spec.Mode.Replicated?.Replicas !== 0;
+}
+
+export function imageFindings(environment: string, missing: readonly MissingImage[]): Finding[] {
+  const groups = grouped(missing, ({ image, nodes, isNowhere }) => JSON.stringify([image, nodes, isNowhere]));
+  return [...groups.values()].map((group): Finding => {
+    const { image, nodes, isNowhere } = group[0];
+    const services = group.map(({ service }) => service).sort();
+    const consequence = isNowhere ? 'so no new task can start' : 'so new tasks fail there';
+    return {
+      severity: isNowhere ? 'problem' : 'warning',
+      kind: 'image',
+      services,
+      message: `${services.join(', ')}: the built image ${shortImage(image)} is missing on ${nodes.join(', ')}, ${consequence}`,
+      fix: commandLine('up', environment, '--refresh'),
+    };
+  });
+}

@@ -1,0 +1,47 @@
+/** Lists the changes and images that nodes have missed while they were down. */
+import { commandLine } from '../../../core/command-line';
+import { canonicalAddress } from '../../../core/ip-addresses';
+import { grouped } from '../../../core/records';
+import { type NodeEndpoint } from '../../../core/swarm/endpoints';
+import { addressOf, compareNames, nameOf } from '../../../core/swarm/membership/nodes';
+import { lacksImageOf, shortImage } from '../../../core/swarm/missing-images';
+import { imageOf } from '../../../core/swarm/releases/undo';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type Finding } from '../findings';
+
+/** A change that waits for a node. */
+export interface PendingChange {
+  node: string;
+  /** Such as `the image shop-web:3f2a90c`. */
+  lacks: string;
+}
+
+/** @param stored the pending changes in the state. Only the swarm knows the images that a node has missed in a rollback. */
+export function pendingChanges(
+  { nodes, services }: Pick<SwarmSnapshot, 'nodes' | 'services'>,
+  machines: readonly Pick<NodeEndpoint, 'name' | 'address'>[],
+  stored: readonly PendingChange[],
+): PendingChange[] {
+  const images = nodes.flatMap((node) => {
+    const name = machines.find(({ address }) => canonicalAddress(address) === addressOf(node))?.name ?? nameOf(node);
+    // No run brings an image to a node outside the environment.
+    if (!machines.some((machine) => machine.name === name)) return [];
+    const missed = services.filter(({ Spec }) => lacksImageOf(node, Spec));
+    return missed.map(({ Spec }) => ({ node: name, lacks: describeImage(imageOf(Spec)) }));
+  });
+  const all = new Map([...images, ...stored].map((change) => [`${change.node} ${change.lacks}`, change]));
+  return [...all.values()].sort((one, other) => compareNames(one.node, other.node));
+}
+
+export function describeImage(image: string): string {
+  return `the image ${shortImage(image)}`;
+}
+
+export function pendingFindings(environment: string, changes: readonly PendingChange[]): Finding[] {
+  return [...grouped(changes, ({ node }) => node)].map(([node, own]) => ({
+    severity: 'problem',
+    kind: 'deployment',
+    message: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
+    fix: `once the machine is running: ${commandLine('up', environment)}`,
+  }));
+}

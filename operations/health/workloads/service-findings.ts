@@ -1,0 +1,114 @@
+/** Formats the health of services as a table, and as findings with a fix each. */
+import { align } from '../../../core/text/columns';
+import { commandLine, subcommandLine } from '../../../core/command-line';
+import { grouped } from '../../../core/records';
+import { lostVolumeFix } from '../../../core/swarm/volumes/advice';
+import { diagnosisLines } from '../../services/diagnose';
+import { formatAge } from '../backups';
+import { type DeclaredEnvironment } from '../declared';
+import { type Finding } from '../findings';
+import { activateCommand } from '../nodes';
+import { type Restarts } from './restarts';
+import { PAUSED, type ServiceHealth } from './services';
+
+type Environment = Pick<DeclaredEnvironment, 'name' | 'isOff'>;
+
+/** @param now milliseconds since 1970 */
+export function serviceFindings(environment: Environment, services: readonly ServiceHealth[], now: number): Finding[] {
+  const stacks = [...grouped(services, ({ stack = '' }) => stack)];
+  const missing = stacks.filter(([, own]) => own.length > 1 && own.every(({ state }) => state === 'missing'));
+  const others = services.filter(({ stack }) => !missing.some(([name]) => name === stack));
+  return [
+    ...missing.map(([stack, own]) => missingStack(environment.name, stack, own)),
+    ...others.flatMap((service) =>
+      service.problems.length > 0 ? problemOf(environment, service) : remarksOn(environment.name, service, now),
+    ),
+  ];
+}
+
+function missingStack(environment: string, stack: string, services: readonly ServiceHealth[]): Finding {
+  return {
+    severity: 'problem',
+    kind: 'service',
+    services: services.map(({ name }) => name),
+    message: `stack ${stack}: none of its services is in the swarm`,
+    fix: commandLine('up', environment, '--refresh'),
+  };
+}
+
+function problemOf(environment: Environment, service: ServiceHealth): Finding {
+  const { name, state, problems, changed, diagnosis } = service;
+  const [first, ...details] =
+    state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
+  return {
+    severity: 'problem',
+    kind: 'service',
+    ...(state !== 'drained' && { services: [name] }),
+    message: `${name}: ${first}`,
+    details: [...details, ...(changed ? [changeText(changed)] : []), ...(diagnosis ? diagnosisLines(diagnosis) : [])],
+    fix: fixOf(environment, service),
+  };
+}
+
+function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth): string | undefined {
+  const { name, state, problems, missingVolume, drainedNodes: [drained] = [], diagnosis } = service;
+  if (state === 'stopped' && isOff) return commandLine('on', environment);
+  const isChanged = service.changed !== undefined || ['missing', 'stopped', 'unpublished'].includes(state ?? '');
+  if (isChanged) return commandLine('up', environment, '--refresh');
+  if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
+  if (missingVolume) return `bring that node back, or ${lostVolumeFix(environment, missingVolume)}`;
+  const pauses = problems.filter((problem) => problem.startsWith(PAUSED));
+  if (pauses.length === 0) return diagnosis?.fix;
+  const finish = `finish the update: ${subcommandLine('restart', environment, name)}`;
+  // If all its tasks run again, the cause of the pause is gone.
+  return diagnosis && pauses.length < problems.length ? `${diagnosis.fix}; then ${finish}` : finish;
+}
+
+function remarksOn(environment: string, service: ServiceHealth, now: number): Finding[] {
+  const { name, desired, declared, changed, drainedNodes, restarts, diagnosis } = service;
+  const findings: Finding[] = [];
+  if (drainedNodes) {
+    const message = `${name} doesn’t run, as the environment file drains or pauses ${drainedNodes.join(', ')}`;
+    findings.push({ severity: 'intended', kind: 'service', message });
+  }
+  if (declared !== undefined) {
+    const message = `${name}: was scaled to ${desired}, but is declared with ${declared}`;
+    const fix = `change deploy.replicas, or scale it back: ${commandLine('up', environment, '--refresh')}`;
+    findings.push({ severity: 'warning', kind: 'service', message, fix });
+  }
+  if (changed) {
+    const fix = `put the change into the files, or take it back: ${commandLine('up', environment, '--refresh')}`;
+    findings.push({ severity: 'warning', kind: 'service', message: `${name}: ${changeText(changed)}`, fix });
+  }
+  if (restarts) {
+    const message = `${name}: ${restartsText(restarts, now)}: ${diagnosis?.cause ?? restarts.cause}`;
+    const details = diagnosisLines({ log: diagnosis?.log ?? [] });
+    findings.push({ severity: 'warning', kind: 'service', services: [name], message, details, fix: diagnosis?.fix });
+  }
+  return findings;
+}
+
+function changeText(keys: readonly string[]): string {
+  return `was changed by hand: ${keys.join(', ')}`;
+}
+
+function restartsText({ count, last }: Restarts, now: number): string {
+  const age = formatAge((now - Date.parse(last)) / 1000);
+  return count === 1 ? `restarted ${age}` : `restarted ${count} times, last ${age}`;
+}
+
+/** Returns `2/3`, or a word for a service that isn't meant to have running tasks, or has none to count. */
+export function tasksCell({ state, running, desired, declared = desired }: ServiceHealth): string {
+  return state === 'complete' || state === 'missing' ? state : `${running}/${declared}`;
+}
+
+export function servicesTable(services: readonly ServiceHealth[]): string {
+  const heading = ['SERVICE', 'RUNNING', 'ON', services.some(({ restarts }) => restarts) ? 'RESTARTS IN 24 H' : ''];
+  const rows = services.map((service) => [
+    service.name,
+    tasksCell(service),
+    service.state === 'complete' ? '' : service.nodes.join(' '),
+    String(service.restarts?.count ?? ''),
+  ]);
+  return align([heading, ...rows]);
+}

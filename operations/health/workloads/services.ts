@@ -1,0 +1,216 @@
+/** Judges the services of a swarm, and compares them with the declared ones. */
+import type { ApiService, ApiTask } from '../../../core/docker/types';
+import { compareNames, isReady } from '../../../core/swarm/membership/nodes';
+import { needsDownNode } from '../../../core/swarm/outage';
+import { isScheduled } from '../../../core/swarm/schedules/marks';
+import { matchesConstraints } from '../../../core/swarm/services/constraints';
+import { judgeService, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
+import { recentCrashLoops } from '../../../core/swarm/services/rollout/failure-signs';
+import { isStoppedJob } from '../../../core/swarm/services/jobs';
+import { isJob } from '../../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { groupTasks, hasContainer, isComplete, isFailed, lastOf, reasonOf } from '../../../core/swarm/services/tasks';
+import { reasonToWait, type StatefulService, statefulServices } from '../../../core/swarm/volumes/location';
+import { replicasBeforeStop } from '../../../core/swarm/volumes/marks';
+import { type Diagnosis, type FailingService } from '../../services/diagnose';
+import { type DeclaredService } from '../declared';
+import { handChanges } from '../hand-changes';
+import { type NodeHealth } from '../nodes';
+import { recentRestarts, type Restarts } from './restarts';
+
+export interface ServiceHealth {
+  name: string;
+  /** Absent for a service that the environment doesn't declare. */
+  stack?: string;
+  /** For a job, the number of tasks that have completed. */
+  running: number;
+  desired: number;
+  /** Number of replicas in the environment, if somebody has set another one in the swarm. */
+  declared?: number;
+  /** Which of `image`, `entrypoint`, `command` and `environment` differ from its release. */
+  changed?: string[];
+  /**
+   * Absent while swarm tries to keep the declared tasks running. `complete`: its work is done. `stopped`: it has fewer
+   * replicas than declared. `unpublished`: it lacks a declared port. `drained`: all its nodes are drained or paused.
+   */
+  state?: 'complete' | 'missing' | 'stopped' | 'unpublished' | 'drained';
+  /** Names of the nodes that it runs on. */
+  nodes: string[];
+  /** One problem per line; empty if the service is as declared. */
+  problems: string[];
+  /** The event that would solve its problems without a command: new tasks start, or a node that is down returns. */
+  waitsFor?: 'tasks' | 'node';
+  /** Names of the drained or paused nodes that it waits for. */
+  drainedNodes?: string[];
+  restarts?: Restarts;
+  /** Id of a failed task, whose log may contain the cause. */
+  failedTask?: string;
+  /** What was found out about its problems, or else about its last restart. */
+  diagnosis?: Diagnosis;
+  /** A volume that it waits for, whose node is down or has left the swarm. */
+  missingVolume?: string;
+}
+
+export const PAUSED = 'its update is paused';
+
+const STOPPED_FOR_VOLUMES = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
+
+interface Surroundings {
+  snapshot: SwarmSnapshot;
+  nodes: readonly NodeHealth[];
+  /** Milliseconds since 1970. */
+  now: number;
+}
+
+/** Returns a row for each service of the swarm and each declared one, except for scheduled jobs that are as declared. */
+export function judgeServices(declared: readonly DeclaredService[], surroundings: Surroundings): ServiceHealth[] {
+  const { snapshot } = surroundings;
+  const byName = new Map(declared.map((service) => [service.name, service]));
+  const stateful = new Map(statefulServices(snapshot).map((one) => [one.service, one]));
+  const tasks = groupTasks(snapshot.tasks, ({ ServiceID }) => ServiceID);
+  const found = snapshot.services.flatMap((service) => {
+    const own = byName.get(service.Spec.Name);
+    if (isScheduled(service.Spec)) return stoppedSchedule(service, own);
+    const health = judgeTasks(service, tasks.get(service.ID) ?? [], stateful.get(service), surroundings);
+    return own ? comparedWith(own, service, health) : health;
+  });
+  const present = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
+  const missing = declared.filter(({ name }) => !present.has(name)).map(missingService);
+  return [...found, ...missing].sort((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+function missingService({ name, stack, replicas = 0 }: DeclaredService): ServiceHealth {
+  return { name, stack, running: 0, desired: replicas, state: 'missing', nodes: [], problems: ['is not in the swarm'] };
+}
+
+function stoppedSchedule(service: ApiService, declared: DeclaredService | undefined): ServiceHealth[] {
+  if (!declared || service.Spec.Mode.Replicated?.Replicas !== 0 || declared.replicas === 0) return [];
+  return [comparedWith(declared, service, { name: declared.name, running: 0, desired: 0, nodes: [], problems: [] })];
+}
+
+function comparedWith(declared: DeclaredService, service: ApiService, health: ServiceHealth): ServiceHealth {
+  const changes = handChanges(declared, service);
+  return { ...health, stack: declared.stack, ...changes, problems: [...changes.problems, ...health.problems] };
+}
+
+function judgeTasks(
+  service: ApiService,
+  tasks: readonly ApiTask[],
+  stateful: StatefulService | undefined,
+  { snapshot, nodes, now }: Surroundings,
+): ServiceHealth {
+  const { Spec, UpdateStatus } = service;
+  const judged = convergenceOf(service, tasks, snapshot);
+  const { name, running, desired, line, errors, suspect, places } = judged;
+  const restarts = recentRestarts(places, now);
+  const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
+  if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [STOPPED_FOR_VOLUMES] };
+  if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
+  if (hasDoneItsWork(service, judged, tasks)) return { ...base, state: 'complete', problems: [] };
+  const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
+  const failing = (problems: string[]): ServiceHealth => ({
+    ...base,
+    problems: [...problems, ...paused],
+    ...(!judged.ended && { waitsFor: 'tasks' }),
+    ...(hasContainer(suspect) && { failedTask: suspect?.ID }),
+  });
+  if (running >= desired) {
+    const loops = recentCrashLoops(places, now);
+    if (loops.length === 0) return { ...base, problems: paused };
+    return failing([...loops, ...errors.filter((error) => !/ failed \d+ times$/.test(error))]);
+  }
+  const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
+  const drained = inMaintenance(health, service, snapshot, nodes);
+  return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
+}
+
+/** Ignores the tasks of a global job on nodes that have left the swarm. */
+function convergenceOf(service: ApiService, tasks: readonly ApiTask[], { nodes }: SwarmSnapshot): ServiceConvergence {
+  const isOnMember = ({ NodeID }: ApiTask): boolean => !NodeID || nodes.some(({ ID }) => ID === NodeID);
+  const onMembers = tasks.filter(isOnMember);
+  const counted = service.Spec.Mode.GlobalJob && onMembers.length > 0 ? onMembers : tasks;
+  return judgeService(service, counted, nodes);
+}
+
+/** Shows nodes by their names in the environment, and leaves out those that have left the swarm. */
+function nodeNames(judged: ServiceConvergence, nodes: readonly NodeHealth[]): string[] {
+  const names = judged.nodes.flatMap((hostname) => {
+    const named = nodes.filter((node) => (node.hostname ?? node.name) === hostname);
+    // Machines from one image may all have the same host name.
+    return named.length > 1 ? hostname : (named[0]?.name ?? []);
+  });
+  return names.sort(compareNames);
+}
+
+/** True for a job that has completed, and for a service that has ended successfully and isn't meant to be restarted. */
+function hasDoneItsWork(
+  { Spec }: ApiService,
+  { running, desired }: ServiceConvergence,
+  tasks: readonly ApiTask[],
+): boolean {
+  if (isJob(Spec.Mode)) return desired > 0 && running >= desired;
+  const mayEnd = (Spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any';
+  // A completed task counts even if its node has gone down since.
+  const replicas = groupTasks(tasks, ({ Slot, NodeID }) => String(Slot ?? NodeID));
+  const ended = [...replicas.values()].flatMap((history) => lastOf(history) ?? []).filter(isComplete).length;
+  return mayEnd && running < desired && running + ended >= desired;
+}
+
+/**
+ * Marks a service all of whose nodes the user has drained or paused. That is no problem if the file says so.
+ * @returns undefined for any other service
+ */
+function inMaintenance(
+  health: ServiceHealth,
+  { Spec }: ApiService,
+  snapshot: SwarmSnapshot,
+  nodes: readonly NodeHealth[],
+): ServiceHealth | undefined {
+  const constraints = Spec.TaskTemplate.Placement?.Constraints ?? [];
+  const ids = snapshot.nodes.filter((node) => matchesConstraints(node, constraints)).map(({ ID }) => ID);
+  const fitting = nodes.filter(({ id = '' }) => ids.includes(id));
+  const reasons = fitting.map(({ inactiveBy }) => inactiveBy);
+  if (fitting.length === 0 || !reasons.every((by) => by === 'file' || by === 'hand')) return undefined;
+  return {
+    ...health,
+    state: 'drained',
+    problems: reasons.includes('hand') ? health.problems : [],
+    waitsFor: undefined,
+    drainedNodes: fitting.map(({ name }) => name),
+  };
+}
+
+/** Returns the input for `diagnose`; undefined if the service's tasks aren't the problem, or the cause is known already. */
+export function failingService(health: ServiceHealth, snapshot: SwarmSnapshot): FailingService | undefined {
+  const { name, failedTask, restarts, problems, state } = health;
+  if (state !== undefined || (problems.length === 0 && !restarts)) return undefined;
+  const service = snapshot.services.find(({ Spec }) => Spec.Name === name);
+  if (!service || replicasBeforeStop(service.Spec) !== undefined) return undefined;
+  const startingAt = (id?: string): FailingService => {
+    return { name, errors: [], suspect: snapshot.tasks.find(({ ID }) => ID === id) };
+  };
+  if (problems.length === 0) return startingAt(restarts?.task);
+  if (isStoppedJob(service.Spec)) return startingAt(failedTask);
+  const judged = judgeService(service, snapshot.tasks, snapshot.nodes);
+  const stateful = statefulServices(snapshot).find((one) => one.service === service);
+  return judged.suspect && !volumeProblem(judged, stateful).problems ? judged : undefined;
+}
+
+/** Explains a job that a failed deployment has stopped: swarm only says that no node meets its constraints. */
+function stoppedJobProblem(tasks: readonly ApiTask[]): Pick<ServiceHealth, 'problems' | 'failedTask'> {
+  const last = lastOf(tasks.filter((task) => isFailed(task) || isComplete(task)));
+  const failed = last && isFailed(last) ? last : undefined;
+  const reason = failed && reasonOf(failed);
+  return {
+    problems: ['stopped after its deployment failed; the next deployment runs it again', ...(reason ? [reason] : [])],
+    failedTask: hasContainer(failed) ? failed?.ID : undefined,
+  };
+}
+
+/** Explains a service that waits for its data: swarm only says that no node meets its constraints. */
+function volumeProblem({ running, desired }: ServiceConvergence, stateful?: StatefulService): Partial<ServiceHealth> {
+  const reason = stateful && running < desired ? reasonToWait(stateful.service.Spec, stateful) : undefined;
+  if (!stateful || reason === undefined) return {};
+  const isMissing = !stateful.nodes.some(isReady);
+  return { problems: [reason], failedTask: undefined, ...(isMissing && { missingVolume: stateful.volumes[0] }) };
+}

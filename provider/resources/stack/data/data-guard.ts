@@ -1,0 +1,263 @@
+/**
+ * Keeps a service that has data from starting on an empty volume after a rename, or after a change of its mount.
+ *
+ * For example, the stack `shop` is renamed to `store`, so its database would mount `store_data` instead of `shop_data`.
+ * `findSwitches` pairs the two volumes, and the guard checks both on the nodes:
+ * - Only `shop_data` has files: the run is refused.
+ * - `store_data` has files, as after a copy: the run continues, and the database starts on the node with those files.
+ * - Neither has files: the run continues, unless a node can't be asked. That node might have the data.
+ */
+import { commandLine } from '../../../../core/command-line';
+import { type ApiService } from '../../../../core/docker/types';
+import { messageOf, StepError, withFix } from '../../../../core/errors';
+import { ownValue } from '../../../../core/records';
+import { environmentOf } from '../../../../core/state/urn';
+import { stackOf } from '../../../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../../../core/swarm/services/replicas';
+import { localNames, mounts, volumeMounts, writesTo } from '../../../../core/swarm/volumes/local';
+import { liveNodes, nodesText } from '../../../../core/swarm/volumes/location';
+import { liveLabel } from '../../../../core/swarm/volumes/marks';
+import { outlineOf, runningOutlines, type StackOutlines, volumesIn } from '../../../../core/swarm/volumes/outline';
+import {
+  describeSwitch,
+  findSwitches,
+  keepingLine,
+  serviceNameOf,
+  switchesToNewVolumes,
+  type VolumeSwitch,
+} from '../../../../core/swarm/volumes/switches';
+import { type RunOnManager } from '../../../../operations/access/access';
+import { readSwarm } from '../../../../operations/access/services';
+import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
+import { nameInStack } from '../../../../operations/stacks/view';
+import { type OperationContext, type PreviewInputs } from '../../../protocol/resource';
+import { getResolved, isResolved } from '../../../run/inputs';
+import { allowsEmptyVolumes, EMPTY_VOLUMES_OVERRIDE } from '../../../run/outages/override';
+import { type RunParts } from '../../../run/run';
+import { type StackInputs } from '../state/properties';
+import { StoredStacks } from '../state/stored-stacks';
+import { findData } from './volume-data';
+
+/** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
+export class DataGuard {
+  constructor(
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'stacks'>,
+    private readonly stored = new StoredStacks(),
+  ) {}
+
+  /** Warns in a preview if a new volume replaces an old volume. A preview can't ask the machines which volumes have data. */
+  async warn(news: PreviewInputs<StackInputs>, old: StackInputs | undefined, context: OperationContext): Promise<void> {
+    const { name, clusterId } = news;
+    if (!isResolved(name) || !isResolved(clusterId)) return;
+    const own: StackOutlines = old ? { [name]: outlineOf(name, old.model) } : {};
+    const known = volumesIn(own[name]);
+    if (volumesIn(this.declared[name]).every((volume) => known.includes(volume))) return;
+    const others = await this.storedBeside(clusterId, context).catch((error: unknown) => {
+      context.warn(`could not check whether new volumes replace the volumes of another stack: ${messageOf(error)}`);
+      return {};
+    });
+    const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
+    for (const one of switches.filter(({ to }) => to.stack === name)) {
+      revealNames([one], context);
+      const result = allowsEmptyVolumes(context.urn)
+        ? 'that is allowed in this run'
+        : `\`up\` refuses that, unless ${one.to.volume} has data already`;
+      context.warn(withFix(`${describeSwitch(one)}; ${result}`, fixOf([one], context)));
+    }
+  }
+
+  /**
+   * @returns the services of other stacks that are no longer declared, and write to volumes that this stack gets
+   * @throws StepError if a service of this stack, or its successor in another stack, would start on an empty volume
+   */
+  async beforeDeployment(
+    inputs: StackInputs,
+    old: StackInputs | undefined,
+    context: OperationContext,
+  ): Promise<string[]> {
+    const { name, clusterId } = inputs;
+    const wanted = volumesIn(outlineOf(name, inputs.model));
+    if (wanted.length + volumesIn(outlineOf(name, old?.model)).length === 0) return [];
+    const snapshot = await readSwarm(this.managerOf(inputs, context), context);
+    const running = outlinesBefore(snapshot, name, old);
+    const own = snapshot.services.filter(({ Spec }) => stackOf(Spec) === name);
+    const added = wanted.filter((volume) => !own.some(({ Spec }) => mounts(Spec, volume)));
+    const writers = snapshot.services.filter(
+      (service) =>
+        stackOf(service.Spec) !== name &&
+        !this.isDeclared(service) &&
+        added.some((volume) => writesTo(service.Spec, volume)),
+    );
+    // An undeclared stack was either removed from the program or deployed by hand, and only the state tells which.
+    // Reading the state takes time, so it is only read if such a stack is involved.
+    const suspects = [
+      ...this.switchesOf(inputs, running).map(({ from }) => from.stack),
+      ...writers.flatMap(({ Spec }) => stackOf(Spec) ?? []),
+    ];
+    const needsState = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
+    const stored = needsState ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
+    const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
+    const switches = this.switchesOf(inputs, only(running, isOwn));
+    const found = await this.assertFilled(
+      switches,
+      { stack: name, step: 'deploying it (nothing was changed)' },
+      snapshot,
+      context,
+    );
+    await this.labelLiveCopies(inputs, found, snapshot, context);
+    return writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name);
+  }
+
+  /** @throws StepError if the successor of one of the stack's services would start on an empty volume */
+  async beforeRemoval(inputs: StackInputs, context: OperationContext): Promise<void> {
+    const { name, model } = inputs;
+    const volumes = [volumesIn(outlineOf(name, model)), Object.values(this.declared).flatMap(volumesIn)];
+    if (volumes.some(({ length }) => length === 0)) return;
+    const snapshot = await readSwarm(this.managerOf(inputs, context), context);
+    const running = outlinesBefore(snapshot, name, inputs);
+    const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
+    const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
+    const switches = this.switchesOf({ name, volumes: policies }, before);
+    const found = await this.assertFilled(
+      switches,
+      { stack: name, step: 'removing it (it keeps running)' },
+      snapshot,
+      context,
+    );
+    await this.labelLiveCopies(inputs, found, snapshot, context);
+  }
+
+  private get declared(): StackOutlines {
+    return this.run.stacks.outlinesSoFar;
+  }
+
+  /** True unless the program is known not to have this service. */
+  private isDeclared({ Spec }: ApiService): boolean {
+    const stack = stackOf(Spec) ?? '';
+    const outline = ownValue(this.declared, stack);
+    return outline === null || Object.hasOwn(outline ?? {}, nameInStack(stack, Spec));
+  }
+
+  private managerOf(swarm: StackInputs, context: OperationContext): RunOnManager {
+    return (work) => this.run.access.onManager(swarm, context, work);
+  }
+
+  /**
+   * Returns the stacks in the state. Returns none without a list of all declared stacks, as a stack that Pulumi hasn't
+   * checked yet would look removed.
+   */
+  private async storedBeside(clusterId: string, { urn }: OperationContext): Promise<StackOutlines> {
+    return this.run.stacks.isCompleteFor(urn) ? this.stored.beside(urn, clusterId) : {};
+  }
+
+  private switchesOf({ name, volumes }: Pick<StackInputs, 'name' | 'volumes'>, before: StackOutlines): VolumeSwitch[] {
+    return findSwitches(before, this.declared, volumes).filter(({ from, to }) => [from.stack, to.stack].includes(name));
+  }
+
+  /** @returns the nodes on which the new volumes have data */
+  private async assertFilled(
+    switches: readonly VolumeSwitch[],
+    { stack, step }: { stack: string; step: string },
+    { nodes }: SwarmSnapshot,
+    context: OperationContext,
+  ): Promise<LabelledNodes> {
+    if (switches.length === 0) return new Map();
+    const volumes = switches.flatMap(({ from, to }) => [from.volume, to.volume]);
+    const { filled, unknown } = await findData(volumes, nodes, this.run, context);
+    const losses = switches.filter(
+      ({ from, to }) => (filled.has(from.volume) || unknown.length > 0) && !filled.has(to.volume),
+    );
+    const found = new Map([...filled].filter(([volume]) => switches.some(({ to }) => to.volume === volume)));
+    if (losses.length === 0) return found;
+    revealNames(losses, context);
+    const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
+    const cause = [...losses.map(describeSwitch), ...doubt].join('; ');
+    if (!allowsEmptyVolumes(context.urn))
+      throw new StepError({ machine: `stack ${stack}`, step, cause, fix: fixOf(losses, context) });
+    context.warn(`continuing as requested: ${cause}`);
+    return found;
+  }
+
+  /**
+   * Labels the nodes that have the volumes which services are about to get, so that even unpinned services start there.
+   * @param found the nodes on which the new volumes have files; a volume may not have been mounted yet
+   */
+  private async labelLiveCopies(
+    inputs: StackInputs,
+    found: LabelledNodes,
+    snapshot: SwarmSnapshot,
+    context: OperationContext,
+  ): Promise<void> {
+    const isOwn = ({ Spec }: ApiService): boolean => stackOf(Spec) === inputs.name;
+    const wanted = Object.entries(this.declared).flatMap(([stack, outline]) =>
+      stack === inputs.name ? [] : volumesIn(outline),
+    );
+    const going = snapshot.services.filter((service) => isOwn(service) && !this.isDeclared(service));
+    const volumes = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
+      (volume) =>
+        wanted.includes(volume) &&
+        !snapshot.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
+    );
+    const labels = new Map([
+      ...[...found].flatMap(([volume, nodes]) =>
+        liveNodes(volume, snapshot).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
+      ),
+      ...volumes.map((volume) => [liveLabel(volume), liveNodes(volume, snapshot)] as const),
+    ]);
+    if (labels.size === 0) return;
+    await this.run.access.mutexes
+      .get(VOLUME_LABELS)
+      .run(context.signal, () => labelNodes(this.managerOf(inputs, context), labels, context));
+  }
+}
+
+/**
+ * Returns the running stacks, plus the stored services of `stack`: a service that is missing after a failed deployment
+ * may still have data.
+ */
+function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: StackInputs | undefined): StackOutlines {
+  const running = runningOutlines(services.map(({ Spec }) => Spec));
+  return stored ? { ...running, [stack]: { ...outlineOf(stack, stored.model), ...ownValue(running, stack) } } : running;
+}
+
+function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): StackOutlines {
+  return Object.fromEntries(Object.entries(stacks).filter(([stack]) => isWanted(stack)));
+}
+
+function overrideCommand({ urn }: OperationContext): string {
+  const environment = environmentOf(urn);
+  return `${EMPTY_VOLUMES_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
+}
+
+function fixOf(switches: readonly VolumeSwitch[], context: OperationContext): string {
+  return `to keep the data, ${switches.map(keepingLine).join(', and ')}; to start empty: ${overrideCommand(context)}`;
+}
+
+/**
+ * Keeps the names of both stacks, their services and their volume keys unmasked, so that the user can copy the fix. A
+ * volume's `name` is left out, as it may be secret.
+ */
+function revealNames(switches: readonly VolumeSwitch[], context: OperationContext): void {
+  const names = switches.flatMap(({ from, to }) => [
+    from.stack,
+    to.stack,
+    serviceNameOf(from),
+    serviceNameOf(to),
+    from.key,
+    to.key,
+  ]);
+  context.reveal?.(names);
+}
+
+/** Returns the handler for a state that can't be read. */
+function unlessAllowed(stack: string, context: OperationContext): (error: unknown) => StackOutlines {
+  return (error) => {
+    if (allowsEmptyVolumes(context.urn)) return {};
+    throw new StepError({
+      machine: `stack ${stack}`,
+      step: 'reading from the state whether it replaces a stack with data (nothing was changed)',
+      cause: messageOf(error),
+      fix: `run it where \`pulumi stack export --stack ${environmentOf(context.urn)}\` works; or skip this check: ${overrideCommand(context)}`,
+    });
+  };
+}

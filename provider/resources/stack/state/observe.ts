@@ -1,0 +1,48 @@
+/** Reads the running services of a stack. */
+import { type StackModel } from '../../../../core/compose/model';
+import { networksOf } from '../../../../core/compose/swarm-spec';
+import { type EngineApi } from '../../../../core/docker/engine-api';
+import { type ApiNetwork, type ServiceSpec } from '../../../../core/docker/types';
+import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../../core/swarm/services/fingerprint';
+import { pinOf, withoutMarks } from '../../../../core/swarm/volumes/marks';
+import { listServices, nameInStack, type ServicesView } from '../../../../operations/stacks/view';
+
+const NETWORK = 'network ';
+
+/** Returns the key of a network's fingerprint. The key contains a space, so it can't be the name of a service. */
+export function networkKey({ Name }: Pick<ApiNetwork, 'Name'>): string {
+  return `${NETWORK}${Name}`;
+}
+
+/** Returns the network name in a key from {@link networkKey}; undefined for the key of a service. */
+export function networkOf(key: string): string | undefined {
+  return key.startsWith(NETWORK) ? key.slice(NETWORK.length) : undefined;
+}
+
+/**
+ * Returns fingerprints of the stack's services, by their names in the compose file, and of its own networks, by
+ * `network` and their names in the swarm. Empty if the stack has no services.
+ */
+export async function observeStack(
+  api: EngineApi,
+  { name, model }: { name: string; model?: StackModel },
+  signal: AbortSignal,
+): Promise<Record<string, Fingerprint>> {
+  const { services, networks, networkNames } = await listServices(api, name, signal);
+  if (services.length === 0) return {};
+  const own = model ? networksOf(model, name).own : [];
+  const prints = [
+    ...services.map(({ Spec }) => [nameInStack(name, Spec), declaredPrint(Spec, networkNames)] as const),
+    ...own.flatMap(({ Name, IPAM }) => {
+      const network = networks.find((one) => one.Name === Name);
+      return network ? [[networkKey(network), fingerprintNetwork(network, IPAM !== undefined)] as const] : [];
+    }),
+  ];
+  return Object.fromEntries(prints.sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+/** Returns a service's fingerprint without the marks that a volume move or a drain sets. A lost pin does count as drift. */
+function declaredPrint(spec: ServiceSpec, networkNames: ServicesView['networkNames']): Fingerprint {
+  const print = fingerprintService(withoutMarks(spec), networkNames);
+  return pinOf(spec)?.kind === 'pinned' ? { ...print, pinned: 'true' } : print;
+}

@@ -1,0 +1,227 @@
+/** Parses the compose file of a stack, of which parts may be unknown or secret. */
+import { outermost } from '../../../../core/compose/flow';
+import { isPublic } from '../../../../core/compose/hidden-values';
+import { ANY_FILE, envFileName, isEnvFileName } from '../../../../core/compose/load/reading';
+import { overrideName, type ServiceOverride } from '../../../../core/compose/merge/overrides';
+import { type StackModel } from '../../../../core/compose/model';
+import { asRead, type ComposeFile, parseCompose, type ParsedCompose } from '../../../../core/compose/parse';
+import { withStartFirst } from '../../../../core/compose/start-first';
+import { type ComposeProblem } from '../../../../core/compose/yaml/source';
+import { isRecordOrList, mapValues } from '../../../../core/records';
+import { type COMPOSE_INPUTS } from '../../../../core/state/compose-inputs';
+import { childPath, pathSegments, UNKNOWN, type PropertyPath, type Value } from '../../../../core/state/values';
+import { type PreviewInputs, type WithUnknowns } from '../../../protocol/resource';
+import { getResolved, isResolved } from '../../../run/inputs';
+import { type StackInputs } from './properties';
+
+/** The inputs that determine the model. */
+export type Declared = Pick<
+  StackInputs,
+  (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'
+> & {
+  name?: string;
+};
+
+export interface ParsedStack {
+  /** Undefined if there are problems. */
+  model?: WithUnknowns<StackModel>;
+  /** The model with placeholders for unknown values, and a function that tells whether an entry contains any. */
+  complete?: { model: StackModel; isUnknown(section: string, key: string): boolean };
+  problems: ComposeProblem[];
+  warnings: ComposeProblem[];
+  /** Paths of the secrets in the model. */
+  secretPaths: PropertyPath[];
+  /** The secret values of `.env` files that the stack uses. Default none. */
+  hiddenValues?: string[];
+}
+
+/** Valid placeholders for unknown values. */
+const PLACEHOLDERS: Required<ServiceOverride> = {
+  image: 'unknown',
+  replicas: 1,
+  constraints: [],
+  schedule: '@daily',
+  timeZone: 'UTC',
+};
+const PLACEHOLDER = '?';
+
+const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
+
+/** Parses inputs that may contain unknown values. @param secretPaths paths of the secrets in the inputs */
+export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: ReadonlySet<PropertyPath>): ParsedStack {
+  const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
+  const { envFileFormat, mounts, mountedFiles } = declared;
+  const isSecret = [...secretPaths].some(
+    (path) => path === 'compose' || ['layers', 'files'].includes(String(pathSegments(path)[0])),
+  );
+  const whole = isSecret ? ['model'] : [];
+  const areSettingsKnown =
+    isResolved(layers) &&
+    isResolved(variablesFrom) &&
+    isResolved(profiles) &&
+    isResolved(envFileFormat) &&
+    isResolved(mounts);
+  if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !areSettingsKnown)
+    return { model: UNKNOWN, problems: [], warnings: [], secretPaths: whole };
+  const given = new Set<PropertyPath>([...secretPaths].filter((path) => pathSegments(path)[0] === 'compose'));
+  const text = typeof compose === 'string' ? compose : JSON.stringify(withPlaceholders(compose, 'compose', given));
+  const over = knownOverrides(overrides ?? {});
+  const vars = Object.entries(variables ?? {});
+  const unknown = [
+    ...vars.flatMap(([name, value]) => (value === UNKNOWN ? [name] : [])),
+    ...over.unknown,
+    ...[...given].filter((path) => isUnknownAt(compose as Value, path)),
+    ...(isResolved(files) ? [] : [ANY_FILE.files]),
+    ...(isResolved(mountedFiles) ? [] : [ANY_FILE.mounted]),
+    ...(envFiles === UNKNOWN
+      ? [ANY_FILE.envFiles]
+      : Object.keys(envFiles).flatMap((path) => (envFiles[path] === UNKNOWN ? [envFileName(path)] : []))),
+  ];
+  const known = composeOf({
+    compose: text,
+    layers,
+    file: getResolved(declared.file) ?? '',
+    name: getResolved(declared.name),
+    overrides: over.known,
+    overridesPlace: getResolved(declared.overridesPlace),
+    variables: knownTexts(variables ?? {}),
+    variablesFrom,
+    profiles,
+    envFileFormat,
+    mounts,
+    mountedFiles: getResolved(mountedFiles),
+    files: getResolved(files),
+    envFiles: envFiles === UNKNOWN ? {} : knownTexts(envFiles),
+  });
+  const parsed = parseCompose({
+    ...known,
+    unknown,
+    given: [...given].map((name) => ({ name, path: pathSegments(name).slice(1) })),
+  });
+  const { model, problems, warnings, dependents, hiddenValues } = parsed;
+  if (!model) return { problems, warnings, secretPaths: whole };
+  const unknownPlaces = dependents(unknown);
+  const served = Object.keys(getResolved(declared.sites) ?? {});
+  const secret = secretPlacesOf(namesAt(secretPaths, declared), parsed).map((place) =>
+    place.reduce(childPath, 'model'),
+  );
+  return {
+    problems,
+    warnings,
+    model: withUnknowns(getResolved(declared.startFirst) ? withStartFirst(model, served) : model, unknownPlaces),
+    secretPaths: isSecret ? whole : secret,
+    hiddenValues,
+    complete: {
+      model,
+      isUnknown: (section, key) =>
+        unknownPlaces.some(
+          (place) => place.length <= 2 && [section, key].slice(0, place.length).join('.') === place.join('.'),
+        ),
+    },
+  };
+}
+
+/** Parses inputs without unknown values. */
+export function parseResolved(declared: Declared): ParsedCompose {
+  return parseCompose(composeOf(declared));
+}
+
+function composeOf({ name, compose, layers = [], files, envFiles, mountedFiles = {}, ...rest }: Declared): ComposeFile {
+  const { file, overrides, overridesPlace, variables, variablesFrom, profiles, envFileFormat, mounts } = rest;
+  return {
+    text: typeof compose === 'string' ? compose : JSON.stringify(compose),
+    file,
+    layers: layers.map((layer) => ({ text: layer.compose, file: layer.file })),
+    overrides,
+    overridesPlace,
+    variables,
+    variablesFrom,
+    profiles,
+    envFileFormat,
+    mounts,
+    mounted: mapValues(mountedFiles, (listed) => ({ files: listed })),
+    files: asRead(files),
+    envFiles: asRead(envFiles),
+    stack: name,
+  };
+}
+
+/** Returns the places of the model that depend on secrets. */
+function secretPlacesOf(names: readonly string[], { dependents }: ParsedCompose): string[][] {
+  return outermost([
+    ...dependents(names.filter((name) => !isEnvFileName(name))),
+    ...dependents(names.filter(isEnvFileName)).filter((place) => !isPublic(place)),
+  ]);
+}
+
+function knownTexts(texts: Record<string, WithUnknowns<string>>): Record<string, string> {
+  const known = Object.entries(texts).filter((entry): entry is [string, string] => entry[1] !== UNKNOWN);
+  return Object.fromEntries(known);
+}
+
+/** Replaces unknown values by placeholders and adds their paths to `given`. */
+function withPlaceholders(value: Value | undefined, path: PropertyPath, given: Set<PropertyPath>): unknown {
+  if (value === UNKNOWN) {
+    given.add(path);
+    return PLACEHOLDER;
+  }
+  if (Array.isArray(value)) return value.map((item, index) => withPlaceholders(item, childPath(path, index), given));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [key, withPlaceholders(item, childPath(path, key), given)]),
+  );
+}
+
+function isUnknownAt(compose: Value, path: PropertyPath): boolean {
+  const at = pathSegments(path)
+    .slice(1)
+    .reduce<unknown>((value, key) => (isRecordOrList(value) ? value[key] : undefined), compose);
+  return at === UNKNOWN;
+}
+
+function knownOverrides(overrides: Record<string, WithUnknowns<ServiceOverride>>): {
+  known: Record<string, ServiceOverride>;
+  unknown: string[];
+} {
+  const unknown: string[] = [];
+  const known = Object.entries(overrides).map(([service, override]): [string, ServiceOverride] => {
+    const unknownKeys = OVERRIDES.filter((key) => override === UNKNOWN || !isResolved(override[key]));
+    unknown.push(...unknownKeys.map((key) => overrideName(service, key)));
+    const standIns = unknownKeys.map((key) => [key, PLACEHOLDERS[key]]);
+    return [service, { ...(override as ServiceOverride), ...(Object.fromEntries(standIns) as ServiceOverride) }];
+  });
+  return { known: Object.fromEntries(known), unknown };
+}
+
+/** Returns the names that the parser uses for the inputs at these paths. */
+function namesAt(paths: ReadonlySet<PropertyPath>, declared: PreviewInputs<Declared>): string[] {
+  return [...paths].flatMap((path) => {
+    const [input, name, key] = pathSegments(path);
+    if (input === 'compose') return [path];
+    if (input === 'variables') return name === undefined ? Object.keys(declared.variables ?? {}) : [String(name)];
+    if (input === 'envFiles')
+      return (name === undefined ? Object.keys(declared.envFiles ?? {}) : [String(name)]).map(envFileName);
+    if (input !== 'overrides') return [];
+    const services = name === undefined ? Object.keys(declared.overrides ?? {}) : [String(name)];
+    const keys = OVERRIDES.filter((each) => key === undefined || key === each);
+    return services.flatMap((service) => keys.map((each) => overrideName(service, each)));
+  });
+}
+
+function withUnknowns(model: StackModel, places: readonly string[][]): WithUnknowns<StackModel> {
+  if (places.length === 0) return model;
+  const root = { model: structuredClone(model) as unknown };
+  for (const place of places) {
+    let at: Record<string | number, unknown> = root;
+    const keys = ['model', ...place];
+    for (const [index, key] of keys.entries()) {
+      const inner = at[key];
+      if (index === keys.length - 1 || !isRecordOrList(inner)) {
+        at[key] = UNKNOWN;
+        break;
+      }
+      at = inner;
+    }
+  }
+  return root.model as WithUnknowns<StackModel>;
+}

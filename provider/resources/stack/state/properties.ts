@@ -1,0 +1,40 @@
+/** Inputs and outputs of the resource Stack. */
+import { type StackModel } from '../../../../core/compose/model';
+import { type StackInputs as StackSettings } from '../../../../core/settings/values';
+import { type PropertyMap } from '../../../../core/state/values';
+import { type Fingerprint } from '../../../../core/swarm/services/fingerprint';
+import { type Triggers } from '../../../../core/swarm/services/rebalance';
+import { type StackOutlines } from '../../../../core/swarm/volumes/outline';
+import { type Checked } from '../../../run/outages/unchecked';
+import { type ServiceSummary } from '../summary';
+
+export interface StackInputs extends StackSettings {
+  compose: string | PropertyMap;
+  /** Only in `check`. */
+  outlines?: StackOutlines;
+  /** Computed by `check` from the compose file, so that a diff can name services and keys. */
+  model?: StackModel;
+  /** Computed by `check`: secret values of `.env` files, each by itself, so that they are masked in messages and logs. */
+  hiddenValues?: string[];
+}
+
+export interface StackOutputs extends Checked {
+  clusterId: string;
+  name: string;
+  file: string;
+  services: Record<string, ServiceSummary>;
+  /** State of the services after the last deployment. */
+  deployed: Record<string, Fingerprint>;
+  /** Last known state of the services; absent if it equals `deployed`. */
+  observed?: Record<string, Fingerprint>;
+  /** Names in the compose file of the services that have failed since the last successful deployment. */
+  failedServices?: string[];
+  /** True if the last deployment has failed before it could apply a new value of `pull`. */
+  isPullPending?: true;
+  /** Number of the release that `rollback` has returned to, as of the last refresh. */
+  rolledBackTo?: number;
+  /** Triggers for rebalancing that were already applied. */
+  rebalanced?: Triggers;
+  /** Key of the hashes in the names of secrets. Absent if the stack's first deployment was killed. */
+  nameKey?: string;
+}

@@ -1,0 +1,88 @@
+/** Alarms about what only a node itself knows, from two real machines to a webhook. */
+import { Environment, succeed } from '../../support/environment';
+import { existingEnvironment, LabMachines } from '../../support/existing';
+import { fetchText } from '../../support/lab';
+import { lasting } from '../../support/reliability';
+import { labImage } from '../../support/labs/stack-trial';
+
+const MESSAGES = '/root/messages';
+const PORT = 9000;
+/** Appends what is sent to it to a file, and answers with status 204. */
+const RECEIVER = `
+  use IO::Socket::INET;
+  my $server = IO::Socket::INET->new(LocalPort => ${PORT}, Listen => 5, ReuseAddr => 1) or die;
+  while (my $client = $server->accept) {
+    my $length = 0;
+    while (<$client>) { $length = $1 if /^content-length: (\\d+)/i; last if /^\\r?$/ }
+    read $client, my $body, $length;
+    open my $file, ">>", "${MESSAGES}";
+    print $file "$body\\n";
+    close $file;
+    print $client "HTTP/1.1 204 No Content\\r\\nConnection: close\\r\\n\\r\\n";
+  }`;
+
+describe('a swarm whose nodes report on themselves', () => {
+  const machines = LabMachines.withDocker('alarms', '10.72.0', '22 8080');
+  let environment: Environment;
+
+  /** With an alarm, the status is 503. */
+  const alarms = async (): Promise<string> => (await fetch(`http://${machines.get(2).forward}:8080/alarms`)).text();
+  const messages = async (): Promise<string> =>
+    (await machines.run(1, `touch ${MESSAGES} && cat ${MESSAGES}`)).join('\n');
+  const until = (text: RegExp, source: () => Promise<string>): Promise<string[]> =>
+    lasting(async () => {
+      const found = await source();
+      return text.test(found) ? [] : [found];
+    });
+
+  beforeAll(async () => {
+    await machines.start();
+    await machines.boot(1, 2);
+    await machines.run(1, `systemd-run --quiet perl -e '${RECEIVER}'`);
+    const alarmFiles = ['nodes', 'webhook'].map((name) => `stacks/visualizer/alarms/${name}.yaml`);
+    const home = {
+      compose: ['stacks/home', ...alarmFiles],
+      variables: {
+        HTTPD_IMAGE: labImage('httpd:1'),
+        VISUALIZER_IMAGE: labImage('visualizer:1'),
+        VISUALIZER_ALARM_GRACE: '5s',
+      },
+      secrets: { 'webhook-url': `http://${machines.get(1).address}:${PORT}/` },
+    };
+    const nodes = [machines.node(1, 'manager'), machines.node(2, 'worker')];
+    const backup = { repository: '/srv/backups', password: 'for this test', folders: { '/srv/photos': {} } };
+    environment = await Environment.create('e2e-alarms', existingEnvironment(nodes, { backup, stacks: { home } }));
+    succeed(await environment.up());
+  });
+
+  afterAll(async () => {
+    await machines.end();
+    environment.forget();
+  });
+
+  it('has metrics of each node for Prometheus, and no alarm', async () => {
+    const metrics = (): Promise<string> => fetchText(`http://${machines.get(1).forward}:8080/metrics`);
+    expect(await until(/disk_free_bytes\{node="node1"[^]*disk_free_bytes\{node="node2"/, metrics)).toEqual([]);
+    const text = await metrics();
+    for (const node of ['node1', 'node2']) {
+      expect(text).toMatch(new RegExp(`^swarm_node_disk_size_bytes{node="${node}",path="/"} [1-9]`, 'm'));
+      expect(text).toMatch(new RegExp(`^swarm_node_certificate_end_timestamp_seconds{node="${node}"} [1-9]`, 'm'));
+      expect(text).toContain(`swarm_node_backup_timestamp_seconds{node="${node}"} 0`);
+    }
+    expect(await alarms()).toBe('ok\n');
+  });
+
+  it('raises alarms for a full disk and a failed backup, and reports when the disk has room again', async () => {
+    const filler = '$(($(df --output=avail --block-size=1 / | tail -n 1) * 19 / 20)) /filler';
+    await machines.run(2, `fallocate --length ${filler}; systemctl start swarm-backup || true`);
+    expect(await until(/node node2: the disk at \/ is nearly full: /, alarms)).toEqual([]);
+    expect(await until(/node node2: the backup of \S+ \S+ UTC failed/, alarms)).toEqual([]);
+    expect(await until(/"kind":"disk","name":"node2"/, messages)).toEqual([]);
+    expect(await until(/"kind":"backup","name":"node2"/, messages)).toEqual([]);
+
+    await machines.run(2, 'rm /filler && mkdir /srv/photos && systemctl start swarm-backup');
+    expect(await until(/^ok$/m, alarms)).toEqual([]);
+    expect(await until(/resolved: node node2: the disk at /, messages)).toEqual([]);
+    expect(await messages()).not.toMatch(/node node1/);
+  });
+});

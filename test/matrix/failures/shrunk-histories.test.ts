@@ -1,0 +1,28 @@
+/** Short histories that have broken one of the six rules, on simulated machines. */
+import { historyPlayer } from '../../support/histories/for-jest';
+import { parseHistory } from '../../support/histories/history';
+import { SimulatedWorld } from '../../support/histories/simulated-world';
+
+const violationOf = historyPlayer(() => new SimulatedWorld());
+
+it.each([
+  ['a drained proxy is no fault', '1+1: drain node2, up'],
+  ['a restart brings a pruned image back', '1+0: add-node, up, prune, restart web'],
+  ['a release keeps off a node that leaves in the same run', '1+1: remove-node node2, source, up'],
+  ['a renamed database keeps its image', '1+0: move-tags, rename-service db, up'],
+  ['the database of a renamed stack keeps its image', '1+0: move-tags, rename-stack shop, up'],
+  ['a database that is created again keeps its image', '1+0: break worker, up, move-tags, remove-by-hand db'],
+  ['a rollback keeps a moved port', '1+0: move-port web, source, up, rollback shop'],
+  ['a rollback gives a removed service its port', '1+0: source, up, remove-by-hand web, rollback shop'],
+  ['a rollback doesn’t take a site’s service away', '1+0: rename-service web, up, rollback shop'],
+  ['a rollback with nothing to do checks the services', '3+0: break worker, up, off node1, rollback shop'],
+  ['a new stack can be removed after a kill', '1+0: add-stack, up-killed 4, remove-stack, up'],
+  ['a new stack can be changed after a kill', '1+0: add-stack, up-killed 4, variable blog, up'],
+  ['a restart doesn’t hide a killed run', '1+0: variable migrate, variable web, up-killed 1, restart worker'],
+  [
+    'a failed demotion leaves a readable state',
+    '3+0: allow db friend, off node2, demote node1 node2, off node1, up-refresh',
+  ],
+])('%s: %s', async (_, history) => {
+  expect(await violationOf(parseHistory(history))).toBe('');
+});

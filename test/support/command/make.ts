@@ -1,0 +1,46 @@
+/** Runs targets of the Makefile as users do. */
+import { execFile, spawn } from 'node:child_process';
+import { projectRoot } from '../plugin';
+
+type Variables = Readonly<Record<string, string>>;
+
+/** Without the settings of the `make` that runs the tests. */
+export const optionsWith = (environment: Variables) => ({
+  cwd: projectRoot,
+  env: { ...process.env, ...environment, MAKEFLAGS: '', MAKELEVEL: '' },
+});
+
+/** @returns its standard output @throws Error with all its output if it fails */
+export async function make(args: string[], environment: Variables): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile('make', args, { ...optionsWith(environment), maxBuffer: 2 ** 24 }, (error, stdout, stderr) => {
+      if (error) reject(Object.assign(new Error(`${error.message}\n${stdout}`), { stdout, stderr }));
+      else resolve(stdout);
+    });
+  });
+}
+
+/** SIGINT like Ctrl-C; SIGKILL as if this computer lost power; or a fault elsewhere, such as a machine that dies. */
+export type Interruption = 'SIGINT' | 'SIGKILL' | (() => Promise<unknown>);
+
+/**
+ * Interrupts the command when its output matches, and waits for its end. Signals go to all its processes.
+ * @returns its output, with standard error
+ */
+export async function cutOff(args: string[], environment: Variables, at: RegExp, by: Interruption): Promise<string> {
+  const child = spawn('make', args, { ...optionsWith({ ...environment, SWARM_VERBOSE: '1' }), detached: true });
+  let text = '';
+  let interrupted: Promise<unknown> | undefined;
+  const read = (chunk: Buffer): void => {
+    text += chunk.toString();
+    if (process.env.E2E_VERBOSE) process.stderr.write(chunk);
+    if (interrupted || !at.test(text)) return;
+    interrupted = typeof by === 'string' ? Promise.resolve(process.kill(-(child.pid ?? 0), by)) : by();
+  };
+  child.stdout.on('data', read);
+  child.stderr.on('data', read);
+  await new Promise((resolve) => child.once('close', resolve));
+  if (!interrupted) throw new Error(`make ${args.join(' ')} ended before ${String(at)}:\n${text}`);
+  await interrupted;
+  return text;
+}

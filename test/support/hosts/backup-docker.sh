@@ -1,0 +1,22 @@
+# shellcheck shell=sh
+# Plays Docker for the backup program. A volume is a folder in /var/lib/docker/volumes: `_data`, a file for each option, and
+# `user` with the name of its container. test/matrix/data/backup.test.ts has the real one.
+volumes=/var/lib/docker/volumes
+case "$*" in
+  'info --format {{.DockerRootDir}}'*) echo "/var/lib/docker${3#*\}\}}" ;;
+  'volume create'*) mkdir -p "$volumes/$3/_data" ;;
+  'volume inspect'*)
+    cd "$volumes/$3" || exit
+    case ${5:-} in
+      '{{.Driver}}') echo local ;;
+      '{{.Mountpoint}}') echo "$PWD/_data" ;;
+      *index*) cat "$(echo "$5" | cut -d '"' -f 2)" 2>/dev/null || true ;;
+      *) echo "{\"Name\":\"$3\"}" ;;
+    esac
+    ;;
+  info*Swarm.Nodes*) echo :0 ;;
+  ps*) cat "$volumes/$(echo "$*" | sed 's/.*volume=\([^ ]*\).*/\1/')/user" 2>/dev/null || true ;;
+  # As in a container, the command outlives its client.
+  exec*) variable=$4 && shift 5 && setsid --fork --wait env "$variable" "$@" ;;
+  pause* | unpause*) echo "$1" >>"$LOG/pauses" && if [ -e "$LOG/bin/on-$1" ]; then "on-$1"; fi ;;
+esac

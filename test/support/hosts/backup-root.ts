@@ -1,0 +1,103 @@
+import * as fs from 'node:fs';
+import * as path from 'node:path';
+import { StepError } from '../../../core/errors';
+import type { BackupInputs } from '../../../core/settings/values';
+import { lastLines } from '../../../core/ssh/output';
+import { quote } from '../../../core/ssh/shell';
+import type { BackupMachine } from '../../../operations/backup/program';
+import { parseSnapshots, type Restoration, restorationsOf, type Snapshot } from '../../../operations/backup/snapshots';
+import { backupPart } from '../../../provider/resources/backup/settings';
+import docker from './backup-docker.sh';
+import { MachineRoot, type RunResult } from './machine-root';
+import { needs } from '../needs';
+
+needs('restic');
+
+/** The volume shop_database, as the machine sees it. */
+export const VOLUME = '/var/lib/docker/volumes/shop_database';
+
+/**
+ * The files of an empty repository, in base64. Its key has N=128 for scrypt; with one of `restic init`, every call of restic
+ * takes half a second.
+ */
+const REPOSITORY = path.join(__dirname, 'backup-repository.json');
+
+/** A machine with real restic, a repository, and a volume in use. Its network has no route, and nothing but loopback. */
+export class BackupRoot extends MachineRoot {
+  readonly ssh: BackupMachine = {
+    machine: 'node1',
+    run: (step, command, options) => {
+      const { status, stdout, stderr } = this.run(`${command} <<<${quote(String(options?.stdin ?? ''))}`);
+      const cause = `${lastLines(stderr)} (exit code ${String(status)})`;
+      return status === 0 ? Promise.resolve(stdout) : Promise.reject(new StepError({ machine: 'node1', step, cause }));
+    },
+  };
+
+  constructor() {
+    super();
+    this.install('systemctl', 'echo "$*" >>$LOG/systemctl');
+    this.install('docker', docker);
+    this.install(
+      'curl',
+      `case "$*" in
+        *volumes/create) docker volume create $(tee $LOG/created | cut -d '"' -f 4) && echo 201 ;;
+        *) cat >>$LOG/reports ;;
+      esac`,
+    );
+    this.shell(`mkdir -p ${VOLUME}/_data /var/lib/repository/{keys,locks,data,index,snapshots}
+      echo rows >${VOLUME}/_data/table
+      echo shop_database.1.${'t'.repeat(25)} >${VOLUME}/user`);
+    for (const [name, content] of Object.entries(
+      JSON.parse(fs.readFileSync(REPOSITORY, 'utf8')) as Record<string, string>,
+    )) {
+      fs.writeFileSync(path.join(this.folder, 'lib/repository', name), content, 'base64');
+    }
+  }
+
+  settings(more: Partial<BackupInputs> = {}): BackupInputs {
+    return {
+      name: 'node1',
+      connection: { host: 'node1' },
+      environment: 'home',
+      repository: '/var/lib/repository',
+      password: `it's "secret" $HOME`,
+      volumes: { shop_database: {} },
+      onFailure: 'http://127.0.0.1/failure',
+      onSuccess: 'http://127.0.0.1/success',
+      ...more,
+    };
+  }
+
+  /** @param constants assignments that replace constants of the program */
+  setUp(more?: Partial<BackupInputs>, constants?: string): void {
+    expect(this.apply(...backupPart(this.settings(more)).setupScripts)).toMatchObject({ status: 0, stderr: '' });
+    if (constants) fs.appendFileSync(this.etc('pulumi-swarm/backup/settings'), `${constants}\n`);
+  }
+
+  /** Makes the machine a worker, which leaves the deletion of old backups to a manager. */
+  becomeWorker(): void {
+    this.install('docker', `case "$*" in *ControlAvailable*) echo false worker; exit ;; esac\n${docker}`);
+  }
+
+  program(words: string): RunResult {
+    return this.run(`swarm-backup ${words}`);
+  }
+
+  /** Runs a script that must succeed. @returns its output */
+  shell(script: string): string {
+    const { status, stdout, stderr } = this.run(`set -e\n${script}`);
+    if (status !== 0) throw new Error(`${script}\n${stdout}${stderr}`);
+    return stdout.trim();
+  }
+
+  snapshots(): Snapshot[] {
+    return parseSnapshots(this.shell('swarm-backup snapshots'));
+  }
+
+  /** Returns node1's newest backup of a volume or folder. */
+  newest(name = 'shop_database'): Restoration {
+    const found = restorationsOf('node1', this.snapshots()).find((one) => one.name === name);
+    if (!found) throw new RangeError(`${name} has no backup`);
+    return found;
+  }
+}

@@ -1,0 +1,84 @@
+/** A computer in a lab's network that is no node, and tries a few ports of the lab's machines. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { type LabMachines } from '../existing';
+import { lasting, missing } from '../reliability';
+
+const run = promisify(execFile);
+
+/** A stack with ports of each kind: 6379 on loopback, 8081 and 7001/udp in the routing mesh, 8082 and 7002/udp in host mode. */
+export const PORT_STACKS = { ports: { compose: 'test/support/compose/ports.yaml' } };
+
+/** SSH, the web, the swarm's own ports, and what the stacks of the tests publish. */
+const TCP = [22, 80, 443, 2377, 3306, 5000, 6379, 7946, 8080, 8081, 8082, 30_000];
+const UDP = [7001, 7002];
+
+/** A unique local prefix (RFC 4193). The lab's network has no IPv6 by itself. */
+const PREFIX = 'fd41::';
+
+/** Prints each of the arguments, `protocol host port`, that accepts a connection or answers a datagram in time. */
+const ASK = `
+const [milliseconds, ...questions] = process.argv.slice(1);
+for (const question of questions) {
+  const [protocol, host, port] = question.split(' ');
+  const socket = protocol === 'tcp' ? net.connect(port, host) : dgram.createSocket(net.isIPv6(host) ? 'udp6' : 'udp4');
+  if (protocol === 'udp') setInterval(() => socket.send('hello', port, host), 300);
+  socket.on('error', () => {}).once(protocol === 'tcp' ? 'connect' : 'message', () => console.log(question));
+}
+setTimeout(() => process.exit(), milliseconds);`;
+
+export class Stranger {
+  /** @param seconds that an answer may take */
+  constructor(
+    private readonly machines: LabMachines,
+    private readonly seconds = 3,
+  ) {}
+
+  /** Returns the ports of a machine that answer, such as `22/tcp`. */
+  async scan(number: number, family: 4 | 6 = 4): Promise<string[]> {
+    const host = family === 4 ? this.machines.get(number).address : await this.connectByIPv6(number);
+    const questions = [...TCP.map((port) => `tcp ${host} ${port}`), ...UDP.map((port) => `udp ${host} ${port}`)];
+    const answers = (await this.run(process.execPath, '-e', ASK, String(this.seconds * 1000), ...questions)).split(
+      '\n',
+    );
+    return questions.filter((one) => answers.includes(one)).map((one) => one.replace(/^(\w+) \S+ (\d+)$/, '$2/$1'));
+  }
+
+  /** Expects that a node serves the TCP ports of {@link PORT_STACKS} to itself, and only these to the stranger. */
+  async expectOnly(number: number, open: readonly number[]): Promise<void> {
+    const ask = 'for port in 6379 8081 8082; do timeout 3 bash -c "</dev/tcp/127.0.0.1/$port" || echo $port; done 2>&-';
+    expect(await lasting(() => this.machines.run(number, ask))).toEqual([]);
+    const wanted = open.map((port) => `${port}/tcp`);
+    expect(await lasting(async () => missing(wanted, await this.scan(number)), 60)).toEqual([]);
+    // Not all versions of Docker, and neither ufw nor firewalld, let the open ports answer over IPv6.
+    expect(wanted).toEqual(expect.arrayContaining(await this.scan(number, 6)));
+  }
+
+  /** Returns the ports that answer over IPv4 at any time during `work`. */
+  async scanDuring(number: number, work: () => Promise<unknown>): Promise<string[]> {
+    const found = new Set<string>();
+    const scans: Promise<unknown>[] = [];
+    const timer = setInterval(() => {
+      scans.push(this.scan(number).then((ports) => ports.map((port) => found.add(port))));
+    }, 2000);
+    await work().finally(() => {
+      clearInterval(timer);
+    });
+    await Promise.all(scans);
+    return [...found].sort((one, other) => parseInt(one) - parseInt(other));
+  }
+
+  /** Gives the stranger and a machine an IPv6 address. @returns that of the machine, which lasts until it reboots */
+  private async connectByIPv6(number: number): Promise<string> {
+    const address = `${PREFIX}${10 + number}`;
+    await this.run('sysctl', '-qw', 'net.ipv6.conf.lab.disable_ipv6=0');
+    await this.run('ip', 'address', 'replace', `${PREFIX}1/64`, 'dev', 'lab', 'nodad');
+    const device = `$(ip -o address show to ${this.machines.get(number).address} | cut -d' ' -f2)`;
+    await this.machines.run(number, `ip address replace ${address}/64 dev ${device} nodad`);
+    return address;
+  }
+
+  private async run(...command: string[]): Promise<string> {
+    return (await run('ip', ['netns', 'exec', `lab-${this.machines.name}`, ...command])).stdout;
+  }
+}

@@ -1,0 +1,280 @@
+/** Simulates the project's scripts on a machine. No shell is started. */
+import { MARKER } from '../../../../core/ssh/greeting';
+import { RESTORE_SCRIPTS } from './backups';
+import { certificateOf } from '../docker/certificate';
+import { isHostLook, lookAtHost, setUpHost } from './host';
+import { IMAGE_SCRIPTS } from '../docker/images';
+import { DOCKER, KERNEL, type SimulatedMachine } from './machine';
+
+export interface ShellResult {
+  code: number;
+  stdout: string;
+  stderr: string;
+}
+
+export interface Script {
+  /** Name for faults, such as `facts` in `exec facts`. */
+  name: string;
+  matches: (command: string, stdin: string) => boolean;
+  /** @param bytes the input without decoding, if it came over SSH */
+  run: (machine: SimulatedMachine, stdin: string, command: string, bytes?: Buffer) => string;
+}
+
+/**
+ * Returns the command within sudo and `sh -c`, and what it prints first. On a simulated machine, the user has all
+ * permissions.
+ */
+export function unwrapped(commandLine: string): { command: string; marker: string } {
+  const inner = /^(?:sudo -n --|exec) sh -c ((?:'[^']*'|\\.| sh | )+)$/s.exec(commandLine)?.[1];
+  const words = (inner?.match(/(?:'[^']*'|\\.|\w)+/gs) ?? []).map((word) =>
+    word.replaceAll(/'([^']*)'|\\(.)/gs, '$1$2'),
+  );
+  const [first = commandLine.replace(/^sudo -n /, ''), , ...lines] = words;
+  const script = first.startsWith('eval "set --;') ? lines.join('\n') : words.length > 1 ? commandLine : first;
+  const echo = `echo ${MARKER}; `;
+  return script.startsWith(echo)
+    ? { command: script.slice(echo.length), marker: `${MARKER}\n` }
+    : { command: script, marker: '' };
+}
+
+/** Returns true for the command that connects to the engine if the SSH server doesn't forward its socket. */
+export function isDialStdio(command: string): boolean {
+  return /\bsystem dial-stdio$/.test(command);
+}
+
+export function scriptOf(command: string, stdin: string): Script | undefined {
+  return SCRIPTS.find(({ matches }) => matches(command, stdin));
+}
+
+/** Returns the variables that a script for `sh` begins with; none for other commands. */
+function variablesOf(command: string, stdin: string): Partial<Record<string, string>> {
+  // Tests also run earlier releases, which have other forms.
+  const [, ACTION] = /^ACTION=(\w+) sh -c /.exec(command) ?? [];
+  if (ACTION !== undefined) return { ACTION, DAEMON_JSON: stdin };
+  if (!['sh -s', 'sh -c "$(cat)"'].includes(command)) return {};
+  const assignments = stdin.replace(/^\{\n/, '').matchAll(/([A-Z_]+)='((?:[^']|'\\'')*)'[ \n]/gy);
+  return Object.fromEntries(
+    [...assignments].map(([, name = '', value = '']) => [name, value.replaceAll("'\\''", "'")]),
+  );
+}
+
+function isGiven(variable: string): Script['matches'] {
+  return (command, stdin) => variable in variablesOf(command, stdin);
+}
+
+const SCRIPTS: Script[] = [
+  { name: 'true', matches: (command) => command === 'true', run: () => '' },
+  {
+    name: 'volume files',
+    matches: (command) => command.endsWith(' -mindepth 1 -print -quit'),
+    run: ({ emptyVolumes }, _, command) =>
+      [...emptyVolumes].some((name) => command.includes(`/${name}/`)) ? '' : 'file\n',
+  },
+  { name: 'kept files and sizes', matches: (_, stdin) => /^set -- '(kept|sizes)'/m.test(stdin), run: () => '' },
+  {
+    name: 'usage',
+    matches: (_, stdin) => stdin.includes('/proc/loadavg'),
+    run: ({ clockAheadSeconds, daemonFile }) =>
+      `clock=${Math.floor(Date.now() / 1000) + clockAheadSeconds}\ndisk=4000000 20480000 5% /\n` +
+      `logs=${daemonFile?.match(/log-driver[" :]+[^"]+|"max-size/g)?.join(' ') ?? ''}\n`,
+  },
+  {
+    name: 'running engine',
+    matches: (command) => command.startsWith('grep -lsx dockerd '),
+    run: ({ isOnline }) => (isOnline ? '/proc/700/comm\n' : ''),
+  },
+  {
+    name: 'poweroff',
+    matches: (command) => command.includes('systemctl poweroff'),
+    run: (machine) => {
+      // The command answers first.
+      setTimeout(() => {
+        machine.setPower('off');
+      }, 100);
+      return '';
+    },
+  },
+  {
+    name: 'facts',
+    matches: isGiven('REPOSITORIES'),
+    run: facts,
+  },
+  {
+    name: 'logins',
+    matches: (command) => command.includes('/config.json'),
+    run: () => '',
+  },
+  {
+    name: 'certificate',
+    matches: (command) => command.includes('/swarm-node.crt'),
+    run: ({ membership }) => (membership ? certificateOf(membership.swarm.id, membership.member.id) : ''),
+  },
+  {
+    name: 'raft state',
+    matches: isGiven('ROOT'),
+    run: ({ commit, membership }) => {
+      const isEncrypted = membership?.swarm.spec.EncryptionConfig?.AutoLockManagers === true;
+      return linesOf({ ...(isEncrypted && { autolock: 'yes' }), commit: String(commit) });
+    },
+  },
+  {
+    name: 'force-new-cluster',
+    matches: (command, stdin) => command.startsWith('sh ') && stdin.includes('docker swarm init --force-new-cluster '),
+    run: ({ membership }) => {
+      membership?.swarm.forceNewCluster(membership.member);
+      return '';
+    },
+  },
+  {
+    name: 'look',
+    matches: isGiven('FEATURES'),
+    run: look,
+  },
+  {
+    name: 'install',
+    matches: isGiven('VERSION'),
+    run: (machine, stdin, command) => {
+      const { ACTION, VERSION: pin } = variablesOf(command, stdin);
+      if (ACTION === 'download') return '';
+      machine.isHeld = Boolean(pin) && ACTION !== 'unhold';
+      machine.installed = pin === undefined || pin === '' ? (machine.installed ?? DOCKER) : pin;
+      return 'Setting up docker.io (26.1.5) ...\n';
+    },
+  },
+  {
+    name: 'host look',
+    matches: (command, stdin) => command.endsWith(' bash --norc -s') && isHostLook(stdin),
+    run: lookAtHost,
+  },
+  {
+    name: 'end backups',
+    matches: (_command, stdin) => stdin.includes("\nbegin 'end the schedule of backups'\n"),
+    // The settings of its backups have the same name as the machine.
+    run: (machine, stdin) => {
+      machine.areBackupsEnded ||= stdin.includes(`MACHINE='${machine.hostname}'`);
+      return '';
+    },
+  },
+  {
+    name: 'earlier rules',
+    matches: (command) => command.includes('/ports/earlier.json'),
+    run: (machine, stdin, command) => {
+      if (command.includes('load --check')) return machine.earlierRules === '' ? '' : 'earlier\n';
+      if (command.startsWith('[')) return machine.earlierRules;
+      machine.earlierRules = stdin;
+      return '';
+    },
+  },
+  {
+    name: 'published ports',
+    matches: (_, stdin) => stdin.includes('ss -Htne state close-wait'),
+    run: ({ hasLostMesh }, stdin) =>
+      [...stdin.matchAll(/'((own|node|task)\/[\d./]+)'/g)]
+        .map(([, target, way]) => `${target} ${hasLostMesh && way === 'own' ? 'held' : 'ok'}\n`)
+        .join(''),
+  },
+  { name: 'port counters', matches: (_, stdin) => stdin.includes('iptables-save -c -t nat'), run: () => '' },
+  {
+    name: 'next time of a job',
+    matches: (_, stdin) => /^set -- 'next' /m.test(stdin),
+    // A day from now, as no simulated timer starts a job.
+    run: () => `${Math.floor(Date.now() / 1000) + 86_400}\n`,
+  },
+  ...IMAGE_SCRIPTS,
+  {
+    name: 'set-up',
+    matches: (command) => command.endsWith(' bash --norc -s'),
+    run: setUpHost,
+  },
+  {
+    name: 'daemon',
+    matches: isGiven('DAEMON_JSON'),
+    run: (machine, stdin, command) => {
+      const { ACTION, DAEMON_JSON } = variablesOf(command, stdin);
+      if (DAEMON_JSON !== '' && ACTION !== 'validate') machine.daemonFile = DAEMON_JSON;
+      if (ACTION === 'restart') machine.setEngine('up');
+      return '';
+    },
+  },
+  ...RESTORE_SCRIPTS,
+];
+
+/** Returns the output of provider/resources/preflight/machine-state.sh. */
+function look({ installed, clockAheadSeconds, addresses, membership }: SimulatedMachine, stdin: string): string {
+  const features = (/^FEATURES='([^']*)'/m.exec(stdin)?.[1] ?? '')
+    .split(' ')
+    .map((pair) => pair.replace(/(?<=.):.*|^:/, ''));
+  const interfaces = addresses.map(
+    (address, index) => `${index + 2}: eth${index}    inet ${address}/16 scope global eth${index}\n`,
+  );
+  const lines = linesOf({
+    kernel: KERNEL,
+    architecture: 'x86_64',
+    user: '0',
+    distribution: 'debian 13',
+    programs: `${installed === undefined ? '' : 'dockerd '}apt-get perl`,
+    clock: String(Math.round(Date.now() / 1000) + clockAheadSeconds),
+    ...freeSpace('disk', stdin),
+    ...freeSpace('dataRoot', stdin),
+    sshPort: '22',
+    'cgroups.2': 'cpu memory pids',
+    nameServer: '10.0.0.1',
+    ...(membership && { isMember: 'yes' }),
+    ...(membership?.member.isManager && { managesSwarm: 'yes' }),
+    ...Object.fromEntries(features.map((feature) => [`feature.${feature}`, 'available'])),
+  });
+  return lines + interfaces.join('');
+}
+
+/** Returns true if the command runs provider/resources/preflight/reach.pl. */
+export function isReach(command: string): boolean {
+  return command.startsWith('exec env LC_ALL=C perl -e ');
+}
+
+/** Returns the output of reach.pl for a line on its standard input; see provider/resources/preflight/reach.ts. */
+export function reachAnswer(
+  { reachesNot, pathMtu, sendsFrom }: SimulatedMachine,
+  asked: string[],
+  line: string,
+): string {
+  const [word, address = '', ...ports] = line.split(' ');
+  if (word === 'listen') return `bound ${ports.slice(1).join(' ')}\n`;
+  if (word === 'route') return `from ${[address, ...ports].map(() => sendsFrom ?? '-').join(' ')}\n`;
+  if (word === 'ask') asked.push(...ports.map((port) => `${address} ${port}`));
+  if (word !== 'go') return '';
+  const silent = asked
+    .splice(0)
+    .filter((question) => reachesNot.has(question) || Number(question.split('/')[2]) > pathMtu);
+  return `${silent.map((question) => `silent ${question} no answer\n`).join('')}done\n`;
+}
+
+/** Returns the output of provider/resources/engine/facts.sh. */
+function facts({ installed, isHeld, daemonFile, isOnline }: SimulatedMachine, stdin: string): string {
+  const there = installed === undefined ? [] : ['docker.io', 'docker-cli'];
+  return linesOf({
+    distribution: 'debian 13',
+    codename: 'trixie',
+    manager: 'apt',
+    'package.dpkg': 'installed install amd64 1.22.21',
+    dockerd: installed === undefined ? '' : '/usr/sbin/dockerd',
+    running: isOnline ? 'yes' : '',
+    restartDue: '',
+    ...freeSpace('disk', stdin),
+    ...Object.fromEntries(
+      there.map((name) => [`package.${name}`, `installed ${isHeld ? 'hold' : 'install'} amd64 ${installed ?? ''}`]),
+    ),
+    daemonFile: Buffer.from(daemonFile ?? '').toString('base64'),
+  });
+}
+
+/** Answers in the unit of the script: test/matrix/machines/aws-released.test.ts runs those of the release 1764206. */
+function freeSpace(place: string, script: string): Record<string, string> {
+  const former = `${place}FreeMegabytes`;
+  return script.includes(former) ? { [former]: '20000' } : { [`${place}FreeKilobytes`]: '20480000' };
+}
+
+function linesOf(values: Record<string, string>): string {
+  return Object.entries(values)
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join('');
+}

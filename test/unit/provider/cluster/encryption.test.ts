@@ -1,0 +1,252 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ApiNetwork } from '../../../../core/docker/types';
+import { isUnencrypted, plainTextWarning } from '../../../../core/swarm/encryption';
+import { mtuOf } from '../../../../core/swarm/mtu';
+import { fingerprintService } from '../../../../core/swarm/services/fingerprint';
+import { importSource } from '../../../../environment/import-source';
+import { type Existing, IncompleteError } from '../../../../provider/protocol/resource';
+import { Encryption } from '../../../../provider/resources/cluster/encryption';
+import { type ClusterInputs, type ClusterOutputs } from '../../../../provider/resources/cluster/properties';
+import { ClusterResource } from '../../../../provider/resources/cluster/resource';
+import { StoredStacks } from '../../../../provider/resources/stack/state/stored-stacks';
+import { Importer } from '../../../../provider/run/importer';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { Refusal } from '../../../support/simulation/docker/refusal';
+import { refusalOf, Scene, WEB } from '../../../support/simulation/scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+const APP = `
+  services:
+    web: {image: web:1, ports: ["80:80"], networks: {default: {aliases: [www]}, shared: {}}, deploy: {replicas: 2}}
+    db: {image: db:1, networks: [secure], volumes: ["data:/data"]}
+    migrate: {image: migrate:1, deploy: {mode: replicated-job}}
+  networks: {shared: {name: shared}, secure: {driver_opts: {encrypted: ''}}}
+  volumes: {data: {}}`;
+const AGENT = `
+  services: {agent: {image: agent:1, networks: [shared], deploy: {mode: global}}}
+  networks: {shared: {external: true}}`;
+
+/** An environment with the stacks `app` and `watch`, on a swarm that is new if it is given none. */
+class Trial {
+  private state?: Existing<ClusterInputs, ClusterOutputs>;
+
+  constructor(readonly scene: Scene) {}
+
+  static async running(): Promise<Trial> {
+    const trial = new Trial(await Scene.start());
+    await trial.up();
+    await trial.scene.deploy(APP);
+    await trial.scene.deploy(AGENT, { name: 'watch' });
+    return trial;
+  }
+
+  async up(more: Partial<ClusterInputs> = {}): Promise<void> {
+    const inputs = this.inputs(more);
+    if (!this.state) this.state = { ...(await this.cluster.create(inputs, this.scene.context)), inputs };
+    else {
+      const { id } = this.state;
+      try {
+        this.state = { id, inputs, outputs: await this.cluster.update(this.state, inputs, this.scene.context) };
+      } catch (error) {
+        if (error instanceof IncompleteError) this.state = { id, inputs, outputs: error.outputs as ClusterOutputs };
+        throw error;
+      }
+    }
+  }
+
+  async refresh(): Promise<void> {
+    const found = await this.cluster.read(this.stored, this.scene.context);
+    if (!found) throw new Error('the swarm is gone');
+    this.state = { ...this.stored, outputs: found.outputs };
+  }
+
+  preview(more: Partial<ClusterInputs> = {}): { changes: string[]; lines: string[] } {
+    const news = { ...this.inputs(more), owner: this.stored.outputs.owner };
+    const { changes } = this.cluster.diff(this.stored, news, this.scene.context);
+    return { changes: Object.keys(changes), lines: this.cluster.describe(news, this.stored) };
+  }
+
+  get networks(): ApiNetwork[] {
+    const { networks, ingress } = this.scene.simulation.swarm.objects;
+    return [...networks.values(), ingress ?? []].flat();
+  }
+
+  get encrypted(): string[] {
+    return this.networks.flatMap((network) => (isUnencrypted(network) ? [] : network.Name)).sort();
+  }
+
+  /** The services as a refresh of their stacks compares them. */
+  get services(): object[] {
+    const names = Object.fromEntries(this.networks.map(({ Id, Name }) => [Id, Name]));
+    return this.scene.services.map(({ ID, Spec }) => ({ ID, ...fingerprintService(Spec, names) }));
+  }
+
+  private get stored(): Existing<ClusterInputs, ClusterOutputs> {
+    if (!this.state) throw new Error('there was no `up` yet');
+    return this.state;
+  }
+
+  private inputs(more: Partial<ClusterInputs>): ClusterInputs {
+    return { name: 'test', managers: this.scene.swarm.managers, ...more };
+  }
+
+  private get cluster(): ClusterResource {
+    const { run, simulation } = this.scene;
+    const stack = (name: string) => ({
+      urn: '',
+      type: 'swarm:index:Stack',
+      inputs: { name, clusterId: simulation.swarm.id },
+    });
+    const stored = new StoredStacks(() => Promise.resolve(['app', 'watch'].map(stack)));
+    return new ClusterResource(run, new Importer(() => Promise.resolve(importSource)), new Encryption(run, stored));
+  }
+}
+
+const ON = { encryptNetworks: true };
+const ALL = ['app_default', 'app_secure', 'ingress', 'shared'];
+const UNCHANGED = { changes: [], lines: [] };
+
+describe('encryptNetworks', () => {
+  it('encrypts the ingress network of a new swarm, which keeps its MTU, and the networks of its stacks', async () => {
+    const trial = new Trial(new Scene());
+    for (const machine of trial.scene.simulation.addMachines(3)) machine.prepare();
+    await trial.up({ ...ON, pathMtu: 1400 });
+    await trial.scene.deploy(APP);
+    expect(trial.encrypted).toEqual(ALL);
+    expect(trial.networks.map(mtuOf)).toEqual([1400, 1400, 1400, 1400]);
+    expect(trial.scene.warnings).toEqual([]);
+  });
+
+  it('waits until the first manager of a new swarm is Ready', async () => {
+    const trial = new Trial(new Scene());
+    for (const machine of trial.scene.simulation.addMachines(3)) machine.prepare();
+    await trial.up(ON);
+    expect(trial.encrypted).toEqual(['ingress']);
+  });
+
+  it('changes nothing if it is false in a swarm that never had it', async () => {
+    const trial = await Trial.running();
+    expect([trial.preview(), trial.preview({ encryptNetworks: false })]).toEqual([UNCHANGED, UNCHANGED]);
+  });
+
+  it('is turned on and off in a running swarm, whose services and own encrypted networks stay as they were', async () => {
+    const trial = await Trial.running();
+    const { services } = trial;
+    const deployed = await trial.scene.deploy(APP);
+    expect(trial.preview(ON).lines).toEqual([expect.stringMatching(/^encryptNetworks: false => true; .* stop until/)]);
+    await trial.up(ON);
+    expect([trial.encrypted, trial.services, trial.preview(ON)]).toEqual([ALL, services, UNCHANGED]);
+    expect(await trial.scene.deploy(APP)).toEqual(deployed);
+    expect(trial.preview().changes).toEqual(['encryptNetworks']);
+    await trial.up();
+    expect([trial.encrypted, trial.services, trial.preview()]).toEqual([['app_secure'], services, UNCHANGED]);
+  });
+
+  it('is refused before any change while a foreign service holds a network, or a node is down', async () => {
+    const trial = await Trial.running();
+    await trial.scene.deploy(WEB.replace('80:80', '81:80'), { name: 'other' });
+    trial.scene.simulation.machine('n5').setPower('off');
+    // The simulation notices the loss with the next request.
+    await trial.refresh();
+    await sleep(60_000);
+    const before = trial.scene.everything;
+    const message = await refusalOf(trial.up(ON));
+    expect(message).toContain('the service other_web uses the network ingress, and is in no stack of this environment');
+    expect(message).toContain('docker service update --publish-rm <target port> other_web');
+    expect(message).toContain('the node n5 is down');
+    expect(trial.scene.everything).toEqual(before);
+    await trial.refresh();
+    expect(trial.preview()).toEqual(UNCHANGED);
+  });
+
+  it('leaves the networks of other stacks alone, and warns of one that a stack of its own uses', async () => {
+    const trial = new Trial(await Scene.start());
+    await trial.up();
+    await trial.scene.deploy(
+      '{services: {db: {image: db:1, networks: [shared]}}, networks: {shared: {name: shared}}}',
+      { name: 'other' },
+    );
+    await trial.scene.deploy(AGENT, { name: 'watch' });
+    await trial.up(ON);
+    await trial.scene.deploy(AGENT, { name: 'watch' });
+    const warning = expect.stringContaining('the external network shared is not encrypted') as string;
+    expect([trial.encrypted, trial.scene.warnings]).toEqual([['ingress'], [warning, warning]]);
+    await trial.refresh();
+    expect(trial.preview(ON)).toEqual(UNCHANGED);
+  });
+
+  it('resumes the services if a network can’t be removed, and the next run goes on', async () => {
+    const trial = await Trial.running();
+    const { services } = trial;
+    trial.scene.simulation.faults.add({ request: /^DELETE \/networks/, refusal: new Refusal(400, 'not now') });
+    await expect(trial.up(ON)).rejects.toThrow('not now');
+    expect(trial.services).toEqual(services);
+    expect(trial.preview(ON).changes).toEqual(['networksToReplace']);
+    await trial.up(ON);
+    expect([trial.encrypted, trial.services]).toEqual([ALL, services]);
+  });
+
+  it.each([
+    ['goes on', ON, ALL],
+    ['goes back', {}, ['app_secure']],
+  ])(
+    'loses no service or network if a run ends without the networks, and the next one %s',
+    async (_, next, encrypted) => {
+      const trial = await Trial.running();
+      const { services } = trial;
+      trial.scene.simulation.faults.add({ request: 'POST /networks/create', refusal: new Refusal(400, 'not now') });
+      await expect(trial.up(ON)).rejects.toThrow('not now');
+      expect(trial.networks.map(({ Name }) => Name)).toEqual(['app_secure']);
+      await trial.up(next);
+      expect([trial.encrypted, trial.services, trial.preview(next)]).toEqual([encrypted, services, UNCHANGED]);
+    },
+  );
+
+  it('finds a network that is not encrypted, and replaces only that', async () => {
+    const trial = await Trial.running();
+    await trial.up(ON);
+    const others = trial.networks.filter(({ Name }) => Name !== 'shared');
+    for (const network of trial.networks) if (network.Name === 'shared') network.Options = {};
+    await trial.refresh();
+    expect(trial.preview(ON).lines).toEqual([
+      expect.stringMatching(/^networks to encrypt: shared; their services pause/),
+    ]);
+    await trial.up(ON);
+    expect([trial.encrypted, trial.preview(ON)]).toEqual([ALL, UNCHANGED]);
+    expect(trial.networks).toEqual(expect.arrayContaining(others));
+  });
+
+  it('stops no service in a takeover', async () => {
+    const trial = new Trial(await Scene.start());
+    await trial.scene.deploy(WEB);
+    const before = trial.scene.everything;
+    expect(await refusalOf(trial.up(ON))).toMatch(/would stop app_web\n.*take the swarm over without that line/);
+    expect(trial.scene.everything).toEqual(before);
+  });
+
+  it('stays on in a swarm that is taken over without the key', async () => {
+    const first = await Trial.running();
+    await first.up(ON);
+    const second = new Trial(first.scene);
+    await second.up();
+    expect([second.encrypted, second.preview()]).toEqual([ALL, UNCHANGED]);
+  });
+});
+
+describe('the warning of plain text', () => {
+  const warningFor = (...addresses: string[]) =>
+    plainTextWarning(addresses.map((address, index) => ({ name: `n${index + 1}`, address })));
+
+  it('gives the line to write if a node has a public address', () => {
+    expect(warningFor('10.0.0.1', '203.0.113.2')).toMatch(/^n2 has a public address[^]*`encryptNetworks: true`/);
+    expect(warningFor('2001:db8::1', '2001:db8::2')).toMatch(/^2 nodes have public addresses/);
+  });
+
+  it('is not for private addresses, nor for a single node', () => {
+    expect(warningFor('192.168.1.2', '100.64.0.1', 'fd00::1')).toBeUndefined();
+    expect(warningFor('203.0.113.2')).toBeUndefined();
+  });
+});
