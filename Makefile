@@ -152,7 +152,7 @@ test-rest: ## run the other tests that CI runs for each change
 test-all: ## run all end-to-end test files, as before a release, or some: ONLY='quorum storage'; continues an interrupted run
 	@exec tools/test-all $(ONLY)
 
-lint: ## check style and types
+lint: ## check style, types and unused exports
 	@exec tools/test lint
 
 reliability: ## inject faults into a running swarm, and write the results to docs/measurements.md

@@ -9,6 +9,7 @@ lint() {
   local row
   {
     check prettier "$BIN"/prettier --check --cache --log-level warn .
+    check knip "$BIN"/knip --config tools/knip.jsonc --no-progress
     lint_go
   } >"$results/lint.log" 2>&1 &
   row=$!

@@ -1,12 +1,12 @@
 /** Writes comments and issues on GitHub and GitLab, with the access that their CI provides. */
 import { page } from '../../core/command-line';
 
-export interface Comment {
+interface Comment {
   id: number;
   body: string;
 }
 
-export interface Issue {
+interface Issue {
   number: number;
   title: string;
 }

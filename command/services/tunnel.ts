@@ -39,7 +39,7 @@ export function addTunnel(program: Command): void {
     });
 }
 
-export function parseServicePort(text: string): TunnelEnd {
+function parseServicePort(text: string): TunnelEnd {
   const [, service, port] = /^([^:]+):([^:]+)$/.exec(text) ?? [];
   if (service && port) return { service, port: parsePort(port, 1) };
   throw new UsageError(withFix(`'${text}' is not a service and a port`, 'name both, as in shop_db:5432'));

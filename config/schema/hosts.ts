@@ -16,7 +16,7 @@ import { textLike, about, text } from './values';
 
 export const device = textLike(deviceRule);
 
-export const dockerDisk = z
+const dockerDisk = z
   .strictObject({
     device: device.optional().meta({
       description: 'Disk of every node that sets no `dockerDisk` of its own, such as /dev/sdb. Default: none.',
@@ -31,16 +31,16 @@ export const dockerDisk = z
       'LVM volume; when the disk grows, the volume grows too. Removing this setting leaves the disk in use.',
   });
 
-export const entries = z.boolean().meta({
+const entries = z.boolean().meta({
   description: `${host.inputs.entries.description} A node that joins or leaves then changes this file on all hosts. Default: false.`,
 });
 
 const { error } = parameterValue;
 const value = z.union([z.int(), textLike(parameterValue)], { error });
 
-export const sysctl = z.record(textLike(kernelParameter), value).meta(about(host.inputs.sysctl));
+const sysctl = z.record(textLike(kernelParameter), value).meta(about(host.inputs.sysctl));
 
-export const kernelModules = z.array(textLike(kernelModule)).meta(about(host.inputs.kernelModules));
+const kernelModules = z.array(textLike(kernelModule)).meta(about(host.inputs.kernelModules));
 
 const { prefixLength, gateway, nameservers, interface: networkInterface } = addressSettings;
 
@@ -60,7 +60,7 @@ export const network = z.strictObject({
     .meta(about(networkInterface)),
 });
 
-export const openSwarmPorts = z.boolean().meta({
+const openSwarmPorts = z.boolean().meta({
   description:
     'Opens the ports of the swarm to the other nodes in ufw or firewalld, on machines where one of them is active. Other ' +
     'rules stay as they are. Removing the setting leaves the ports open. Default: false; preflight then prints the ' +
@@ -73,7 +73,7 @@ export const packages = z.array(textLike(packageName)).meta({
     'installed. Default: none.',
 });
 
-export const sshKeys = z
+const sshKeys = z
   .array(textLike(userName))
   .refine((users) => new Set(users).size === users.length, { error: 'must not have a user twice' })
   .meta({

@@ -54,7 +54,7 @@ const privileges = (shared: Before = '') => ({
     }),
 });
 
-export const hostKey = input(
+const hostKey = input(
   z.string().regex(/^(ssh|ecdsa-sha2|sk-(ssh|ecdsa-sha2))-\S+ [A-Za-z0-9+/]+={0,2}( .*)?$/, {
     error: 'must be a public host key, "<type> <base64>" as ssh-keyscan prints it, without the address in front',
   }),
@@ -66,7 +66,7 @@ export const hostKey = input(
       '`ssh.knownHostsFile`, otherwise the key that the machine shows on first contact.',
   });
 
-export const jumpHost = z.strictObject({
+const jumpHost = z.strictObject({
   host: input(host).meta({ description: 'Name or address of the jump host.' }),
   hostKey,
   ...login(SHARED),

@@ -20,7 +20,7 @@ import { NO_SECRETS } from './images';
 import { basesOfImage, repositoryOf } from './stack-images';
 
 /** An image from `images` of the environment file, or one planned for a service with `build`. */
-export type DeclaredImage = EnvironmentFile['images'][string] & {
+type DeclaredImage = EnvironmentFile['images'][string] & {
   tag?: string;
   target?: string;
   network?: string;

@@ -1,5 +1,5 @@
 /** A duration in docker's format, such as `1m30s`; see units.ts. */
-export type Duration = string;
+type Duration = string;
 
 /** A compose file as swarm runs it: short syntax expanded, values typed, lists sorted where order doesn't matter. */
 export interface StackModel {

@@ -18,7 +18,7 @@ import {
   type SwarmSpec,
 } from './types';
 
-export { type LogOptions, type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
+export { type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
 export { ApiError, isLocked, isNotFound, type CallOptions, type ClientOptions } from './engine-client';
 
 /** Address and port that managers listen on. Source: docker swarm init. */

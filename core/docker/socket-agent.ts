@@ -28,7 +28,7 @@ function ignore(): void {
 }
 
 /** Connects to a Unix socket of a machine. Closes with the SSH connection, which has its own keepalives. */
-export class SocketAgent extends Agent {
+class SocketAgent extends Agent {
   /** @param isKept true to reuse connections for later calls */
   constructor(
     private readonly opener: SocketOpener,

@@ -9,7 +9,7 @@ export type * from './machine-types';
 export const NANOSECONDS_PER_SECOND = 1e9;
 
 /** Sent with an update, so that it doesn't overwrite a concurrent change. */
-export interface ObjectVersion {
+interface ObjectVersion {
   Index: number;
 }
 
@@ -175,7 +175,7 @@ export interface ApiService {
 }
 
 /** Number of a job's run. Every update starts a new one. */
-export interface JobIteration {
+interface JobIteration {
   /** Absent in the first run. */
   Index?: number;
 }

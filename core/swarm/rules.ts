@@ -24,7 +24,7 @@ export function checkNodes(nodes: readonly DeclaredNode[], path = 'nodes'): Prob
 }
 
 /** Returns every problem of a single node. */
-export function checkNode(node: DeclaredNode, path: string): Problem[] {
+function checkNode(node: DeclaredNode, path: string): Problem[] {
   return [
     ...checkNodeName(node.name, `${path}.name`),
     ...(node.address === undefined ? [] : checkAddress(node.address, `${path}.address`)),

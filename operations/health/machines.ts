@@ -51,7 +51,7 @@ async function withEngineProblem(node: NodeHealth, machine: NodeEndpoint, access
 }
 
 /** Judges clocks as preflight does. */
-export function withUsageProblems(nodes: readonly NodeHealth[]): NodeHealth[] {
+function withUsageProblems(nodes: readonly NodeHealth[]): NodeHealth[] {
   const usages = new Map(nodes.flatMap(({ name, usage }): [string, Usage][] => (usage ? [[name, usage]] : [])));
   const wrongClocks = clockFindings(usages).filter(({ severity }) => severity === 'error');
   return nodes.map((node) => {

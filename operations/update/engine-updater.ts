@@ -257,7 +257,7 @@ export interface EngineChange {
   change: () => Promise<void>;
 }
 
-export function foreignMemberError(machine: string): StepError {
+function foreignMemberError(machine: string): StepError {
   return new StepError({
     machine,
     step: 'changing its engine',
@@ -270,7 +270,7 @@ export function foreignMemberError(machine: string): StepError {
  * Returns the error for a node that is no longer in the swarm after its restart. The next nodes would be lost in the
  * same way.
  */
-export function lostMemberError(machine: string): StepError {
+function lostMemberError(machine: string): StepError {
   return new StepError({
     machine,
     step: 'changing its engine',
@@ -285,7 +285,7 @@ export function lostMemberError(machine: string): StepError {
  * Promotes managers that somebody has demoted, if quorum requires them before this engine can stop. Their own Node
  * resources are updated only after the engines of all managers, so without this the run could never succeed.
  */
-export async function restoreManagers(
+async function restoreManagers(
   access: Access,
   { machine, managers, limits }: Pick<EngineChange, 'machine' | 'managers' | 'limits'>,
   nodeId: string,

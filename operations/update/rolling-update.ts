@@ -17,7 +17,7 @@ import { Failures } from '../failures';
 type Context = Pick<StepContext, 'signal' | 'status'>;
 
 /** The result of preparing a node. */
-export interface Prepared {
+interface Prepared {
   rank: UpdateRank;
   /** Undefined if it is unknown. */
   nodeId?: string;

@@ -13,7 +13,7 @@ import { keptFolders, sizesOf } from './files';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 /** A volume on one node. */
-export interface VolumeCopy {
+interface VolumeCopy {
   volume: string;
   node: string;
   /** Null if it is unknown, or the volume isn't local. */
@@ -29,7 +29,7 @@ export interface VolumeCopy {
 }
 
 /** The files of a volume that a restore or move has replaced. */
-export interface KeptCopy extends Pick<VolumeCopy, 'volume' | 'node' | 'bytes'> {
+interface KeptCopy extends Pick<VolumeCopy, 'volume' | 'node' | 'bytes'> {
   path: string;
 }
 

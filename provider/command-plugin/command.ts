@@ -17,7 +17,7 @@ import {
 } from '../protocol/resource';
 
 /** Output that is shown while the command runs. */
-export type Logging = 'stdout' | 'stderr' | 'stdoutAndStderr' | 'none';
+type Logging = 'stdout' | 'stderr' | 'stdoutAndStderr' | 'none';
 
 /** Inputs of both kinds of commands. */
 export interface CommandInputs {

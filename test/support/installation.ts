@@ -18,9 +18,9 @@ const QUICKLY = ['--prefer-offline', '--no-audit', '--no-fund', '--no-update-not
 /**
  * Packages that only `make test` needs. For a git URL, npm would install them before `prepare`, which takes a minute.
  */
-const FOR_TESTS = /jest|swc|playwright|oxlint|prettier|fast-check|@pulumi\/aws/;
+const FOR_TESTS = /jest|swc|playwright|oxlint|knip|xterm|prettier|fast-check|@pulumi\/aws/;
 
-export interface PackedFile {
+interface PackedFile {
   path: string;
   size: number;
 }

@@ -139,7 +139,7 @@ export class Plugin {
 }
 
 /** Returns a URN for a resource of this type. */
-export function urn(token: string, name = 'test'): string {
+function urn(token: string, name = 'test'): string {
   return `urn:pulumi:test::test::${token}::${name}`;
 }
 

@@ -153,7 +153,7 @@ export class VirtualBoxComputer {
   }
 }
 
-export const GROUP = {
+const GROUP = {
   VM_GROUP: 'swarm',
   VM_SUBNET: '192.168.56',
   VM_IMAGE_FILE: '/mnt/image.qcow2',

@@ -86,12 +86,12 @@ export interface DeployFigures {
 }
 
 /** Durations of whole commands. */
-export interface StackSeconds {
+interface StackSeconds {
   deploy: number;
   remove: number;
 }
 
-export const previewed = ['none', 'new', 'same', 'changed'] as const;
+const previewed = ['none', 'new', 'same', 'changed'] as const;
 /** Previews of a large stack: without it, new, unchanged, and with another image for each service. */
 export type Previewed = (typeof previewed)[number];
 

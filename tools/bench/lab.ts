@@ -14,7 +14,7 @@ export const environmentName = 'e2e-bench';
 
 export const devConfig = devInLab(labSettings.LAB, SUBNET);
 /** Local addresses at which the nodes' published ports answer. */
-export const endpoints: readonly string[] = devConfig.nodes.map(({ address }) => address.replace(/^\d+/, '127'));
+const endpoints: readonly string[] = devConfig.nodes.map(({ address }) => address.replace(/^\d+/, '127'));
 
 /** Writes an environment file. Pulumi's encryption salt stays, as it is needed to decrypt the state. */
 export function writeEnvironmentFile(folder: string, name: string, config: object): void {

@@ -20,7 +20,7 @@ export interface Outputs {
 /** Results of requests by URL: `ok`, or a short reason for the failure. */
 export type Answers = ReadonlyMap<string, string>;
 
-export interface Timeouts {
+interface Timeouts {
   /** Time for an answer, in ms. */
   answer: number;
   /** Time in which connections may fail, in ms: after a power cut, nodes answer before their tasks run. */

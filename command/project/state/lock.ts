@@ -14,7 +14,7 @@ export interface Lock {
 }
 
 /** @param error of Pulumi, with a line `… created by ann@laptop (pid 17781) at 2026-12-30T13:21:43Z` for each lock */
-export function locksIn(error: string): Lock[] {
+function locksIn(error: string): Lock[] {
   const lines = [...error.matchAll(/created by (.*)@(.*) \(pid (\d+)\)(?: at (\S+))?/g)];
   return lines.map(([, username, hostname = '', pid, timestamp]) => ({
     username,

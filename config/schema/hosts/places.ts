@@ -8,6 +8,3 @@ export const folderInside = textLike(rules.folderInside);
 export const network = textLike(rules.network);
 export const membersOrNetwork = textLike(rules.membersOrNetwork);
 export const option = textLike(rules.nfsOption);
-
-/** An address, or a network in CIDR form. */
-export const isNetwork = rules.network.isGood;

@@ -3,7 +3,7 @@ import { ownValue } from '../../records';
 import { suggest } from '../../text/suggest';
 
 /** A problem in a text with variables. Completes a sentence that starts with the path of the value. */
-export type InterpolationError = string;
+type InterpolationError = string;
 
 /** A text after its variables were replaced. `text` is incomplete if there are errors. */
 export interface Interpolated {

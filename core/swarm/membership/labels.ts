@@ -64,7 +64,7 @@ export function checkLabels(labels: Record<string, string>, path: string): Probl
  * Docker accepts any key, but placement constraints only support these characters (swarmkit manager/constraint), so
  * other node labels could never be used. Engine labels follow the same rule.
  */
-export function checkLabelKey(key: string, path: string): Problem[] {
+function checkLabelKey(key: string, path: string): Problem[] {
   const shown = JSON.stringify(key);
   const typed = SCOPE_PREFIX.exec(key);
   if (typed) {
@@ -88,7 +88,7 @@ export function checkLabelKey(key: string, path: string): Problem[] {
 const SCOPE_PREFIX = /^(node|engine)\.labels\./;
 
 /** Checks that a label value is one line of text. */
-export function checkLabelValue(value: string, path: string): Problem[] {
+function checkLabelValue(value: string, path: string): Problem[] {
   // oxlint-disable-next-line no-control-regex -- it searches for control characters
   const bad = /[\u0000-\u001f\u007f]/.test(value);
   return bad ? [{ path, message: 'a label value must be one line of text without control characters' }] : [];

@@ -44,7 +44,7 @@ export interface ReachabilitySettings extends PreflightSettings {
  * Number of machines besides the managers that a machine is tested with. All pairs of 1,000 machines would be three million
  * connections, and a firewall that blocks a machine or a subnet shows in a sample as well.
  */
-export const PARTNERS = 16;
+const PARTNERS = 16;
 
 /** Returns at most {@link PARTNERS} values, evenly spread: neighbours in the list tend to share a rack. */
 export function sampleOf<T>(values: readonly T[], offset = 0): T[] {

@@ -21,7 +21,7 @@ export interface MountOutline {
   hasDevice: boolean;
 }
 
-export interface ServiceOutline {
+interface ServiceOutline {
   /**
    * The image without its tag. Absent if it is unknown, or if it is built for the stack, as its name may then change
    * with the stack's.

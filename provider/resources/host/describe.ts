@@ -66,7 +66,7 @@ function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[N
 }
 
 /** Returns the settings of a host by path, each as a text that changes whenever the setting does. */
-export function settingsOf({ nfs, firewall, ...parts }: HostParts): SettingsByPath {
+function settingsOf({ nfs, firewall, ...parts }: HostParts): SettingsByPath {
   const { hostname, packages = [], kernelModules = [], sysctl = {}, registryAuthorities = {}, ...others } = parts;
   const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = others;
   return {

@@ -14,7 +14,7 @@ export interface FirewallRules extends FirewallSettings {
  * client address of the other IP version are removed.
  */
 export const SSH_PORT = '{ssh_port}';
-export const SSH_CLIENT = { 4: '{ssh_client_4}', 6: '{ssh_client_6}' } as const;
+const SSH_CLIENT = { 4: '{ssh_client_4}', 6: '{ssh_client_6}' } as const;
 
 export type Family = 4 | 6;
 

@@ -34,7 +34,7 @@ export interface StepTarget extends SwarmTarget, MachineEndpoint {
 }
 
 /** Describes a step for the status line. */
-export function describeStep(step: MembershipStep): string {
+function describeStep(step: MembershipStep): string {
   switch (step.kind) {
     case 'join':
       return `joining as ${step.role}`;

@@ -208,7 +208,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
 }
 
 /** Thrown if a machine can't join the swarm. */
-export class PreflightRefusal extends Error {
+class PreflightRefusal extends Error {
   constructor(findings: readonly Finding[]) {
     super(`preflight found ${countOf(findings, 'error')}; no machine was changed\n\n${findingsTable(findings)}`);
     this.name = 'PreflightRefusal';

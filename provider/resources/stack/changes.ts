@@ -133,7 +133,7 @@ function inComposeFile(seen: Readonly<Record<string, Fingerprint>>, { name: stac
 }
 
 /** Returns lines for configs and secrets whose content changes. */
-export function contentLines(
+function contentLines(
   section: 'configs' | 'secrets',
   old: Pick<StackInputs, 'configs' | 'secrets'>,
   news: Pick<PreviewInputs<StackInputs>, 'configs' | 'secrets'>,
@@ -148,10 +148,7 @@ export function contentLines(
     .map((key) => contentLine(section, key, after[key] !== UNKNOWN, telling));
 }
 
-export function loginLines(
-  before: StackInputs['registries'],
-  after: PreviewInputs<StackInputs>['registries'],
-): string[] {
+function loginLines(before: StackInputs['registries'], after: PreviewInputs<StackInputs>['registries']): string[] {
   if (after === UNKNOWN) return [];
   const descriptions = { add: 'login added', delete: 'login removed', update: 'login changes' };
   const changes = diffTrees(before ?? {}, after ?? {}, (keys) => keys.length === 1);

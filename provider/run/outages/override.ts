@@ -6,7 +6,7 @@ import { harmsText, type Harm } from '../../../core/swarm/takeover/harm';
 import { type OperationContext } from '../../protocol/resource';
 
 /** Set to the name of the environment, so that it can't apply to another one by accident. */
-export const OVERRIDE = 'SWARM_ALLOW_QUORUM_LOSS';
+const OVERRIDE = 'SWARM_ALLOW_QUORUM_LOSS';
 
 /** Set to the name of the environment to let nodes leave with the only copy of a volume. */
 export const VOLUME_OVERRIDE = 'SWARM_ALLOW_VOLUME_LOSS';

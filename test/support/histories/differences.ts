@@ -14,7 +14,7 @@ export interface View extends Observation {
 export const nameOf = ({ Description }: ApiNode): string => Description.Hostname;
 export const isReady = ({ Status }: ApiNode): boolean => Status.State === 'ready';
 export const takesTasks = (node: ApiNode): boolean => isReady(node) && node.Spec.Availability === 'active';
-export const isProxy = ({ Spec }: ApiNode): boolean => Spec.Labels?.['pulumi-swarm.https'] === 'proxy';
+const isProxy = ({ Spec }: ApiNode): boolean => Spec.Labels?.['pulumi-swarm.https'] === 'proxy';
 export const nodesOf = ({ swarm }: Observation): ApiNode[] => swarm?.nodes ?? [];
 
 export function describeAnswer({ role, client, node, port }: Answer): string {

@@ -3,7 +3,7 @@ import { type ApiNode, type ApiService, type ApiTask, type TaskSpec } from '../.
 import { type Client, type Role } from './files';
 
 /** What a process says of itself. */
-export interface Identity {
+interface Identity {
   role: Role;
   /** The version of its image: a source such as `good-3`, or a push such as `push-2`. */
   code: string;

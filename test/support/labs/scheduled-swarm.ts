@@ -7,7 +7,7 @@ import { type Outcome } from '../pulumi/outcome';
 import { lasting } from '../reliability';
 
 export const NODES = [1, 2, 3];
-export const LEAP_DAY = '0 12 29 2 *';
+const LEAP_DAY = '0 12 29 2 *';
 
 export class ScheduledSwarm {
   readonly machines: LabMachines;

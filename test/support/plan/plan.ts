@@ -16,7 +16,7 @@ const ROOT = path.resolve(__dirname, '../../..');
 /** Timeout for a run, which takes about a second on an idle computer. */
 const RUN_SECONDS = 60;
 
-export interface PlannedResource {
+interface PlannedResource {
   resource: string;
   parent?: string;
   inputs?: unknown;

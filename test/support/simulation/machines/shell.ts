@@ -6,12 +6,6 @@ import { isHostLook, lookAtHost, setUpHost } from './host';
 import { IMAGE_SCRIPTS } from '../docker/images';
 import { DOCKER, KERNEL, type SimulatedMachine } from './machine';
 
-export interface ShellResult {
-  code: number;
-  stdout: string;
-  stderr: string;
-}
-
 export interface Script {
   /** Name for faults, such as `facts` in `exec facts`. */
   name: string;
