@@ -51,7 +51,7 @@ export async function showFailure(target: Target, screen: Screen, outcome: Outco
     }
     process.off('SIGINT', abort).off('SIGTERM', abort);
   }
-  screen.printFailure(now);
+  screen.printFailure(screen.isVerbose ? [] : now);
 }
 
 /** Returns what runs now; undefined if the screen doesn't show that. */

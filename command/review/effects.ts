@@ -148,7 +148,7 @@ function managerLines(before: Resources, after: Resources): string[] {
   const [old, next] = [count(before), count(after)];
   if (old === next) return [];
   return [
-    md`**Managers**: ${old} → ${next}. The swarm survives the loss of ${tolerates(next)} (before: ${tolerates(old)}).`,
+    md`**Managers**: ${old} → ${next}. Failed managers that the swarm tolerates: ${tolerates(old)} → ${tolerates(next)}.`,
   ];
 }
 

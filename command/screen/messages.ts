@@ -49,7 +49,7 @@ const FIRST_CONTACT = /recorded its host key on first contact: (.*); (to verify 
 
 /** Returns the lines under a change. The advice for host keys comes once, before their fingerprints. */
 export function noteLines(notes: readonly Message[]): string[] {
-  const advice = notes.flatMap(({ text }) => FIRST_CONTACT.exec(text)?.[2]?.replace(' it', ' a key') ?? []);
+  const advice = notes.flatMap(({ text }) => FIRST_CONTACT.exec(text)?.[2]?.replace('to verify it', 'trusted on first contact; to verify a key') ?? []);
   const short = notes.map((note) => ({ ...note, text: note.text.replace(FIRST_CONTACT, '$1') }));
   return [...advice.slice(0, 1), ...joinMessages(short)];
 }

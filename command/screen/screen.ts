@@ -19,6 +19,9 @@ const WARNED_AT_ONCE: readonly Subject['kind'][] = [...ANNOUNCED, 'record', 'che
 /** Changes of these kinds touch no machine. */
 const HARMLESS: readonly Subject['kind'][] = ['record', 'check', 'host key'];
 
+/** A run without changes is one line in a log too, unless it takes longer than this. */
+const SILENT_START_MS = 90_000;
+
 export interface ScreenOptions {
   environment: string;
   /** What the command does, for its first line: `deploying`. Undefined for a preview. */
@@ -106,7 +109,7 @@ export class Screen {
     else if (event.type === 'begin') this.onBegin(event.step);
     else if (event.type === 'message') this.tell(event.message);
     else if (event.type === 'status') {
-      if (!this.board.setStatus(event.urn, event.text)) this.status = event.text || 'working';
+      if (!this.board.setStatus(event.urn, event.text)) this.status = event.text || 'finding further changes';
     } else if (event.type === 'progress') {
       this.board.setProgress(event.urn, event.progress, Date.now());
       if (event.progress.state !== 'running') this.printFinishedAfter(event.urn);
@@ -157,11 +160,11 @@ export class Screen {
   private onBegin(step: Step): void {
     if (step.op === 'refresh') this.status = 'reading the machines and the swarm';
     if (!actionOf(step)) return;
-    this.status = 'working';
     this.changed.set(step.urn, subjectOf(step.urn));
     // A later pass tries the resource again.
     this.held.error = this.held.error.filter(({ urn }) => urn !== step.urn);
     if (!this.board.begin(step, Date.now())) return;
+    this.status = 'finding further changes';
     this.printHeading();
     this.printFinishedAfter(step.urn);
   }
@@ -206,7 +209,9 @@ export class Screen {
 
   private liveLines(): string[] {
     const running = this.board.runningLines(Date.now());
-    const current = running.length > 0 ? running : [stepLine('...', this.status, Date.now() - this.begin)];
-    return this.options.live.isRedrawn ? [...this.board.heldLines(), ...current] : current;
+    const elapsed = Date.now() - this.begin;
+    const current = running.length > 0 ? running : [stepLine('...', this.status, elapsed)];
+    if (this.options.live.isRedrawn) return [...this.board.heldLines(), ...current];
+    return this.position === 'empty' && elapsed < SILENT_START_MS ? [] : [...this.board.takeFinished(), ...current];
   }
 }

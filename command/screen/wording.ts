@@ -13,7 +13,7 @@ const LABELS: Record<Subject['kind'], Labels> = {
   part: ['create %', 'update %', 'delete %', 'replace %'],
   machine: ['create machine', 'change machine', 'delete machine', 'replace machine'],
   'forwarded ports': ['forward the ports of', 'forward the ports of', ''],
-  'host key': ['record the host key of', 'check the host key of', ''],
+  'host key': ['get the host key of', 'check the host key of', ''],
   check: ['check the machines of', 'check the machines of', ''],
   address: ['set the address of', 'set the address of', ''],
   host: ['set up', 'set up', ''],

@@ -1,8 +1,9 @@
 /** Decodes and encodes the properties of a resource, with its own state encoding. */
 import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { type PropertyMap, type PropertyPath } from '../../core/state/values';
+import { encode } from './encode';
 import { type AnyResource } from './resource';
-import { decode, encode, type Decoded, type Encoded } from './values';
+import { decode, type Decoded, type Encoded } from './values';
 
 export function readProperties({ stateEncoding }: AnyResource, properties: Encoded): Decoded {
   const { value, secretPaths: paths } = decode(properties);

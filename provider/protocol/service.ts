@@ -5,11 +5,12 @@ import { type PluginAttach, PluginInfo } from '@pulumi/pulumi/proto/plugin_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { type ProviderDefinition } from './definition';
 import { configurationDiff } from './diff-response';
+import { encode } from './encode';
 import { type EngineLog } from './engine';
 import { unimplemented, operationError } from './failures';
 import { Operations } from './operations';
 import { withSecretsMarked } from './secret-inputs';
-import { decode, encode } from './values';
+import { decode } from './values';
 
 /** Returns the handlers for `grpc.Server.addService(ResourceProviderService, …)`. */
 export function providerService(

@@ -2,7 +2,7 @@
  * Property values as the Pulumi engine and a provider exchange them.
  * Source of the constants: pulumi/sdk, `rpc.UnknownStringValue`, `resource.SigKey` and `resource.SecretSig`.
  */
-import { type JavaScriptValue, Struct } from 'google-protobuf/google/protobuf/struct_pb';
+import type { JavaScriptValue, Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { mapValues } from '../../core/records';
 import {
   SIGNATURE_KEY,
@@ -16,7 +16,7 @@ import {
 
 /** Replaces {@link UNKNOWN} in encoded properties. */
 export const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
-const SECRET_SIGNATURE = '1b47061264138c4ac30d75fd1eb44270';
+export const SECRET_SIGNATURE = '1b47061264138c4ac30d75fd1eb44270';
 
 /** Encoded properties as JSON, as in a state. */
 export type PlainStruct = Record<string, JavaScriptValue>;
@@ -76,23 +76,3 @@ function isMessage(struct: Encoded): struct is Struct {
   return typeof struct?.toJavaScript === 'function';
 }
 
-/**
- * Encodes properties.
- * @param secretPaths values at these paths, with everything in them, are marked as secret, so that the engine encrypts
- * them
- */
-export function encode(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath> = new Set()): Struct {
-  const plain = (item: Value, path: PropertyPath): unknown => {
-    if (item === UNKNOWN) return UNKNOWN_SENTINEL;
-    if (Array.isArray(item)) return item.map((element, index) => walk(element, childPath(path, index)));
-    if (typeof item !== 'object' || item === null) return item;
-    return Object.fromEntries(
-      Object.entries(item).flatMap(([key, child]) =>
-        child === undefined ? [] : [[key, walk(child, childPath(path, key))]],
-      ),
-    );
-  };
-  const walk = (item: Value, path: PropertyPath): unknown =>
-    secretPaths.has(path) ? { [SIGNATURE_KEY]: SECRET_SIGNATURE, value: plain(item, path) } : plain(item, path);
-  return Struct.fromJavaScript(plain(value, '') as PlainStruct);
-}

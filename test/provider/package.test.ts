@@ -48,7 +48,7 @@ require('pulumi-swarm');
 require('node:assert').deepStrictEqual(globals(), before);
 `;
 
-const isUnchanged = ({ text }: Result): boolean => /^Resources:\n\s+\d+ unchanged\n/m.test(text);
+const isUnchanged = ({ text }: Result): boolean => /(healthy; nothing to change|up would change nothing)/.test(text);
 
 describe('the npm package', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
@@ -109,7 +109,7 @@ describe('the npm package', () => {
     file.config['swarm:environment'] = environmentOf('n1', 'n2');
     installation.write('Pulumi.home.yaml', stringify(file));
     const first = await installation.command(['up']);
-    expect(first.text).toContain('Environment home: 2 nodes');
+    expect(first.text).toMatch(/add nodes n1, n2[^]*home: healthy/);
     expect(first.status).toBe(0);
     expect(isUnchanged(await installation.command(['up', 'home']))).toBe(true);
     const state = installation.read('.state/.pulumi/stacks/Bob-s-cluster/home.json');
@@ -175,7 +175,7 @@ describe('the npm package', () => {
     const refused = await installation.command(['down']);
     expect([refused.status, refused.text]).toEqual([1, expect.stringContaining('to agree, add --yes')]);
     const asked = await installation.answer(['up'], 'home\n');
-    expect([asked.status, asked.text]).toEqual([0, expect.stringMatching(/remove +node n2[^]*home: 1 node,/)]);
+    expect([asked.status, asked.text]).toEqual([0, expect.stringMatching(/remove +node n2[^]*done +remove node n2/)]);
     expect(await installation.command(['down', '--yes'])).toMatchObject({ status: 0 });
     expect(simulation.machines.filter(({ membership }) => membership)).toEqual([]);
   });
@@ -235,7 +235,7 @@ describe('the npm package', () => {
       callProject('cluster');
       const { text } = await preview();
       expect(text).toContain('marks the swarm as owned by cluster/e2e-package');
-      expect(text).toMatch(/^Resources:\n\s+~ 1 to update\n\s+\d+ unchanged\n/m);
+      expect(text).toMatch(/: preview\n {2}~ {2}update the swarm \S+\n +marks the swarm as owned by \S+\n\n/);
     });
   });
 });

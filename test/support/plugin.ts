@@ -8,7 +8,8 @@ import { type LogRequest } from '@pulumi/pulumi/proto/engine_pb';
 import { ResourceProviderClient } from '@pulumi/pulumi/proto/provider_grpc_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { type PropertyMap, type PropertyPath } from '../../core/state/values';
-import { decode, encode, type Decoded } from '../../provider/protocol/values';
+import { encode } from '../../provider/protocol/encode';
+import { decode, type Decoded } from '../../provider/protocol/values';
 
 export const projectRoot = path.resolve(__dirname, '../..');
 

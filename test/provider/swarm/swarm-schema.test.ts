@@ -23,7 +23,8 @@ import {
   Stack,
   StaticAddress,
 } from '../../../components/resources';
-import { decode, encode } from '../../../provider/protocol/values';
+import { encode } from '../../../provider/protocol/encode';
+import { decode } from '../../../provider/protocol/values';
 import { managerAt } from '../../support/machines';
 import { Plugin } from '../../support/plugin';
 import { pulumi } from '../../support/pulumi/pulumi';

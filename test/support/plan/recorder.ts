@@ -23,7 +23,8 @@ import {
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { type PropertyMap } from '../../../core/state/values';
-import { decode, encode } from '../../../provider/protocol/values';
+import { encode } from '../../../provider/protocol/encode';
+import { decode } from '../../../provider/protocol/values';
 import { typeAndName } from './names';
 
 /** Features that the current version of the engine reports to programs. */

@@ -5,9 +5,10 @@ import { type PlannedResource, type Resources } from '../../../command/review/pl
 import { mapValues, isRecord } from '../../../core/records';
 import { type Value } from '../../../core/state/values';
 import { Environment, type EnvironmentArgs } from '../../../environment';
+import { encode } from '../../../provider/protocol/encode';
 import { type EngineLog } from '../../../provider/protocol/engine';
 import { Operations } from '../../../provider/protocol/operations';
-import { decode, encode, UNKNOWN_SENTINEL, type PlainStruct } from '../../../provider/protocol/values';
+import { decode, UNKNOWN_SENTINEL, type PlainStruct } from '../../../provider/protocol/values';
 import { provider } from '../../../provider/provider';
 import { record, Secret, UNKNOWN } from '../record';
 

@@ -8,7 +8,8 @@ import {
   type PropertyMap,
   type Value,
 } from '../../../core/state/values';
-import { decode, encode, secretTexts } from '../../../provider/protocol/values';
+import { encode } from '../../../provider/protocol/encode';
+import { decode, secretTexts } from '../../../provider/protocol/values';
 
 const scalar = fc.oneof(
   fc.string(),

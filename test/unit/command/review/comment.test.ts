@@ -70,7 +70,7 @@ describe('the comment says', () => {
 
   it('what becomes of managers and nodes', () => {
     const text = review(plan(manager('a'), node('b'), node('c')), plan(manager('a'), manager('b'), manager('d')));
-    expect(text).toContain('- **Managers**: 1 → 3. The swarm survives the loss of 1 (before: 0).');
+    expect(text).toContain('- **Managers**: 1 → 3. Failed managers that the swarm tolerates: 0 → 1.');
     expect(text).toContain('- **Nodes that join**: `d`\n- **Nodes that leave**: `c`');
     expect(text).toContain('- **Promoted to manager**: `b`');
     expect(text).toContain('! Node b\n!   role: worker => manager\n- Node c\n+ Node d');
