@@ -4,11 +4,11 @@ import { backupNodesAmong } from './data/backup-nodes';
 import { type RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
-import { hasOpenRun, isSwitchedOff } from './project/state/unfinished';
+import { hasPendingRun, isSwitchedOff } from './project/state/unfinished';
 import { exposuresOf, filteringNodesAmong, httpsAmong, pendingAmong, stacksAmong } from './stored';
 
-/** @param isStateOpen true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
-export function declaredIn(running: RunningEnvironment, isStateOpen = false): DeclaredEnvironment {
+/** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
+export function declaredIn(running: RunningEnvironment, isPendingInState = false): DeclaredEnvironment {
   const { environment, resources, nodes } = running;
   const stacks = stacksAmong(resources);
   const backupNodes = backupNodesAmong(resources);
@@ -24,7 +24,7 @@ export function declaredIn(running: RunningEnvironment, isStateOpen = false): De
     https: httpsAmong(resources),
     pending: pendingAmong(resources),
     isOff: isSwitchedOff(running),
-    hasPendingRun: isStateOpen || hasOpenRun(running),
+    hasPendingRun: isPendingInState || hasPendingRun(running),
     isReplacingFilters: () =>
       (hasOldFilters ??= encryptedResourcesOf(running).some(
         ({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld,

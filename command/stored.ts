@@ -34,7 +34,7 @@ export interface StoredNode {
   limits?: Partial<Limits>;
 }
 
-/** Of a program with several swarms, leaves out all but the one with this name; undefined if no swarm has it. */
+/** If a program has several swarms, keeps only the swarm with this name; undefined if no swarm has the name. */
 export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
   const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');
   if (swarms.length < 2) return resources;

@@ -32,7 +32,7 @@ export function addBackup(program: Command): void {
       '--verify',
       'then restore the newest backups into a temporary folder of another node, and compare the files',
     )
-    .addOption(new Option('--list', 'only list the backups that there are').conflicts('verify'))
+    .addOption(new Option('--list', 'only list the existing backups').conflicts('verify'))
     .action(async (name: string | undefined, { verify, list }: { verify?: true; list?: true }) => {
       // Ctrl-C ends the process: the nodes finish their backups on their own.
       await withEnvironment(targetOf(name), {}, async (running) => {
@@ -114,7 +114,7 @@ async function storeProject({ nodes, running }: Fleet): Promise<number> {
       return 0;
     }
     machineLog(nodes)(node.name, `the project could not be stored: ${textOf(result)}`);
-    // Then it is the storage, for which every other node would wait as well.
+    // The fault is then in the storage, so every other node would wait for it as well.
     if (result.failure === undefined && ++refusals === 2) break;
   }
   return 1;

@@ -56,7 +56,7 @@ async function removeMark(running: RunningEnvironment): Promise<string[]> {
       const { Version, Spec } = await api.swarmInspect();
       if (markOf(Spec) !== undefined) await api.swarmUpdate(Version.Index, withMark(Spec, undefined));
     });
-    return ['The swarm belongs to no environment now: any can take it over.'];
+    return ['The swarm belongs to no environment now: any environment can take it over.'];
   } catch (error) {
     if (error instanceof ForeignSwarm) return [`The swarm stays with ${error.mark}.`];
     throw error;
@@ -72,7 +72,7 @@ function markStays(running: RunningEnvironment): string {
   throw new Error(
     withFix(
       `no manager answers, and the state of ${environment} has the key that unlocks them; nothing was changed`,
-      `start and unlock them first: ${commandLine('up', environment, '--refresh')}; ` +
+      `start and unlock the managers first: ${commandLine('up', environment, '--refresh')}; ` +
         `if they are gone for good, see ${page('import.md')}`,
     ),
   );

@@ -38,7 +38,7 @@ function existingAddress(state: StepState | undefined): unknown {
 }
 
 /**
- * Describes what goes and what stays.
+ * Describes the resources that a run removes, and the data that stays.
  * @param resources the whole state before the run
  * @param planned the preview of the run. Default: it deploys nothing
  * @returns undefined if no stack, node, machine or file system goes
@@ -59,7 +59,7 @@ export function describeRemovals(
   return [align(rows), ...whatStays(resources, going), ...emptyVolumeLines(resources, removals, planned)].join('\n');
 }
 
-/** That a volume stays is no comfort if its service gets another one. */
+/** Warns of services that would get a new, empty volume, while their data stays behind in the old volume. */
 function emptyVolumeLines(
   resources: readonly StoredResource[],
   removals: RemovalsByUrn,

@@ -1,4 +1,4 @@
-/** Carries out a rollback, and lets Pulumi's state know of it. */
+/** Carries out a rollback, and records it in Pulumi's state. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
@@ -36,7 +36,7 @@ export async function returnToRelease(
 }
 
 /**
- * Lets Pulumi's state know of the rollback, also of a failed one: without a refresh, `up` compares the files only with
+ * Records the rollback in Pulumi's state, even a failed rollback: without a refresh, `up` compares the files only with
  * the state. If that fails, the next `up` on this computer refreshes.
  */
 async function refreshingAfter(

@@ -14,7 +14,7 @@ import { requireUnclaimed } from '../project/state/exclusive';
 import { hasJournal, upWithJournal } from '../project/state/journal';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
-import { withOpenRun } from '../project/state/unfinished';
+import { withPendingRun } from '../project/state/unfinished';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { type Screen } from '../screen/screen';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
@@ -101,7 +101,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
     return (last = outcome);
   };
   const needsJournal = !settings.checkpoints || isContinued;
-  return withOpenRun(target, async (record) => {
+  return withPendingRun(target, async (record) => {
     process.env[BEGUN_STACKS_VARIABLE] = record;
     const status = needsJournal
       ? await upWithJournal({ ...target, options }, settings, run)

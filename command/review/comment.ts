@@ -97,7 +97,7 @@ function headOf({
   if (changes.length === 0)
     list.push('\nThe preview shows no effect on a resource; later runs and commands use the new settings.');
   const text = list.join('\n');
-  const note = `The revision before can’t be previewed, so everything is shown as new.\n\n${errorBlock(baseErrors)}\n\n`;
+  const note = `The earlier revision can’t be previewed, so everything is shown as new.\n\n${errorBlock(baseErrors)}\n\n`;
   return `${title}\n\n${baseErrors.length > 0 ? note : ''}${text}`;
 }
 

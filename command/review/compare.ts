@@ -30,7 +30,7 @@ const ASSUMED: Readonly<Record<string, (inputs: PropertyMap) => PropertyMap>> = 
   'swarm:index:Stack': () => ({ deployed: { [FOUND]: {} } }),
 };
 
-/** These compare with what they have seen on the machines, which can't be assumed. */
+/** These types compare their inputs with the state of the machines, which a review doesn't know. */
 const OBSERVERS = ['swarm:index:Preflight', 'swarm:index:HostKey'];
 
 const NEED_MEMBERS = ['swarm:index:Host', 'swarm:index:PortFilter'];
@@ -133,7 +133,7 @@ function asFound(value: Value | undefined): Value | undefined {
   return isRecord(value) ? mapValues(value, asFound) : value;
 }
 
-/** Takes every other input for a change, as no provider can be asked. */
+/** Counts every input that differs as a change, as no provider can be asked. */
 function compareInputs(before: PlannedResource, resource: PlannedResource): ResourceChange {
   const paths = diffTrees(before.inputs, resource.inputs, () => true).map(({ keys }) => keys.reduce(childPath, ''));
   return { kind: 'update', resource, before, diff: updatesOf(paths), lines: [] };

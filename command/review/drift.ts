@@ -37,7 +37,7 @@ export async function reportDrift({ project, environment }: Target): Promise<voi
 interface Drift {
   /** What the next `up` with a refresh would change, as lines of a diff. */
   lines: string[];
-  /** Why all or part of the environment couldn't be checked. Only without any do no lines mean no drift. */
+  /** Why all or part of the environment couldn't be checked. If there is a reason, the drift may be incomplete. */
   unknown: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Compares two revisions of an environment. Some settings change no resource, but what later commands do. */
+/** Compares two revisions of an environment. Some settings change no resource, and only affect later commands. */
 import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';

@@ -1,4 +1,4 @@
-/** Runs programs in the user's terminal, and looks at other processes of this computer. */
+/** Runs programs in the user's terminal, and inspects other processes of this computer. */
 import { execFileSync, spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ export class ProgramFailure extends Error {
 }
 
 export interface Exit {
-  /** As in a shell: 128 plus its number after a signal. */
+  /** After a signal, 128 plus the signal's number, as in a shell. */
   status: number;
   /** True if the command got SIGINT or SIGTERM meanwhile. It must then start nothing new. */
   isInterrupted: boolean;

@@ -1,4 +1,4 @@
-/** Finds the command for the nodes among the arguments of `run`, `exec`, `ssh` and `docker`, and makes one line for their shell of it. */
+/** Finds the command for the nodes among the arguments of `run`, `exec`, `ssh` and `docker`, and joins it into a shell line. */
 import { quote } from '../../core/ssh/shell';
 
 /** Options of `run` that may follow the command. A mistyped --nodes must be an error, or the command runs everywhere. */
@@ -11,7 +11,7 @@ const OPERANDS = new Map([
   ['docker', 1],
 ]);
 
-/** Their options: with the value in the next word, and in one word. */
+/** The options of those subcommands: first those whose value is the next word, then those that are one word. */
 const TAKES_VALUE = /^--(node|replica|user)$/;
 const STANDS_ALONE = /^(--(node|replica|user)=.*|--no-tty|--help)$/;
 

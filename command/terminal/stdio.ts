@@ -16,7 +16,7 @@ export function withTtyOption(command: Command): Command {
   return command.option('--no-tty', 'use pipes, also if input and output are a terminal');
 }
 
-/** Returns true if the remote command gets a terminal. That would change what a pipe or a file carries. */
+/** Returns true if the remote command gets a terminal. A terminal would alter the data for a pipe or a file. */
 export function usesTerminal({ tty }: TtyOptions): boolean {
   return tty && process.stdin.isTTY && process.stdout.isTTY;
 }
@@ -38,7 +38,7 @@ export async function runWithStdio(ssh: SshConnection, options: StdioCommand, si
     ending.abort(new ProgramFailure(128 + constants.signals.SIGINT));
   });
   const onError = (error: NodeJS.ErrnoException): void => {
-    // A reader such as `head` has had enough.
+    // A reader such as `head` has closed the pipe.
     ending.abort(error.code === 'EPIPE' ? new ProgramFailure(128 + constants.signals.SIGPIPE) : error);
   };
   for (const stream of [stdin, stdout, stderr]) stream.on('error', onError);

@@ -211,7 +211,7 @@ export class ImageSupply {
   private async logIn(name: string, context: StepContext): Promise<SshConnection> {
     const machine = this.machines.get(name);
     if (machine) return this.downNodes.logIn(machine, context);
-    const fix = 'add it to the machines of Preflight, and run it again without --target';
+    const fix = 'add the machine to the machines of Preflight, and run the command again without --target';
     throw new StepError({ machine: name, step: 'building', cause: 'the machine is not part of this run', fix });
   }
 }
@@ -221,7 +221,7 @@ function imageName({ image }: WantedImage): string {
   return basename(repositoryOf(image));
 }
 
-/** Uses the time of the build. A failure is left to the copy, which asks again. */
+/** Runs during the build, to save time. Errors are ignored, as the copy makes the same request again. */
 async function prepareCopy(
   source: SshConnection,
   target: SshConnection,
@@ -241,7 +241,7 @@ function assertBuildsFor(machine: string, { platform }: Stock, wanted: string): 
   throw new StepError({
     machine,
     step: `building for ${wanted}`,
-    cause: `the machine is ${platform}, and without a registry it only builds for that`,
+    cause: `the machine is ${platform}, and without a registry it only builds for that platform`,
     fix: `name a machine that is ${wanted} under platforms, or remove the entry`,
   });
 }

@@ -28,7 +28,7 @@ export interface ServicesToWaitFor extends ProgressOptions {
   touched: ReadonlyMap<string, number>;
   /** The tasks that earlier waits of the deployment have seen. Default: none. */
   history?: TaskHistory;
-  /** The ways to the cause of a crash. Default: only swarm's own errors are known. */
+  /** The means to diagnose a crash. Default: only swarm's own errors are known. */
   investigation?: Investigation;
   /** Gets the state of the services after each read. */
   onRead?: (convergence: Convergence) => void;
@@ -38,7 +38,7 @@ export interface ServicesToWaitFor extends ProgressOptions {
 const POLL_INTERVAL_MS = 400;
 
 /**
- * Warns of each service that has got over a crash, if the services have to last.
+ * Warns of each service that has recovered from a crash, if the services have to last.
  * @returns the final state: all services have converged, or some have failed
  */
 export async function waitForServices(

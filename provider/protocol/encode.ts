@@ -1,6 +1,13 @@
-/** Apart from values.ts, as the command only decodes, and so starts without the library for protocol buffers. */
+/** Separate from values.ts, so that the command, which only decodes, starts without the library for protocol buffers. */
 import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
-import { childPath, type PropertyMap, type PropertyPath, SIGNATURE_KEY, UNKNOWN, type Value } from '../../core/state/values';
+import {
+  childPath,
+  type PropertyMap,
+  type PropertyPath,
+  SIGNATURE_KEY,
+  UNKNOWN,
+  type Value,
+} from '../../core/state/values';
 import { type PlainStruct, SECRET_SIGNATURE, UNKNOWN_SENTINEL } from './values';
 
 /**

@@ -1,12 +1,12 @@
 /**
  * Keeps a run with failures from deleting anything. Pulumi stops at a failure by itself, but with `--continue-on-error` it
  * still deletes what has left the program, such as a node whose successor never joined, and what a skipped resource was to
- * replace. The failure may be that of another provider, so this looks at which resources are done, not at errors.
+ * replace. The failure may be that of another provider, so this tracks finished resources, not errors.
  */
 import { StepError } from '../../core/errors';
 import { nameOf, typeOf } from '../../core/state/urn';
 
-const FIX = 'correct what failed, then run it again';
+const FIX = 'correct the failure, then run the command again';
 
 export class Progress {
   private readonly declared = new Set<string>();
@@ -38,7 +38,7 @@ export class Progress {
 
   /** Runs the creation or update of a resource. */
   async change<Result>(urn: string, isRequired: boolean, work: () => Promise<Result>): Promise<Result> {
-    // Pulumi recreates even an excluded resource that went with a dependency, from its outdated inputs.
+    // Pulumi recreates even an excluded resource that was deleted with a dependency, from its outdated inputs.
     if (this.deleted.has(urn) && !this.declared.has(urn)) {
       throw refusal(urn, 'creating it again', 'it is excluded from this run');
     }

@@ -9,7 +9,7 @@ import { type Application } from './figures';
 /** The file that changes with each release, and that the services serve as /version.txt. */
 export const VERSION_FILE = 'public/version.txt';
 
-/** Published ports of the two ways. */
+/** Published ports of the product's stack and of the script's stack. */
 export const PORTS = {
   tiny: { pulumi: 8080, script: 8081 },
   large: { pulumi: 8082, script: 8083 },
@@ -27,7 +27,7 @@ const ASSETS = { folders: 500, filesInEach: 100, bytes: 10_000 };
 
 const START_FIRST = { update_config: { order: 'start-first' } };
 
-/** What test/support/application lacks for production. Both ways get it. */
+/** What test/support/application lacks for production. The product and the script both get these settings. */
 const SHOP_WEB = {
   healthcheck: {
     test: ['CMD', 'busybox', 'wget', '-qO/dev/null', 'http://127.0.0.1/version.txt'],

@@ -1,7 +1,7 @@
 /** Data types of the benchmark. Times are in seconds. */
 import { type Role, type Usage } from './usage';
 
-/** Phases of both ways. Each is measured from the start until its last step is done. */
+/** Phases of both ways, the script and Pulumi. Each is measured from the start until its last step is done. */
 export const phases = ['machines', 'docker', 'swarm', 'service', 'returned'] as const;
 export type Phase = (typeof phases)[number];
 export type PhaseSeconds = Record<Phase, number>;

@@ -20,7 +20,7 @@ async function main(folder: string, only: string[]): Promise<void> {
   const files = testFiles();
   const all = [...files.keys()].sort();
   const [, part, parts] = /^(\d+)\/(\d+)$/.exec(only.join(' ')) ?? [];
-  // Not by this computer's measurements: all computers have to divide the files in the same way.
+  // Ignores this computer's measurements: all computers have to divide the files in the same way.
   const chosen = part === undefined ? choose(all, only) : partOf(all, DURATIONS, Number(part), Number(parts));
   mkdirSync(folder, { recursive: true });
   const progressFile = join(folder, 'progress.json');

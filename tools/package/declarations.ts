@@ -57,16 +57,16 @@ class Declarations {
   /** Texts by module. Names are imported from the module that declares them, not from an index. */
   reachableFrom(entries: readonly string[], available = /^/): Map<string, string> {
     const found = new Map<string, string>();
-    const open = [...entries];
+    const pending = [...entries];
     const whole = new Set(entries);
-    for (let module = open.pop(); module !== undefined; module = open.pop()) {
+    for (let module = pending.pop(); module !== undefined; module = pending.pop()) {
       if (found.has(module)) continue;
       // Re-exported names are taken from the module that declares them.
       const text = whole.has(module) ? this.withOrigins(module) : this.withOrigins(module).replace(PASSED_ON, '');
       found.set(module, text);
       for (const [, specifier = ''] of text.matchAll(TAKEN_WHOLE)) whole.add(this.resolve(module, specifier));
       for (const [, specifier = ''] of text.matchAll(OTHER_MODULES)) {
-        if (specifier.startsWith('.')) open.push(this.resolve(module, specifier));
+        if (specifier.startsWith('.')) pending.push(this.resolve(module, specifier));
         else if (!available.test(specifier)) {
           throw new Error(`${module} uses a type of ${specifier}, which users of the package may not have installed`);
         }

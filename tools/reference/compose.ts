@@ -101,7 +101,7 @@ uses them. For secrets, the hash is computed with a secret key, so that it can't
 
 const FATES = ['honoured', 'translated', 'warned', 'refused'] as const;
 
-/** Returns the reference as Markdown, with one section for each part of a compose file. Equal neighbours share theirs. */
+/** Returns the reference as Markdown, with one section for each part of a compose file. Adjacent equal parts share a section. */
 export function renderComposeReference(): string {
   const sections: { places: [string, ...string[]]; text: string }[] = [];
   for (const [place, keys] of Object.entries(SUPPORT)) {

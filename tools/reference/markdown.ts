@@ -23,7 +23,7 @@ function renderPart(part: Part, earlier: readonly Part[]): string {
   return [...head, renderKeys(part, earlier)].filter(Boolean).join('\n\n');
 }
 
-/** Lists the keys of a section. Those that it shares with an earlier section refer to that. */
+/** Lists the keys of a section. A key that an earlier section has too refers to that section. */
 function renderKeys(part: Part, earlier: readonly Part[]): string {
   const keys = namesIn(part);
   if (keys.length === 0) return 'This kind has no further keys.';

@@ -10,7 +10,7 @@ import { collect, type Target } from '../../target';
 import { ProgramFailure } from '../../terminal/process';
 import { notDeployed, select } from './select';
 
-/** More would hide the rest of the output. */
+/** Maximum number of postponed changes to name. More would hide the rest of the output. */
 const MOST_NAMED = 8;
 
 export function onlyOption(): Option {

@@ -31,7 +31,7 @@ export function select(names: readonly string[], resources: readonly Planned[]):
   const chosen = [...names, ...(includesProxies(names, stacks) ? [HTTPS_STACK] : [])];
   const parts = resources.filter((resource) => stacksOf(resource).some((name) => chosen.includes(name)));
   for (const part of parts) requireNoHandover(part, chosen);
-  // Preflight only looks at the machines, and tells the provider what it needs to know about them.
+  // Preflight only inspects the machines, and tells the provider what it needs to know about them.
   const checks = resources.filter(({ kind }) => kind === 'check');
   const own = new Set([...parts, ...imagesOf(parts, resources), ...filtersFor(chosen, resources, stacks), ...checks]);
   // Components and providers change nothing on a machine.
@@ -45,7 +45,7 @@ export function select(names: readonly string[], resources: readonly Planned[]):
       isChanged(other) ||
       // The state must not refer to a resource that it lacks.
       uncreated.some(({ urn }) => needsOf(other.after).includes(urn)) ||
-      // Its files may change after the preview.
+      // An unchanged stack is excluded too, as its files may change after the preview.
       (other.kind === 'stack' && !deleted.some((resource) => isKeptBy(other, resource))),
   );
   const kept = deleted.filter((resource) => excluded.some((other) => isKeptBy(other, resource)));

@@ -50,11 +50,11 @@ export function renderSummary(
     sections.push(`No SSH connection to ${unreachable.join(', ')}: start these machines, then run: ${refresh}`);
   }
   if (outputs.nodes.length > 0) sections.push(`Docker on a manager:  ${dockerCommand(environment, 'service ls')}`);
-  const open = services.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
-  const mute = services.filter((service) => service.urls.length > 0 && !open.includes(service));
+  const answering = services.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
+  const mute = services.filter((service) => service.urls.length > 0 && !answering.includes(service));
   if (mute.length > 0) sections.push(`No answer over HTTP from ${mute.map(({ name }) => name).join(', ')}`);
-  if (open.length > 0) {
-    const rows = open.map(({ name, urls }) => [name, addressToOpen(urls, answers)]);
+  if (answering.length > 0) {
+    const rows = answering.map(({ name, urls }) => [name, addressToOpen(urls, answers)]);
     sections.push(`Open in a browser:\n${indent(align(rows))}`);
   }
   return `${sections.join('\n\n')}\n`;

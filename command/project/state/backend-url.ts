@@ -10,7 +10,7 @@ export const BACKEND_HELP = 'a bucket (s3://…, gs://…, azblob://…), or clo
 export function backendUrl(text: string): string {
   if (text === 'cloud') return PULUMI_CLOUD;
   if (!/^(s3|gs|azblob|postgres|file|https?):\/\/\S/.test(text)) {
-    throw new UsageError(withFix('that is no place for a state', `name ${BACKEND_HELP}`));
+    throw new UsageError(withFix('that URL is not a supported backend for the state', `name ${BACKEND_HELP}`));
   }
   if (/^\w+:\/\/[^/?]*:[^/?]*@|[?&]password=/.test(text)) {
     throw new UsageError(

@@ -1,4 +1,4 @@
-/** Prevents that two commands change the machines of an environment at the same time, as far as both run on this computer. */
+/** Keeps two commands on this computer from changing the machines of an environment at the same time. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { readText } from '../../../core/read-text';
 import type { Target } from '../../target';

@@ -28,7 +28,7 @@ export function requireCompleteState(target: Target): void {
   throw new Error(
     withFix(
       `the last run of ${target.environment} has not written the state, which may lack nodes and stacks`,
-      `complete it first: ${again}; or, to leave those on the machines, delete ${journalOf(target)}`,
+      `complete it first: ${again}; or, to leave those nodes and stacks on the machines, delete ${journalOf(target)}`,
     ),
   );
 }
@@ -58,7 +58,7 @@ export async function upWithJournal(
   return status;
 }
 
-/** @throws Error if a part has left the file that the state may not know, as nothing would remove it */
+/** @throws Error if a node or stack has left the file and may be missing from the state: no run would remove it */
 function beginJournal(target: Target): void {
   const { project, environment } = target;
   const file = path.join(journalOf(target), 'parts');
@@ -69,9 +69,9 @@ function beginJournal(target: Target): void {
     if (gone.length > 0) {
       throw new Error(
         withFix(
-          `the last run of ${environment} has not written the state, and may have created what has left the file since: ` +
+          `the last run of ${environment} has not written the state, and may have created parts that are no longer in the environment file: ` +
             gone.join(', '),
-          `put that back for one run; or remove it from the swarm by hand, and its line from ${file}`,
+          `put those parts back for one run; or remove them from the swarm by hand, and their lines from ${file}`,
         ),
       );
     }

@@ -55,7 +55,7 @@ export function stackExists(stack: NamedEnvironment): boolean {
   );
 }
 
-/** Looks at the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
+/** Checks for the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
 export function findStack({ project, environment }: NamedEnvironment): {
   exists: boolean;
   otherOrganizations: string[];
@@ -156,7 +156,7 @@ function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
   if (stackExists(stack) || !(isSalted || readEnvironment(project, environment, hasEncryptedValues))) return;
   const lost = readEnvironment(project, environment, needsKeyOfState)
     ? `so is the key for the file's encrypted values: ${page('teams.md#state-and-outputs')}`
-    : `begin an empty one: ${subcommandLine('state new', environment)}`;
+    : `begin an empty state: ${subcommandLine('state new', environment)}`;
   throw new Error(
     withFix(
       `${environment} has had a state, but your login to Pulumi Cloud sees none`,

@@ -106,7 +106,7 @@ export function removeState(stack: NamedEnvironment, { force }: { force: boolean
   const { project, environment } = stack;
   const text = readEnvironment(project, environment, String);
   const holdsKey = needsKeyOfState(text);
-  // In Pulumi Cloud, a removed stack can't be told from one that the login doesn't see: requireCloudStack.
+  // In Pulumi Cloud, a removed stack is indistinguishable from a stack that the login can't see: see requireCloudStack.
   if (holdsKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(text))) {
     if (force) emptyState(stack);
     const reason = holdsKey

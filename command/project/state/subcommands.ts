@@ -40,7 +40,7 @@ export function addState(program: Command): void {
         throw new Error(
           withFix(
             `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them`,
-            `remove each, and set it again afterwards: ${subcommandLine('secret remove', environment, '<name>')}`,
+            `remove each encrypted value, and set it again afterwards: ${subcommandLine('secret remove', environment, '<name>')}`,
           ),
         );
       }

@@ -30,26 +30,26 @@ export function isSwitchedOff(target: NamedEnvironment): boolean {
  * a step, and only until the next command cleans up.
  * @param deploy gets the record's path, for the provider's notes of new stacks
  */
-export async function withOpenRun<T extends { status: number }>(
+export async function withPendingRun<T extends { status: number }>(
   { project, environment }: NamedEnvironment,
   deploy: (record: string) => Promise<T>,
 ): Promise<T> {
   const record = project.statePath('open', environment);
   // Only a complete deployment ends the record of an earlier run.
-  if (hasOpenRun({ project, environment })) return deploy(record);
+  if (hasPendingRun({ project, environment })) return deploy(record);
   mkdirSync(project.statePath('open'), { recursive: true });
   writeFileSync(record, '');
   let result: T | undefined;
   try {
     return (result = await deploy(record));
   } finally {
-    // Pulumi alone may have been killed, as for a lack of memory.
+    // Pulumi alone may have been killed, for example for lack of memory.
     if (!result || !wasKilled(result.status)) removeRecord(record);
   }
 }
 
 /** True if a deployment of this checkout is running, or was killed, and no complete one has succeeded since. */
-export function hasOpenRun(target: NamedEnvironment): boolean {
+export function hasPendingRun(target: NamedEnvironment): boolean {
   const begin = changeTime(target.project.statePath('open', target.environment));
   return begin !== undefined && !hasSucceededSince(target, begin);
 }

@@ -114,7 +114,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     const { name, image, connection } = old.inputs;
     const ssh = await connectForRefresh(this.run, { name, connection }, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as NodeImageOutputs), isUnchecked: true } };
-    // The refresh has to succeed while Docker is stopped: the update that follows starts it, and then looks again.
+    // The refresh has to succeed while Docker is stopped: the update that follows starts Docker, and checks again.
     const stock = await stockOf(ssh, image, context.signal).catch((error: unknown) => {
       context.signal.throwIfAborted();
       context.warn(messageOf(error));

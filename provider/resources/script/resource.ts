@@ -64,7 +64,7 @@ export class ScriptResource implements Resource<ScriptInputs, ScriptOutputs> {
     return (await this.create(inputs, context)).outputs;
   }
 
-  /** What a script has done can't be looked at. */
+  /** The effects of a script can't be read back. */
   async read(old: Found<ScriptInputs, Partial<ScriptOutputs>>): Promise<Found<ScriptInputs, ScriptOutputs>> {
     assertNotImported(this.token, old.inputs);
     return Promise.resolve({ ...old, outputs: old.outputs as ScriptOutputs });

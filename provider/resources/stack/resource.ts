@@ -215,7 +215,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     };
   }
 
-  /** The update that brings the swarm back has to look at the services too: `off` has scaled them to 0. */
+  /** The update that brings the swarm back has to check the services too: `off` has scaled them to 0. */
   outputsWhenUnreachable({ outputs }: Existing<StackInputs, StackOutputs>): StackOutputs {
     return { ...outputs, isUnchecked: true };
   }

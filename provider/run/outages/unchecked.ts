@@ -1,6 +1,6 @@
 /**
  * A machine that a refresh can't reach may come back as a new one, even with its old host key. So resources on it note
- * that they are unchecked, and the next update looks at them.
+ * that they are unchecked, and the next update checks them.
  */
 import { isConnectionFailure } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';

@@ -51,7 +51,9 @@ describe('a run without checkpoints that is killed', () => {
     expect(environment.stateFiles()).not.toContain('swarm:index:Cluster');
     await expect(environment.make('down')).rejects.toThrow('complete it first: make up');
     configure({ n1: 'manager' });
-    await expect(environment.make('up')).rejects.toThrow('may have created what has left the file since: node n2\n');
+    await expect(environment.make('up')).rejects.toThrow(
+      'may have created parts that are no longer in the environment file: node n2\n',
+    );
   });
 
   it('is completed by the next one, which trusts no host key a second time', async () => {

@@ -31,7 +31,9 @@ it('keeps a stack in the file after a killed run, until a whole run has succeede
   expect(up('web', 'kill -KILL $$').status).toBe(137);
   up('web', 'exit 1');
   up('web', 'true', '--target some-urn');
-  expect(up('shop', 'true').stderr).toContain('may have created what has left the file since: stack web\n');
+  expect(up('shop', 'true').stderr).toContain(
+    'may have created parts that are no longer in the environment file: stack web\n',
+  );
   expect(clone.command('down home').stderr).toContain('has not written the state');
   up('web', 'true');
   expect(up('shop', 'true').status).toBe(0);
