@@ -38,10 +38,12 @@ export function addPreview(program: Command): void {
       const limit = only && (await limitTo(only, target, screen, state));
       // Pulumi prints lists in the outputs in full if one item changes; the changes of resources are shown anyway.
       const options = ['--suppress-outputs', ...(json ? ['--json'] : []), ...target.options, ...(limit?.options ?? [])];
-      const status = screen.isVerbose
-        ? await project.showPulumi(['preview', '--stack', environment, ...options])
-        : statusUnlessInterrupted(await runOperation(target, screen, 'preview', options));
-      screen.printPlan('up', status !== 0);
-      process.exitCode = status;
+      if (screen.isVerbose) {
+        process.exitCode = await project.showPulumi(['preview', '--stack', environment, ...options]);
+        return;
+      }
+      const exit = await runOperation(target, screen, 'preview', options);
+      screen.printPlan('up', exit.status !== 0);
+      process.exitCode = statusUnlessInterrupted(exit);
     });
 }

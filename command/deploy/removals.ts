@@ -1,4 +1,5 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
+import { nameOf } from '../../core/state/urn';
 import { align } from '../../core/text/columns';
 import { type StoredResource, HIDDEN } from '../../core/state/exported';
 import { subjectOf } from '../../core/state/subject';
@@ -87,8 +88,8 @@ function cellsOf(resource: StoredResource): string[] | undefined {
 
 /** Returns the name of the machine that is deleted with this resource. Commands that delete nothing only set it up. */
 function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefined {
-  const { kind, name } = subjectOf(urn);
-  return kind === 'machine' && (!type.startsWith('command:') || 'delete' in inputs) ? name : undefined;
+  const isOfMachine = ['machine', 'forwarded ports'].includes(subjectOf(urn).kind);
+  return isOfMachine && (!type.startsWith('command:') || 'delete' in inputs) ? nameOf(urn) : undefined;
 }
 
 /** Returns a line each about volumes and backups that outlast the resources in `going`. */

@@ -103,6 +103,18 @@ export class Project {
     return { ...result, stderr: withoutChecksumWarnings(result.stderr) };
   }
 
+  /** Like {@link tryPulumi}, for a long run: the screen goes on meanwhile. @throws ProgramFailure if it was interrupted */
+  async awaitPulumi(args: readonly string[]): Promise<{ status: number; stdout: string; stderr: string }> {
+    let [stdout, stderr] = ['', ''];
+    const exit = await supervise(() => {
+      const child = spawn('pulumi', args, { cwd: this.folder, env: this.variables, stdio: ['ignore', 'pipe', 'pipe'] });
+      child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
+      child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+      return child;
+    });
+    return { status: statusUnlessInterrupted(exit), stdout, stderr: withoutChecksumWarnings(stderr) };
+  }
+
   /** Runs `pulumi` in this terminal. @param stdout file descriptor for its standard output @returns its exit status */
   async showPulumi(args: readonly string[], stdout: 1 | 2 = 1): Promise<number> {
     const options: SpawnOptions = { cwd: this.folder, env: this.variables, stdio: ['inherit', stdout, 'pipe'] };

@@ -3,7 +3,7 @@ import { type PartProgress } from '../../core/progress';
 import { grouped } from '../../core/records';
 import { subjectOf } from '../../core/state/subject';
 import { type Message } from '../project/pulumi/messages';
-import { actionOf, deletesOld, type Step } from '../project/pulumi/steps';
+import { plannedBy, type Step } from '../project/pulumi/steps';
 import { MOST_NOTES, noteLines } from './messages';
 import { byRank, joinTitles, stepLine, type Title, titleOf } from './wording';
 
@@ -36,11 +36,10 @@ export class Board {
 
   /** @returns true if the step gets a line */
   begin(step: Step, now: number): boolean {
-    const action = actionOf(step);
+    const planned = plannedBy(step);
+    const title = titleOf(planned, planned.deletesOld);
     // The step `replace` only stands between the creation and the deletion that do the work.
-    if (!action || step.op === 'replace') return false;
-    const title = titleOf(subjectOf(step.urn), action, deletesOld(step));
-    if (title.label === '') return false;
+    if (!title || step.op === 'replace') return false;
     this.steps.set(step.urn, this.add(title, now));
     // A component may never report its end.
     if (!(step.newState ?? step.oldState)?.custom) this.end(step.urn, 'done', now);

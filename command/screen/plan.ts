@@ -1,5 +1,6 @@
 /** The lines of a preview. */
 import { grouped } from '../../core/records';
+import { removalsIn } from '../deploy/removals';
 import { type Message } from '../project/pulumi/messages';
 import { type Planned } from '../project/pulumi/steps';
 import { MOST_NOTES, NEW_BUILD, noteLines } from './messages';
@@ -10,10 +11,12 @@ const SIGNS = { create: '+', update: '~', replace: '-+', delete: '-' };
 /** Returns a line for each change, with its details below. Machines with the same change share a line. */
 export function planLines(resources: readonly Planned[], notes: readonly Message[]): string[] {
   const notesByUrn = grouped(notes, ({ urn }) => urn);
+  const removals = removalsIn(resources);
   const changes = resources.flatMap((resource) => {
     const { action, urn, after } = resource;
-    const title = action && titleOf(resource, action, after !== undefined);
-    if (!action || !title?.label) return [];
+    const isOldName = action === 'delete' && !removals.has(urn);
+    const title = titleOf(isOldName ? { ...resource, inState: 'forget' } : resource, after !== undefined);
+    if (!action || !title) return [];
     const sign = SIGNS[action === 'replace' && !title.isRemoval ? 'update' : action];
     const details = notesByUrn.get(urn) ?? changedProperties(resource);
     notesByUrn.delete(urn);
@@ -36,6 +39,6 @@ function limited(notes: readonly Message[]): string[] {
 /** Names the properties of a resource that doesn't describe its change. Their values may be secret. */
 function changedProperties({ urn, kind, diff }: Planned): Message[] {
   const paths = Object.keys(diff).sort();
-  const isExplained = ['image', 'check', 'port rules'].includes(kind);
+  const isExplained = ['image', 'check'].includes(kind);
   return paths.length === 0 || isExplained ? [] : [{ urn, severity: 'info', text: `changes: ${paths.join(', ')}` }];
 }

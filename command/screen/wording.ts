@@ -1,7 +1,7 @@
 /** The words for changes, and the layout of a line. */
-import { type Subject } from '../../core/state/subject';
+import { type Subject, describeResource } from '../../core/state/subject';
 import { compareNames } from '../../core/swarm/membership/nodes';
-import { type Action } from '../project/pulumi/steps';
+import { type Planned } from '../project/pulumi/steps';
 
 /** Each label is followed by names. `%` stands for the subject's item. An empty label: nothing changes outside the state. */
 type Labels = readonly [create: string, update: string, remove: string, replace?: string];
@@ -33,7 +33,6 @@ const KINDS = Object.keys(LABELS);
 
 /** The start of a line about a change. Changes with the same `label` share the line, which lists their names. */
 export interface Title {
-  /** Empty for a change that isn't worth a line. */
   label: string;
   name: string;
   /** Sorts the lines. Deletions come last, in reverse order. */
@@ -42,14 +41,21 @@ export interface Title {
   isRemoval: boolean;
 }
 
-/** @param isOld true if the action deletes the old resource of a replacement */
-export function titleOf({ kind, name, item }: Subject, action: Action, isOld = false): Title {
+/**
+ * Returns undefined if nothing changes that is worth a line.
+ * @param isOld true if a deletion is that of the old resource of a replacement
+ */
+export function titleOf({ urn, kind, name, item, action, inState }: Planned, isOld: boolean): Title | undefined {
+  if (!action) return undefined;
   const [create, update, remove, replace] = LABELS[kind];
   const removeOld = replace === undefined ? '' : remove.replace(/ (the )?/, ' the old ');
   const template = { create, update, delete: isOld ? removeOld : remove, replace: replace ?? create }[action];
   // The image of the service web in the stack shop is `shop.web` in a URN, and `shop-web` in Docker.
   const label = template.replace('%', () => (kind === 'image' ? item.replace('.', '-') : item));
   const rank = action === 'delete' ? 2 * KINDS.length - KINDS.indexOf(kind) : KINDS.indexOf(kind);
+  if (label === '') return undefined;
+  if (inState)
+    return { label: `${inState} ${describeResource(urn)} (only the state changes)`, name: '', rank, isRemoval: false };
   const isRemoval = replace !== undefined && (action === 'delete' || action === 'replace');
   const hasOwnLine = kind === 'stack' || kind === 'foreign';
   return hasOwnLine ? { label: `${label} ${name}`, name: '', rank, isRemoval } : { label, name, rank, isRemoval };

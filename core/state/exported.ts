@@ -18,6 +18,7 @@ export interface StoredResource<Properties = object> {
   /** URNs of the resources that it needs. */
   dependencies?: string[];
   propertyDependencies?: Record<string, string[] | null>;
+  retainOnDelete?: boolean;
   deletedWith?: string;
   replaceWith?: string[];
   /** True if the resource has been replaced, and is still to be deleted. */

@@ -50,11 +50,16 @@ export async function showSummary(
   run: Run,
   options: SummaryOptions = {},
 ): Promise<void> {
-  const exported = exportForVerdict(target);
-  const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
-  await withEnvironment(target, { resources }, (running) =>
-    summarize(running, screen, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
-  );
+  try {
+    const exported = exportForVerdict(target);
+    const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
+    await withEnvironment(target, { resources }, (running) =>
+      summarize(running, screen, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
+    );
+  } finally {
+    // An exception must not swallow the warnings of the run.
+    screen.endSteps();
+  }
 }
 
 async function summarize(
@@ -85,7 +90,6 @@ async function summarize(
   const settled = await screen
     .during('checking the services', () => settle(running, scope, occasion))
     .catch(async (error: unknown) => {
-      screen.endSteps();
       if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;
     });

@@ -6,7 +6,7 @@ import { withFix } from '../../../core/errors';
 import { SCREEN_VARIABLE } from '../../../core/progress';
 import { type Screen } from '../../screen/screen';
 import type { Target } from '../../target';
-import { supervise, type Exit } from '../../terminal/process';
+import { supervise, type Exit, wasKilled } from '../../terminal/process';
 import { explainLock } from '../state/lock';
 import { recordProcess } from '../state/recover';
 import { EventLog, type EventListener } from './event-log';
@@ -73,7 +73,7 @@ function tellOwnErrors(environment: string, screen: Screen, output: HiddenOutput
     messagesIn({ severity: 'error', message }).forEach(screen.tell);
   };
   tell(explainLock(environment, output.errorLines.join('\n')));
-  if (exit.status === 0 || screen.hasErrors) return;
+  if (exit.status === 0 || (screen.hasErrors && !wasKilled(exit.status))) return;
   if (exit.isInterrupted) tell(withFix('interrupted', 'run the command again to continue'));
   else tell([`Pulumi has ended with status ${exit.status}`, ...output.lastLines].join('\n  '));
 }

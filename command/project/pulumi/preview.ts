@@ -1,4 +1,6 @@
 /** Asks Pulumi what a run would do. No other file reads the JSON of a preview. */
+import { subcommandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
 import type { Target } from '../../target';
 import { explainLock } from '../state/lock';
 import { type Diagnostic, messagesIn, type Message } from './messages';
@@ -22,15 +24,18 @@ export function readPreview(output: string): Preview {
   return { resources: plannedIn(steps), diagnostics };
 }
 
-/** Returns all resources, with what the run does to each; undefined if the preview fails, after telling its errors. */
-export function previewRun(
+/**
+ * Returns all resources, with what the run does to each; undefined if the preview fails, after telling at least one error.
+ * @throws ProgramFailure if the user interrupts it
+ */
+export async function previewRun(
   { project, environment, options }: Target,
   tell: (error: Message) => void,
   operation: 'up' | 'destroy' = 'up',
-): Planned[] | undefined {
+): Promise<Planned[] | undefined> {
   const command = operation === 'up' ? ['preview'] : ['destroy', '--preview-only'];
   const passed = options.filter((option) => !NOT_FOR_PREVIEW.test(option));
-  const { status, stdout, stderr } = project.tryPulumi([
+  const { status, stdout, stderr } = await project.awaitPulumi([
     ...command,
     '--stack',
     environment,
@@ -43,10 +48,12 @@ export function previewRun(
     ...(preview?.diagnostics ?? []),
     { severity: 'error', message: explainLock(environment, stderr) },
   ];
-  diagnostics
-    .filter(({ severity }) => severity === 'error')
-    .flatMap(messagesIn)
-    .forEach(tell);
+  const errors = diagnostics.filter(({ severity }) => severity === 'error').flatMap(messagesIn);
+  errors.forEach(tell);
+  if (errors.length > 0) return undefined;
+  // The JSON has no violations of policies, for example.
+  const fix = `to see why: ${subcommandLine('preview', environment)}`;
+  tell({ urn: '', severity: 'error', text: withFix(`Pulumi's preview has ended with status ${status}`, fix) });
   return undefined;
 }
 

@@ -25,6 +25,8 @@ export interface Planned extends Subject {
   action?: Action;
   /** True if the old resource is deleted for a replacement: its own, an earlier one, or that of a resource which it needs. */
   deletesOld: boolean;
+  /** Set if the action only adds the resource to the state, or only removes it from there. */
+  inState?: 'import' | 'forget';
   /** Undefined if the resource is created. */
   before?: StepState;
   /** Undefined if the resource is deleted. */
@@ -41,9 +43,22 @@ export function actionOf({ op }: Pick<Step, 'op'>): Action | undefined {
   return op === 'create' || op === 'import' ? 'create' : 'update';
 }
 
-/** True for the step that deletes the old resource of a replacement. */
-export function deletesOld({ op }: Pick<Step, 'op'>): boolean {
-  return op === 'delete-replaced';
+/** Returns what a single step does. */
+export function plannedBy(step: Step): Planned {
+  const { op, urn, oldState: before, newState: after } = step;
+  const action = actionOf(step);
+  const isRetained = action === 'delete' && before?.retainOnDelete === true;
+  const inState = op === 'import' ? 'import' : isRetained ? 'forget' : undefined;
+  return {
+    ...subjectOf(urn),
+    urn,
+    action,
+    deletesOld: op === 'delete-replaced',
+    inState,
+    before,
+    after,
+    diff: diffOf(step),
+  };
 }
 
 /**
@@ -53,13 +68,11 @@ export function deletesOld({ op }: Pick<Step, 'op'>): boolean {
  */
 export function plannedIn(steps: readonly Step[]): Planned[] {
   const resources = new Map<string, Planned>();
-  for (const step of steps.filter(({ op }) => op !== 'refresh')) {
-    const { urn, oldState: before, newState: after } = step;
-    const earlier = resources.get(urn);
-    const own = { ...subjectOf(urn), urn, action: actionOf(step), before, after, diff: diffOf(step) };
+  for (const own of steps.filter(({ op }) => op !== 'refresh').map(plannedBy)) {
+    const earlier = resources.get(own.urn);
     resources.set(
-      urn,
-      deletesOld(step)
+      own.urn,
+      own.deletesOld
         ? { ...own, ...earlier, action: earlier?.action ?? 'delete', deletesOld: true }
         : { ...own, deletesOld: earlier?.deletesOld ?? false },
     );

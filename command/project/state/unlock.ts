@@ -25,8 +25,11 @@ export async function unlock(target: Target, { yes }: { yes?: true }): Promise<v
   }
   requireEnded(environment, locks?.filter((lock) => lock.hostname === hostname()) ?? []);
   if (!yes) {
-    const holders = locks?.map((lock) => describeLock(lock)).join(', and of ') ?? 'the current run';
-    const consequences = `This removes the lock of ${holders}.\nIf that run is still going on, a second run can damage the state.`;
+    const holders = locks?.map((lock) => describeLock(lock)).join(', and of ');
+    const consequences =
+      holders === undefined
+        ? 'This cancels the run that Pulumi Cloud lists as in progress, even if it is still working.'
+        : `This removes the lock of ${holders}.\nIf that run is still going on, a second run can damage the state.`;
     await confirm(environment, consequences, 'removing a lock needs your agreement', ['to agree, add --yes']);
     if (locks && JSON.stringify(requireLocks(target)) !== JSON.stringify(locks))
       throw new Error(

@@ -40,7 +40,7 @@ describe('a run in which one machine fails', () => {
     configure({ n1: manager, n3: worker, n4: worker });
     fail('n3', 'exec set-up');
     delay('n4', 'exec set-up');
-    await expect(environment.make('up')).rejects.toThrow(/continuing without n3[^]*is not deleted yet/);
+    await expect(environment.make('up')).rejects.toThrow(/continuing without the set-up of n3[^]*is not deleted yet/);
     expect(members()).toEqual(['n1', 'n2', 'n4']);
   });
 
@@ -68,7 +68,7 @@ describe('a run in which one machine fails', () => {
     fail('n3', 'exec install');
     for (const machine of ['n1', 'n4']) simulation.faults.add({ machine, request: 'exec set-up', delay: 12_000 });
     const { text } = await environment.up();
-    expect(text).toMatch(/continuing without n3[^]*not started: the rolling update stopped at n3/);
+    expect(text).toMatch(/continuing without Docker on n3[^]*not started: the rolling update stopped at n3/);
     expect(simulation.machines.filter(({ installed }) => installed === '28.5.2')).toEqual([]);
   });
 

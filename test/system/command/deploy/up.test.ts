@@ -198,3 +198,21 @@ it.each(['', '--verbose'])('up %s drops the warnings about checksums', (option) 
   const { stdout, stderr } = clone.command(`up home ${option}`);
   expect(stdout + stderr).not.toContain('checksum');
 });
+
+it('a signal between two passes still ends with the error of the first', () => {
+  const urn = 'urn:pulumi:home::swarm::swarm:index:Stack::shop';
+  const events = [
+    { diagnosticEvent: { urn, severity: 'error', message: 'shop: it has crashed' } },
+    { resOpFailedEvent: { metadata: { op: 'update', urn } } },
+  ];
+  clone.pulumi(`[ "$1" != preview ] || { kill -TERM $PPID; exec sleep 30; }
+    for word; do [ "$last" != --event-log ] || { echo "$EVENTS" >>"$word"; exit 1; }; last=$word; done`);
+  const { status, stderr } = clone.command('up home', { EVENTS: events.map((one) => JSON.stringify(one)).join('\n') });
+  expect([status, stderr]).toEqual([143, 'error: shop: it has crashed\n']);
+});
+
+it('a preview for confirm that dies without a word gets an error', () => {
+  clone.environment('home', 'confirm: true');
+  clone.pulumi('[ "$1" != preview ] || kill -KILL $$');
+  expect(clone.command('up home').stderr).toMatch(/preview has ended with status 137\n.*nothing was changed/);
+});

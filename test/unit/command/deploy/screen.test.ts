@@ -5,6 +5,7 @@ import { eventsIn } from '../../../../command/project/pulumi/events';
 import { withoutChecksumWarnings } from '../../../../command/project/pulumi/messages';
 import { plannedIn } from '../../../../command/project/pulumi/steps';
 import { inLog } from '../../../../command/screen/live-lines';
+import { planLines } from '../../../../command/screen/plan';
 import { Screen } from '../../../../command/screen/screen';
 import { listNames } from '../../../../command/screen/wording';
 import { formatFor } from '../../../../command/terminal/print';
@@ -180,4 +181,22 @@ it('a report of progress arrives with any text, and with its secrets masked', ()
 it('drops only the warnings about checksums', () => {
   const warning = 'SDK 2026/12/30 13:21:53 WARN Response has no supported checksum. Not validating response payload.\n';
   expect(withoutChecksumWarnings(`${warning}error: denied\n${warning}`)).toBe('error: denied\n');
+});
+
+it('a preview tells a removal from a rename, a retained resource and an import', () => {
+  const node = (address: string) => ({ type: 'swarm:index:Node', inputs: { address } });
+  const steps = [
+    { op: 'create', urn: own('Node', 'new'), newState: node('10.0.0.1') },
+    { op: 'delete', urn: own('Node', 'old'), oldState: node('10.0.0.1') },
+    { op: 'delete', urn: own('Node', 'gone'), oldState: node('10.0.0.2') },
+    { op: 'delete', urn: urnOf('my:index:Disk', 'kept'), oldState: { type: '', retainOnDelete: true } },
+    { op: 'import', urn: urnOf('my:index:Disk', 'found') },
+  ];
+  expect(planLines(plannedIn(steps), [])).toEqual([
+    '  +  add node new',
+    '  +  import my:index:Disk found (only the state changes)',
+    '  -  forget my:index:Disk kept (only the state changes)',
+    '  -  forget node old (only the state changes)',
+    '  -  remove node gone',
+  ]);
 });
