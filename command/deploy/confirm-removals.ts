@@ -11,7 +11,7 @@ import { requireUnclaimed } from '../project/state/exclusive';
 import { type Screen } from '../screen/screen';
 import type { Target } from '../target';
 import { ProgramFailure } from '../terminal/process';
-import { agreeFix, confirm, yesFlag } from '../terminal/question';
+import { agreeFix, confirm } from '../terminal/question';
 import { keepsEverything } from './keeps-everything';
 import { describeRemovals, removalsIn } from './removals';
 
@@ -98,6 +98,6 @@ async function previewRemovals(target: Target, screen: Screen, operation: 'up' |
   const status = 'checking whether nodes or stacks would be removed';
   const planned = await screen.during(status, () => previewRun(target, screen.tell, operation));
   if (planned) return planned;
-  screen.printFailure([`nothing was changed, as it is unknown what would be removed; ${yesFlag()} skips that check`]);
+  screen.printFailure(['nothing was changed, as the preview for confirm has failed']);
   throw new ProgramFailure(1);
 }

@@ -29,7 +29,7 @@ const ASKING_SECONDS = 15;
 /** Also records the failure in the swarm, for `status`. */
 export async function showFailure(target: Target, screen: Screen, outcome: Outcome): Promise<void> {
   const { environment } = target;
-  const unknown = `unknown; to see what runs: ${subcommandLine('status', environment)}`;
+  const unknown = `${outcome.isInterrupted ? 'not checked' : 'unknown'}; to see what runs: ${subcommandLine('status', environment)}`;
   let now = [screen.hasChanged ? unknown : 'this run has changed nothing'];
   if (outcome.undone.length > 0 || outcome.hasBegun) {
     // Ctrl-C ends the wait, and not the process, which still has to print the errors.

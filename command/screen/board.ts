@@ -25,6 +25,9 @@ interface Task extends Title {
 /** A status may quote a long command of a Dockerfile. */
 const LONGEST_STATUS = 200;
 
+/** Parts of a status that the lines of the build and of the services say better. */
+const REDUNDANT = /^building on \S+: |^\S+: (?=installing )|: all tasks running.*/;
+
 export class Board {
   /** The running steps, by URN. */
   private readonly steps = new Map<string, Task>();
@@ -65,7 +68,7 @@ export class Board {
   /** @returns false if the resource has no line */
   setStatus(urn: string, status: string): boolean {
     const step = this.steps.get(urn);
-    for (const task of step ? [step, ...step.parts.values()] : []) task.status = status;
+    for (const task of step ? [step, ...step.parts.values()] : []) task.status = status.replace(REDUNDANT, '');
     return step !== undefined;
   }
 

@@ -19,7 +19,7 @@ export function withSubject({ urn, text }: Message): string {
   const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
   // The error of an image begins with the machine that builds it.
   const needsNone = ['record', 'check', 'swarm', 'image'].includes(kind);
-  return isNamed || needsNone ? text : `${kind === 'stack' ? name : describeResource(urn)}: ${text}`;
+  return isNamed || needsNone ? text : `${kind === 'stack' || kind === 'node' ? name : describeResource(urn)}: ${text}`;
 }
 
 function firstWords(text: string): string[] {
@@ -49,7 +49,10 @@ const FIRST_CONTACT = /recorded its host key on first contact: (.*); (to verify 
 
 /** Returns the lines under a change. The advice for host keys comes once, before their fingerprints. */
 export function noteLines(notes: readonly Message[]): string[] {
-  const advice = notes.flatMap(({ text }) => FIRST_CONTACT.exec(text)?.[2]?.replace('to verify it', 'trusted on first contact; to verify a key') ?? []);
+  const advice = notes.flatMap(
+    ({ text }) =>
+      FIRST_CONTACT.exec(text)?.[2]?.replace('to verify it', 'trusted on first contact; to verify a key') ?? [],
+  );
   const short = notes.map((note) => ({ ...note, text: note.text.replace(FIRST_CONTACT, '$1') }));
   return [...advice.slice(0, 1), ...joinMessages(short)];
 }

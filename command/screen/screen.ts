@@ -1,4 +1,5 @@
 /** The screen of `up`, `preview`, `down`, `on` and `restore`. One screen follows all the runs of Pulumi that a command makes. */
+import { CANCELLED } from '../../core/failure-notes';
 import { type Subject, subjectOf } from '../../core/state/subject';
 import { type RunEvent } from '../project/pulumi/events';
 import { type Message } from '../project/pulumi/messages';
@@ -45,7 +46,8 @@ export class Screen {
   private readonly printed = new Set<string>();
   private readonly held: Record<Message['severity'], Message[]> = { info: [], warning: [], error: [] };
   /** What the command is doing while no step has a line. */
-  private status = '';
+  private status = { text: '', since: this.begin };
+  private isInterrupted = false;
   /** `empty`: nothing is printed yet. `steps`: the last line belongs to the list of steps. */
   private position: 'empty' | 'steps' | 'result' = 'empty';
 
@@ -71,7 +73,7 @@ export class Screen {
   /** Shows live lines while `work` runs. Nothing else may print meanwhile. @param status such as `finding the changes` */
   async during<T>(status: string, work: () => Promise<T> | T): Promise<T> {
     if (this.isVerbose) return work();
-    this.status = status;
+    this.setStatus(status);
     this.options.live.start(() => this.liveLines());
     try {
       return await work();
@@ -84,7 +86,7 @@ export class Screen {
 
   /** Says what the command waits for, within {@link during}. */
   readonly showWait = (text: string): void => {
-    this.status = text;
+    this.setStatus(text);
     if (this.isVerbose) console.error(text);
     else if (!this.options.live.isRedrawn) this.printSteps([stepLine('...', text)]);
   };
@@ -96,6 +98,7 @@ export class Screen {
   };
 
   sayInterrupted(): void {
+    this.isInterrupted = true;
     const running = this.board.runningTitles();
     const awaited =
       running.length > 0 ? `waiting for these steps to stop: ${running.join('; ')}` : 'waiting for Pulumi to stop';
@@ -109,13 +112,18 @@ export class Screen {
     else if (event.type === 'begin') this.onBegin(event.step);
     else if (event.type === 'message') this.tell(event.message);
     else if (event.type === 'status') {
-      if (!this.board.setStatus(event.urn, event.text)) this.status = event.text || 'finding further changes';
+      if (!this.board.setStatus(event.urn, event.text)) this.setStatus(event.text || 'finding further changes');
     } else if (event.type === 'progress') {
       this.board.setProgress(event.urn, event.progress, Date.now());
       if (event.progress.state !== 'running') this.printFinishedAfter(event.urn);
     } else if (event.type === 'end' && actionOf(event.step)) {
+      this.status = { text: 'finding further changes', since: Date.now() };
       if (event.outcome === 'skipped') this.skipped.add(event.step.urn);
-      this.board.end(event.step.urn, event.outcome, Date.now());
+      this.board.end(
+        event.step.urn,
+        this.isInterrupted && event.outcome === 'failed' ? 'stopped' : event.outcome,
+        Date.now(),
+      );
       this.printFinishedAfter(event.step.urn);
     }
   }
@@ -157,14 +165,17 @@ export class Screen {
     printError(failureText(this.held.error.splice(0), now));
   }
 
+  private setStatus(text: string): void {
+    if (text !== this.status.text) this.status = { text, since: Date.now() };
+  }
+
   private onBegin(step: Step): void {
-    if (step.op === 'refresh') this.status = 'reading the machines and the swarm';
+    if (step.op === 'refresh') this.setStatus('reading the machines and the swarm');
     if (!actionOf(step)) return;
     this.changed.set(step.urn, subjectOf(step.urn));
     // A later pass tries the resource again.
     this.held.error = this.held.error.filter(({ urn }) => urn !== step.urn);
     if (!this.board.begin(step, Date.now())) return;
-    this.status = 'finding further changes';
     this.printHeading();
     this.printFinishedAfter(step.urn);
   }
@@ -173,6 +184,8 @@ export class Screen {
   readonly tell = (message: Message): void => {
     const { urn, severity, text } = message;
     const { kind } = subjectOf(urn);
+    // The run gets one error for the interruption.
+    if (this.isInterrupted && severity === 'error' && text.endsWith(CANCELLED)) return;
     // Each engine announces the same change, and its line names all machines afterwards.
     const key = kind === 'engine' ? text : withSubject(message);
     const isHeld = severity === 'error' || (severity === 'warning' && !WARNED_AT_ONCE.includes(kind));
@@ -210,7 +223,7 @@ export class Screen {
   private liveLines(): string[] {
     const running = this.board.runningLines(Date.now());
     const elapsed = Date.now() - this.begin;
-    const current = running.length > 0 ? running : [stepLine('...', this.status, elapsed)];
+    const current = running.length > 0 ? running : [stepLine('...', this.status.text, Date.now() - this.status.since)];
     if (this.options.live.isRedrawn) return [...this.board.heldLines(), ...current];
     return this.position === 'empty' && elapsed < SILENT_START_MS ? [] : [...this.board.takeFinished(), ...current];
   }

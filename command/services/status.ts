@@ -14,6 +14,7 @@ import { withEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
 import { hasJournal } from '../project/state/journal';
 import { environmentCommand, type Target, targetOf } from '../target';
+import { print } from '../terminal/print';
 import { interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
 
@@ -40,7 +41,8 @@ export function addStatus(program: Command): void {
       const show = async (environment: string, read: () => Promise<Status>): Promise<boolean> => {
         const { health, tables } = await read();
         if (watch && !json) process.stdout.write(CLEAR_SCREEN);
-        console.log(json ? JSON.stringify(health, undefined, 2) : healthText(environment, health, tables));
+        if (json) console.log(JSON.stringify(health, undefined, 2));
+        else print(healthText(environment, health, tables));
         return health.isHealthy;
       };
       try {

@@ -28,8 +28,12 @@ export async function explainFailures(
         .join('; ');
       const place = root && placeOf(root.at('services').at(nameInStack(stack, { Name: name })), failedPull);
       const located = (text: string): string => (place ? formatProblem(place.problem(text)) : text);
-      const reasons = [...errors, ...diagnosisLines({ cause, log })].map((reason) => `  ${reason}`);
-      return { message: located(message), lines: [located(line), ...reasons], fix };
+      // Swarm's note that it has paused the update is outdated after the rollback, and only has the id of a task.
+      const own = errors.filter((error) => !error.startsWith('update paused'));
+      const reasons = [...(own.length > 0 ? own : errors), ...diagnosisLines({ cause, log })].map(
+        (reason) => `  ${reason}`,
+      );
+      return { message: located(message), lines: [located(`${name} has failed`), ...reasons], fix };
     }),
   );
   return new StepError({

@@ -1,6 +1,7 @@
 /** The operations of the ResourceProvider service on resources: check, diff, create, read, update and delete. */
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
+import { CANCELLED } from '../../core/failure-notes';
 import { typeOf } from '../../core/state/urn';
 import { containsUnknown, UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { type ProviderDefinition } from './definition';
@@ -143,7 +144,7 @@ export class Operations {
 
   /** The engine also calls this at the end of every run, so it must be fast and harmless without running operations. */
   async cancel(): Promise<void> {
-    this.cancellation.abort(new Error('cancelled; run it again to continue'));
+    this.cancellation.abort(new Error(CANCELLED));
     await this.definition.close?.();
   }
 

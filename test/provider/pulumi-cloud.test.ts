@@ -69,7 +69,8 @@ describe('a project that has no passphrase, as released versions began it in Pul
     expect(password()).toBe('hunter2\n');
 
     run('secret remove home ssh.password');
-    expect(run('down home')).toContain("Stack 'home' has been removed");
+    run('down home');
+    expect(JSON.parse(run('pulumi stack ls --json'))).toEqual([]);
   });
 
   it('gets a passphrase as teams.md says, after which its values need no stack', () => {
@@ -124,7 +125,8 @@ it('the next state after down has the secrets provider that the file names', () 
   run(`pulumi stack init home --secrets-provider ${SECRETS_PROVIDER}`, inFolder);
   setPassword(inFolder);
   const before = read(FILE);
-  expect(run('down home', inFolder)).toContain("Stack 'home' has been removed");
+  run('down home', inFolder);
+  expect(JSON.parse(run('pulumi stack ls --json', inFolder))).toEqual([]);
   run('state new home', inFolder);
   expect([read(FILE), password(inFolder)]).toEqual([before, 'hunter2\n']);
 });

@@ -39,7 +39,7 @@ export function printChangedTables(
   if (https && changesSites) tables.push(https.text.trimEnd());
   for (const table of tables) print(`${table}\n`);
   // A site isn't live for its visitors until DNS leads to it.
-  const urls = stacks.flatMap((stack) => siteUrls(stack, sites));
+  const urls = stacks.flatMap((stack) => (stack.hasFailed ? [] : siteUrls(stack, sites)));
   for (const { name, warning } of sites?.dns ?? [])
     if (warning && (changesSites || urls.includes(urlOf(name)))) printError(`warning: ${warning}`);
 }

@@ -28,7 +28,7 @@ export function describeStackNow({ name, release, isOld, differing = [], urls }:
     return `${name}: has no release yet; ${running}`;
   }
   const [hash] = release.commit?.split(' ') ?? [];
-  const title = `${name}: release ${release.number}${hash === undefined ? '' : ` (${hash})`}`;
+  const title = `${name}: release ${release.number}${hash === undefined ? '' : ` (${hash.replace('+', ' with edits')})`}`;
   const lasting = release.services.filter(({ Mode }) => !isJob(Mode)).map(({ Name }) => Name);
   const broken = brokenServices(health, (service) => lasting.includes(service));
   const exceptions = [

@@ -38,7 +38,7 @@ it('up asks before it replaces a stack', async () => {
 
 it('up shows the error of a preview that fails, and does not run', async () => {
   shop.configure(NODES, { stakcs: {} });
-  expect(await shop.failure('up')).toMatch(/stakcs[^]*unknown what would be removed/);
+  expect(await shop.failure('up')).toMatch(/stakcs[^]*nothing was changed/);
 });
 
 it('up fails without changes if no manager answers', async () => {

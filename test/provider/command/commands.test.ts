@@ -52,7 +52,7 @@ it('logs fails if a node with tasks is down, and names it', async () => {
 
 it('down says what stays, and fails for a machine that could not leave', async () => {
   const { status, text } = await shop.answer('down', 'e2e-commands\n');
-  expect(text).toMatch(/has been removed[^]*Volumes stay on their machines: shop_data/);
+  expect(text).toMatch(/done +dissolve the swarm[^]*Volumes stay on their machines: shop_data/);
   expect(text).toContain('its containers may still run on n3 (unreachable)\n');
   expect(status).toBe(2);
   expect(simulation.machines.filter(({ membership }) => membership).map(({ name }) => name)).toEqual(['n3']);

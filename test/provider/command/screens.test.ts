@@ -127,7 +127,7 @@ it('Ctrl-C says what it waits for', async () => {
   await running.shows(/\.\.\. +shop_migrate/);
   running.child.stdin.write('\x03');
   expect(await running.finalScreen()).toMatch(
-    /interrupted; waiting for these steps to stop: release shop\n[^]*exit [1-9]/,
+    /interrupted; waiting for these steps to stop: release shop\n[^]*stopped [^]*\nerror: interrupted\n[^]*exit [1-9]/,
   );
 });
 

@@ -20,7 +20,7 @@ export class StoredStacks {
    */
   async beside(urn: string, clusterId: string): Promise<StackOutlines> {
     const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));
-    const stacks = resources.flatMap(({ urn: other = '', inputs = {} }) => {
+    const stacks = resources.flatMap(({ urn: other, inputs = {} }) => {
       const { name, clusterId: swarm } = inputs;
       if (typesOf(other) !== typesOf(urn) || swarm !== clusterId || typeof name !== 'string') return [];
       return [[name, outlineOf(name, stackEncoding.decode(inputs).model)] as const];
