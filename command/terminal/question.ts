@@ -10,7 +10,7 @@ export function yesOption(): Option {
 }
 
 /** Returns what a user adds to a command to skip the question. */
-export function yesFlag(): string {
+function yesFlag(): string {
   return isPackaged() ? '--yes' : 'YES=1';
 }
 

@@ -75,4 +75,3 @@ export function decode(struct: Encoded): Decoded {
 function isMessage(struct: Encoded): struct is Struct {
   return typeof struct?.toJavaScript === 'function';
 }
-
