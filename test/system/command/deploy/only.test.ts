@@ -199,7 +199,7 @@ describe('the command', () => {
     const { status, stdout } = clone.command(`${subcommand} home --only shop`);
     expect([status, stdout]).toEqual([0, expect.stringContaining('without --only: stack blog, stack old')]);
     const [first, second] = clone.takeCalls();
-    expect(first).toMatch(/^preview --show-sames /);
+    expect(first).toMatch(/^preview --stack home --show-sames /);
     expect(second).toMatch(new RegExp(`^${subcommand} .* --exclude \\*\\S+::blog --exclude \\*\\S+::old$`));
   });
 
