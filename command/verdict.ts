@@ -48,7 +48,7 @@ export function reportVerdict(
   const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
   for (const finding of [...others, ...advice])
     printError(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
-  if (results.length > 0 && others.length + advice.length > 0) print('');
+  if (results.length > 0 && others.length + advice.length > 0) printError('');
   for (const line of results) print(line);
   if (failures.length > 0) {
     const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));

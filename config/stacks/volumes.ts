@@ -41,7 +41,7 @@ export function unpinnedWarnings(
         ['services', name, 'volumes'],
         `${stack}_${name} fits ${fitting.length} nodes, and after a move to another node its volume ${volume} would be empty; ` +
           `in the environment file, keep the service with its data by ${policyLine(volume, 'pinned')}, ` +
-          `or allow an empty volume by ${policyLine(volume, 'disposable')}`,
+          `or accept the loss of the data by ${policyLine(volume, 'disposable')}`,
       ),
     );
   });

@@ -92,8 +92,8 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     expect(services().shop_web).toContain('"PublishedPort":8001');
     expect([...simulation.machine('n2').images].join()).not.toContain('pages');
     expect(JSON.stringify(simulation.swarm.members.map(({ spec }) => spec.Labels))).not.toContain('zone');
-    expect(summary).toMatch(/shop_web +1\/1/);
-    expect(summary).not.toMatch(/blog web|wiki|zone=b/);
+    expect(summary).toMatch(/shop_web: 1 of 1 task replaced/);
+    expect(summary.replace(/left for a run without --only.*/, '')).not.toMatch(/blog|wiki|zone=b/);
     expect(existsSync(unfinished())).toBe(true);
     rmSync(unfinished());
   });
