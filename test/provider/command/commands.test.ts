@@ -28,10 +28,10 @@ it('up without a terminal shows the nodes and stacks that would go, and refuses'
   expect([simulation.swarm.members.length, simulation.swarm.workload.services.size]).toEqual([3, 2]);
 });
 
-it('up without changes asks nothing, counts all services, and fails if one of them is gone', async () => {
+it('up --verbose without changes asks nothing, counts all services, and fails if one of them is gone', async () => {
   const { workload } = simulation.swarm;
   for (const { ID, Spec } of workload.services.values()) if (Spec.Name === 'shop_db') workload.remove(ID);
-  const text = await shop.failure('up');
+  const text = await shop.failure('up', 'VERBOSE=1');
   expect(text).toContain('3 nodes, 2 services');
   expect(text).toMatch(/^shop_agent +3\/3 /m);
   expect(text).toContain('shop_db: is not in the swarm');
