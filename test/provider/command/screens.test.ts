@@ -17,16 +17,19 @@ const shop = required(files.stacks[0]);
 // The timer of a scheduled job is set during the release, so its line has no fixed place.
 shop.services = shop.services.filter(({ role }) => role !== 'report');
 const world = new SimulatedWorld();
+// Long enough for the live line of a service to be drawn.
+world.settings.update.monitor = '2s';
 let installation: Installation;
 let project: Project;
 
-/** Replaces what differs between runs. */
+/** Replaces what differs between runs, including the node that the scheduler chooses for a task. */
 function steady(screen: string): string {
   return screen
     .replaceAll(/ {2,}(\d+ min )?\d+ s$/gm, '  <time>')
     .replaceAll(/\((\d+ min )?\d+ s\)/g, '(<time>)')
     .replaceAll(/\b127\.\d\d\.\d+\./g, '127.x.y.')
-    .replaceAll(/:[0-9a-f]{16}\b/g, ':<tag>');
+    .replaceAll(/:[0-9a-f]{16}\b/g, ':<tag>')
+    .replaceAll(/node\d(?=: task:)/g, '<node>');
 }
 
 async function expectScreen(name: string, running: OnScreen): Promise<void> {
@@ -122,9 +125,11 @@ it('a release while a node is down', async () => {
 
 it('Ctrl-C says what it waits for', async () => {
   await world.switchOn(['node3']);
+  // The release must not end before the key is pressed.
+  world.settings.update.monitor = '60s';
   writeSource('good-6');
   const running = await project.onScreen(['up']);
-  await running.shows(/\.\.\. +shop_migrate/);
+  await running.shows(/\.\.\. +shop_\w+: /);
   running.child.stdin.write('\x03');
   expect(await running.finalScreen()).toMatch(
     /interrupted; waiting for these steps to stop: release shop\n[^]*stopped [^]*\nerror: interrupted\n[^]*exit [1-9]/,
