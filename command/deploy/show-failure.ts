@@ -16,6 +16,7 @@ import { type Screen } from '../screen/screen';
 import { listNames } from '../screen/wording';
 import { ofOneSwarm, stacksAmong } from '../stored';
 import { type Target } from '../target';
+import { endInterruption, interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
 import { printChangedTables, siteUrls } from './summary/changed-tables';
 import { type CheckedSites, checkSites } from './summary/https-summary';
@@ -33,14 +34,10 @@ export async function showFailure(target: Target, screen: Screen, outcome: Outco
   let now = [screen.hasChanged ? unknown : 'this run has changed nothing'];
   if (outcome.undone.length > 0 || outcome.hasBegun) {
     // Ctrl-C ends the wait, and not the process, which still has to print the errors.
-    const interrupted = new AbortController();
-    const abort = (): void => {
-      interrupted.abort();
-    };
-    process.once('SIGINT', abort).once('SIGTERM', abort);
+    const interrupted = interruption();
     try {
       const resources = ofOneSwarm(resourcesIn(exportForVerdict(target)), environment) ?? [];
-      await within({ seconds: ASKING_SECONDS, signal: interrupted.signal }, (signal) =>
+      await within({ seconds: ASKING_SECONDS, signal: interrupted }, (signal) =>
         withEnvironment(target, { resources, signal }, async (running) => {
           if (running.storedNodes.length === 0) now = screen.hasChanged ? [`${environment} has no nodes yet`] : now;
           else now = (await askSwarm(running, screen, outcome, target.options)) ?? now;
@@ -49,7 +46,7 @@ export async function showFailure(target: Target, screen: Screen, outcome: Outco
     } catch {
       // The errors of the run matter more. `status` says why the swarm can't be asked.
     }
-    process.off('SIGINT', abort).off('SIGTERM', abort);
+    endInterruption();
   }
   screen.printFailure(screen.isVerbose ? [] : now);
 }
