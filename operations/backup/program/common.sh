@@ -16,6 +16,9 @@ export LC_ALL=C HOME=/root RESTIC_CACHE_DIR=$state/cache
 PRUNE_DAYS=7
 # Time for the storage's first answer. On its own, restic retries for up to 15 minutes.
 ANSWER_SECONDS=45
+# Tries to connect to an SFTP server that drops connections. The longest random pause grows by RECONNECT_SECONDS with each try.
+CONNECTION_TRIES=5
+RECONNECT_SECONDS=3
 # Longest wait for another machine that has locked the repository.
 LOCK_SECONDS=7200
 # Longest wait for the other machines to say which volumes they have. Their timers start within a minute.

@@ -1,12 +1,34 @@
 # shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
 # Opens, creates and tidies the repository. Everything works with restic 0.12.1, which Ubuntu 22.04 has.
 
+# was_dropped FILE: true if restic's messages say that an SFTP server has closed the connection before the session began.
+# False for any other message of ssh, such as a refused key: repeated logins could get the machine banned.
+was_dropped() {
+  grep -q 'unable to start the sftp session' "$1" &&
+    { ! grep -q '^subprocess ssh: ' "$1" || grep -qE '^subprocess ssh: .*Connection (closed|reset)' "$1"; }
+}
+
+# reconnecting COMMAND...: repeats a command whose connection was dropped, which restic doesn't do for SFTP. All machines
+# start together, and sshd drops connections at random while ten others are logging in (MaxStartups in sshd_config(5)).
+reconnecting() {
+  local tries=0 messages status
+  messages=$(mktemp --tmpdir="$scratch")
+  until ("$@") 2>"$messages"; do
+    status=$?
+    if ! was_dropped "$messages" || [ "$((tries += 1))" = "$CONNECTION_TRIES" ]; then
+      cat "$messages" >&2
+      return "$status"
+    fi
+    sleep "$((RANDOM % (tries * RECONNECT_SECONDS + 1)))"
+  done
+}
+
 # when_unlocked COMMAND...: repeats a command while another process has locked the repository, and removes stale locks.
 # The command's messages are shown only if it fails.
 when_unlocked() {
   local end=$((SECONDS + LOCK_SECONDS)) tries=0 messages status holder
   messages=$(mktemp --tmpdir="$scratch")
-  until ("$@") 2>"$messages"; do
+  until reconnecting "$@" 2>"$messages"; do
     status=$?
     holder=$(grep -o -m 1 'already locked.*' "$messages") || { cat "$messages" >&2 && return "$status"; }
     [ "$SECONDS" -lt "$end" ] ||
@@ -27,7 +49,7 @@ restic_within() { timeout --signal INT --kill-after 2 "$1" restic "${@:2}"; }
 # open_repository: fails soon, with the reason, unless the repository can be read.
 open_repository() {
   local status messages fix='check the storage, backup.repository and the credentials for it'
-  restic_within "$ANSWER_SECONDS" cat config --no-lock >/dev/null 2>"$scratch/open" && return
+  reconnecting restic_within "$ANSWER_SECONDS" cat config --no-lock >/dev/null 2>"$scratch/open" && return
   status=$?
   messages=$(sed '/^Is there a repository/,$d' "$scratch/open" | last_lines)
   case $messages in
@@ -49,11 +71,11 @@ prepare() {
   local messages format=()
   messages=$(open_repository 2>&1) && return
   [[ $(restic init --help) != *--repository-version* ]] || format=(--repository-version 1)
-  restic_within "$ANSWER_SECONDS" init "${format[@]}" >/dev/null 2>&1 || stop "$messages"
+  reconnecting restic_within "$ANSWER_SECONDS" init "${format[@]}" >/dev/null 2>&1 || stop "$messages"
 }
 
 # snapshots: takes no lock, like everything that a restore does: a lost machine may have left one behind.
-snapshots() { open_repository && restic snapshots --no-lock --json --tag "$ENVIRONMENT"; }
+snapshots() { open_repository && reconnecting restic snapshots --no-lock --json --tag "$ENVIRONMENT"; }
 
 # leave_note TAGS: tells the other machines something, as the tags of a snapshot without data.
 leave_note() { echo note >"$state/note" && repository backup --quiet --host "$MACHINE" --tag "$1" "$state/note" >/dev/null; }
@@ -79,7 +101,7 @@ require_storage() {
   local free added
   free=$(storage_free)
   [ -n "$free" ] && [ "$(du --summarize --bytes "$1" 2>/dev/null | cut -f 1)" -ge "$((free - RESERVE))" ] || return 0
-  added=$(restic backup --dry-run --no-lock --json --quiet --host "$MACHINE" -- "$1" 2>/dev/null | field data_added)
+  added=$(reconnecting restic backup --dry-run --no-lock --json --quiet --host "$MACHINE" -- "$1" 2>/dev/null | field data_added)
   [ -n "$added" ] || added=$(changed_bytes "$1")
   [ "$((added + RESERVE))" -le "$free" ] ||
     stop "the storage has $((free / 1000000)) MB free, but $(((added + RESERVE) / 1000000)) MB are needed: make room there"
@@ -89,7 +111,7 @@ require_storage() {
 # has no --dry-run.
 changed_bytes() {
   local last
-  last=$(restic snapshots --no-lock --json --host "$MACHINE" --path "$1" | field time | tail -n 1)
+  last=$(reconnecting restic snapshots --no-lock --json --host "$MACHINE" --path "$1" | field time | tail -n 1)
   find "$1" -type f -newerct "${last:-@0}" -printf '%s\n' | awk '{ sum += $1 } END { printf "%.0f\n", sum }'
 }
 

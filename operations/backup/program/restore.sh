@@ -29,9 +29,11 @@ download() {
   local size
   open_repository
   rm -rf "$3" && mkdir -p "$3" || exit
-  size=$(restic stats --no-lock --json --mode restore-size "$1" | field total_size) || stop 'the backup could not be read'
+  size=$(reconnecting restic stats --no-lock --json --mode restore-size "$1" | field total_size) ||
+    stop 'the backup could not be read'
   require_room "$size" "$3"
-  restic restore "$1" --no-lock --quiet --verify --target "$3" >/dev/null || stop 'the backup could not be read'
+  reconnecting restic restore "$1" --no-lock --quiet --verify --target "$3" >/dev/null ||
+    stop 'the backup could not be read'
   if [ -L "$3$2" ] || [ ! -d "$3$2" ]; then
     stop "the backup has no files of $2, at most a link to them" 'to restore the rest, take it out of the section backup'
   fi

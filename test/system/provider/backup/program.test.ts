@@ -141,6 +141,40 @@ describe('containers', () => {
   });
 });
 
+describe('an SFTP server', () => {
+  /** Lets the calls of restic for which `condition` holds meet an `ssh` that ends with this message. */
+  const failCalls = (condition: string, message: string): void => {
+    const restic = root.shell('command -v restic');
+    // restic loses the message of an ssh that ends at once.
+    root.install('ssh', `printf '${message}' >&2; sleep 0.3; exit 255`);
+    root.install(
+      'restic',
+      `echo "$1" >>$LOG/calls; call=$(wc -l <$LOG/calls)
+      if [ ${condition} ]; then export RESTIC_REPOSITORY=sftp:127.0.0.1:/backups; fi
+      exec ${restic} "$@"`,
+    );
+  };
+
+  it('that drops every other connection fails no backup, and no deletion of old backups', () => {
+    root.install('docker', 'true');
+    root.setUp({ volumes: {}, folders: { '/etc/ssh': {} } }, 'RECONNECT_SECONDS=0');
+    failCalls('$((call % 2)) = 1', '');
+    expect(root.shell('swarm-backup run')).toMatch(/^folder \/etc\/ssh: saved in .*$/);
+    expect(root.log('calls').slice(-2)).toEqual(['prune', 'prune']);
+    expect(root.snapshots()).toHaveLength(1);
+  });
+
+  it.each([
+    ['kex_exchange_identification: read: Connection reset by peer', 5],
+    ['root@nas: Permission denied (publickey).', 1],
+  ])('that always answers "%s" is tried %d times', (message, tries) => {
+    root.setUp({}, 'RECONNECT_SECONDS=0');
+    failCalls('$call -gt 0', `${message}\\n`);
+    expect(failedRun()).toContain(`opening the repository: failed: subprocess ssh: ${message}`);
+    expect(root.log('calls')).toHaveLength(tries);
+  });
+});
+
 describe('old backups', () => {
   const tidy = (): void => {
     root.install('docker', 'true');
