@@ -45,6 +45,8 @@ export class Screen {
   private readonly skipped = new Set<string>();
   private readonly printed = new Set<string>();
   private readonly held: Record<Message['severity'], Message[]> = { info: [], warning: [], error: [] };
+  /** The errors from before the current run of Pulumi. */
+  private earlierErrors = new Set<Message>();
   /** What the command is doing while no step has a line. */
   private status = { text: '', since: this.begin };
   private isInterrupted = false;
@@ -73,6 +75,7 @@ export class Screen {
   /** Shows live lines while `work` runs. Nothing else may print meanwhile. @param status such as `finding the changes` */
   async during<T>(status: string, work: () => Promise<T> | T): Promise<T> {
     if (this.isVerbose) return work();
+    this.earlierErrors = new Set(this.held.error);
     this.setStatus(status);
     this.options.live.start(() => this.liveLines());
     try {
@@ -174,7 +177,7 @@ export class Screen {
     if (!actionOf(step)) return;
     this.changed.set(step.urn, subjectOf(step.urn));
     // A later pass tries the resource again.
-    this.held.error = this.held.error.filter(({ urn }) => urn !== step.urn);
+    this.held.error = this.held.error.filter((error) => error.urn !== step.urn || !this.earlierErrors.has(error));
     if (!this.board.begin(step, Date.now())) return;
     this.printHeading();
     this.printFinishedAfter(step.urn);

@@ -4,6 +4,7 @@ import { formatProblem } from '../../core/compose/yaml/source';
 import { StepError } from '../../core/errors';
 import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { type FailedPull } from '../../core/swarm/services/rollout/failure-signs';
+import { isEnded } from '../../core/swarm/services/tasks';
 import { diagnose, type Investigation, diagnosisLines } from '../services/diagnose';
 import { nameInStack } from './view';
 
@@ -21,7 +22,7 @@ export async function explainFailures(
 ): Promise<StepError> {
   const explained = await Promise.all(
     failing.map(async (service) => {
-      const { name, line, errors, failedPull } = service;
+      const { name, line, errors, suspect, failedPull } = service;
       const { cause, fix, log } = await diagnose(service, investigation);
       const message = [line, errors, cause ?? [], log.length > 0 ? `last log lines: ${log.join(' | ')}` : []]
         .flat()
@@ -30,7 +31,9 @@ export async function explainFailures(
       const located = (text: string): string => (place ? formatProblem(place.problem(text)) : text);
       // Swarm's note that it has paused the update is outdated after the rollback, and only has the id of a task.
       const own = errors.filter((error) => !error.startsWith('update paused'));
-      const reasons = [...(own.length > 0 ? own : errors), ...diagnosisLines({ cause, log })].map(
+      // A task that is stuck has no error. Only the line says where the task waits, and why.
+      const progress = suspect && isEnded(suspect) ? [] : [line];
+      const reasons = [...progress, ...(own.length > 0 ? own : errors), ...diagnosisLines({ cause, log })].map(
         (reason) => `  ${reason}`,
       );
       return { message: located(message), lines: [located(`${name} has failed`), ...reasons], fix };

@@ -115,8 +115,16 @@ it('resources of the user’s program get a line each, and their errors stay who
 it('tells a failure once, ends with its fix, and forgets a failure that a later pass has overcome', async () => {
   const [shop, blog] = [own('Stack', 'shop'), own('Stack', 'blog')];
   const error = say('error', shop, '1 error occurred:\n\t* stack shop: no\n  fix: yes\n\n');
-  const shown = await run(begin(blog), say('error', blog, 'waited'), fail(blog), error, error, begin(blog), end(blog));
+  await screen.during('', () => {
+    follow(begin(blog), say('error', blog, 'waited'), fail(blog), error);
+  });
+  const shown = await run(error, begin(blog), end(blog));
   expect(shown.slice(-4)).toEqual(['', 'error: stack shop: no', '  now: shop: release 1 is still live', '  fix: yes']);
+});
+
+it('keeps an error that was logged on a resource before its step', async () => {
+  const shop = own('Stack', 'shop');
+  expect(await run(say('error', shop, 'stack shop: no'), begin(shop), end(shop))).toContain('error: stack shop: no');
 });
 
 it('shows the output of the program, and violated policies', async () => {

@@ -24,6 +24,14 @@ describe('a running stack', () => {
       .filter(({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running')
       .map(({ Spec }) => Spec.ContainerSpec?.Image);
 
+  it('is reported on the screen with the reason why its task waits', async () => {
+    const text = 'services: {web: {image: "web:2", deploy: {resources: {reservations: {memory: 64G}}}}}';
+    await expect(scene.deploy(text, { limitSeconds: 10 })).rejects.toHaveProperty(
+      'parts.report',
+      expect.arrayContaining([expect.stringContaining('no suitable node (insufficient resources on 5 nodes)')]),
+    );
+  });
+
   it('is rolled back if an update has stopped tasks and the new ones find no node', async () => {
     const text = 'services: {web: {image: "web:2", deploy: {resources: {reservations: {memory: 64G}}}}}';
     const refusal = await refusalOf(scene.deploy(text, { limitSeconds: 10 }));
