@@ -2,6 +2,7 @@
  * Creates Markdown in which only text of this program is formatted. All other text may come from the author of a pull
  * request, so it is shown as code: GitHub and GitLab don't format code, link from it, or notify people mentioned in it.
  */
+import { listFirst } from '../../core/list-first';
 
 /** Number of list entries to show before the rest is only counted. */
 const LONGEST_LIST = 10;
@@ -16,9 +17,7 @@ export function md(words: TemplateStringsArray, ...values: readonly Interpolated
 function inserted(value: Interpolated): string {
   if (typeof value === 'number') return String(value);
   if (typeof value === 'string') return codeSpan(value);
-  const rest = value.length - LONGEST_LIST;
-  const shown = value.slice(0, LONGEST_LIST).map(codeSpan).join(', ');
-  return rest > 0 ? `${shown} and ${rest} more` : shown;
+  return listFirst(value.map(codeSpan), LONGEST_LIST);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Reports one cause once, however many places it shows at. */
+import { listFirst } from '../list-first';
 import { grouped } from '../records';
 import type { ComposeProblem } from './yaml/source';
 
@@ -17,7 +18,5 @@ export function joinRepeated(problems: readonly ComposeProblem[]): ComposeProble
 
 /** Returns ` (also line 7, line 9)`, or nothing for no places. */
 export function alsoAt(places: readonly string[]): string {
-  const distinct = [...new Set(places)];
-  const rest = distinct.length > MOST_PLACES ? ` and ${distinct.length - MOST_PLACES} more` : '';
-  return distinct.length === 0 ? '' : ` (also ${distinct.slice(0, MOST_PLACES).join(', ')}${rest})`;
+  return places.length === 0 ? '' : ` (also ${listFirst([...new Set(places)], MOST_PLACES)})`;
 }

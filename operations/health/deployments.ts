@@ -1,6 +1,7 @@
 /** Finds stacks that don't run what their files say, and whatever else the last deployment has left undone. */
 import { commandLine } from '../../core/command-line';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
+import { listFirst } from '../../core/list-first';
 import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
@@ -72,6 +73,5 @@ function problem(message: string, fix: string, details: readonly string[] = []):
 
 function listOf(steps: readonly UndoneStep[]): string {
   const names = [...new Set(steps.map(({ urn }) => describeResource(urn)))];
-  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
-  return names.slice(0, MOST_NAMED).join(', ') + more;
+  return listFirst(names, MOST_NAMED);
 }

@@ -1,6 +1,7 @@
 /** The option `--only` of `up` and `preview`. */
 import { Option } from 'commander';
 import { withFix } from '../../../core/errors';
+import { listFirst } from '../../../core/list-first';
 import { UsageError } from '../../project/project';
 import { previewRun } from '../../project/pulumi/preview';
 import { type Planned } from '../../project/pulumi/steps';
@@ -50,9 +51,7 @@ export async function limitTo(
     throw new ProgramFailure(1);
   }
   const { excluded, postponed } = select(stacks, planned);
-  const more = postponed.length > MOST_NAMED ? ` and ${postponed.length - MOST_NAMED} more` : '';
-  if (postponed.length > 0)
-    screen.say(`left for a run without --only: ${postponed.slice(0, MOST_NAMED).join(', ')}${more}`);
+  if (postponed.length > 0) screen.say(`left for a run without --only: ${listFirst(postponed, MOST_NAMED)}`);
   const left = new Set(excluded);
   // A refresh rejects the URN of a resource that is still to be created, but no pattern.
   const options = excluded.flatMap((urn) => ['--exclude', `*${urn}`]);

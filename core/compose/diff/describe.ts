@@ -3,6 +3,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { routeLine } from '../../https/route-labels';
+import { listFirst } from '../../list-first';
 import { MASK } from '../../text/mask';
 import { isRecord } from '../../records';
 import { byText } from '../yaml/cursor';
@@ -211,8 +212,7 @@ function shownEntry(entry: unknown): string {
 }
 
 function listed(names: readonly string[]): string {
-  const rest = names.length - MOST_NAMES;
-  return rest > 0 ? `${names.slice(0, MOST_NAMES).join(', ')} and ${rest} more` : names.join(', ');
+  return listFirst(names, MOST_NAMES);
 }
 
 function inParentheses(text: string): string {
