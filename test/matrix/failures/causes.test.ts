@@ -132,7 +132,12 @@ it('a full disk fails status, and is the cause of a failed pull', async () => {
 });
 
 it('a stopped Docker is named, before and after its node is down', async () => {
+  const format = '{{index .Options "com.docker.network.driver.overlay.vxlanid_list"}}';
+  const [id = ''] = await machines.run(1, `docker network inspect loop_default --format '${format}'`);
   await machines.run(2, 'systemctl stop docker.socket docker');
+  // Docker only sometimes leaves the network's interface behind.
+  const leave = `ip link add $(printf vx-%06x-abcde ${id}) type vxlan id ${id} dstport 4789`;
+  await machines.run(2, `ip -details link | grep 'vxlan id ${id} ' || ${leave}`);
   const stopped = 'the machine runs, but Docker is stopped\n  fix: run `systemctl start docker` there';
   expect(await make('status')).toContain(stopped);
   expect(await lasting(async () => ((await make('status')).includes('node2: down') ? [] : ['not down']))).toEqual([]);

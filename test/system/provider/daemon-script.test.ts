@@ -1,4 +1,4 @@
-/** How a machine's dockerd is asked about a daemon.json before anything is changed. */
+/** The script that validates, writes and applies a machine's daemon.json. */
 import { quote } from '../../../core/ssh/shell';
 import daemonScript from '../../../operations/update/daemon.sh';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/hosts/machine-root';
@@ -40,4 +40,12 @@ it('daemon.json is written exactly, and kept by an action without content', () =
     expect(root.run(`mount -t tmpfs none /run\nsh -s <<<${quote(script)}`)).toEqual(SILENT_SUCCESS);
     expect(root.read('docker/daemon.json')).toBe(content);
   }
+});
+
+it('a restart removes the VXLAN interfaces that Docker has left behind, and no others', () => {
+  const links = ['7: vx-001003-k2j4h', '8: vx-office', '9: flannel.1'].map((link) => `${link}: <BROADCAST> mtu 1500`);
+  root.install('ip', `if [ "$2" = delete ]; then echo "$3" >>$LOG/deleted; else echo ${quote(links.join('\n'))}; fi`);
+  const script = withVariables({ ACTION: 'restart', DAEMON_JSON: '' }, daemonScript);
+  expect(root.run(`mount -t tmpfs none /run\nsh -s <<<${quote(script)}`)).toEqual(SILENT_SUCCESS);
+  expect(root.log('deleted')).toEqual(['vx-001003-k2j4h']);
 });
