@@ -49,6 +49,7 @@ export class Screen {
   private earlierErrors = new Set<Message>();
   /** What the command is doing while no step has a line. */
   private status = { text: '', since: this.begin };
+  private hasShownWait = false;
   private isInterrupted = false;
   /** `empty`: nothing is printed yet. `steps`: the last line belongs to the list of steps. */
   private position: 'empty' | 'steps' | 'result' = 'empty';
@@ -91,7 +92,9 @@ export class Screen {
   readonly showWait = (text: string): void => {
     this.setStatus(text);
     if (this.isVerbose) console.error(text);
-    else if (!this.options.live.isRedrawn) this.printSteps([stepLine('...', text)]);
+    // The reason can change every second. A log gets later reasons with the live lines.
+    else if (!this.options.live.isRedrawn && !this.hasShownWait) this.printSteps([stepLine('...', text)]);
+    this.hasShownWait = true;
   };
 
   /** Prints a note of the command among the steps. */

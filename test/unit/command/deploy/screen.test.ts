@@ -96,6 +96,17 @@ it('a log gets the status of a long step', async () => {
   expect(lines.slice(1)).toEqual(['  ...     set up Docker on n1: installing', '  stopped set up Docker on n1']);
 });
 
+it('a wait whose reason keeps changing gets a line in a log every 20 s', async () => {
+  jest.useFakeTimers();
+  await screen.during('', () => {
+    for (let second = 0; second < 45; second++) {
+      screen.showWait(`reason ${second}`);
+      jest.advanceTimersByTime(1000);
+    }
+  });
+  expect(lines.slice(1)).toEqual([0, 19, 39].map((second) => `  ...     reason ${second}`));
+});
+
 it('resources of the user’s program get a line each, and their errors stay whole', async () => {
   const [logs, files] = [urnOf('aws:s3/bucket:Bucket', 'logs'), urnOf('aws:s3/bucket:Bucket', 'files')];
   const error = say('error', files, '2 errors occurred:\n\t* denied\n\t* too late\n');
