@@ -158,6 +158,18 @@ describe('init', () => {
 });
 
 it.each([
+  'restore home --volume a --volume b',
+  'volumes remove home a --node a --node b',
+  'update home --nodes a --nodes b',
+  'run home --nodes a --nodes b uptime',
+  'init other --workers a --workers b',
+])('refuses "%s", instead of ignoring the first value', async (line) => {
+  await run('init', 'home');
+  expect(await run(...line.split(' '))).toBe(2);
+  expect(said.join('\n')).toContain('Give this option only once');
+});
+
+it.each([
   ['pulumi-swarm', 'statu', 'status'],
   ['pulumi-swarm secret', 'se', 'set'],
   ['pulumi-swarm up', 'h', 'home'],
