@@ -75,7 +75,7 @@ function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
   const start = isAboutQuorum(errors)
     ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
-    : `start the machine, or Docker on it; if the machine is lost for good, see ${page('recovery.md')}`;
+    : `start the machine, or Docker on it; if the machine is lost for good or locks you out, see ${page('recovery.md')}`;
   // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
   const invalid = errors.find((error) => error instanceof InvalidCertificate);
