@@ -93,13 +93,54 @@ it('a first up that fails is red, and green after the fix', async () => {
 });
 
 it('the logs of services have a limit, although the engines have none', async () => {
-  const settings = await machines.run(
-    1,
-    "docker ps -q | xargs docker inspect -f '{{.HostConfig.LogConfig}}' | sort -u",
-  );
-  expect(settings).toEqual(['{json-file map[max-file:3 max-size:10.00m]}']);
+  const inspect = "docker ps -q | xargs -r docker inspect -f '{{.HostConfig.LogConfig}}'";
+  const settings = await Promise.all([1, 2, 3].map((node) => machines.run(node, inspect)));
+  expect([...new Set(settings.flat())]).toEqual(['{json-file map[max-file:3 max-size:10.00m]}']);
   expect((await status()).text).not.toContain('logs without a limit');
 });
+
+it('status takes less than twice as long as a command on all nodes', async () => {
+  const seconds = { status: [] as number[], run: [] as number[] };
+  for (let round = 0; round < 5; round++) {
+    for (const [name, args] of [
+      ['status', ['status']],
+      ['run', ['run', 'production', 'true']],
+    ] as const) {
+      const begin = performance.now();
+      expect(await installation.command(args)).toMatchObject({ status: 0 });
+      seconds[name].push((performance.now() - begin) / 1000);
+    }
+  }
+  const median = (all: number[]): number => all.sort((one, other) => one - other)[2] ?? NaN;
+  figures.push(`status: ${median(seconds.status).toFixed(2)} s; run true: ${median(seconds.run).toFixed(2)} s`);
+  expect(median(seconds.status)).toBeLessThan(2 * median(seconds.run));
+});
+
+// Before the faults: their fixes restart tasks, and `status` rightly warns of recent restarts.
+it(
+  `a healthy swarm is green in ${CALLS} calls under load`,
+  async () => {
+    const load = new Load(
+      [1, 2, 3].map((node) => `http://${machines.get(node).forward}:8000/`),
+      100,
+    );
+    const findings: unknown[] = [];
+    try {
+      for (let call = 0; call < CALLS; call++) {
+        const health = JSON.parse((await installation.command(['status', '--json'])).stdout) as Health;
+        if (!health.isHealthy) findings.push(health);
+        findings.push(...health.findings.filter(({ severity }) => severity === 'warning'));
+      }
+    } finally {
+      const { requests, failures } = await load.stop();
+      figures.push(
+        `${CALLS} calls under load: ${findings.length} findings; ${failures.length} of ${requests} requests failed`,
+      );
+    }
+    expect(findings).toEqual([]);
+  },
+  30 * MINUTES,
+);
 
 it('a paused container', async () => {
   const pause = 'docker ps -q -f name=shop_worker | xargs -r docker pause';
@@ -152,46 +193,4 @@ it('a worker that crashes after 20 s is shown at once, and fails the up that see
   expect(await status()).toMatchObject({ status: 1, text: expect.stringContaining('shop_worker') as string });
   writeApplication();
   await expectGreen();
-});
-
-it(
-  `a healthy swarm is green in ${CALLS} calls under load`,
-  async () => {
-    const load = new Load(
-      [1, 2, 3].map((node) => `http://${machines.get(node).forward}:8000/`),
-      100,
-    );
-    const findings: unknown[] = [];
-    try {
-      for (let call = 0; call < CALLS; call++) {
-        const health = JSON.parse((await installation.command(['status', '--json'])).stdout) as Health;
-        if (!health.isHealthy) findings.push(health);
-        findings.push(...health.findings.filter(({ severity }) => severity === 'warning'));
-      }
-    } finally {
-      const { requests, failures } = await load.stop();
-      figures.push(
-        `${CALLS} calls under load: ${findings.length} findings; ${failures.length} of ${requests} requests failed`,
-      );
-    }
-    expect(findings).toEqual([]);
-  },
-  30 * MINUTES,
-);
-
-it('status takes less than twice as long as a command on all nodes', async () => {
-  const seconds = { status: [] as number[], run: [] as number[] };
-  for (let round = 0; round < 5; round++) {
-    for (const [name, args] of [
-      ['status', ['status']],
-      ['run', ['run', 'production', 'true']],
-    ] as const) {
-      const begin = performance.now();
-      expect(await installation.command(args)).toMatchObject({ status: 0 });
-      seconds[name].push((performance.now() - begin) / 1000);
-    }
-  }
-  const median = (all: number[]): number => all.sort((one, other) => one - other)[2] ?? NaN;
-  figures.push(`status: ${median(seconds.status).toFixed(2)} s; run true: ${median(seconds.run).toFixed(2)} s`);
-  expect(median(seconds.status)).toBeLessThan(2 * median(seconds.run));
 });
