@@ -172,7 +172,9 @@ it('a broken page, with a health check', async () => {
   expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(await versions()).toEqual(['v2', 'v2']);
-  expect(await command('status')).toMatch(
+  const health = await installation.command(['status']);
+  expect(health.status).toBe(1);
+  expect(health.text).toMatch(
     /^stack shop: its last deployment has failed; the last good deployment is release 2 \(\w+ Release v2\)$/m,
   );
   installation.write('public/index.php', good);
