@@ -47,11 +47,14 @@ export function failingHealthCheck({ State: { Health, Running }, Config }: ApiCo
   // Failures within start_period don't count, so such a container is still running.
   const isFailing = Running ? last.ExitCode !== 0 : Health.FailingStreak >= retries;
   if (!isFailing) return undefined;
-  const output = printable(last.Output.trim().replace(/\s+/g, ' ').slice(-LONGEST_OUTPUT));
+  // Checks go on while swarm stops an unhealthy container, and then only find the program gone.
+  const laterChecks = Math.max(Health.FailingStreak - retries, 0);
+  const check = Health.Log?.slice(-1 - laterChecks)[0] ?? last;
+  const output = printable(check.Output.trim().replace(/\s+/g, ' ').slice(-LONGEST_OUTPUT));
   const lacksProgram =
-    /executable file not found|no such file or directory: unknown/.test(output) || last.ExitCode === 127;
+    /executable file not found|no such file or directory: unknown/.test(output) || check.ExitCode === 127;
   return {
-    cause: `its health check fails${output === '' ? ` with status ${last.ExitCode}, and prints nothing` : `: ${output}`}`,
+    cause: `its health check fails${output === '' ? ` with status ${check.ExitCode}, and prints nothing` : `: ${output}`}`,
     fix: lacksProgram
       ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
       : 'correct the service or its healthcheck.test; if it only needs more time to start, raise healthcheck.start_period',

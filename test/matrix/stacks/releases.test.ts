@@ -193,8 +193,9 @@ it('a rollback, from an older checkout', async () => {
   await git('checkout', 'HEAD~5');
   const { status, text, failed, longestWait } = await underLoad('rollback', 'production', 'shop');
   expect(longestWait).toBeLessThan(PAUSE_MS);
-  expect([await git('status', '--porcelain'), text.includes('warning')]).toEqual(['', false]);
+  expect(await git('status', '--porcelain')).toBe('');
   await git('checkout', '-');
+  expect(text).not.toContain('warning');
   expect([status, failed.site]).toEqual([0, 0]);
   expect(text).toMatch(/^3 \(current\) +20\S+Z +\w{7,} Release v6\n2 +20\S+Z +\w{7,} Release v2\n1 /m);
   expect(await versions()).toEqual(['v2', 'v2']);

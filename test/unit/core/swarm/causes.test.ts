@@ -23,6 +23,7 @@ describe('a container', () => {
   const checks = (FailingStreak: number, ExitCode: number, Output = ''): Partial<ApiContainer['State']> => ({
     Health: { FailingStreak, Log: [{ ExitCode, Output }] },
   });
+  const Log = ['500', '500', '500', 'refused'].map((Output) => ({ ExitCode: 1, Output }));
   const limit = 64 * 2 ** 20;
 
   it.each([
@@ -31,6 +32,7 @@ describe('a container', () => {
     ['killed without the kernel’s report', causeOf({}, { code: 137, limit }), /probably killed at its memory limit/],
     ['killed by somebody', causeOf({}, { code: 137 }), /^none$/],
     ['killed as unhealthy', causeOf({}, { code: 137, limit, error: 'unhealthy container' }), /^none$/],
+    ['checked again while it was stopped', causeOf({ Health: { FailingStreak: 4, Log } }), /check fails: 500 /],
     ['without the check’s program', causeOf(checks(3, 127, 'sh: curl: not found\n')), /not found \/ use a program/],
     ['with a silent check', causeOf(checks(3, 1)), /with status 1, and prints nothing.*start_period/],
     ['that is still starting', causeOf({ ...checks(0, 1, 'refused'), Running: true }), /check fails: refused/],
