@@ -75,6 +75,9 @@ describe('backups of a running swarm', () => {
     expect(await environment.make('backup', 'LIST=1')).toMatch(
       /^volume files_shared +node2 .* min ago .* restore uses this$/m,
     );
+    await expect(environment.make('status')).rejects.toThrow('the last deployment has left undone');
+    environment.configure(configuration('of a test'));
+    await environment.make('up');
     expect(await environment.make('status')).toMatch(/^node2 +\d+ min ago +complete$/m);
   });
 
