@@ -144,6 +144,8 @@ describe('a site', () => {
   });
 
   it('doesn’t repeat a request that its service has taken and dropped', async () => {
+    // `up` and `status` have sent requests of their own.
+    await machines.run(2, `docker exec ${container('shop_web')} sh -c ': >/tmp/taken'`);
     expect((await ask('https://shop.test/drop')).status).toBe(502);
     expect(await machines.run(2, `docker exec ${container('shop_web')} cat /tmp/taken`)).toHaveLength(1);
   });
