@@ -8,7 +8,7 @@ import { type Keys, withValue } from '../../../config/file/edit';
 import { DOCKER_29, makeDocker29Repository, sourceOf } from '../../support/hosts/docker-repository';
 import { LabMachines } from '../../support/existing';
 import { Installation } from '../../support/installation';
-import { labKeyFile } from '../../support/lab';
+import { lab, labKeyFile } from '../../support/lab';
 import { LabServices } from '../../support/labs/lab-services';
 import { labImage } from '../../support/labs/stack-trial';
 import { providedBy } from '../../support/tools';
@@ -55,6 +55,7 @@ const page = (): Promise<string[]> =>
 beforeAll(async () => {
   const folder = path.join(installation.folder, '../packages');
   const key = makeDocker29Repository(folder);
+  await lab(['prepare', 'systems'], {});
   await machines.start();
   const ubuntu = await services.serveFolder(providedBy('ubuntu-docker'), 8001);
   const install = `cd /var/tmp && curl -fsS -O ${ubuntu}/docker.io.deb -O ${ubuntu}/containerd.deb && dpkg --purge docker-cli &&

@@ -12,6 +12,7 @@ import { type Build, buildImage } from '../../../operations/images/build';
 import { Original } from '../../../operations/images/transfer/copy';
 import { makeDocker29Repository } from '../../support/hosts/docker-repository';
 import { LabMachines } from '../../support/existing';
+import { lab } from '../../support/lab';
 import { LabServices } from '../../support/labs/lab-services';
 import { labImage } from '../../support/labs/stack-trial';
 import { contextOf } from '../../support/provider/swarm';
@@ -67,6 +68,7 @@ beforeAll(async () => {
   write('app/large', randomBytes(LARGE));
   write('app/medium', randomBytes(MEDIUM));
   makeDocker29Repository(path.join(folder, 'packages'));
+  await lab(['prepare', 'systems'], {});
   await machines.start();
   await Promise.all([machines.boot(1, 2, 3), machines.bootSystem(4, 'debian12')]);
   const packages = await services.serveFolder(path.join(folder, 'packages'));
