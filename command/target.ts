@@ -1,5 +1,5 @@
 /** Subcommands for an environment. They take its name first, which is optional if the project has only one. */
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { withFix } from '../core/errors';
 import { Project, UsageError } from './project/project';
 
@@ -30,12 +30,6 @@ export function withPulumiOptions(command: Command): Command {
 /** Parses an option that may be repeated. */
 export function collect(value: string, earlier: string[] = []): string[] {
   return [...earlier, value];
-}
-
-/** Parses an option that users may take for repeatable. Commander would silently use only the last value. */
-export function onlyOnce(value: string, earlier: string | undefined): string {
-  if (earlier) throw new InvalidArgumentError('Give this option only once.');
-  return value;
 }
 
 /**

@@ -11,7 +11,7 @@ import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '..
 import { type VolumeSwarm } from '../../operations/volumes/swarm';
 import { type RunningEnvironment } from '../open';
 import { stacksAmong } from '../stored';
-import { ENVIRONMENT_HELP, onlyOnce, targetOf } from '../target';
+import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { endInterruption } from '../terminal/process';
 import { confirm } from '../terminal/question';
 import { backupNodesAmong } from './backup-nodes';
@@ -25,7 +25,7 @@ export function addRemove(volumes: Command): void {
     .description('delete an unused volume, or the old files that a restore or move has kept; asks first')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
-    .option('--node <name>', 'only on this node; needed for the old copy of a volume that is in use', onlyOnce)
+    .option('--node <name>', 'only on this node; needed for the old copy of a volume that is in use')
     .option('--kept', 'only the files that restores and moves have replaced; the volume stays')
     .option('-y, --yes', 'do not ask')
     .action(async (name: string, volume: string, { yes, ...choice }: RemoveOptions) => {

@@ -18,7 +18,7 @@ import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { type Screen } from '../screen/screen';
-import { environmentCommand, onlyOnce, type Target, targetOf } from '../target';
+import { environmentCommand, targetOf, type Target } from '../target';
 import { print, printError } from '../terminal/print';
 import { requireServices } from '../verdict';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
@@ -38,7 +38,7 @@ export function addRestore(program: Command): void {
       'only use backups made before this time, such as 2026-12-20 or 2026-12-20T03:00Z',
       timeOf,
     )
-    .option('--volume <name>', 'restore only this volume, on the running swarm; what it replaces is kept', onlyOnce)
+    .option('--volume <name>', 'restore only this volume, on the running swarm; what it replaces is kept', onlyVolume)
     .option('--node <name>', 'with --volume: restore it on this node, and take its services there')
     .option('--from <name>', 'with --volume: use the backup of this node, not that of the copy that was live')
     .addOption(verboseOption())
@@ -53,6 +53,12 @@ export function addRestore(program: Command): void {
         else await restoreOneVolume(target, { volume, ...options });
       },
     );
+}
+
+/** Commander would keep only the last value, and the other volumes would seem to be restored. */
+function onlyVolume(volume: string, earlier: string | undefined): string {
+  if (earlier !== undefined) throw new InvalidArgumentError('Run restore once for each volume.');
+  return volume;
 }
 
 async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {

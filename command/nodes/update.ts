@@ -9,7 +9,7 @@ import { findUpdates, updateNodes, type UpdateResult } from '../../operations/up
 import { pauseNotice, servicesToHold } from '../../operations/volumes/holds';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { exclusively } from '../project/state/exclusive';
-import { environmentCommand, onlyOnce, targetOf } from '../target';
+import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { interruption } from '../terminal/process';
 import { selectNodes } from './run-on';
@@ -29,7 +29,7 @@ export function addUpdate(program: Command): void {
     'update the operating systems of all nodes, one drained node at a time, and reboot those that need it',
   )
     .option('--check', 'only show which nodes have updates, and which have to reboot for them')
-    .option('--nodes <names>', 'names of nodes, or the roles manager or worker', onlyOnce, '')
+    .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
     .action(async (name: string | undefined, { check, nodes }: UpdateOptions) => {
       const target = targetOf(name);
       const signal = interruption();

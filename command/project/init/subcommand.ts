@@ -6,7 +6,6 @@ import { commandLine, PACKAGE, page, subcommandLine } from '../../../core/comman
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireBytes } from '../../../core/read-text';
-import { onlyOnce } from '../../target';
 import { print } from '../../terminal/print';
 import { type NewFile, writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
@@ -45,12 +44,8 @@ export function addInit(program: Command): void {
       ).conflicts('kind'),
     )
     .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
-    .option(
-      '--managers <addresses>',
-      'addresses or names of the managers, an odd number, separated by commas',
-      onlyOnce,
-    )
-    .option('--workers <addresses>', 'addresses or names of the workers, separated by commas', onlyOnce)
+    .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
+    .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
     .option(
       '--user <name>',
       'login user of the machines: root, or a user with sudo; default: as in ~/.ssh/config, else root',

@@ -157,16 +157,9 @@ describe('init', () => {
   });
 });
 
-it.each([
-  'restore home --volume a --volume b',
-  'volumes remove home a --node a --node b',
-  'update home --nodes a --nodes b',
-  'run home --nodes a --nodes b uptime',
-  'init other --workers a --workers b',
-])('refuses "%s", instead of ignoring the first value', async (line) => {
-  await run('init', 'home');
-  expect(await run(...line.split(' '))).toBe(2);
-  expect(said.join('\n')).toContain('Give this option only once');
+it('restore refuses a second volume, instead of ignoring the first', async () => {
+  expect(await run('restore', 'home', '--volume', 'a', '--volume', 'b')).toBe(2);
+  expect(said.join('\n')).toContain('Run restore once for each volume');
 });
 
 it.each([
