@@ -2,7 +2,7 @@
  * Creates Markdown in which only text of this program is formatted. All other text may come from the author of a pull
  * request, so it is shown as code: GitHub and GitLab don't format code, link from it, or notify people mentioned in it.
  */
-import { listFirst } from '../../core/list-first';
+import { listFirst } from '../../core/text/list-first';
 
 /** Number of list entries to show before the rest is only counted. */
 const LONGEST_LIST = 10;

@@ -1,6 +1,6 @@
 /** Reports one cause once, however many places it shows at. */
-import { listFirst } from '../list-first';
 import { grouped } from '../records';
+import { listFirst } from '../text/list-first';
 import type { ComposeProblem } from './yaml/source';
 
 const MOST_PLACES = 5;

@@ -1,10 +1,10 @@
 /** Finds stacks that don't run what their files say, and whatever else the last deployment has left undone. */
 import { commandLine } from '../../core/command-line';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
-import { listFirst } from '../../core/list-first';
 import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { listFirst } from '../../core/text/list-first';
 import { type DeclaredEnvironment, type DeclaredStack } from './declared';
 import { type Finding } from './findings';
 

@@ -1,7 +1,7 @@
 /** The option `--only` of `up` and `preview`. */
 import { Option } from 'commander';
 import { withFix } from '../../../core/errors';
-import { listFirst } from '../../../core/list-first';
+import { listFirst } from '../../../core/text/list-first';
 import { UsageError } from '../../project/project';
 import { previewRun } from '../../project/pulumi/preview';
 import { type Planned } from '../../project/pulumi/steps';

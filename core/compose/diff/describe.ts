@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { routeLine } from '../../https/route-labels';
-import { listFirst } from '../../list-first';
+import { listFirst } from '../../text/list-first';
 import { MASK } from '../../text/mask';
 import { isRecord } from '../../records';
 import { byText } from '../yaml/cursor';
