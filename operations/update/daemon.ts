@@ -1,9 +1,13 @@
 /** Validates, writes and applies the daemon.json of a machine. */
+import leftoverInterfacesScript from '../../core/engine/leftover-interfaces.sh';
 import { StepError } from '../../core/errors';
 import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type StepContext } from '../context';
 import daemonScript from './daemon.sh';
+
+/** Needs the variables that daemon.sh names. */
+export const DAEMON_SCRIPT: string = leftoverInterfacesScript + daemonScript;
 
 /** Timeout in seconds for validating a file, on a slow machine. */
 const VALIDATE_SECONDS = 60;
@@ -67,7 +71,7 @@ export function dockerdComplaint(stderr: string): string {
 
 function daemonCall(action: string, daemon: DaemonConfiguration | undefined): ScriptCall {
   const content = daemon === undefined ? '' : `${JSON.stringify(daemon, undefined, 2)}\n`;
-  return scriptCall({ shell: 'sh', text: daemonScript, variables: { ACTION: action, DAEMON_JSON: content } });
+  return scriptCall({ shell: 'sh', text: DAEMON_SCRIPT, variables: { ACTION: action, DAEMON_JSON: content } });
 }
 
 export type DaemonConfiguration = Record<string, unknown>;

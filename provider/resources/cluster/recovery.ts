@@ -1,5 +1,6 @@
 /** Recovers a swarm that has permanently lost quorum, from the managers that are left. */
 import { commandLine } from '../../../core/command-line';
+import leftoverInterfacesScript from '../../../core/engine/leftover-interfaces.sh';
 import { StepError } from '../../../core/errors';
 import { wholeNumber } from '../../../core/hosts/numbers';
 import { scriptCall } from '../../../core/ssh/script';
@@ -142,7 +143,8 @@ async function recoverFrom(
   const { ssh } = await access.connect(manager, context);
   context.status(`making ${name} the only manager of the swarm`);
   const { drainSeconds, engineSeconds } = withDefaultLimits(limits);
-  const text = `trap 'systemctl restart docker' EXIT
+  const text = `${leftoverInterfacesScript}
+trap 'systemctl restart docker; remove_leftover_interfaces' EXIT
 docker swarm init --force-new-cluster --advertise-addr "$ADDRESS" >/dev/null`;
   const { command, stdin } = scriptCall({ shell: 'sh', text, variables: { ADDRESS: manager.address } });
   await ssh.run('making it the only manager of the swarm', command, {

@@ -132,5 +132,6 @@ if [ ! -e /etc/systemd/system/multi-user.target.wants/docker.service ] || ! syst
 fi
 if [ -e "$due" ]; then
   [ -n "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ] || systemctl restart docker
+  remove_leftover_interfaces
   rm -f "$due"
 fi

@@ -72,5 +72,8 @@ release_packages
 install
 hold
 systemctl enable -q --now docker
-if [ -e "$due" ] && [ -z "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ]; then systemctl restart docker; fi
-rm -f "$due"
+if [ -e "$due" ]; then
+  [ -n "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ] || systemctl restart docker
+  remove_leftover_interfaces
+  rm -f "$due"
+fi

@@ -1,4 +1,5 @@
 /** Installs Docker's packages on a machine and reports the progress. */
+import leftoverInterfacesScript from '../../../core/engine/leftover-interfaces.sh';
 import { type Software } from '../../../core/engine/software';
 import { StepError } from '../../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../../core/hosts/package-manager';
@@ -20,8 +21,8 @@ export interface Installation {
 
 /** Installation scripts by package manager; they need variables before them. */
 export const INSTALL_SCRIPTS: Readonly<Record<Software['manager'], string>> = {
-  apt: packageManagerScript + wantedScript + aptScript,
-  dnf: packageManagerScript + wantedScript + dnfScript,
+  apt: packageManagerScript + leftoverInterfacesScript + wantedScript + aptScript,
+  dnf: packageManagerScript + leftoverInterfacesScript + wantedScript + dnfScript,
 };
 
 type Action = 'download' | 'install' | 'hold' | 'unhold';

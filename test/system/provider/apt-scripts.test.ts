@@ -23,6 +23,15 @@ const trustAuthorities = (): void => {
   root.write('ssl/certs/ca-certificates.crt', '-----BEGIN CERTIFICATE-----');
 };
 
+it('an upgrade removes a VXLAN interface that the previous Docker has left behind', () => {
+  trustAuthorities();
+  root.install('ip', `echo "$*" >>$LOG/ip; echo '7: vx-001003-k2j4h: <BROADCAST> mtu 1500'`);
+  const variables = { PACKAGES: 'docker.io', CONFLICTS: '', VERSION: '', ACTION: 'install' };
+  const dockerRuns = 'mount -t tmpfs none /run; touch /run/docker.pid\n';
+  expect(root.run(withVariables(variables, dockerRuns + INSTALL_SCRIPTS.apt)).status).toBe(0);
+  expect(root.log('ip').at(-1)).toBe('link delete vx-001003-k2j4h');
+});
+
 describe('the package ca-certificates', () => {
   const install = (): string[] => {
     root.install('apt-cache', 'case $2 in ca-certificates) echo "ca-certificates | 20230311 | bookworm" ;; esac');

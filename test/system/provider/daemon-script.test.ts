@@ -1,6 +1,6 @@
 /** The script that validates, writes and applies a machine's daemon.json. */
 import { quote } from '../../../core/ssh/shell';
-import daemonScript from '../../../operations/update/daemon.sh';
+import { DAEMON_SCRIPT } from '../../../operations/update/daemon';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/hosts/machine-root';
 import { withVariables } from '../../support/hosts/scripts';
 
@@ -16,7 +16,7 @@ afterEach(() => {
 /** @param answer what dockerd says when it doesn't take the file */
 const validate = (answer: string): RunResult => {
   root.install('dockerd', `echo "$*" >>$LOG/asked; echo ${quote(answer)} >&2; exit 1`);
-  const script = withVariables({ ACTION: 'validate', DAEMON_JSON: '{}' }, daemonScript);
+  const script = withVariables({ ACTION: 'validate', DAEMON_JSON: '{}' }, DAEMON_SCRIPT);
   return root.run(`mount -t tmpfs none /var/cache\nsh -s <<<${quote(script)}`);
 };
 
@@ -36,7 +36,7 @@ it.each([
 it('daemon.json is written exactly, and kept by an action without content', () => {
   const content = `{ "labels": ["it's $HOME \\\\n %s"] }\n`;
   for (const DAEMON_JSON of [content, '']) {
-    const script = withVariables({ ACTION: 'reload', DAEMON_JSON }, daemonScript);
+    const script = withVariables({ ACTION: 'reload', DAEMON_JSON }, DAEMON_SCRIPT);
     expect(root.run(`mount -t tmpfs none /run\nsh -s <<<${quote(script)}`)).toEqual(SILENT_SUCCESS);
     expect(root.read('docker/daemon.json')).toBe(content);
   }
@@ -45,7 +45,7 @@ it('daemon.json is written exactly, and kept by an action without content', () =
 it('a restart removes the VXLAN interfaces that Docker has left behind, and no others', () => {
   const links = ['7: vx-001003-k2j4h', '8: vx-office', '9: flannel.1'].map((link) => `${link}: <BROADCAST> mtu 1500`);
   root.install('ip', `if [ "$2" = delete ]; then echo "$3" >>$LOG/deleted; else echo ${quote(links.join('\n'))}; fi`);
-  const script = withVariables({ ACTION: 'restart', DAEMON_JSON: '' }, daemonScript);
+  const script = withVariables({ ACTION: 'restart', DAEMON_JSON: '' }, DAEMON_SCRIPT);
   expect(root.run(`mount -t tmpfs none /run\nsh -s <<<${quote(script)}`)).toEqual(SILENT_SUCCESS);
   expect(root.log('deleted')).toEqual(['vx-001003-k2j4h']);
 });

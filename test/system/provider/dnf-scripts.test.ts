@@ -120,6 +120,13 @@ describe('on a machine with dnf, the scripts', () => {
     ]);
   });
 
+  it('remove a VXLAN interface that the previous Docker has left behind', () => {
+    fake('ip', "echo '7: vx-001003-k2j4h: <BROADCAST> mtu 1500'");
+    fake('sleep', 'exit 0');
+    expect(run({ PACKAGES, CONFLICTS: '', VERSION: '', ACTION: 'install' }, installScript).status).toBe(0);
+    expect(calls().at(-1)).toBe('ip link delete vx-001003-k2j4h');
+  });
+
   it('only release the holds for the action unhold', () => {
     const { status } = run({ PACKAGES, CONFLICTS: '', VERSION: '', ACTION: 'unhold' }, installScript);
     expect([status, calls()]).toEqual([0, [`dnf -q versionlock delete ${PACKAGES}`]]);
