@@ -1,6 +1,7 @@
 /**
  * Looks after a running application (test/support/application) from the packed package, with a sudo login on two
  * machines: commands in fresh containers, a new password for its database, a restore, and the removal of volumes.
+ * @steps
  */
 import { randomBytes } from 'node:crypto';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
