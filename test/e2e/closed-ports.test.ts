@@ -46,7 +46,7 @@ it('what one task sends to another can’t be read on the network', async () => 
 });
 
 it('`status` says who may reach each port, and fails if a node has lost its rules', async () => {
-  await machines.run(2, 'iptables -t mangle -F; ip6tables -t mangle -F');
+  await machines.run(2, 'iptables -w -t mangle -F; ip6tables -w -t mangle -F');
   const { stdout } = (await environment.make('status').catch((error: unknown) => error)) as { stdout: string };
   expect(stdout).toMatch(/^8082\/tcp +ports_web +nodes with a task +members(  |$)/m);
   expect(stdout.match(/^.*may be open.*/gm)).toEqual([

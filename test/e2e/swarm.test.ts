@@ -62,13 +62,13 @@ describe('the verdict (the long form: matrix/failures/verdict)', () => {
   it('is red for a removed service and a mesh without its rules, and green once they are back', async () => {
     const { environment } = swarm;
     await swarm.docker('service rm shop_worker');
-    await swarm.on('node5', 'iptables -t nat -I DOCKER-INGRESS -j RETURN');
+    await swarm.on('node5', 'iptables -w -t nat -I DOCKER-INGRESS -j RETURN');
     const text = await environment.makeOrFail('status');
     expect(text).toMatch(
       /^failed[^]*^shop_worker: is not in the swarm\n {2}fix: make up ENV=e2eswarm ARGS=--refresh$/m,
     );
     expect(text).toMatch(/can’t be reached on node5: Docker’s iptables rules for published ports are gone/);
-    await swarm.on('node5', 'iptables -t nat -D DOCKER-INGRESS 1');
+    await swarm.on('node5', 'iptables -w -t nat -D DOCKER-INGRESS 1');
     expect(await environment.make('up', 'ARGS=--refresh')).toContain('e2eswarm: healthy');
   });
 });

@@ -14,7 +14,7 @@ const LAB = { LAB: 'faults', LAB_SUBNET: '10.75.0' };
 /** The lab's disks are 4 GiB; what is left of it after this can't hold Docker. */
 const FILL = 'fallocate -l "$(( $(df -Pm / | awk \'NR == 2 { print $4 }\') - 100 ))M" /filler';
 /** As a firewall that somebody has set up before. */
-const BLOCK = 'iptables -A INPUT -p udp --dport 4789 -j DROP';
+const BLOCK = 'iptables -w -A INPUT -p udp --dport 4789 -j DROP';
 
 describe('an environment of existing machines', () => {
   const shell = new Shell();

@@ -178,7 +178,7 @@ it('a node that was removed from the swarm', async () => {
 });
 
 it('a routing mesh that has lost its rules', async () => {
-  await machines.run(2, 'iptables -t nat -F DOCKER-INGRESS');
+  await machines.run(2, 'iptables -w -t nat -F DOCKER-INGRESS');
   await expectRedUntilFixed(/port 8000\/tcp of shop_web can’t be reached on node2: Docker’s iptables rules/);
 });
 

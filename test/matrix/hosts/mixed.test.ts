@@ -233,7 +233,7 @@ describe('a swarm of different systems', () => {
     expect((await machines.run(1, UFW_RULES)).join()).not.toContain(address);
     expect((await machines.run(2, `${FIREWALLD_RULES} --permanent`)).join()).not.toContain(address);
     expect(await machines.run(2, `${FIREWALLD_RULES} | grep -c '"-1".*${address}'`)).toEqual(['5']);
-    const lingering = `iptables -S ufw-before-input | grep -c ${address} || true`;
+    const lingering = `iptables -w -S ufw-before-input | grep -c ${address} || true`;
     expect(await machines.run(1, lingering)).toEqual(['3']);
     const endTheHour = "systemctl list-timers --no-legend 'run-*' | awk '{ print $NF }' | xargs systemctl start --wait";
     expect(await machines.run(1, `${endTheHour}; ${lingering}`)).toEqual(['0']);

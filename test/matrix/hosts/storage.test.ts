@@ -112,7 +112,7 @@ describe('hosts that share folders behind a firewall', () => {
 
   it('show manual changes, and nothing else, as drift, and are repaired', async () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
-    const firewall = 'nft delete table inet pulumi_swarm || iptables -D INPUT -j PULUMI-SWARM';
+    const firewall = 'nft delete table inet pulumi_swarm || iptables -w -D INPUT -j PULUMI-SWARM';
     await machines.run(2, `sysctl -qw vm.max_map_count=65530; { ${firewall}; } 2>/dev/null`);
     await machines.run(2, 'systemctl stop mnt-share.automount mnt-share.mount');
     const { text, ...outcome } = succeed(await environment.up({ refresh: true }));
@@ -161,7 +161,7 @@ describe('hosts that share folders behind a firewall', () => {
     environment.configure(config({ hosts: { dockerDisk: DOCKER_DISK } }));
     succeed(await environment.up());
     expect(
-      await machines.run(2, 'findmnt /mnt/share || findmnt /mnt/outside || iptables -S | grep SWARM || true'),
+      await machines.run(2, 'findmnt /mnt/share || findmnt /mnt/outside || iptables -w -S | grep SWARM || true'),
     ).toEqual([]);
     expect(await machines.run(1, 'exportfs; findmnt /mnt/share || cat /srv/share/note')).toEqual([
       expect.stringMatching(/^\/srv\/outside\s/),

@@ -20,8 +20,8 @@ const NODES = [1, 2];
 const publicOf = (number: number): string => `${PUBLIC}.${number * 50}`;
 
 const translation = (number: number): string => `
-  for chain in PREROUTING OUTPUT; do iptables -t nat -A $chain -d ${publicOf(number)} -j DNAT --to ${SUBNET}.1${number}; done
-  iptables -t nat -A POSTROUTING -s ${SUBNET}.1${number} -m conntrack --ctstate DNAT -j SNAT --to ${publicOf(number)}`;
+  for chain in PREROUTING OUTPUT; do iptables -w -t nat -A $chain -d ${publicOf(number)} -j DNAT --to ${SUBNET}.1${number}; done
+  iptables -w -t nat -A POSTROUTING -s ${SUBNET}.1${number} -m conntrack --ctstate DNAT -j SNAT --to ${publicOf(number)}`;
 
 const ROUTER = `set -e
   sysctl -qw net.ipv4.ip_forward=1 'net.ipv4.conf.all.send_redirects=0'

@@ -155,7 +155,7 @@ it('a port of a service that was made by hand is closed too, and `status` lists 
 });
 
 it('rules that were deleted by hand are drift, which `up --refresh` puts right', async () => {
-  await machines.run(2, 'iptables -t mangle -F FORWARD');
+  await machines.run(2, 'iptables -w -t mangle -F FORWARD');
   expect(await stranger.scan(2)).toContain('6379/tcp');
   const { status, text } = await installation.command(['drift']);
   expect([status, text]).toEqual([

@@ -66,8 +66,8 @@ function create(name: string, options: string, command = ''): Promise<string[]> 
 
 /** Runs `check` while a node has an additional rule. */
 async function withRule(number: number, rule: string, check: () => Promise<void>): Promise<void> {
-  await machines.run(number, `iptables -I ${rule}`);
-  await check().finally(() => machines.run(number, `iptables -D ${rule}`));
+  await machines.run(number, `iptables -w -I ${rule}`);
+  await check().finally(() => machines.run(number, `iptables -w -D ${rule}`));
   await expectHealthy();
 }
 
@@ -110,7 +110,7 @@ it('a healthy swarm is green in a hundred calls, while its nodes are busy with r
 }, 900_000);
 
 it('a mesh without its rules is found, although its ports take connections', async () => {
-  await machines.run(2, 'iptables -t nat -F DOCKER-INGRESS; : </dev/tcp/127.0.0.1/8080');
+  await machines.run(2, 'iptables -w -t nat -F DOCKER-INGRESS; : </dev/tcp/127.0.0.1/8080');
   const found = await problems();
   expect(found).toEqual([
     expect.stringMatching(/^port .*8080.* can’t be reached on node2: Docker’s iptables rules .* are gone/),
@@ -119,7 +119,7 @@ it('a mesh without its rules is found, although its ports take connections', asy
 });
 
 it('a node that forwards nothing is found, although it reaches its own ports', async () => {
-  await machines.run(2, 'iptables -F FORWARD');
+  await machines.run(2, 'iptables -w -F FORWARD');
   const found = await problems();
   expect(found).toEqual([expect.stringMatching(/^port .*443.* on node2: the node’s packet filter drops/)]);
   await followRestart(found[0]);

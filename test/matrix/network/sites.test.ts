@@ -110,8 +110,8 @@ describe('a site whose service the proxy doesn’t reach', () => {
 
   it('fails status while overlay traffic doesn’t pass between the nodes', async () => {
     const rule = 'INPUT -p udp --dport 4789 -j DROP';
-    await machines.run(2, `iptables -I ${rule}`);
-    const text = await make('status').finally(() => machines.run(2, `iptables -D ${rule}`));
+    await machines.run(2, `iptables -w -I ${rule}`);
+    const text = await make('status').finally(() => machines.run(2, `iptables -w -D ${rule}`));
     expect(text).toMatch(/^failed\n[^]*on node2, but the overlay network doesn’t carry traffic there\n.*UDP port 4789/);
     expect(await make('status')).toContain(': healthy;');
   });
