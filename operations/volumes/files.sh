@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Copies and compares the files of a volume. The first argument names the function to run.
+# Inspects, copies and moves the files of volumes. The first argument names the function to run.
 set -euo pipefail
 export LC_ALL=C
 
@@ -48,16 +48,98 @@ digest() {
   } | sha256sum
 }
 
+# folder_beside FOLDER: creates a folder for replaced files, and prints its path.
+folder_beside() { mktemp --directory -- "$1.before-move-$(date +%Y%m%d-%H%M%S).XXX"; }
+
 # place COPY FOLDER: replaces the folder of a volume by the copy. If it had files, keeps them and prints where.
 place() {
   local kept
   if [ -d "$2" ] && [ -n "$(ls -A -- "$2")" ]; then
-    kept=$(mktemp --directory -- "$2.before-move-$(date +%Y%m%d-%H%M%S).XXX")
+    kept=$(folder_beside "$2")
     mv -T -- "$2" "$kept"
     printf '%s\n' "$kept"
   fi
   mv -T -- "$1" "$2"
   sync --file-system -- "$2"
+}
+
+# first_file FOLDER TEST...: empty folders don't count, as Docker creates them for mounts.
+first_file() { find -H "$1" -type f "${@:2}" -print -quit; }
+
+# inspect PATH REFERENCE ...: prints a line for each pair, with the content of the path and the type of its file system.
+# The content is `missing`, `other` (no folder), `empty`, `files`, `unknown`, or `unchanged` if no file has changed since
+# the file REFERENCE was written. REFERENCE may be empty.
+inspect() {
+  local type
+  while [ $# -gt 0 ]; do
+    # An NFS server that is down never answers.
+    if type=$(timeout --signal=KILL 3 stat --file-system --format=%T -- "$1" 2>&1); then
+      echo "$(content_of "$1" "$2" 2>/dev/null || echo unknown) $type"
+    elif [[ $type == *'No such file'* ]]; then
+      echo missing
+    else
+      echo unknown
+    fi
+    shift 2
+  done
+}
+
+# content_of PATH REFERENCE
+content_of() {
+  local file
+  [ -d "$1" ] || { echo other && return; }
+  file=$(first_file "$1") || return
+  [ -n "$file" ] || { echo empty && return; }
+  [ ! -e "$2" ] || file=$(first_file "$1" -cnewer "$2") || return
+  if [ -n "$file" ]; then echo files; else echo unchanged; fi
+}
+
+# mark FILE...
+mark() { touch -- "$@" && sync -- "$@" "${@%/*}"; }
+
+# set_aside FOLDER BESIDE: renames a folder of Docker's disk, leaves an empty one, and prints the new path.
+set_aside() {
+  local kept
+  kept=$(folder_beside "$2")
+  mv -T -- "$1" "$kept"
+  mkdir -- "$1"
+  printf '%s\n' "$kept"
+}
+
+# take FROM BASE SUBPATH: moves the files of FROM to SUBPATH of BASE; SUBPATH may be empty. If files are there already,
+# keeps them beside BASE, and prints where. Within one file system, this is a rename, which a running container follows.
+take() {
+  local target kept
+  target=$(path_within "$2" "$3")
+  mkdir --parents -- "$target"
+  if [ -n "$(find "$target" ! -type d -print -quit)" ]; then
+    kept=$(folder_beside "$2")
+    find "$target" -mindepth 1 -maxdepth 1 -exec mv --target-directory="$kept" -- {} +
+    printf '%s\n' "$kept"
+  fi
+  find "$target" -mindepth 1 -type d -delete
+  if [ "$(findmnt --output TARGET --target "$1")" = "$(findmnt --output TARGET --target "$target")" ]; then
+    mv -T -- "$1" "$target"
+  else
+    cp --archive -T -- "$1" "$target"
+    sync --file-system -- "$target"
+    # A half-deleted original must not look like files that are still to be moved.
+    mv -T -- "$1" "$1.copied"
+  fi
+  mkdir -- "$1"
+  discard "$1.copied"
+  sync -- "${target%/*}/"
+}
+
+# seed FROM BASE SUBPATH: as `take`, but does nothing if files are there already.
+seed() { [ -n "$(first_file "$2/$3" 2>/dev/null)" ] || take "$@"; }
+
+# path_within BASE SUBPATH: prints the path. Refuses a link in SUBPATH, by which a container could lead to any folder.
+path_within() {
+  local path
+  path=$(realpath --canonicalize-existing -- "$1")${2:+/$2} || return
+  [ "$(realpath --canonicalize-missing -- "$path")" = "$path" ] || { echo "$path is a symbolic link" >&2 && return 1; }
+  printf '%s\n' "$path"
 }
 
 "$@"
