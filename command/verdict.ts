@@ -34,6 +34,8 @@ interface Ending {
   results?: readonly string[];
   /** Ends the line of the verdict. */
   remark?: string;
+  /** Returns true for a finding that is on the screen already. */
+  isTold?: (finding: Finding) => boolean;
 }
 
 /**
@@ -43,12 +45,13 @@ interface Ending {
 export function reportVerdict(
   environment: string,
   { health, failures }: Settled,
-  { advice = [], results = [], remark = '' }: Ending = {},
+  { advice = [], results = [], remark = '', isTold }: Ending = {},
 ): void {
   const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
-  for (const finding of [...others, ...advice])
+  const untold = [...others, ...advice].filter((finding) => !isTold?.(finding));
+  for (const finding of untold)
     printError(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
-  if (results.length > 0 && others.length + advice.length > 0) printError('');
+  if (results.length > 0 && untold.length > 0) printError('');
   for (const line of results) print(line);
   if (failures.length > 0) {
     const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));

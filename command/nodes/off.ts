@@ -12,6 +12,7 @@ import { nodesText } from '../../core/swarm/volumes/location';
 import { type RunOnManager } from '../../operations/access/access';
 import { readSwarm } from '../../operations/access/services';
 import { loggingContext, type MachineLog } from '../../operations/context';
+import { guardServices } from '../../operations/data/guard';
 import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../../operations/power/record';
 import { shutDown, shutDownGroups, unreachableError } from '../../operations/power/shut-down';
 import { stopOrder } from '../../operations/power/stop-order';
@@ -76,7 +77,7 @@ function consequences(target: Target, resources: StoredResource[]): string {
 }
 
 async function switchOff(running: RunningEnvironment): Promise<void> {
-  const { project, environment, resources, nodes: machines, managers, access, signal } = running;
+  const { project, environment, nodes: machines, managers, access, signal } = running;
   await running.requireOwnSwarm();
   const log = machineLog(machines);
   const before = readRecord(project.folder, environment);
@@ -90,7 +91,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   project.noteUnfinished(environment);
   const swarm = { managers, limits: { quorumSeconds: ELECTION_SECONDS } };
   const context = loggingContext('services', signal, log);
-  const nodes = await stopAll((work) => access.onManager(swarm, context, work), resources, signal, log);
+  const nodes = await stopAll((work) => access.onManager(swarm, context, work), running, log);
   const groups = shutDownGroups(machines, nodes);
   const [last] = groups.at(-1) ?? [];
   const lastManager = nodes.length > 0 ? last?.name : before.lastManager;
@@ -121,8 +122,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
  */
 async function stopAll(
   on: RunOnManager,
-  resources: readonly StoredResource[],
-  signal: AbortSignal,
+  { environment, resources, machineOf, signal }: RunningEnvironment,
   log: MachineLog,
 ): Promise<readonly ApiNode[]> {
   let snapshot: SwarmSnapshot;
@@ -133,6 +133,9 @@ async function stopAll(
     log('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
     return [];
   }
+  const access = { environment, onManager: on, machineOf };
+  if (await guardServices(() => true, access, loggingContext('services', signal, log)))
+    snapshot = await readSwarm(on, { signal });
   const stateful = servicesToHold(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);

@@ -30,7 +30,14 @@ import { addressFindings, sharedNameWarnings } from './overlay-networks';
 import { declaredPorts } from './ports';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
 import { unusedByStack, unusedMounts, unusedProfiles } from './unused';
-import { startFirstWarnings, unknownVolumes, unpinnedWarnings, volumePolicies, type VolumeSettings } from './volumes';
+import {
+  replicaWarnings,
+  startFirstWarnings,
+  unknownVolumes,
+  unpinnedWarnings,
+  volumePolicies,
+  type VolumeSettings,
+} from './volumes';
 
 /** Findings in the compose files that affect the rest of the environment. */
 export interface ComposeFindings {
@@ -158,6 +165,7 @@ export function inspectStacks(
     ...placementWarnings(stack, declared),
     ...unpinnedWarnings(stack, declared, policies),
     ...startFirstWarnings(stack),
+    ...replicaWarnings(stack),
   ]);
   warnings.push(...sharedNameWarnings(read), ...addresses.warnings);
   const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isDeferred));

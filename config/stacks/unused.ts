@@ -2,7 +2,7 @@
 import { areMountsUnknown } from '../../core/compose/files';
 import { ALL_PROFILES } from '../../core/compose/load/profiles';
 import { textsOf } from '../../core/compose/load/reading';
-import { normalPath, pathMounts } from '../../core/compose/mounted';
+import { dataVolumeKey, imageMounts, normalPath, pathMounts } from '../../core/compose/mounted';
 import type { ComposeFile } from '../../core/compose/parse';
 import type { Problem } from '../../core/problem';
 import { registryOf } from '../../core/registries';
@@ -36,11 +36,17 @@ export function unusedProfiles(stack: string, { profiles = [] }: StackEntry, dec
 }
 
 /** Lists the paths under `mounts` that no service mounts. */
-export function unusedMounts({ name: stack, root }: ParsedStack, { mounts = {} }: StackEntry): Problem[] {
+export function unusedMounts({ name: stack, model, root }: ParsedStack, { mounts = {} }: StackEntry): Problem[] {
   if (Object.keys(mounts).length === 0 || areMountsUnknown({ root })) return [];
   const mounted = [...new Set(pathMounts(root.at('services')).map(({ path }) => path))];
+  // Only a deployment reads the `VOLUME`s of images.
+  const ofImages = imageMounts(model, root.at('services'), mounts).map(({ path }) => path);
+  const mayBeOfImage = (path: string): boolean =>
+    mounts[path] === 'data'
+      ? Object.hasOwn(model.volumes, dataVolumeKey(path))
+      : mounts[path] === 'source' && ofImages.includes(normalPath(path));
   return Object.keys(mounts)
-    .filter((path) => !mounted.includes(normalPath(path)))
+    .filter((path) => !mounted.includes(normalPath(path)) && !mayBeOfImage(path))
     .map((path) => ({
       path: `stacks.${stack}.mounts`,
       message: `${path} has no effect: no service mounts it (${hintAt(normalPath(path), mounted)})`,

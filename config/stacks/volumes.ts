@@ -1,11 +1,20 @@
 /** The policies of volumes, and warnings about data that nothing keeps with its service. */
-import { dataVolumeKey } from '../../core/compose/mounted';
+import { dataVolumeKey, normalPath } from '../../core/compose/mounted';
 import { writtenOnNode } from '../../core/compose/start-first';
+import { mountsOf } from '../../core/compose/swarm-spec/mounts';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
+import { describeSharedFiles } from '../../core/swarm/data/describe';
 import { nearest } from '../../core/text/suggest';
 import { policyLine } from '../../core/swarm/volumes/advice';
-import { declaredMounts, DEFAULT_KEY, localNames, policyOf, type VolumePolicies } from '../../core/swarm/volumes/local';
+import {
+  declaredMounts,
+  DEFAULT_KEY,
+  isFolder,
+  localNames,
+  policyOf,
+  type VolumePolicies,
+} from '../../core/swarm/volumes/local';
 import type { EnvironmentFile } from '../schema';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
 
@@ -63,6 +72,22 @@ export function startFirstWarnings({ name: stack, model, root }: ParsedStack): C
   });
 }
 
+/** Warns of databases whose replicas would write to the same files. */
+export function replicaWarnings({ name: stack, model, root }: ParsedStack): ComposeProblem[] {
+  return Object.entries(model.services).flatMap(([name, { image, deploy, volumes }]) => {
+    const Mounts = mountsOf(volumes, { stack, volumes: model.volumes });
+    const TaskTemplate = {
+      ContainerSpec: { Image: image, Mounts },
+      Placement: { MaxReplicas: deploy.placement.max_replicas_per_node },
+    };
+    const spec = { Name: `${stack}_${name}`, Mode: { Replicated: { Replicas: deploy.replicas } }, TaskTemplate };
+    const shared = deploy.mode === 'replicated' ? describeSharedFiles({ spec }) : undefined;
+    return shared
+      ? root.source.problemAt(['services', name, 'deploy', 'replicas'], `${shared.cause}; ${shared.fix}`)
+      : [];
+  });
+}
+
 /** Warns of names of volumes that no stack has. They are no errors, as a service made by hand may have them. */
 export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks: readonly ParsedStack[]): Problem[] {
   const known = stacks.flatMap(({ name, model }) =>
@@ -70,16 +95,25 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
       declaredMounts(name, model, service).map(({ volume }) => volume),
     ),
   );
+  // Only a deployment reads the `VOLUME`s of images, which get such names.
+  const prefixes = stacks.flatMap(({ name, model }) =>
+    Object.keys(model.services).map((service) => `${name}_${dataVolumeKey(service)}-`),
+  );
   const unknownAmong = (names: string[], section: string, consequence: string): Problem[] =>
     names
-      .filter((name) => !known.includes(name))
+      .filter((name) => !known.includes(name) && !prefixes.some((prefix) => name.startsWith(prefix)))
       .map((name) => {
         // The usual mistake is to leave out the stack's prefix.
         const meant = known.find((volume) => volume.endsWith(`_${name}`)) ?? nearest(name, known);
         const hint = meant === undefined ? '' : `; the nearest name is ${meant}`;
         return { path: `${section}.${name}`, message: `no stack has this volume, ${consequence}${hint}` };
       });
-  const withPolicy = Object.keys(volumes).filter((name) => name !== DEFAULT_KEY);
+  const folders = stacks.flatMap(({ model }) =>
+    Object.values(model.services).flatMap((service) => service.volumes.map(({ source = '' }) => normalPath(source))),
+  );
+  const withPolicy = Object.keys(volumes).filter(
+    (name) => name !== DEFAULT_KEY && !(isFolder(name) && folders.includes(name)),
+  );
   return [
     ...unknownAmong(withPolicy, 'volumes', 'so this pins nothing'),
     ...unknownAmong(Object.keys(backup?.volumes ?? {}), 'backup.volumes', 'and backups fail unless a node has it'),

@@ -3,13 +3,15 @@ import { isBefore, type Release, releaseOf } from '../engine/release';
 import type { ServiceModel, StackModel } from './model';
 import type { Path } from './yaml/source';
 
+const SUBPATH_SINCE: Release = [26, 1];
+
 /** The keys, each with the first release that supports it. `part` names an option inside the key. */
 const NEWER: readonly { key: string; part?: string; since: Release; isUsed: (service: ServiceModel) => unknown }[] = [
   { key: 'oom_score_adj', since: [27, 0], isUsed: ({ oom_score_adj }) => oom_score_adj },
   {
     key: 'volumes',
     part: 'subpath',
-    since: [26, 1],
+    since: SUBPATH_SINCE,
     isUsed: ({ volumes }) => volumes.some(({ volume }) => volume?.subpath),
   },
   { key: 'tmpfs', part: 'exec', since: [27, 0], isUsed: ({ volumes }) => volumes.some(({ tmpfs }) => tmpfs?.exec) },
@@ -42,6 +44,11 @@ export function keysIgnoredBy(version: string, { services }: StackModel): Ignore
         message: `Docker ${version} ignores ${part}, which needs ${since.join('.')} or later`,
       })),
   );
+}
+
+/** True unless an engine is known to mount the whole volume in place of a subpath. */
+export function supportsSubpath(version = ''): boolean {
+  return !isOlder(version, SUBPATH_SINCE);
 }
 
 /** Returns false if the version is unknown. */

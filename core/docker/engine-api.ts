@@ -10,6 +10,7 @@ import {
   type ApiFilter,
   type ApiInfo,
   type ApiListedContainer,
+  type ApiMount,
   type ApiNode,
   type ApiSwarm,
   type ApiVersion,
@@ -152,7 +153,10 @@ export class EngineApi extends ImageApi {
   }
 
   /** Creates a volume like the given one. If the machine has one of that name, returns it unchanged. */
-  volumeCreate({ Name, Driver, Options, Labels }: ApiVolume, options?: CallOptions): Promise<ApiVolume> {
+  volumeCreate(
+    { Name, Driver, Options, Labels }: Omit<ApiVolume, 'Mountpoint'>,
+    options?: CallOptions,
+  ): Promise<ApiVolume> {
     const call = { step: `creating the volume ${Name}`, method: 'POST', path: '/volumes/create' } as const;
     return this.client.json({ ...call, body: { Name, Driver, DriverOpts: Options, Labels } }, options);
   }
@@ -180,6 +184,18 @@ export class EngineApi extends ImageApi {
   allContainers(filter?: ApiFilter, options?: CallOptions): Promise<ApiListedContainer[]> {
     const call = { step: 'listing the containers', path: '/containers/json', query: { all: true }, filter };
     return this.client.json(call, options);
+  }
+
+  /** Creates a container that isn't meant to start. The engine creates and fills its volumes all the same. @returns its id */
+  async containerCreate(
+    Image: string,
+    Mounts: readonly ApiMount[],
+    Labels: Record<string, string>,
+    options?: CallOptions,
+  ): Promise<string> {
+    const body = { Image, Labels, Entrypoint: ['true'], HostConfig: { Mounts, NetworkMode: 'none' } };
+    const call = { step: 'creating a container', method: 'POST', path: '/containers/create', body } as const;
+    return (await this.client.json<{ Id: string }>(call, options)).Id;
   }
 
   /** The engine refuses if the container runs. @param options `withVolumes` removes its unnamed volumes too */

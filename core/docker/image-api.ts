@@ -2,7 +2,7 @@
 import { ApiError, type ApiRequest, type CallOptions } from './engine-client';
 import { jsonLines } from './engine-streams';
 import { type ApiFilter, type ApiImage, type ApiListedImage } from './types';
-import { WorkloadApi } from './workload-api';
+import { authenticated, WorkloadApi } from './workload-api';
 
 interface Progress {
   stream?: string;
@@ -36,6 +36,12 @@ export class ImageApi extends WorkloadApi {
   imagePush(repository: string, tag: string, authentication: string, options?: CallOptions): Promise<void> {
     const call = { step: 'pushing an image', path: `/images/${repository}/push`, query: { tag }, repeatable: true };
     return this.transfer({ ...call, headers: { 'X-Registry-Auth': authentication } }, options);
+  }
+
+  /** @param authentication the header X-Registry-Auth, secret; undefined for none */
+  imagePull(image: string, authentication: string | undefined, options?: CallOptions): Promise<void> {
+    const call = { step: `pulling ${image}`, path: '/images/create', query: { fromImage: image }, repeatable: true };
+    return this.transfer({ ...call, headers: authenticated(authentication) }, options);
   }
 
   /** Streams an image with all its layers, like `docker save`. */

@@ -63,6 +63,8 @@ export interface ApiContainer {
   Config?: { Healthcheck?: { Retries?: number } };
   /** Path of its resolv.conf on the machine. */
   ResolvConfPath?: string;
+  /** The source is a path on the machine. */
+  Mounts?: { Source: string; Destination: string }[] | null;
   NetworkSettings: { Networks: Record<string, { IPAddress: string }> | null };
 }
 
@@ -79,13 +81,15 @@ export interface ApiListedContainer {
   /** Such as `created`, `running`, `paused` or `exited`. */
   State: string;
   Labels: Record<string, string> | null;
+  /** Only volumes have a name. */
+  Mounts?: { Name?: string; Destination: string }[] | null;
 }
 
 /** An image on one machine. */
 export interface ApiImage {
   Id: string;
   RootFS?: { Layers?: string[] };
-  Config?: { Entrypoint?: string[] | null };
+  Config?: { Entrypoint?: string[] | null; Env?: string[] | null; Volumes?: Record<string, object> | null };
 }
 
 /** An image in the list of a machine. */

@@ -79,6 +79,7 @@ export interface ApiMount {
   ReadOnly?: boolean;
   BindOptions?: { Propagation?: string };
   VolumeOptions?: {
+    Subpath?: string;
     Labels?: Record<string, string>;
     DriverConfig?: { Name?: string; Options?: Record<string, string> };
     [more: string]: unknown;

@@ -149,6 +149,6 @@ export class WorkloadApi {
   }
 }
 
-function authenticated(authentication: string | undefined): Record<string, string> {
+export function authenticated(authentication: string | undefined): Record<string, string> {
   return authentication === undefined ? {} : { 'X-Registry-Auth': authentication };
 }

@@ -1,8 +1,10 @@
 /** Advises on risks that aren't problems yet: volumes without backups, unlimited logs, and missing alarms. */
 import { page, subcommandLine } from '../../core/command-line';
 import { type ServiceSpec } from '../../core/docker/types';
+import { mountedData } from '../../core/swarm/data/inventory';
 import { hasUnlimitedLog, type LogDefault } from '../../core/swarm/services/log-limit';
 import { isAnyJob } from '../../core/swarm/services/mode';
+import { isFolder } from '../../core/swarm/volumes/local';
 import { dataVolumes } from '../../core/swarm/volumes/location';
 import { type DeclaredEnvironment } from './declared';
 import { type Finding } from './findings';
@@ -17,7 +19,12 @@ export function adviceOn(
   logDefaults: readonly LogDefault[],
 ): Finding[] {
   const findings: Finding[] = [];
-  const volumes = [...new Set(specs.flatMap((spec) => dataVolumes(spec, specs)))].sort();
+  const onNodes = specs.flatMap((spec) => dataVolumes(spec, specs));
+  // A volume may stand for a folder of its node.
+  const bound = specs.flatMap((spec) => mountedData({ spec })).filter(({ device = '' }) => onNodes.includes(device));
+  const volumes = [
+    ...new Set([...onNodes.filter((name) => !isFolder(name)), ...bound.map(({ source }) => source)]),
+  ].sort();
   const unsaved = volumes.filter((volume) => !backedUpVolumes.includes(volume));
   if (unsaved.length > 0) {
     const fix = `list each under backup.volumes, or mark it as disposable; see ${page('backups.md')}`;

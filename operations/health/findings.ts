@@ -16,6 +16,7 @@ export interface Finding {
     | 'machine'
     | 'deployment'
     | 'service'
+    | 'data'
     | 'image'
     | 'port'
     | 'site'

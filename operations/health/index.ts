@@ -9,6 +9,7 @@ import { readUnfinishedDeployment } from '../stacks/unfinished';
 import { adviceOn } from './advice';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
+import { readDataFindings } from './workloads/data';
 import { readMissingImages } from './workloads/images';
 import { withMachines } from './machines';
 import { judgeNodes, quorumAmong } from './nodes';
@@ -91,7 +92,7 @@ export async function examine(
     logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
   };
   const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
-  const [nodes, services, missingImages, paused, reachability, filters, jobs, backups, certificates, routes] =
+  const [nodes, services, missingImages, paused, reachability, filters, jobs, backups, certificates, routes, data] =
     await Promise.all([
       withMachines(swarm.nodes, declared.nodes, access),
       withDiagnoses(swarm.services, snapshot, access),
@@ -103,6 +104,11 @@ export async function examine(
       Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
       readCertificates(declared.https, quick),
       readRoutes(snapshot, access),
+      readDataFindings(
+        declared.stacks.map(({ name }) => name),
+        snapshot,
+        access,
+      ),
     ]);
   const parts = {
     releases,
@@ -121,6 +127,6 @@ export async function examine(
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
-  const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, advice);
+  const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, [...data, ...advice]);
   return withSplit(health, await readSplitFindings(snapshot, access));
 }

@@ -66,7 +66,8 @@ export async function drainWithoutOverlap(
   );
 }
 
-async function halt(
+/** Stops the tasks of a service, and waits until they have ended. */
+export async function halt(
   onManager: RunOnManager,
   { ID, Spec }: ApiService,
   context: StepContext,

@@ -1,4 +1,5 @@
 /** Returns a stack to one of its releases. */
+import { subcommandLine } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { routesAmong } from '../../core/https/route-labels';
@@ -10,11 +11,14 @@ import { lacksImageOf, shortImage, withoutMissingImageConstraint } from '../../c
 import { historiesAmong, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, type RollbackPlan, type RunningStack } from '../../core/swarm/releases/rollback';
 import { imageOf } from '../../core/swarm/releases/undo';
+import { keptMounts, withKeptMounts } from '../../core/swarm/volumes/kept-mounts';
 import { reasonToWait, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine, type RunOnManager, type SwarmAccess } from '../access/access';
 import { type Logins, loginsFor } from '../access/registry-logins';
 import { readSwarm, stackFilter, viewStack } from '../access/services';
 import { type StepContext } from '../context';
+import { DataGuard } from '../data/guard';
+import { blankRecord, readRecords } from '../data/record';
 import { Original } from '../images/transfer/copy';
 import { markImageMissing, markImagePresent } from '../images/labels';
 import { stockOf } from '../images/stock';
@@ -62,11 +66,14 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
     planRollback(to, await onManager((manager) => readRunningStack(manager, stack, signal)));
   const mark = (number?: number): Promise<void> =>
     onManager((manager) => markRolledBack(manager, stack, number, context));
-  const [snapshot, logins, { specs: changing }] = await Promise.all([
-    readSwarm(onManager, context),
+  const [logins, planned] = await Promise.all([
     onManager((manager) => loginsFor(manager, registries, context)),
     plan(),
   ]);
+  const { specs: changing } = planned;
+  const guard = await checkData(rollback, planned, logins, onManager, context);
+  await guard.secure();
+  const snapshot = await readSwarm(onManager, context);
   const isChanging = ({ service }: StatefulService): boolean => changing.some(({ Name }) => Name === service.Spec.Name);
   // Swarm chooses a node for each new task, and would leave local volumes behind.
   await hold(onManager, servicesToHold(snapshot).filter(isChanging), context);
@@ -80,7 +87,11 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
   }
   // Plan again, as the holds have changed the specs.
   const { specs: held, removed } = await plan();
-  const toPlace = { environment, stack, specs: held, nodes: snapshot.nodes };
+  const kept = held.map((spec) =>
+    withKeptMounts(spec, keptMounts(guard.plan.specs.find(({ Name }) => Name === spec.Name) ?? spec)),
+  );
+  for (const { service, nodes } of statefulServices(snapshot)) await guard.prepare(service.Spec.Name, nodes);
+  const toPlace = { environment, stack, specs: kept, nodes: snapshot.nodes };
   const { specs } = await placeDuringOutage(toPlace, onManager, context);
   const waves = to.waves.filter((wave) => specs.some(({ Name }) => wave.includes(Name)));
   const isUnwanted = ({ Spec }: { Spec: { Name: string } }): boolean => removed.includes(Spec.Name);
@@ -99,7 +110,33 @@ export async function rollBackStack(rollback: Rollback, onManager: RunOnManager,
     throw error;
   }
   await onManager((manager) => pruneServices(manager, stack, isUnwanted, context));
+  await guard.record();
   await release(onManager, isChanging, context);
+}
+
+/** @throws DataRefusal if a service of the release would start without its data */
+async function checkData(
+  { environment, stack, to, machineOf }: Rollback,
+  { specs, removed }: RollbackPlan,
+  logins: Logins,
+  onManager: RunOnManager,
+  context: StepContext,
+): Promise<DataGuard> {
+  const { signal } = context;
+  const [snapshot, records] = await Promise.all([
+    onManager(({ api }) => viewStack(api, stack, signal)),
+    readRecords(onManager, signal),
+  ]);
+  const touched = new Set([...specs.map(({ Name }) => Name), ...removed]);
+  const staying = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => !touched.has(Name));
+  const record = records.get(stack) ?? blankRecord(stack, snapshot);
+  const command = subcommandLine('rollback', environment, stack, '--to', String(to.number));
+  const occasion = { machine: `stack ${stack}`, step: 'rolling it back (no service was changed)', command };
+  return DataGuard.check(
+    { record, snapshot, specs: [...specs, ...staying], touched, logins, occasion },
+    { environment, onManager, machineOf },
+    context,
+  );
 }
 
 export interface MachineWithImages extends NodeEndpoint {

@@ -9,6 +9,7 @@ import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
 import { graceSecondsOf } from '../../core/swarm/services/slow-stop';
 import { canonical, unfinished } from '../../core/swarm/services/tasks';
+import { assertNotStopped } from '../../core/swarm/volumes/handover';
 import { type ConnectedMachine } from '../access/access';
 import { authenticationFor, type Logins } from '../access/registry-logins';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
@@ -143,11 +144,14 @@ async function haltIfSlow(
 async function change(
   manager: ConnectedMachine,
   spec: ServiceSpec,
-  { logins, forced, previousVersions, created, removed, unchangedChecks }: Wave,
+  { environment, stack, logins, forced, previousVersions, created, removed, unchangedChecks }: Wave,
   { services, networkNames }: ServicesView,
   context: StepContext,
 ): Promise<void> {
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
+  // A move or restore may have begun since the deployment has.
+  if (running)
+    assertNotStopped(running.Spec, environment, { machine: `stack ${stack}`, step: 'changing its services' });
   const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
   const times = forced.get(spec.Name);
   const kind = changeOf(running, spec, networkNames, times);

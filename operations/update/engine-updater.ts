@@ -13,6 +13,7 @@ import { waitReady, changeManagersAlone } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import { type StepContext } from '../context';
+import { guardNode } from '../data/guard';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
 import { type RollingUpdate } from './rolling-update';
 import { isSplit, restartAfterSplit } from './split-encryption';
@@ -26,6 +27,8 @@ interface Membership {
   /** True if the node was only found by its name: the engine can't report its node id, so it may be another node. */
   isFoundByName?: boolean;
 }
+
+const RETURNING = 'letting it take tasks again';
 
 /** Updates the engines of a swarm one at a time; all resources of a run share it. */
 export class EngineUpdater {
@@ -78,6 +81,7 @@ export class EngineUpdater {
       context,
       async () => {
         const onManager = this.onOtherManagers(change, context);
+        await this.guardData(change, node.ID, RETURNING, context);
         await restoreAvailability(
           onManager,
           node.ID,
@@ -125,6 +129,7 @@ export class EngineUpdater {
   ): Promise<void> {
     const { machine, limits } = change;
     const onManager = this.onOtherManagers(change, context);
+    await this.guardData(change, nodeId, 'draining it', context);
     const fullyReplicated = await fullyReplicatedServices(onManager, context);
     const wasSplit = await isSplit(onManager, context);
     await drain(onManager, nodeId, machine.name, fullyReplicated, limits, context);
@@ -139,9 +144,27 @@ export class EngineUpdater {
       isBack = await this.isBack(change, nodeId, key, context);
     }
     if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
-    if (isBack) await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
-    if (wasSplit && !(await isSplit(onManager, context)))
-      await restartAfterSplit(onManager, this.access.owner?.environment ?? '<environment>', context);
+    if (isBack) {
+      await this.guardData(change, nodeId, RETURNING, context);
+      await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
+    }
+    if (wasSplit && !(await isSplit(onManager, context))) await restartAfterSplit(onManager, this.environment, context);
+  }
+
+  private get environment(): string {
+    return this.access.owner?.environment ?? '<environment>';
+  }
+
+  private guardData(
+    change: Pick<EngineChange, 'machine' | 'managers' | 'limits'>,
+    id: string,
+    step: string,
+    context: StepContext,
+  ): Promise<void> {
+    const { environment } = this;
+    const node = { id, connect: () => this.access.connect(change.machine, context) };
+    const occasion = { machine: change.machine.name, step, command: commandLine('up', environment) };
+    return guardNode(node, { environment, onManager: this.onOtherManagers(change, context) }, context, occasion);
   }
 
   /**

@@ -15,6 +15,7 @@ import { encryptedServices, splitAmong } from '../../core/swarm/split-encryption
 import { type RunOnManager } from '../access/access';
 import { changeService, readSwarm } from '../access/services';
 import { type StepContext } from '../context';
+import { readRecords } from '../data/record';
 
 export async function isSplit(onManager: RunOnManager, { signal }: StepContext): Promise<boolean> {
   return splitAmong(await onManager(({ api }) => api.nodes({}, { signal }))) !== undefined;
@@ -36,6 +37,8 @@ export async function servicesToAwait(
   };
 }
 
+const STORES_DATA = 'stores data';
+
 /**
  * Restarts the project's long-running services on encrypted networks. A task that was waiting for its health check when a
  * manager restarted can end up running without an entry in DNS (seen with Docker 29.8.1). Other running services on these
@@ -53,11 +56,13 @@ export async function restartAfterSplit(
     Promise.all([api.networks({}, { signal }), api.configs({ label: [STACK_LABEL] }, { signal })]),
   );
   const histories = historiesAmong(configs);
+  const records = [...(await readRecords(onManager, signal)).values()];
+  const withData = records.flatMap(({ entries }) => entries.map(({ service }) => service));
   const skipped: string[] = [];
   for (const service of encryptedServices(services, networks)) {
     const { ID, Spec } = service;
     if (isAnyJob(Spec)) continue;
-    const reason = reasonNotToRestart(Spec, histories);
+    const reason = withData.includes(Spec.Name) ? STORES_DATA : reasonNotToRestart(Spec, histories);
     if (reason === undefined) await restart(onManager, service, context);
     else if (tasks.some((task) => task.ServiceID === ID && !isEnded(task)))
       skipped.push(`${Spec.Name} (${reason}): ${subcommandLine('restart', environment, Spec.Name)}`);
@@ -80,7 +85,7 @@ function reasonNotToRestart(
   // With `none` or `on-failure`, the service may be a migration, which a restart would run again.
   if ((TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any') return 'may be a one-time service';
   // A new task could start on another node, without the data. The command `restart` keeps it with its volumes.
-  return storageOf(TaskTemplate).length > 0 ? 'stores data' : undefined;
+  return storageOf(TaskTemplate).length > 0 ? STORES_DATA : undefined;
 }
 
 async function restart(onManager: RunOnManager, service: ApiService, context: StepContext): Promise<void> {

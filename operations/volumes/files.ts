@@ -3,6 +3,7 @@ import { type Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { messageOf, StepError } from '../../core/errors';
 import { wholeNumber } from '../../core/hosts/numbers';
+import { type Content, type PathState } from '../../core/swarm/data/places';
 import { sizeText } from '../../core/text/sizes';
 import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
@@ -28,6 +29,11 @@ const STEPS = {
   unpack: 'writing the copy',
   digest: 'reading the files to compare them',
   place: 'putting the copy in place',
+  inspect: 'looking for files in its volumes and folders',
+  mark: 'marking its volumes',
+  set_aside: 'keeping the files of an unnamed volume',
+  take: 'moving the files of an unnamed volume',
+  seed: 'creating a folder for the volume of an image',
 };
 
 /** Beside a volume's files; or apart, if those are on another file system. Source: backup/program/restore.sh. */
@@ -59,6 +65,22 @@ export async function sizesOf(
 ): Promise<(number | undefined)[]> {
   const lines = (await runOnFiles(ssh, 'sizes', paths, signal)).split('\n');
   return paths.map((_, index) => wholeNumber(lines[index]));
+}
+
+/** @param paths each with the file since which its files count as written; with an empty text, all files count */
+export async function inspectPaths(
+  ssh: Machine,
+  paths: ReadonlyMap<string, string>,
+  signal: AbortSignal,
+): Promise<Map<string, PathState>> {
+  if (paths.size === 0) return new Map();
+  const lines = (await runOnFiles(ssh, 'inspect', [...paths].flat(), signal)).split('\n');
+  return new Map(
+    [...paths.keys()].map((path, index) => {
+      const [content = 'unknown', fileSystem] = lines[index]?.match(/\S+/g) ?? [];
+      return [path, { content: content as Content, fileSystem }];
+    }),
+  );
 }
 
 /** Lists the folders in which restores and moves have kept the files that they replaced. */

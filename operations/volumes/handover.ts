@@ -2,10 +2,12 @@
  * Stops the services of a volume, and starts them on its new copy. Each step is recorded in the swarm: after an
  * interruption, a service is stopped or runs on a complete copy, and any computer can continue.
  */
-import { type ServiceSpec } from '../../core/docker/types';
+import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { markerOf } from '../../core/swarm/data/places';
 import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
 import { isGlobal } from '../../core/swarm/services/mode';
+import { stackOf } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type Handover } from '../../core/swarm/volumes/handover';
 import {
@@ -17,8 +19,12 @@ import {
 } from '../../core/swarm/volumes/marks';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { changeService } from '../access/services';
+import { guardServices } from '../data/guard';
+import { NodeReader } from '../data/reader';
+import { readRecords, recordData } from '../data/record';
 import { NOWHERE, stopped, stopServices } from '../services/stop';
 import { waitForServices } from '../services/wait';
+import { runOnFiles } from './files';
 import { hold, pinLabelsOf, release, type Selection, servicesToHold } from './holds';
 import { labelNodes } from './labels';
 import { type VolumeSwarm } from './swarm';
@@ -39,14 +45,44 @@ export async function stopUsers(
 
 /** Makes the new copy the live one. */
 export async function switchCopies(
-  { onManager, context }: VolumeSwarm,
+  swarm: VolumeSwarm,
   { moving, stopping, live }: Handover,
+  target: ApiNode,
 ): Promise<void> {
+  const { onManager, context } = swarm;
+  await moveMarkers(swarm, live, target);
   // Swarm may move a service that isn't pinned, and then the label would be wrong.
   const staysThere = stopping.every(({ Spec }) => pinOf(Spec)?.kind === 'pinned');
   const labels = [...live].map(([volume, nodes]) => [liveLabel(volume), staysThere ? nodes : []] as const);
   await labelNodes(onManager, new Map([...pinLabelsOf(moving), ...labels]), context);
   await hold(onManager, moving, context);
+}
+
+/** Marks the volumes on `target` as the ones with the data, and takes the marker from their old copies. */
+async function moveMarkers(swarm: VolumeSwarm, live: Handover['live'], target: ApiNode): Promise<void> {
+  for (const { node, volumes } of await swarm.volumesOn((await swarm.snapshot()).nodes)) {
+    for (const copy of volumes.filter(({ Name }) => live.has(Name))) {
+      const isTarget = node.ID === target.ID;
+      if (!isTarget && live.get(copy.Name)?.some(({ ID }) => ID === node.ID)) continue;
+      await runOnFiles(
+        (await swarm.connect(node)).ssh,
+        isTarget ? 'mark' : 'discard',
+        [markerOf(copy)],
+        swarm.context.signal,
+      );
+    }
+  }
+}
+
+/** Gives the services mounts for their data in unnamed volumes, which a stop would delete. @returns true if any has changed */
+export function secureUsers(swarm: VolumeSwarm, { stopping }: Handover): Promise<boolean> {
+  return guardServices((service) => stopping.some(({ ID }) => ID === service.ID), swarm, swarm.context);
+}
+
+async function recordUsers({ onManager, machineOf, context }: VolumeSwarm, { stopping }: Handover): Promise<void> {
+  const reader = new NodeReader(machineOf, context.signal);
+  for (const [stack, record] of await readRecords(onManager, context.signal))
+    if (stopping.some(({ Spec }) => stackOf(Spec) === stack)) await recordData(record, {}, onManager, reader);
 }
 
 /** Starts the stopped services, and waits until they keep running. @throws StepError if they don't */
@@ -66,6 +102,7 @@ export async function startUsers(swarm: VolumeSwarm, handover: Handover): Promis
       fix: 'find the cause with the command `logs`; the previous data is kept, see above',
     });
   }
+  await recordUsers(swarm, handover);
   await release(onManager, among(handover), context);
   for (const { name, nodes } of convergence.services) {
     const isJob = handover.stopping.some(({ Spec }) => Spec.Name === name && isScheduled(Spec));

@@ -12,7 +12,12 @@ import { isScaledByHalt } from '../../core/swarm/services/halt';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { replicasOf } from '../../core/swarm/volumes/choose-nodes';
 import { volumesText } from '../../core/swarm/volumes/local';
-import { mayBeRescheduled, type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
+import {
+  dataVolumes,
+  mayBeRescheduled,
+  type StatefulService,
+  statefulServices,
+} from '../../core/swarm/volumes/location';
 import {
   hasReplicaLimit,
   pinLabel,
@@ -75,6 +80,23 @@ export async function hold(
     if (!mayBeRescheduled(service.Spec)) continue;
     await changeService(onManager, service.ID, context, (spec) => held(spec, volumes, nodes));
   }
+}
+
+/** Changes where a running service has its data, and pins the service to `nodes` in the same update. */
+export async function pin(
+  onManager: RunOnManager,
+  { service, nodes }: Omit<StatefulService, 'volumes'>,
+  change: (spec: ServiceSpec) => ServiceSpec,
+  { services }: SwarmSnapshot,
+  context: Context,
+): Promise<void> {
+  const changed = change(service.Spec);
+  const volumes = dataVolumes(changed, [changed, ...services.map(({ Spec }) => Spec)]);
+  await labelNodes(onManager, pinLabelsOf([{ service, volumes, nodes }]), context);
+  const hostnames = nodes.map(nameOf);
+  await changeService(onManager, service.ID, context, (spec) =>
+    withPin(change(spec), { kind: 'pinned', hostnames }, volumes),
+  );
 }
 
 function held(spec: ServiceSpec, volumes: readonly string[], nodes: readonly ApiNode[]): ServiceSpec {

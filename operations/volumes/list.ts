@@ -1,9 +1,10 @@
 /** Lists the volumes of all nodes. */
 import { type ApiNode } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
+import { isUnnamed } from '../../core/swarm/data/unnamed';
 import { compareNames } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { isLocal, mounts } from '../../core/swarm/volumes/local';
+import { isFolder, isLocal, mounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/volumes/location';
 import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
 import { backupFor, liveBackupsOf } from '../backup/live-copies';
@@ -43,16 +44,13 @@ export interface VolumeList {
 type LastBackup = Pick<VolumeCopy, 'lastBackup' | 'lastBackupFrom'>;
 type Unsaved = Omit<VolumeCopy, keyof LastBackup>;
 
-/** Docker's name for a volume that belongs to one container, and is removed with it. */
-const ANONYMOUS = /^[0-9a-f]{64}$/;
-
 /** @param only a volume's name. Default: all volumes */
 export async function listVolumes(
   swarm: VolumeSwarm,
   readBackups: () => Promise<Snapshot[]>,
   only?: string,
 ): Promise<VolumeList> {
-  const isListed = (volume: string): boolean => volume === (only ?? volume) && !ANONYMOUS.test(volume);
+  const isListed = (volume: string): boolean => volume === (only ?? volume) && !isUnnamed(volume) && !isFolder(volume);
   const snapshot = await swarm.snapshot();
   const found = await swarm.volumesOn(snapshot.nodes);
   const problems = found.flatMap(({ node, failure }) =>

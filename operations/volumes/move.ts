@@ -1,6 +1,8 @@
 /** Moves a local volume to another node, with its services. */
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
+import { contentOf } from '../../core/swarm/data/places';
+import { nameOf } from '../../core/swarm/membership/nodes';
 import { nearest } from '../../core/text/suggest';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { removeCommand } from '../../core/swarm/volumes/advice';
@@ -8,9 +10,10 @@ import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../c
 import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine } from '../access/access';
+import { NodeReader } from '../data/reader';
 import { copyFolder, runOnFiles, sizesOf } from './files';
 import { sizeText } from '../../core/text/sizes';
-import { startUsers, stopUsers, switchCopies } from './handover';
+import { secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 export interface Move {
@@ -33,6 +36,9 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   const movesLiveCopy = source !== target && liveNodes(volume, snapshot).includes(source);
   const handover = planHandover(snapshot, volume, target, (node) => !movesLiveCopy || node === source);
   const originals = handover.volumes.map((name) => copyOn(swarm, source, name, found));
+  await assertFoldersCopied(swarm, volume, handover, [source, target]);
+  // The services may have further volumes afterwards.
+  if (await secureUsers(swarm, handover)) return moveVolume(swarm, { volume, to, from });
   if (source === target) {
     swarm.context.info(`is on ${to}`);
     if (handover.moving.length > 0) await stopUsers(swarm, handover, snapshot);
@@ -42,8 +48,25 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
     const [sender, receiver] = await Promise.all([swarm.connect(source), swarm.connect(target)]);
     await stopAndCopy(swarm, { sender, receiver, originals }, handover, snapshot);
   }
-  await switchCopies(swarm, handover);
+  await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover);
+}
+
+async function assertFoldersCopied(
+  { machineOf, context }: VolumeSwarm,
+  volume: string,
+  { folders = [] }: Handover,
+  [from, to]: [ApiNode, ApiNode],
+): Promise<void> {
+  const reader = new NodeReader(machineOf, context.signal);
+  for (const source of folders) {
+    const place = { kind: 'folder', source } as const;
+    await reader.readDisks([from, to], [place]);
+    const [old, next] = [from, to].map(({ ID }) => contentOf(place, reader.disks.get(ID)));
+    if (next === 'files' || next === old) continue;
+    const cause = `its service also writes to the folder ${source}, which is ${next ?? ''} on ${nameOf(to)}`;
+    throw refusal(volume, cause, `copy that folder from ${nameOf(from)} first`);
+  }
 }
 
 /** @throws StepError if there is no such volume, or it isn't local */

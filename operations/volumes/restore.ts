@@ -11,7 +11,7 @@ import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
 import { backupFor } from '../backup/live-copies';
 import { tagValues } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
-import { startUsers, stopUsers, switchCopies } from './handover';
+import { secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type VolumeSwarm } from './swarm';
 
 export interface VolumeRestore {
@@ -43,12 +43,15 @@ export async function restoreVolume(
     context.info(`downloading the backup of ${backup.name} that ${backup.machine} made at ${formatTime(backup.time)}`);
     await fetchVolume(ssh, id, backup, signal);
   }
+  await secureUsers(swarm, planned);
   // A download may take hours.
   const snapshot = await swarm.snapshot();
   const { handover } = await plan(swarm, snapshot, { ...request, node });
   if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
     throw refusal(request.volume, 'its services have changed during the download', 'run it again');
   }
+  for (const folder of handover.folders ?? [])
+    context.warn(`its service also writes to the folder ${folder}, which is not restored on ${node}`);
   await stopUsers(swarm, handover, snapshot);
   for (const backup of backups) {
     const kept = await placeVolume(ssh, id, backup, signal).catch((error: unknown) => {
@@ -62,7 +65,7 @@ export async function restoreVolume(
       `to delete the previous content: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`,
     );
   }
-  await switchCopies(swarm, handover);
+  await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover);
 }
 

@@ -39,7 +39,7 @@ export class VolumeSwarm {
 
   /** Returns a node's name in the environment file, which its host name may differ from. */
   nameOf(node: ApiNode): string {
-    return this.machineOf(node)?.name ?? nameOf(node);
+    return this.endpointOf(node)?.name ?? nameOf(node);
   }
 
   /** @throws Error with the names that exist */
@@ -53,10 +53,12 @@ export class VolumeSwarm {
 
   /** @throws Error if the node is no machine of the environment, or can't be reached */
   async connect(node: ApiNode): Promise<ConnectedMachine> {
-    const machine = this.machineOf(node);
+    const machine = this.endpointOf(node);
     if (!machine) throw new Error(`${nameOf(node)} is not in the environment, so there is no login for it`);
     return this.access.connect({ ...machine, connection: { dialErrorLimit: 1, ...machine.connection } }, this.context);
   }
+
+  readonly machineOf = (node: ApiNode): Promise<ConnectedMachine> => this.connect(node);
 
   /** Asks all machines for their volumes at once. */
   volumesOn(nodes: readonly ApiNode[]): Promise<NodeVolumes[]> {
@@ -74,7 +76,7 @@ export class VolumeSwarm {
     );
   }
 
-  private machineOf(node: ApiNode): NodeEndpoint | undefined {
+  private endpointOf(node: ApiNode): NodeEndpoint | undefined {
     return this.machines.find((machine) => isAt(node, machine));
   }
 }

@@ -5,8 +5,8 @@ import { StepError } from '../../core/errors';
 import { environmentOf } from '../../core/state/urn';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { moveCommand, policyLine, restoreCommand } from '../../core/swarm/volumes/advice';
-import { policyOf, type VolumePolicies, volumesText } from '../../core/swarm/volumes/local';
+import { folderMove, moveCommand, policyLine, restoreCommand } from '../../core/swarm/volumes/advice';
+import { isFolder, policyOf, type VolumePolicies, volumesText } from '../../core/swarm/volumes/local';
 import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/volumes/location';
 import { type OperationContext } from '../protocol/resource';
 import { allowsVolumeLoss, VOLUME_OVERRIDE } from './outages/override';
@@ -60,5 +60,5 @@ function waysOut(environment: string, volume: string, nodes: readonly ApiNode[])
     ? `move the volume first (${moveCommand(environment, volume)})`
     : `start the machine and move the volume, or restore it on another node (${restoreCommand(environment, volume)})`;
   const override = `${VOLUME_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
-  return `${save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
+  return `${isFolder(volume) ? folderMove(volume) : save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
 }

@@ -80,6 +80,8 @@ function wordpress({ environment }: AddRequest): ShippedStack {
     entry: {
       compose: 'stacks/wordpress/compose.yaml',
       images: { WORDPRESS_IMAGE: 'wordpress', DB_IMAGE: 'wordpress-db' },
+      // Its plugins and themes come with the image.
+      mounts: { 'wordpress:/var/www/html': 'source' },
     },
     published: { port: 8000, audience: 'everybody' },
     protection: {

@@ -1,5 +1,6 @@
 /** Replaces mounts of files and folders beside a compose file, which the nodes don't have. */
 import { posix } from 'node:path';
+import { ownValue } from '../../records';
 import type { MountKind } from '../../settings/values';
 import type { Reading } from '../load/reading';
 import type { FileObjectModel, MountModel, ServiceModel, StackModel } from '../model';
@@ -55,6 +56,17 @@ export function pathMounts(services: Cursor): PathMount[] {
   );
 }
 
+/** Lists the paths such as `web:/uploads` that a service doesn't mount, and that can only be `VOLUME`s of its image. */
+export function imageMounts(model: StackModel, services: Cursor, kinds: MountKinds): PathMount[] {
+  return [...new Set(Object.keys(kinds).map(normalPath))].flatMap((path): PathMount[] => {
+    const [, service = '', target = ''] = /^([^:/]+):(\/.+)$/.exec(path) ?? [];
+    const isFree = ownValue(model.services, service)?.volumes.every((mount) => mount.target !== target);
+    return isFree
+      ? [{ service, path, mount: { type: 'volume', target, read_only: false }, at: services.at(service) }]
+      : [];
+  });
+}
+
 /**
  * Replaces mounts by volumes, configs and secrets, as `kinds` says. A relative path that `kinds` doesn't name must be a
  * file, and is sent to the nodes. The kind never depends on which files exist on this computer, so it is the same in
@@ -65,8 +77,10 @@ export function withMounts(model: StackModel, services: Cursor, kinds: MountKind
   const mounts = pathMounts(services).filter(
     ({ path, mount }) => kindOf.has(path) || (mount.type === 'bind' && !path.startsWith('/')),
   );
-  if (mounts.length === 0) return model;
+  const ofImages = imageMounts(model, services, kinds).filter(({ path }) => kindOf.get(path) === 'data');
+  if (mounts.length + ofImages.length === 0) return model;
   const stack = new Replacement(model);
+  for (const one of ofImages) stack.addVolume(one);
   for (const one of mounts) {
     const kind = kindOf.get(one.path);
     if (kind === 'data') stack.addVolume(one);

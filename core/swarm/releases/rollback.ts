@@ -9,9 +9,17 @@ import { fingerprintService } from '../services/fingerprint';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
 import { isPaused } from '../services/pause';
-import { localNames, mounts, volumeMounts, volumesText } from '../volumes/local';
+import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
+import { localNames, mounts, nodeStorageOf, volumeMounts, volumesText } from '../volumes/local';
 import { dataVolumes } from '../volumes/location';
-import { disposableOf, placedLike, replicasBeforeStop, withDisposable, withoutMarks } from '../volumes/marks';
+import {
+  disposableOf,
+  placedLike,
+  replicasBeforeStop,
+  withDisposable,
+  withNodeStorage,
+  withoutMarks,
+} from '../volumes/marks';
 import { currentRelease, filesOf, type History, type Release } from './history';
 import { imageOf, isUpgradeOfData } from './undo';
 
@@ -89,7 +97,8 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     const limited = now && !hasOwnLogging(now) ? withLogLimitOf(now, spec) : spec;
     const linked = withPorts(withFileIds(withoutMarks(limited), stack), (port) => isOpen(spec, port));
     const placed = now && dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
-    return withDisposable(now ? inOrderOf(now, placed) : placed, disposableOf(now ?? spec));
+    const kept = withKeptMounts(now ? inOrderOf(now, placed) : placed, keptMounts(now ?? spec));
+    return withDisposable(now ? kept : withNodeStorage(kept, nodeStorageOf(spec)), disposableOf(now ?? spec));
   });
   const specs = wanted.filter((spec) => changeOf(running.get(spec.Name), spec, networkNames) !== 'keep');
   const later = all.filter(({ Name, Mode }) => !isJob(Mode) && !recorded.some((spec) => spec.Name === Name));

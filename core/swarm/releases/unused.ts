@@ -4,12 +4,12 @@ import { STACK_LABEL } from '../../compose/objects';
 import type { ApiListedContainer, ApiListedImage } from '../../docker/types';
 import { grouped } from '../../records';
 import { isBuiltOnNodes } from '../../registries';
+import { SERVICE_LABEL } from '../data/unnamed';
 
 /** Ended containers that stay on a node for each replica, for their logs. */
 const KEPT_CONTAINERS = 2;
 
 const TASK_LABEL = 'com.docker.swarm.task.name';
-const SERVICE_LABEL = 'com.docker.swarm.service.name';
 
 export interface ImageUse {
   /** The stack that has been deployed or removed. */

@@ -1,6 +1,7 @@
 /** The commands and settings that messages about volumes recommend. */
 import { commandLine, isPackaged, PACKAGE } from '../../command-line';
 import type { VolumePolicy } from '../../settings/values';
+import { isFolder } from './local';
 
 export function moveCommand(environment: string, volume: string, to = '<node>', from?: string): string {
   return isPackaged()
@@ -20,8 +21,8 @@ export function removeCommand(environment: string, volume: string, node: string,
     : `make volumes ENV=${environment} REMOVE=${volume} NODE=${node}${kept ? ' KEPT=1' : ''}`;
 }
 
-export function restoreCommand(environment: string, volume: string): string {
-  const options = isPackaged() ? `--volume ${volume} --node <node>` : `VOLUME=${volume} NODE=<node>`;
+export function restoreCommand(environment: string, volume: string, node = '<node>'): string {
+  const options = isPackaged() ? `--volume ${volume} --node ${node}` : `VOLUME=${volume} NODE=${node}`;
   return `${commandLine('restore', environment)} ${options}`;
 }
 
@@ -32,8 +33,20 @@ export function policyLine(volume: string, policy: VolumePolicy): string {
 
 /** Returns the ways out for a volume whose node is gone. */
 export function lostVolumeFix(environment: string, volume: string): string {
+  if (isFolder(volume)) return `${folderMove(volume)}, or start empty with ${policyLine(volume, 'disposable')}`;
   return (
     `restore the volume (${restoreCommand(environment, volume)}), use a copy that a node has ` +
     `(${useCopyCommand(environment, volume)}), or start empty with ${policyLine(volume, 'disposable')}`
   );
+}
+
+/** Returns how a service that is pinned to a folder gets to another node. */
+export function folderMove(folder: string): string {
+  return `copy or restore ${folder} to another node, and give its service a constraint for that node`;
+}
+
+/** Returns the change of a compose file after which a declared volume is an existing one. */
+export function namingLine(from: { volume: string; hasDevice: boolean }, to: { stack: string; key: string }): string {
+  const options = from.hasDevice ? ' and its former `driver_opts`' : '';
+  return `set \`name: ${from.volume}\`${options} under volumes.${to.key} in the compose file of ${to.stack}`;
 }

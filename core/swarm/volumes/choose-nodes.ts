@@ -3,11 +3,20 @@
  * share the volume, and the service would run without its pin at first.
  */
 import type { ApiNode, ServiceSpec } from '../../docker/types';
+import { grouped } from '../../records';
 import { compareNames, nameOf, takesTasks } from '../membership/nodes';
 import { dockerArchitecture } from '../preflight/findings';
+import { type SwarmSnapshot } from '../services/replicas';
+import { isWanted } from '../services/tasks';
 
 /** What runs on a node, or is about to: a service for each task. */
 export type Load = (node: ApiNode) => readonly ServiceSpec[];
+
+export function loadIn({ services, tasks }: SwarmSnapshot): Load {
+  const specs = new Map(services.map(({ ID, Spec }) => [ID, Spec]));
+  const byNode = grouped(tasks.filter(isWanted), ({ NodeID = '' }) => NodeID);
+  return ({ ID }) => (byNode.get(ID) ?? []).flatMap(({ ServiceID }) => specs.get(ServiceID) ?? []);
+}
 
 /**
  * Sorts nodes, the best first: those that can run the service, then by the preferences, then by their number of tasks.

@@ -1,21 +1,23 @@
 /** Decides what a move or a restore of a volume changes: which services stop, and which volumes go along. */
-import type { ApiNode, ApiService } from '../../docker/types';
-import { StepError } from '../../errors';
+import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
+import { type FailureParts, StepError } from '../../errors';
 import { isNamed, nameOf, takesTasks } from '../membership/nodes';
 import { lacksImageOf } from '../missing-images';
 import { matchesConstraints } from '../services/constraints';
 import { isGlobal, isJob } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';
-import { policyLine } from './advice';
+import { folderMove, policyLine, useCopyCommand } from './advice';
 import { hasPlatform } from './choose-nodes';
-import { connected, mounts } from './local';
+import { connected, isFolder, mounts, volumeMounts } from './local';
 import { liveNodes, nodesText, type StatefulService, statefulServices } from './location';
 import { disposableOf, ownConstraints, pinOf, replicasBeforeStop } from './marks';
 
 export interface Handover {
   /** The volume, and the others that its services need on the same node. */
   volumes: string[];
-  /** All services that use them, except for jobs. */
+  /** The folders of the old node that these services write to. The user has to copy them. Default: none. */
+  folders?: string[];
+  /** All services that use the volumes, except for jobs. */
   stopping: ApiService[];
   /** The services that get other nodes, with these. */
   moving: StatefulService[];
@@ -39,6 +41,7 @@ export function planHandover(
   target: ApiNode,
   isReplaced: (node: ApiNode) => boolean,
 ): Handover {
+  if (isFolder(volume)) throw refusal(volume, 'it is a folder of a node', folderMove(volume));
   if (!takesTasks(target)) {
     throw refusal(volume, `${nameOf(target)} takes no tasks`, 'choose a node that is ready and active');
   }
@@ -58,9 +61,11 @@ export function planHandover(
     displaced,
   );
   for (const { service } of moving) assertCanFollow(service, volume, target);
-  const volumes = [...new Set([volume, ...moving.flatMap((stateful) => stateful.volumes)])];
+  const needed = [...new Set([volume, ...moving.flatMap((stateful) => stateful.volumes)])];
+  const volumes = needed.filter((name) => !isFolder(name));
   return {
     volumes,
+    folders: needed.filter(isFolder),
     stopping: usersOf(volumes, snapshot),
     moving: moving.map((stateful) => ({ ...stateful, nodes: after(stateful.nodes) })),
     live: new Map(volumes.map((name) => [name, after(liveNodes(name, snapshot))])),
@@ -127,4 +132,19 @@ function candidatesWithoutLabel(users: readonly ApiService[], copies: readonly A
   if (!pinned) return copies;
   if (replicasBeforeStop(pinned) === undefined) return [];
   return copies.filter((node) => pinOf(pinned)?.hostnames.some((name) => isNamed(node, { name })));
+}
+
+/** @throws StepError if a move or restore has stopped the service, as its files may be incomplete */
+export function assertNotStopped(
+  spec: ServiceSpec,
+  environment: string,
+  work: Pick<FailureParts, 'machine' | 'step'>,
+): void {
+  if (replicasBeforeStop(spec) === undefined) return;
+  const [volume = '<volume>'] = volumeMounts(spec).map((mount) => mount.volume);
+  throw new StepError({
+    ...work,
+    cause: `${spec.Name} is stopped for a move or restore of its volumes, and its files may be incomplete`,
+    fix: `wait for that command, or run it again if it was interrupted; to start on a node’s copy as it is: ${useCopyCommand(environment, volume)}`,
+  });
 }

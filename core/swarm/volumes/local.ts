@@ -2,7 +2,7 @@
 import type { ServiceModel, StackModel } from '../../compose/model';
 import { mountsOf } from '../../compose/swarm-spec/mounts';
 import type { ApiMount, ApiVolume, ServiceSpec } from '../../docker/types';
-import { ownValue } from '../../records';
+import { grouped, ownValue } from '../../records';
 import { type VolumePolicy } from '../../settings/values';
 
 /** Policies by the name of the volume on the swarm. */
@@ -28,8 +28,30 @@ export interface VolumeMount {
   isWritable: boolean;
 }
 
-export function volumeMounts({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): VolumeMount[] {
-  return namedVolumes(TaskTemplate.ContainerSpec?.Mounts ?? []);
+export function mountsIn({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): ApiMount[] {
+  return TaskTemplate.ContainerSpec?.Mounts ?? [];
+}
+
+/** Label of a service with what a deployment has found to be on its node's own disk (../data/node-storage.ts). */
+export const NODE_STORAGE_LABEL = 'pulumi-swarm.node-storage';
+
+export function nodeStorageOf({ Labels }: Pick<ServiceSpec, 'Labels'>): string[] {
+  return JSON.parse(Labels?.[NODE_STORAGE_LABEL] ?? '[]') as string[];
+}
+
+/** A folder that keeps a service on its node counts as a local volume, with its path as its name. */
+export function isFolder(volume: string): boolean {
+  return volume.startsWith('/');
+}
+
+export function volumeMounts(spec: Pick<ServiceSpec, 'TaskTemplate' | 'Labels'>): VolumeMount[] {
+  const onNode = nodeStorageOf(spec);
+  return [
+    ...namedVolumes(mountsIn(spec)).map((mount) =>
+      onNode.includes(mount.volume) ? { ...mount, isLocal: true } : mount,
+    ),
+    ...onNode.filter(isFolder).map((volume) => ({ volume, isLocal: true, isWritable: true })),
+  ];
 }
 
 /** Returns the volumes of a service in a compose file, with their names on the swarm. */
@@ -58,9 +80,10 @@ export function localNames(all: readonly VolumeMount[]): string[] {
   return [...new Set(all.filter((mount) => mount.isLocal).map(({ volume }) => volume))].sort();
 }
 
-/** Returns `volume a` or `volumes a, b`. */
+/** Returns `volume a`, or `volumes a, b and folder /c`. */
 export function volumesText(volumes: readonly string[]): string {
-  return `volume${volumes.length === 1 ? '' : 's'} ${volumes.join(', ')}`;
+  const kinds = [...grouped(volumes, (name) => (isFolder(name) ? 'folder' : 'volume'))].reverse();
+  return kinds.map(([kind, names]) => `${kind}${names.length === 1 ? '' : 's'} ${names.join(', ')}`).join(' and ');
 }
 
 /** Returns the items that are connected to `first` by shared volumes, directly or through others, and `first` itself. */

@@ -9,6 +9,8 @@ import { isMissingImageConstraint, withoutMissingImageConstraint } from '../miss
 import { isRunConstraint } from '../schedules/marks';
 import { HALTED } from '../services/halt';
 import { STOPPED_JOB } from '../services/jobs';
+import { withoutKeptMounts } from './kept-mounts';
+import { NODE_STORAGE_LABEL } from './local';
 
 const PIN_PREFIX = 'pulumi-swarm.pin.';
 const LIVE_PREFIX = 'pulumi-swarm.volume.';
@@ -42,6 +44,7 @@ const LABELS = {
   disposable: 'pulumi-swarm.disposable',
   limit: 'pulumi-swarm.max-replicas-before-hold',
   stopped: 'pulumi-swarm.replicas-before-stop',
+  storage: NODE_STORAGE_LABEL,
 };
 
 export interface Pin {
@@ -100,6 +103,10 @@ export function withDisposable(spec: ServiceSpec, volumes: readonly string[]): S
   return withLabel(spec, LABELS.disposable, volumes.join() || undefined);
 }
 
+export function withNodeStorage(spec: ServiceSpec, names: readonly string[]): ServiceSpec {
+  return withLabel(spec, LABELS.storage, names.length > 0 ? JSON.stringify([...new Set(names)].sort()) : undefined);
+}
+
 /** Limits the replicas on a node, so that a drained one waits for its own node rather than start on another one's copy. */
 export function withReplicaLimit(spec: ServiceSpec, limit: number): ServiceSpec {
   if (hasReplicaLimit(spec)) return spec;
@@ -129,8 +136,8 @@ export function withReplicasBeforeStop(spec: ServiceSpec, replicas: number | und
 
 /** Returns the service as the compose file declares it. */
 export function withoutMarks(spec: ServiceSpec): ServiceSpec {
-  const unplaced = withoutReplicaLimit(withoutPin(withoutMissingImageConstraint(spec)));
-  return withReplicasBeforeStop(withDisposable(unplaced, []), undefined);
+  const unplaced = withoutReplicaLimit(withoutPin(withoutMissingImageConstraint(withoutKeptMounts(spec))));
+  return withReplicasBeforeStop(withDisposable(withNodeStorage(unplaced, []), []), undefined);
 }
 
 /** Returns a spec that keeps the service where it runs now: with the marks and constraints of `running`. */

@@ -1,14 +1,26 @@
 /** Decides to which nodes the services of a stack are pinned. */
 import type { ApiNode, ApiService, ApiVolume, ServiceSpec } from '../../docker/types';
-import { grouped } from '../../records';
+import { mountedData } from '../data/inventory';
+import { nodesWithFolder } from '../data/node-storage';
+import { type Disks } from '../data/places';
 import { isStaleJoin, nameOf } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob, isGlobal } from '../services/mode';
 import { stackOf } from '../services/refusals';
 import type { SwarmSnapshot } from '../services/replicas';
-import { isWanted } from '../services/tasks';
-import { type Load, nodesNeeded, rankNodes, replicasOf } from './choose-nodes';
-import { connected, isLocal, localNames, mounts, policyOf, type VolumePolicies, volumeMounts, writesTo } from './local';
+import { type Load, loadIn, nodesNeeded, rankNodes, replicasOf } from './choose-nodes';
+import { keptMounts } from './kept-mounts';
+import {
+  connected,
+  isFolder,
+  isLocal,
+  localNames,
+  mounts,
+  policyOf,
+  volumeMounts,
+  type VolumePolicies,
+  writesTo,
+} from './local';
 import { dataVolumes, liveNodes, nodesWithDataOf } from './location';
 import { ownConstraints, type Pin, pinOf, withDisposable, withPin } from './marks';
 
@@ -52,6 +64,10 @@ export interface StackToPin {
   policies?: VolumePolicies;
   /** Names of other stacks' services that are removed, as this stack gets their volumes. Default: none. */
   predecessors?: readonly string[];
+  /** Names of the services that stay with their data during this deployment, even without a policy. Default: none. */
+  held?: readonly string[];
+  /** What the nodes have in the folders that pin services. Default: unknown. */
+  disks?: Disks;
 }
 
 /** True if the plan depends on the volumes on the machines. It doesn't for services that stay pinned as they are. */
@@ -80,13 +96,17 @@ class Planner {
   /** All services of the swarm after the deployment. */
   private readonly future: ServiceSpec[];
   private readonly placements: Placement[] = [];
+  private readonly disks: Disks;
 
   constructor(
-    { name, specs, policies, predecessors = [] }: StackToPin,
+    { name, specs, policies, predecessors = [], held = [], disks = new Map() }: StackToPin,
     private readonly snapshot: SwarmSnapshot,
     private readonly copies: Copies,
   ) {
-    const isFree = (volume: string): boolean => policyOf(volume, policies) === 'disposable' || this.isShared(volume);
+    this.disks = disks;
+    const isFree = (volume: string): boolean =>
+      !isFolder(volume) && (policyOf(volume, policies) === 'disposable' || this.isShared(volume));
+    const isPinned = (volume: string): boolean => isFolder(volume) || policyOf(volume, policies) === 'pinned';
     this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
     const stays = (spec: ServiceSpec): boolean => stackOf(spec) !== name && !predecessors.includes(spec.Name);
     this.future = [...this.specs, ...snapshot.services.map(({ Spec }) => Spec).filter(stays)];
@@ -95,12 +115,13 @@ class Planner {
       if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
       const running = snapshot.services.find(({ Spec }) => Spec.Name === spec.Name);
       const demand = { spec, volumes, running };
-      if (volumes.some((volume) => policyOf(volume, policies) === 'pinned')) return [{ ...demand, kind: 'pinned' }];
+      if (volumes.some(isPinned) || keptMounts(spec).length > 0) return [{ ...demand, kind: 'pinned' }];
       const added = volumes.filter((volume) => !running || !mounts(running.Spec, volume));
       const isHeir = added.some((volume) => this.losesWriter(volume));
       // Swarm would start it on any node, where Docker creates the volume again.
       if (isHeir && !isAnyJob(spec)) return [{ ...demand, kind: 'held', isHeir }];
-      return running && pinOf(running.Spec) && !isAnyJob(spec) ? [{ ...demand, kind: 'held' }] : [];
+      const isHeld = held.includes(spec.Name) || (running !== undefined && pinOf(running.Spec) !== undefined);
+      return isHeld && !isAnyJob(spec) ? [{ ...demand, kind: 'held' }] : [];
     });
   }
 
@@ -134,6 +155,7 @@ class Planner {
   private lostPin({ volumes, running }: Demand): Pin | undefined {
     const isLost = (volume: string, service: ApiService): boolean =>
       mounts(service.Spec, volume) &&
+      !this.snapshot.nodes.some((node) => this.hasFilesIn(volume, node)) &&
       pinOf(service.Spec) !== undefined &&
       nodesWithDataOf(service, this.snapshot).length === 0 &&
       (service === running || liveNodes(volume, this.snapshot).length === 0);
@@ -145,7 +167,7 @@ class Planner {
     const { spec, volumes } = demand;
     const fitting = this.snapshot.nodes.filter((node) => fits(node, spec));
     let withData: ApiNode[] | undefined;
-    for (const volume of volumes) {
+    for (const volume of volumes.filter((name) => !isFolder(name))) {
       const { nodes, usedBy } = this.locate(volume, demand);
       const usable = nodes.filter((node) => (withData ?? fitting).includes(node));
       const refusal = { service: spec.Name, volume };
@@ -159,11 +181,45 @@ class Planner {
       const mayHaveData = nodes.some((node) => !this.copies.has(node.ID) || this.hasCopy(node, volume));
       if (mayHaveData && !hasOwnCopy) return { ...refusal, reason: 'elsewhere', nodes };
     }
+    for (const folder of volumes.filter(isFolder)) {
+      const nodes = this.nodesForFolder(folder, demand, withData ?? fitting);
+      if ('reason' in nodes) return nodes;
+      if (nodes.length > 0) withData = nodes;
+    }
     const kept = withData ?? [];
     const missing = nodesNeeded(spec) - kept.length;
     if (missing <= 0) return kept;
     const others = fitting.filter((node) => !kept.includes(node));
     return [...kept, ...rankNodes(others, spec, this.load(), this.preferencesOf(demand)).slice(0, missing)];
+  }
+
+  /** Users copy folders themselves, so a service may follow its constraints to any node that has files there. */
+  private nodesForFolder(folder: string, demand: Demand, allowed: readonly ApiNode[]): ApiNode[] | PinRefusal {
+    const { spec, running, volumes } = demand;
+    const homes = running ? nodesWithDataOf(running, this.snapshot) : [];
+    const having = this.snapshot.nodes.filter(({ ID }) => nodesWithFolder(folder, this.disks).includes(ID));
+    const isMounted =
+      running && mountedData({ spec: running.Spec }).some(({ source, device }) => [source, device].includes(folder));
+    const { nodes: inUse, usedBy } =
+      isMounted && homes.length > 0 ? { nodes: homes, usedBy: 'itself' } : this.locate(folder, demand);
+    const staying = inUse.filter((node) => allowed.includes(node));
+    if (staying.length > 0) return staying;
+    const usable = having.filter((node) => allowed.includes(node));
+    const leavesFiles =
+      usedBy === 'itself' && inUse.some((node) => !this.disks.has(node.ID) || this.hasFilesIn(folder, node));
+    if (leavesFiles && !usable.some((node) => this.hasFilesIn(folder, node)))
+      return { reason: 'elsewhere', service: spec.Name, volume: folder, nodes: inUse };
+    const hasAll = ({ ID }: ApiNode): boolean =>
+      volumes.filter(isFolder).every((one) => nodesWithFolder(one, this.disks).includes(ID));
+    return rankNodes(usable, spec, this.load(), [
+      hasAll,
+      (node) => homes.includes(node),
+      ...this.preferencesOf(demand),
+    ]).slice(0, nodesNeeded(spec));
+  }
+
+  private hasFilesIn(folder: string, { ID }: ApiNode): boolean {
+    return this.disks.get(ID)?.paths.get(folder)?.content === 'files';
   }
 
   /** Returns the nodes with the data of a volume, and which services use it there. None for a new volume. */
@@ -196,10 +252,9 @@ class Planner {
   }
 
   private load(): Load {
-    const specs = new Map(this.snapshot.services.map(({ ID, Spec }) => [ID, Spec]));
-    const tasks = grouped(this.snapshot.tasks.filter(isWanted), ({ NodeID = '' }) => NodeID);
+    const load = loadIn(this.snapshot);
     return (node) => [
-      ...(tasks.get(node.ID) ?? []).flatMap(({ ServiceID }) => specs.get(ServiceID) ?? []),
+      ...load(node),
       ...this.placements.filter(({ nodes, running }) => !running && nodes.includes(node)).map(({ spec }) => spec),
     ];
   }

@@ -18,6 +18,8 @@
  * With `name: shop_data` on the volume of store_mysql, that service keeps its volume, and only the cache is reported.
  */
 import { ownValue } from '../../records';
+import { isUnnamed } from '../data/unnamed';
+import { namingLine } from './advice';
 import { policyOf, type VolumePolicies } from './local';
 import { type MountOutline, type StackOutlines, volumesIn } from './outline';
 
@@ -97,8 +99,9 @@ export function describeSwitch({ from, to }: VolumeSwitch): string {
 
 /** Returns the change of the compose file that keeps the data. */
 export function keepingLine({ from, to }: VolumeSwitch): string {
-  const options = from.hasDevice ? ' and its former `driver_opts`' : '';
-  return `set \`name: ${from.volume}\`${options} under volumes.${to.key} in the compose file of ${to.stack}`;
+  if (isUnnamed(from.volume)) return `first restart ${serviceNameOf(from)}, which moves its data to a named volume`;
+  if (to.key === '') return `give ${serviceNameOf(to)} a volume with \`name: ${from.volume}\` at ${to.target}`;
+  return namingLine(from, to);
 }
 
 function usesIn(stacks: StackOutlines): Use[] {
@@ -116,7 +119,7 @@ function isUnknownIn(stacks: StackOutlines, { stack, service }: Use): boolean {
   return found !== undefined && found.mounts === undefined;
 }
 
-function isSameService(one: Use, other: Use): boolean {
+export function isSameService(one: Use, other: Use): boolean {
   return one.stack === other.stack && one.service === other.service;
 }
 

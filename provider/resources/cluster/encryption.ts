@@ -18,6 +18,7 @@ import { type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { waitForNodeStates } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
+import { guardServices } from '../../../operations/data/guard';
 import {
   type Diff,
   type Existing,
@@ -26,6 +27,7 @@ import {
   type PreviewInputs,
 } from '../../protocol/resource';
 import { valueDiff } from '../../run/inputs';
+import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/state/stored-stacks';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
@@ -67,7 +69,7 @@ export function encryptionLines(old: ExistingCluster, declared: Wanted): string[
 
 export class Encryption {
   constructor(
-    private readonly run: RunParts<'access' | 'firstContact'>,
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact'>,
     private readonly stored = new StoredStacks(),
   ) {}
 
@@ -158,8 +160,14 @@ export class Encryption {
     for (const network of isOn ? external : []) context.warn(externalNetworkWarning(network));
     const apply = async (): Promise<void> => {
       const successors = old.map((network) => replacementOf(network, isOn));
-      if (old.length > 0) await replacement.replace(old, successors, snapshot, withSetting);
-      else if (encryptsNetworks(spec) !== isOn) await replacement.changeSwarm(withSetting);
+      if (old.length > 0) {
+        await guardServices(
+          (service) => servicesOn(old, [service]).length > 0,
+          dataAccess(this.run, swarm, context),
+          context,
+        );
+        await replacement.replace(old, successors, await readSwarm(onManager, context), withSetting);
+      } else if (encryptsNetworks(spec) !== isOn) await replacement.changeSwarm(withSetting);
     };
     return { networks: old.map(({ Name }) => Name).sort(), apply };
   }

@@ -21,6 +21,7 @@ import { hasFailedToJoin, joinSwarm } from './join';
 import { listManagersAndNode, listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
 import { cleanUpAfterFailedJoin } from './stale-entries';
+import { guardDataOn } from './volumes';
 
 /** Updates a node. @returns its id; a new one if the machine had to join again */
 export async function changeMember(
@@ -39,6 +40,7 @@ export async function changeMember(
   if (old.outputs.role === 'manager' && inputs.role === 'worker') await waitForManagers(run, inputs, context);
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);
   const [wasDrained, isDrained] = [found?.Spec.Availability === 'drain', inputs.availability === 'drain'];
+  if (isDrained !== wasDrained) await guardDataOn(run.access, inputs, nodeId, context, 'changing its availability');
   if (isDrained && !wasDrained) await holdOnNode(onManager, await readSwarm(onManager, context), nodeId, context);
   const change = async (known?: ApiNode[]): Promise<void> => {
     const observed = known ?? (await listManagersAndNode(run, nodeId, inputs, context));

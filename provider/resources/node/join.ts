@@ -21,7 +21,7 @@ import { executeSteps } from './execute';
 import { listBeforeJoin, listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
 import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
-import { prepareDeparture, restorePins } from './volumes';
+import { prepareDeparture, restorePins, storageOn } from './volumes';
 
 /** Makes a machine a node with the wanted settings. Managers join one at a time. @returns the node id */
 export async function joinSwarm(
@@ -32,7 +32,7 @@ export async function joinSwarm(
 ): Promise<string> {
   const machine = await run.access.connect(inputs, context);
   const { readySeconds } = withDefaultLimits(inputs.limits);
-  const volumes = new Set((await machine.api.volumes({ signal: context.signal })).map(({ Name }) => Name));
+  const volumes = await storageOn(machine, run.access, inputs, context);
   const join = async (): Promise<string> => {
     const local = await waitForMembership(machine, readySeconds / 3, context);
     const isOutside = ['inactive', ''].includes(local.LocalNodeState);

@@ -24,7 +24,7 @@ import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersF
 import { executeSteps } from './execute';
 import { listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
-import { prepareRemoval } from './volumes';
+import { guardDataOn, prepareRemoval } from './volumes';
 
 /** Drains, demotes and removes nodes. An unreachable machine is removed once the swarm reports it as Down. */
 export class Removals {
@@ -80,6 +80,7 @@ export class Removals {
       if (machine) await executeSteps(this.run.access, [{ kind: 'leave', force: true }], target, context);
       return;
     }
+    if (machine && run.checked.isUpdate) await guardDataOn(run.access, inputs, nodeId, context);
     await prepareRemoval(this.run, inputs, [...this.leaving], context);
     const { downSeconds, drainSeconds } = withDefaultLimits(inputs.limits);
     // If the machine was just switched off, the swarm takes a moment to notice it.

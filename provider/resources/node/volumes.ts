@@ -1,12 +1,16 @@
 /** Keeps services with their volumes when a node leaves the swarm, or joins it again. */
+import { commandLine } from '../../../core/command-line';
 import { type ApiNode } from '../../../core/docker/types';
+import { environmentOf } from '../../../core/state/urn';
 import { isNamed } from '../../../core/swarm/membership/nodes';
-import { writesTo } from '../../../core/swarm/volumes/local';
+import { isFolder, NODE_STORAGE_LABEL, nodeStorageOf, writesTo } from '../../../core/swarm/volumes/local';
 import { statefulServices } from '../../../core/swarm/volumes/location';
 import { liveLabel, pinOf } from '../../../core/swarm/volumes/marks';
-import { type Access, type RunOnManager } from '../../../operations/access/access';
+import { type Access, type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';
+import { guardNode } from '../../../operations/data/guard';
+import { inspectPaths } from '../../../operations/volumes/files';
 import { hold, pinLabelsOf, release, withDataOn } from '../../../operations/volumes/holds';
 import { labelNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
@@ -32,6 +36,54 @@ export async function prepareRemoval(
       ({ name, connection }) => name === inputs.name && connection.hostKey === inputs.connection.hostKey,
     );
   await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', returns: () => joinsAgain }, context);
+}
+
+/**
+ * Secures the data in a node's unnamed volumes before its tasks end.
+ * @param step names the work if it starts these tasks again, and is refused for a service whose data is gone
+ */
+export function guardDataOn(
+  access: Access,
+  inputs: NodeInputs,
+  id: string,
+  context: OperationContext,
+  step?: string,
+): Promise<void> {
+  const environment = environmentOf(context.urn);
+  const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
+  const occasion =
+    step === undefined ? undefined : { machine: inputs.name, step, command: commandLine('up', environment) };
+  return guardNode(
+    { id, connect: () => access.connect(inputs, context) },
+    { environment, onManager },
+    context,
+    occasion,
+  );
+}
+
+/** Returns the volumes of a machine that joins, and the folders with files that services are pinned to. */
+export async function storageOn(
+  { api, ssh }: ConnectedMachine,
+  access: Access,
+  inputs: NodeInputs,
+  context: OperationContext,
+): Promise<Set<string>> {
+  const { signal } = context;
+  const [volumes, services] = await Promise.all([
+    api.volumes({ signal }),
+    access.onManager(
+      inputs,
+      context,
+      (manager) => manager.api.services({ label: [NODE_STORAGE_LABEL] }, { signal }),
+      inputs.name,
+    ),
+  ]);
+  const folders = services.flatMap(({ Spec }) => nodeStorageOf(Spec)).filter(isFolder);
+  const states = await inspectPaths(ssh, new Map(folders.map((folder) => [folder, ''])), signal);
+  return new Set([
+    ...volumes.map(({ Name }) => Name),
+    ...folders.filter((folder) => states.get(folder)?.content === 'files'),
+  ]);
 }
 
 /** Holds the services with data on leaving nodes. @throws StepError if the only copy of a volume would leave */

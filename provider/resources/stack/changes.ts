@@ -19,6 +19,7 @@ import { isForeignKey } from '../../../operations/stacks/view';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
+import { changesOtherPolicies } from './data/stored-record';
 import { networkOf } from './state/observe';
 import { pauseLines } from './pauses';
 import { type StackInputs, type StackOutputs } from './state/properties';
@@ -92,7 +93,8 @@ export function describeStack(
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
     ...pauseLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
-    ...(hasFailed || rolledBackTo !== undefined
+    ...(outputs.isLost ? ['its swarm is gone; its services only start again where their data is'] : []),
+    ...(hasFailed || outputs.isLost || rolledBackTo !== undefined
       ? []
       : driftLines(
           inComposeFile(outputs.deployed, inputs),
@@ -106,7 +108,8 @@ export function describeStack(
     ...loginLines(inputs.registries, news.registries),
     ...rebalanceLines(old, news),
     ...tagLines(old, news, isSecret),
-    ...volumeLines(inputs, news),
+    ...volumeLines(old, news),
+    ...(outputs.data === undefined && !hasFailed ? ['recording where its data is (restarts no task)'] : []),
   ];
   return limited([...new Set(lines)]);
 }
@@ -159,23 +162,26 @@ function loginLines(before: StackInputs['registries'], after: PreviewInputs<Stac
 }
 
 /** Compares the policies of a stack's volumes. */
-export function volumeChanges(old: StackInputs, news: PreviewInputs<StackInputs>): Diff['changes'] {
+export function volumeChanges(old: ExistingStack, news: PreviewInputs<StackInputs>): Diff['changes'] {
   if (volumeLines(old, news).length === 0) return {};
-  return { volumes: { kind: old.volumes ? (news.volumes ? 'update' : 'delete') : 'add' } };
+  return { volumes: { kind: old.inputs.volumes ? (news.volumes ? 'update' : 'delete') : 'add' } };
 }
 
 /**
  * Returns a line for each service with a volume whose policy changes. Policies of other stacks' volumes change nothing.
  * The lines have no names of volumes, which may come from secret variables.
  */
-function volumeLines({ name, model, volumes: old }: StackInputs, news: PreviewInputs<StackInputs>): string[] {
-  const { volumes: wanted } = news;
-  if (!isResolved(wanted)) return ['volumes: [unknown]'];
+function volumeLines(stack: ExistingStack, news: PreviewInputs<StackInputs>): string[] {
+  const { name, model, volumes: old } = stack.inputs;
+  const { volumes: wanted, mounts } = news;
+  if (!isResolved(wanted) || !isResolved(mounts)) return ['volumes: [unknown]'];
   if (!model) return [];
-  return Object.entries(model.services).flatMap(([key, service]) =>
+  const declared = Object.entries(model.services).flatMap(([key, service]) =>
     localNames(declaredMounts(name, model, service)).flatMap((volume) => {
       const [before = 'not pinned', after = 'not pinned'] = [policyOf(volume, old), policyOf(volume, wanted)];
       return before === after ? [] : [`services.${key}.volumes: ${before} => ${after} (restarts no task)`];
     }),
   );
+  const hasOthers = changesOtherPolicies(stack, { volumes: wanted, mounts });
+  return [...declared, ...(hasOthers ? ['the setting of a folder or an image’s volume changes'] : [])];
 }

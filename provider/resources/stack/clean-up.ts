@@ -3,17 +3,22 @@ import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiTask } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
 import { isBuiltOnNodes } from '../../../core/registries';
+import { useOf } from '../../../core/swarm/data/image-volumes';
+import { type UnnamedVolume } from '../../../core/swarm/data/unnamed';
 import { isReady, nameOf } from '../../../core/swarm/membership/nodes';
 import { isMissingImageLabel, missingImageLabel } from '../../../core/swarm/missing-images';
 import { type Release, RELEASE_LABEL, releaseIn } from '../../../core/swarm/releases/history';
 import { imageOf } from '../../../core/swarm/releases/undo';
 import { type ImageUse, unusedOn } from '../../../core/swarm/releases/unused';
 import { isScheduled } from '../../../core/swarm/schedules/marks';
+import { isAnyJob } from '../../../core/swarm/services/mode';
+import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
+import { writtenVolumes } from '../../../operations/data/unnamed';
 import { labelNodes } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
+import { machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
-import { machineOf } from './data/pins';
 
 interface Past {
   stack: string;
@@ -21,11 +26,13 @@ interface Past {
   dropped: readonly Release[];
   /** The tasks of the stack before this run. */
   tasks: readonly ApiTask[];
+  /** Say which unnamed volumes are disposable. Default: none. */
+  policies?: VolumePolicies;
 }
 
 /** Removes the stack's old images and containers. A failure is only a warning, as the stack's change has succeeded. */
 export async function cleanUpNodes(
-  { stack, dropped, tasks }: Past,
+  { stack, dropped, tasks, policies }: Past,
   run: RunParts<'access' | 'checked' | 'images'>,
   onManager: RunOnManager,
   context: OperationContext,
@@ -65,11 +72,16 @@ export async function cleanUpNodes(
     const concerned = nodes.filter(
       (node) => isReady(node) && (isAnywhere || tasks.some(({ NodeID }) => NodeID === node.ID)),
     );
+    const isDisposable = ({ service, path }: UnnamedVolume): boolean =>
+      services.some(
+        ({ Spec }) =>
+          Spec.Name === service && !isAnyJob(Spec) && useOf({ spec: Spec }, path, policies) === 'disposable',
+      );
     context.status('removing old images and containers');
     await Promise.all(
       concerned.map((node) =>
         machineOf(run, node, context)
-          .then((machine) => machine && removeUnusedOn(machine, use, signal))
+          .then((machine) => machine && removeUnusedOn(machine, use, isDisposable, signal))
           .catch(warnOf(nameOf(node))),
       ),
     );
@@ -77,12 +89,28 @@ export async function cleanUpNodes(
   await cleanUp().catch(warnOf('the nodes'));
 }
 
-async function removeUnusedOn({ api }: ConnectedMachine, use: ImageUse, signal: AbortSignal): Promise<void> {
+async function removeUnusedOn(
+  machine: ConnectedMachine,
+  use: ImageUse,
+  isDisposable: (volume: UnnamedVolume) => boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const { api } = machine;
   const [images, containers] = await Promise.all([api.images({}, { signal }), api.allContainers({}, { signal })]);
   const unused = unusedOn({ images, containers }, use);
-  // Anonymous volumes are removed with their container, as when swarm removes a container.
+  // Unnamed volumes go with their container, so a container stays while it has files that its service has written.
+  const written = await writtenVolumes(
+    machine,
+    containers.filter(({ Id }) => unused.containers.includes(Id)),
+    signal,
+  );
+  const spared = new Set(written.filter((volume) => !isDisposable(volume)).map(({ container }) => container.Id));
   const options = { signal, withVolumes: true };
-  await Promise.all(unused.containers.map((id) => api.containerRemove(id, options).catch(ignoreGoneOrInUse)));
+  await Promise.all(
+    unused.containers
+      .filter((id) => !spared.has(id))
+      .map((id) => api.containerRemove(id, options).catch(ignoreGoneOrInUse)),
+  );
   for (const image of unused.images) await api.imageRemove(image, { signal }).catch(ignoreGoneOrInUse);
 }
 

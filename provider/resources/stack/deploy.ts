@@ -4,7 +4,7 @@ import { swarmObjects } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
 import { type ApiService } from '../../../core/docker/types';
-import { environmentOf } from '../../../core/state/urn';
+import { type Inventory } from '../../../core/swarm/data/inventory';
 import { filesOf } from '../../../core/swarm/releases/history';
 import { storageOf } from '../../../core/swarm/services/change';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
@@ -14,6 +14,7 @@ import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../../core/swarm/services/rebalance';
 import { waitingServices } from '../../../core/swarm/services/refusals';
+import { pinOf } from '../../../core/swarm/volumes/marks';
 import { type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
 import { type Logins, loginsFor } from '../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../operations/access/services';
@@ -22,10 +23,12 @@ import { beginHistory, recordRelease } from '../../../operations/stacks/history'
 import { placeDuringOutage } from '../../../operations/stacks/outage';
 import { pruneServices } from '../../../operations/stacks/services';
 import { nameInStack } from '../../../operations/stacks/view';
-import { deployWaves } from '../../../operations/stacks/waves';
+import { deployWaves, ServicesFailed } from '../../../operations/stacks/waves';
 import { type OperationContext } from '../../protocol/resource';
+import { dataAccess, machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
+import { checkDeployment, reportData } from './data/guard';
 import { type Deployment } from './deployment';
 import { findImages, type ServiceImage, withImage } from './images';
 import { labelLeavingNodes } from './data/leaving-nodes';
@@ -33,7 +36,7 @@ import { logLimiter } from './log-limit';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
 import { observeStack } from './state/observe';
-import { assertNoneLost, machineOf, pinServices, releaseServices, waitingForVolumes } from './data/pins';
+import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './data/pins';
 import { removeAbandonedNetworks } from './remove';
 
 /**
@@ -55,25 +58,37 @@ export async function deploy(
 ): Promise<Record<string, Fingerprint>> {
   const { name, model, contents, nameKey } = deployment;
   const { signal } = context;
-  const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
+  const access = dataAccess(run, swarm, context);
+  const { environment, onManager } = access;
+  const view = (): Promise<StackView> => onManager(({ api }) => viewStack(api, name, signal));
   warnAboutUnchangeable(deployment, context);
   const objects = swarmObjects(model, name, contents, nameKey);
-  const [{ logins, images }, before, ids, limitLogs] = await Promise.all([
+  const [{ logins, images }, found, ids, limitLogs] = await Promise.all([
     imagesFor(deployment, onManager, context),
-    onManager(({ api }) => viewStack(api, name, signal)),
+    view(),
     onManager((manager) => provideObjects(manager, deployment, objects, context)),
     logLimiter(model, run, onManager, context),
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
   const resolved = declared.map(([service, spec]) =>
     withImage(
-      runningOnce(limitLogs(run.environment.allowsKeepalive ? withKeepalive(spec) : spec, before)),
+      runningOnce(limitLogs(run.environment.allowsKeepalive ? withKeepalive(spec) : spec, found)),
       images.get(service),
     ),
   );
-  const toPin = { name, specs: resolved, policies: deployment.volumes, predecessors: deployment.predecessors };
+  const forced = [...forceUpdateValues(found, deployment).keys()];
+  const guard = await checkDeployment(
+    deployment,
+    { specs: resolved, before: found, logins, forced },
+    run,
+    access,
+    context,
+  );
+  const before = (await guard.secure()) ? await view() : found;
+  const toPin = { name, ...guard.placement, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs: pinned, placements } = await pinServices(toPin, run, onManager, context);
-  const environment = environmentOf(context.urn);
+  for (const { Name } of pinned)
+    await guard.prepare(Name, placements.find(({ spec }) => spec.Name === Name)?.nodes ?? before.nodes);
   const leaving = await labelLeavingNodes(pinned, before, run, onManager, context);
   const toPlace = { environment, stack: name, specs: pinned, nodes: before.nodes, leaving };
   const { specs, waiting: short } = await placeDuringOutage(toPlace, onManager, context);
@@ -84,6 +99,11 @@ export async function deploy(
   await onManager((manager) => createNetworks(manager, networksOf(model, name), context));
   const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
   const isUnwanted = isUnwantedIn(deployment);
+  const record = async (): Promise<Inventory | undefined> => {
+    const inventory = await guard.record();
+    if (inventory) deployment.onRecord(inventory.record);
+    return inventory;
+  };
   await deployWaves(
     {
       environment,
@@ -97,12 +117,16 @@ export async function deploy(
       waves,
       isUnwanted,
       machineOf: (node) => machineOf(run, node, context),
-      forcedIn: (found) => forceUpdateValues(found, deployment),
+      forcedIn: (now) => forceUpdateValues(now, deployment),
     },
     before,
     onManager,
     context,
-  );
+  ).catch(async (error: unknown) => {
+    // A database may run although the release has failed.
+    if (error instanceof ServicesFailed) await record();
+    throw error;
+  });
   const storage = specs.flatMap(({ TaskTemplate }) => storageOf(TaskTemplate));
   const release = { commit: await deployment.commit, waves, services: specs };
   const { deployed, kept, dropped } = await onManager(async (manager) => {
@@ -112,9 +136,17 @@ export async function deploy(
     await removeUnused(manager, deployment, [...objects.values(), ...history.kept.flatMap(filesOf)], context);
     return { ...history, deployed: await observeStack(manager.api, deployment, signal) };
   });
+  const inventory = await record();
+  if (inventory) reportData(inventory, context);
   await releaseServices(name, { specs, placements }, onManager, context);
   await removeAbandonedNetworks(name, before.services, run, onManager, context);
-  if (kept.length > 1) await cleanUpNodes({ stack: name, dropped, tasks: before.tasks }, run, onManager, context);
+  if (kept.length > 1)
+    await cleanUpNodes(
+      { stack: name, dropped, tasks: before.tasks, policies: deployment.data.policies },
+      run,
+      onManager,
+      context,
+    );
   assertNoneLost(name, placements, context);
   return deployed;
 }
@@ -141,7 +173,10 @@ function forceUpdateValues(
   { services, tasks, nodes }: StackView,
   { name, model, rebalance, volumes }: Deployment,
 ): Map<string, number> {
-  const staying = servicesWithData(name, model, volumes);
+  const pinned = services
+    .filter(({ Spec }) => pinOf(Spec)?.kind === 'pinned')
+    .map(({ Spec }) => nameInStack(name, Spec));
+  const staying = [...servicesWithData(name, model, volumes), ...pinned];
   const toSpread = rebalance ? servicesToRebalance(model).filter((service) => !staying.includes(service)) : [];
   const looping = services
     .filter((job) => isJob(job.Spec.Mode) && !job.Spec.TaskTemplate.RestartPolicy && hasFailedTask(job, tasks))
@@ -161,8 +196,8 @@ function forceUpdateValues(
 function warnAboutUnchangeable({ previous, model }: Deployment, context: OperationContext): void {
   const changes = previous ? diffStacks(previous, model) : [];
   for (const { keys } of changes.filter(isKept)) {
-    context.warn(
-      `${keys.join('.')} is not applied: swarm can’t change it. Give it another name, or remove the stack first`,
-    );
+    // A volume outlasts its stack.
+    const other = keys[0] === 'volumes' ? 'and copy its files there' : 'or remove the stack first';
+    context.warn(`${keys.join('.')} is not applied: swarm can’t change it. Give it another name, ${other}`);
   }
 }

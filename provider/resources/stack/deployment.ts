@@ -2,6 +2,7 @@ import { type StackModel } from '../../../core/compose/model';
 import { type Contents } from '../../../core/compose/objects';
 import { type Cursor } from '../../../core/compose/yaml/cursor';
 import { type RegistryLogin } from '../../../core/registries';
+import { type DataRecord } from '../../../core/swarm/data/record';
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 
@@ -23,6 +24,10 @@ export interface Deployment {
   rebalance: boolean;
   /** Default: none. */
   volumes?: VolumePolicies;
+  /** The state's record of the stack's data, with the policies of this run. */
+  data: DataRecord;
+  /** Gets the new record, also after a failure. */
+  onRecord: (record: DataRecord) => void;
   /** Names of other stacks' services that are no longer declared, and write to volumes that this one gets. Default: none. */
   predecessors?: readonly string[];
   contents: Contents;

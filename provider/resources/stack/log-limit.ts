@@ -8,8 +8,8 @@ import { type ConnectedMachine, type RunOnManager } from '../../../operations/ac
 import { type StackView } from '../../../operations/access/services';
 import { readUsage } from '../../../operations/health/usage';
 import { type OperationContext } from '../../protocol/resource';
+import { machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
-import { machineOf } from './data/pins';
 
 /** Time for a node's answer. A node that has just failed still counts as Ready for about 15 s. */
 const NODE_SECONDS = 5;

@@ -59,7 +59,8 @@ export async function removeChangedNetworks(
   }
 }
 
-function isChanged(network: ApiNetwork, { name, model, deployed }: DeployedStack): boolean {
+/** True for a network of the stack that was replaced by hand with different settings. */
+export function isChanged(network: ApiNetwork, { name, model, deployed }: DeployedStack): boolean {
   const isWanted = networksOf(model, name).own.some(({ Name }) => Name === network.Name);
   const before = deployed[networkKey(network)];
   if (!isWanted || before === undefined) return false;

@@ -11,6 +11,7 @@ import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../.
 import { changedTriggers } from '../../../core/swarm/services/rebalance';
 import { outlineOf } from '../../../core/swarm/volumes/outline';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { DataRefusal } from '../../../operations/data/guard';
 import { readHistory } from '../../../operations/stacks/history';
 import { OutageRefusal } from '../../../operations/stacks/outage';
 import { nameInStack } from '../../../operations/stacks/view';
@@ -39,14 +40,18 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
+import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { uncheckedDiff } from '../../run/outages/unchecked';
 import { describeStack, stackChanges, volumeChanges } from './changes';
 import { commitOf } from './commit';
-import { DataGuard } from './data/data-guard';
+import { secureBeforeRemoval } from './data/guard';
+import { RenameGuard } from './data/renames';
+import { recordChanges, storedEntries, storedRecord } from './data/stored-record';
+import { surveyData } from './data/survey';
 import { deploy } from './deploy';
 import { asFound, importStack } from './state/import';
-import { observeStack } from './state/observe';
+import { observeStack, withoutNewPins } from './state/observe';
 import { parseDeclared, parseResolved } from './state/parse';
 import { assertFilterDeclared, exposureLines, newLoopbackPorts } from './ports';
 import { type StackInputs, type StackOutputs } from './state/properties';
@@ -64,6 +69,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly derived = ['model', 'hiddenValues'];
   readonly stateEncoding = stackEncoding;
   readonly mayTakeOver = true;
+  /** The stacks that this run has deleted, by name. In a replacement, Pulumi shows the new stack nothing of the old one. */
+  private readonly deleted = new Map<string, Existing<StackInputs, StackOutputs>>();
 
   constructor(
     private readonly run: RunParts<
@@ -79,7 +86,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       | 'stacks'
     >,
     private readonly importer: Importer,
-    private readonly guard = new DataGuard(run),
+    private readonly renames = new RenameGuard(run),
   ) {}
 
   readable({ name, model }: PreviewInputs<StackInputs>, secretPaths: ReadonlySet<PropertyPath>): Readable {
@@ -121,25 +128,12 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   diff(
     old: Existing<StackInputs, StackOutputs>,
     news: PreviewInputs<StackInputs>,
-    { secretPaths = new Set(), warn }: DiffContext,
+    { secretPaths = new Set(), warn, urn }: DiffContext,
   ): Diff {
     // Here and not in `describe`, as rules may change while the stack doesn't.
     const exposure = exposureLines(old.inputs, news, secretPaths);
     if (exposure.length > 0) warn(exposure.join('\n'));
-    const changes = {
-      ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: true }),
-      ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
-      // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
-      ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
-      ...stackChanges(old, news, secretPaths),
-      ...rebalanceChanges(old, news),
-      ...pullChanges(old, news),
-      ...volumeChanges(old.inputs, news),
-      ...uncheckedDiff(old.outputs),
-      ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
-      // A failed deployment is repeated even without any change.
-      ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
-    };
+    const changes = { ...changesToDeploy(old, news, secretPaths), ...recordChanges(old, urn) };
     if (news.claims === UNKNOWN) this.run.handOver.markLeaving(old.outputs.name);
     // Unknown values may turn out to be changes.
     if (isResolved(news) && Object.keys(changes).length === 0) this.run.handOver.markFinished(old.outputs.name);
@@ -160,7 +154,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const services = summarize(news.model ?? UNKNOWN);
     const nameKey = old?.outputs.nameKey ?? UNKNOWN;
     const rebalanced = news.rebalance ?? {};
-    return { clusterId, name, file, services, deployed: UNKNOWN, rebalanced, nameKey };
+    return { clusterId, name, file, services, deployed: UNKNOWN, rebalanced, nameKey, data: UNKNOWN };
   }
 
   warnInPreview(
@@ -169,7 +163,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     context: OperationContext,
   ): Promise<void> {
     assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.run);
-    return this.guard.warn(news, old?.inputs, context);
+    return this.renames.warn(news, old?.inputs, context);
   }
 
   async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
@@ -186,9 +180,14 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     inputs: StackInputs,
     context: OperationContext,
   ): Promise<StackOutputs> {
-    return this.run.handOver.track(inputs.name, () =>
-      this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old),
-    );
+    const isEmpty = (changes: Diff['changes']): boolean => Object.keys(changes).length === 0;
+    const isOnlyRecord = !isEmpty(recordChanges(old, context.urn)) && isEmpty(changesToDeploy(old, inputs, new Set()));
+    return this.run.handOver.track(inputs.name, async () => {
+      if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
+      // A deployment would also end a rollback, and undo changes made by hand.
+      const { entries } = await surveyData(storedRecord(inputs, old), dataAccess(this.run, inputs, context), context);
+      return { ...old.outputs, data: JSON.stringify(entries) };
+    });
   }
 
   async read(
@@ -196,17 +195,24 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     context: OperationContext,
   ): Promise<Found<StackInputs, StackOutputs> | undefined> {
     const found = isComplete(old) ? { inputs: old } : await importStack(id, this.run.access, this.importer, context);
-    if (await this.run.access.hasEnded(found.inputs, context)) return undefined;
+    const stored = { id, inputs: found.inputs, outputs: outputs as StackOutputs };
+    // Without the stack, the state would no longer know that its services have had data.
+    const withoutServices = (isLost?: true): typeof stored | undefined =>
+      outputs.deployed && storedEntries(stored).length > 0
+        ? { ...stored, outputs: { ...stored.outputs, observed: {}, isLost } }
+        : undefined;
+    if (outputs.isLost ?? (await this.run.access.hasEnded(found.inputs, context))) return withoutServices(true);
     const manager = await this.run.access.liveManager(found.inputs, context);
-    const [observed, { rolledBackTo }] = await Promise.all([
+    const [running, { rolledBackTo }] = await Promise.all([
       observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
       readHistory(manager, id, context),
     ]);
-    if (Object.keys(observed).length === 0) return undefined;
+    if (Object.keys(running).length === 0) return withoutServices();
     const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
     const before = isImported
-      ? { ...asFound(found.inputs, observed), nameKey: newNameKey() }
+      ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]' }
       : (outputs as StackOutputs);
+    const observed = withoutNewPins(running, before.deployed);
     const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
     return {
       id,
@@ -224,11 +230,20 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     return this.outputsWhenUnreachable(old);
   }
 
-  async delete({ id, inputs }: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {
+  async delete(old: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {
+    const { id, inputs, outputs } = old;
     // If the resource was renamed in the program, the new one manages the stack now.
     if (this.run.checked.belongsToOtherResource(idOf(id), context.urn)) return;
     await this.run.handOver.track(id, async () => {
-      await this.guard.beforeRemoval(inputs, context);
+      this.deleted.set(id, old);
+      if (outputs.isLost) return;
+      await this.renames.beforeRemoval(inputs, context);
+      await secureBeforeRemoval(
+        storedRecord(inputs, old),
+        dataAccess(this.run, inputs, context),
+        !this.run.checked.isUpdate,
+        context,
+      );
       await removeStack(this.run, id, inputs, context);
     });
   }
@@ -259,11 +274,12 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const { clusterId, name, file, model, rebalance: reasons = {} } = inputs;
     if (!model) throw new Error(`stack ${name}: the compose file has not been checked`);
     const outputs = { clusterId, name, file, services: summarize(model) as StackOutputs['services'], nameKey };
+    let data = storedRecord(inputs, old ?? this.deleted.get(name));
     const limitSeconds = inputs.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
     const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
     const target = { run: this.run, swarm: inputs };
     const { root } = parseResolved(inputs);
-    const predecessors = await this.guard.beforeDeployment(inputs, old?.inputs, context);
+    const predecessors = await this.renames.beforeDeployment(inputs, old?.inputs, context);
     const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
     await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context).catch(
       (error: unknown) => {
@@ -280,6 +296,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           previous: old?.inputs.model,
           deployed: old?.outputs.deployed ?? {},
           volumes: inputs.volumes,
+          data,
+          onRecord: (record) => (data = record),
           predecessors,
           contents,
           registries: inputs.registries ?? {},
@@ -293,16 +311,17 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
         target,
         context,
       );
-      return { ...outputs, deployed, rebalanced: reasons };
+      return { ...outputs, deployed, rebalanced: reasons, data: JSON.stringify(data.entries) };
     } catch (error) {
       this.run.failures.recordContained(context.urn, error);
-      if (old && error instanceof OutageRefusal) throw error;
+      if (old && (error instanceof OutageRefusal || error instanceof DataRefusal)) throw error;
       const failing = error instanceof ServicesFailed ? error.services : [];
       // The image that was to fix an earlier failure has been taken back too.
       const earlier = old?.outputs.failedServices ?? [];
       const failed = new Set([...earlier, ...failing.map((service) => nameInStack(name, { Name: service.name }))]);
       const unfinished = {
         deployed: {},
+        data: JSON.stringify(data.entries),
         rebalanced: old ? appliedTriggers(old) : reasons,
         ...(failed.size > 0 && { failedServices: [...failed] }),
         ...(old && isPullAsked(old, inputs) && { isPullPending: true }),
@@ -311,6 +330,27 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       throw new IncompleteError(name, { ...outputs, ...unfinished }, error as Error);
     }
   }
+}
+
+function changesToDeploy(
+  old: Existing<StackInputs, StackOutputs>,
+  news: PreviewInputs<StackInputs>,
+  secretPaths: ReadonlySet<PropertyPath>,
+): Diff['changes'] {
+  return {
+    ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: !old.outputs.isLost }),
+    ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
+    // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
+    ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
+    ...stackChanges(old, news, secretPaths),
+    ...rebalanceChanges(old, news),
+    ...pullChanges(old, news),
+    ...volumeChanges(old, news),
+    ...uncheckedDiff(old.outputs),
+    ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
+    // A failed deployment is repeated even without any change.
+    ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
+  };
 }
 
 /** Returns the id by which the resources of a run recognise a stack. */

@@ -20,5 +20,5 @@ export function secretOutputs(
   const seen = ['deployed', 'observed'].flatMap((output) =>
     isOfAll ? [output] : places.map(([, service = '']) => childPath(output, service)),
   );
-  return new Set(['nameKey', ...seen, ...places.flatMap(summaryPlaces)]);
+  return new Set(['nameKey', 'data', ...seen, ...places.flatMap(summaryPlaces)]);
 }

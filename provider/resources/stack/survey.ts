@@ -2,12 +2,18 @@
 import { type StackModel } from '../../../core/compose/model';
 import { type Cursor } from '../../../core/compose/yaml/cursor';
 import { formatProblem } from '../../../core/compose/yaml/source';
+import { type ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { type ServicePort } from '../../../core/hosts/published-ports';
+import { environmentOf } from '../../../core/state/urn';
 import { refusalsOf, type StackRefusal } from '../../../core/swarm/services/refusals';
+import { assertNotStopped } from '../../../core/swarm/volumes/handover';
+import { mounts } from '../../../core/swarm/volumes/local';
+import { outlineOf, volumesIn } from '../../../core/swarm/volumes/outline';
 import { type SwarmTarget } from '../../../operations/access/access';
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { warnAboutDownNodes } from '../../run/outages/down-nodes';
 import { type RunParts } from '../../run/run';
@@ -42,10 +48,16 @@ export async function assertDeployable(
     fix: 'run it again after changing that stack',
     intervalMs: 1000,
   };
+  const work = { machine: `stack ${name}`, step: 'deploying it (nothing was changed)' };
+  const volumes = volumesIn(outlineOf(name, model));
+  const isStarted = ({ Spec }: ApiService): boolean =>
+    Object.hasOwn(model.services, nameInStack(name, Spec)) || volumes.some((volume) => mounts(Spec, volume));
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
     const contents = await run.access.onManager(swarm, context, (manager) => readContents(manager, context));
     warnAboutDownNodes(run, contents.nodes, context);
     assertFiltered(name, loopbackPorts, contents.nodes, run);
+    for (const { Spec } of contents.services.filter(isStarted))
+      assertNotStopped(Spec, environmentOf(context.urn), work);
     const found = refusalsOf(model, name, contents);
     const passing = found.find(({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name));
     if (!passing) return { done: found };
@@ -54,8 +66,7 @@ export async function assertDeployable(
   });
   if (refusals.length === 0) return;
   throw new StepError({
-    machine: `stack ${name}`,
-    step: 'deploying it (nothing was changed)',
+    ...work,
     cause: refusals.map(({ path, message }) => formatProblem(root.source.problemAt(path, message))).join('\n'),
   });
 }

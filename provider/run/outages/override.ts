@@ -15,13 +15,6 @@ export function allowsVolumeLoss(urn: string): boolean {
   return process.env[VOLUME_OVERRIDE] === environmentOf(urn);
 }
 
-/** Set to the name of the environment to let services that have data start on empty volumes. */
-export const EMPTY_VOLUMES_OVERRIDE = 'SWARM_ALLOW_EMPTY_VOLUMES';
-
-export function allowsEmptyVolumes(urn: string): boolean {
-  return process.env[EMPTY_VOLUMES_OVERRIDE] === environmentOf(urn);
-}
-
 /** Set by `make down` to the name of an environment whose machines are deleted too. */
 const MACHINES_GO = 'SWARM_MACHINES_GO';
 

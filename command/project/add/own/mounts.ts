@@ -10,6 +10,7 @@ import { contextPaths, dockerfilePath } from '../../../../core/docker/build/buil
 import { copiesOf } from '../../../../core/docker/build/dockerfile';
 import { readSource } from '../../../../core/read-text';
 import { grouped } from '../../../../core/records';
+import { holdsCode } from '../../../../core/swarm/data/paths';
 import { isIgnored } from '../../init/gitignore';
 
 /** A path that services mount. */
@@ -97,7 +98,7 @@ function judgeAnonymous(service: Cursor, { mount }: PathMount): Finding {
   const deploy = service.at('deploy');
   const isSingle = [service.at('scale'), deploy.at('replicas')].every((count) => (count.plain() ?? '1') === '1');
   // Such a volume only keeps mounted sources from hiding a folder of the image. Its files must change with the image.
-  const isMask = /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(mount.target);
+  const isMask = holdsCode(mount.target);
   const isKept = isSingle && !deploy.at('mode').present && !isMask && !mount.read_only;
   return { kind: isKept ? 'data' : undefined, reason: 'it is a volume' };
 }

@@ -2,10 +2,10 @@
 import { type ApiNode, type ApiVolume, type ServiceSpec } from '../../../../core/docker/types';
 import { StepError } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
-import { addressOf, isReady } from '../../../../core/swarm/membership/nodes';
+import { isReady } from '../../../../core/swarm/membership/nodes';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { lostVolumeFix, moveCommand, policyLine, useCopyCommand } from '../../../../core/swarm/volumes/advice';
-import { localNames, volumeMounts, volumesText, writesTo } from '../../../../core/swarm/volumes/local';
+import { isFolder, localNames, volumeMounts, volumesText, writesTo } from '../../../../core/swarm/volumes/local';
 import { nodesText, reasonToWait } from '../../../../core/swarm/volumes/location';
 import { liveLabel, pinLabel, pinOf } from '../../../../core/swarm/volumes/marks';
 import {
@@ -17,13 +17,13 @@ import {
   planPins,
   type StackToPin,
 } from '../../../../core/swarm/volumes/plan';
-import { type ConnectedMachine, type RunOnManager } from '../../../../operations/access/access';
-import { SHORT_TIMEOUTS } from '../../../../operations/access/limits';
+import { type RunOnManager } from '../../../../operations/access/access';
 import { readSwarm } from '../../../../operations/access/services';
 import { hold, release, servicesToHold } from '../../../../operations/volumes/holds';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
 import { nameInStack } from '../../../../operations/stacks/view';
 import { type OperationContext } from '../../../protocol/resource';
+import { machineOf } from '../../../run/node-access';
 import { type RunParts } from '../../../run/run';
 
 /**
@@ -109,14 +109,16 @@ function labelsOf(specs: readonly ServiceSpec[], placements: readonly Placement[
     volumes.map((volume) => [pinLabel(spec.Name, volume), nodes] as const),
   );
   const written = localNames(specs.flatMap(volumeMounts).filter(({ isWritable }) => isWritable));
-  const live = written.map((volume) => {
-    // If the deployment fails before an heir exists, only the label tells the next one where the data is.
-    const writers = placements.filter(
-      ({ spec, kind, isHeir = false, volumes }) =>
-        (kind === 'pinned' || isHeir) && volumes.includes(volume) && writesTo(spec, volume),
-    );
-    return [liveLabel(volume), writers.flatMap(({ nodes }) => nodes)] as const;
-  });
+  const live = written
+    .filter((volume) => !isFolder(volume))
+    .map((volume) => {
+      // If the deployment fails before an heir exists, only the label tells the next one where the data is.
+      const writers = placements.filter(
+        ({ spec, kind, isHeir = false, volumes }) =>
+          (kind === 'pinned' || isHeir) && volumes.includes(volume) && writesTo(spec, volume),
+      );
+      return [liveLabel(volume), writers.flatMap(({ nodes }) => nodes)] as const;
+    });
   return new Map([...pins, ...live]);
 }
 
@@ -139,26 +141,14 @@ async function findCopies(
   return copies;
 }
 
-/** Connects to a node's machine. @returns undefined if the program doesn't declare it */
-export async function machineOf(
-  run: RunParts<'access' | 'checked'>,
-  node: ApiNode,
-  context: OperationContext,
-): Promise<ConnectedMachine | undefined> {
-  const machine = run.checked.nodesSoFar.get(addressOf(node));
-  if (!machine) return undefined;
-  // Other timeouts would need another login.
-  const timeouts = run.access.isLoggedIn(machine) ? {} : SHORT_TIMEOUTS;
-  return run.access.connect({ ...machine, connection: { ...machine.connection, ...timeouts } }, context);
-}
-
 function refusalError(stack: string, { reason, service, volume, nodes }: PinRefusal, environment: string): StepError {
+  const move = isFolder(volume)
+    ? 'first copy its files to a node that suits the service'
+    : `move the volume before this change, while the constraints allow both nodes (${moveCommand(environment, volume)})`;
   const texts = {
     elsewhere: {
-      cause: `the volume ${volume} is on ${nodesText(nodes)}, but the constraints or other volumes of ${service} don’t let the service run there`,
-      fix:
-        `move the volume before this change, while the constraints allow both nodes (${moveCommand(environment, volume)}); ` +
-        `or give up its data with ${policyLine(volume, 'disposable')}`,
+      cause: `the ${volumesText([volume])} is on ${nodesText(nodes)}, but the constraints or other volumes of ${service} don’t let the service run there`,
+      fix: `${move}; or give up its data with ${policyLine(volume, 'disposable')}`,
     },
     ambiguous: {
       cause: `${nodesText(nodes)} each have a volume ${volume}, and it is unknown which one ${service} used last`,

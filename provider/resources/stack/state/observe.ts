@@ -3,6 +3,7 @@ import { type StackModel } from '../../../../core/compose/model';
 import { networksOf } from '../../../../core/compose/swarm-spec';
 import { type EngineApi } from '../../../../core/docker/engine-api';
 import { type ApiNetwork, type ServiceSpec } from '../../../../core/docker/types';
+import { mapValues } from '../../../../core/records';
 import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../../core/swarm/services/fingerprint';
 import { pinOf, withoutMarks } from '../../../../core/swarm/volumes/marks';
 import { listServices, nameInStack, type ServicesView } from '../../../../operations/stacks/view';
@@ -45,4 +46,14 @@ export async function observeStack(
 function declaredPrint(spec: ServiceSpec, networkNames: ServicesView['networkNames']): Fingerprint {
   const print = fingerprintService(withoutMarks(spec), networkNames);
   return pinOf(spec)?.kind === 'pinned' ? { ...print, pinned: 'true' } : print;
+}
+
+/** A service gets a pin between deployments when its data is found or secured, which is no drift. */
+export function withoutNewPins(
+  observed: Record<string, Fingerprint>,
+  deployed: Record<string, Fingerprint> = {},
+): Record<string, Fingerprint> {
+  return mapValues(observed, ({ pinned, ...print }, key) =>
+    pinned && deployed[key]?.pinned ? { ...print, pinned } : print,
+  );
 }

@@ -1,5 +1,6 @@
 /**
- * Keeps a service that has data from starting on an empty volume after a rename, or after a change of its mount.
+ * Keeps a service that has data from starting on an empty volume after a rename. Only a guess can tell that a new
+ * service succeeds an old one; a service that keeps its name is judged by operations/data/guard.ts.
  *
  * For example, the stack `shop` is renamed to `store`, so its database would mount `store_data` instead of `shop_data`.
  * `findSwitches` pairs the two volumes, and the guard checks both on the nodes:
@@ -8,12 +9,19 @@
  * - Neither has files: the run continues, unless a node can't be asked. That node might have the data.
  */
 import { commandLine } from '../../../../core/command-line';
-import { type ApiService } from '../../../../core/docker/types';
+import { STACK_LABEL } from '../../../../core/compose/objects';
+import { type ApiNode, type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../../../core/errors';
 import { ownValue } from '../../../../core/records';
 import { environmentOf } from '../../../../core/state/urn';
+import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
+import { isWithin } from '../../../../core/swarm/data/paths';
+import { mayHaveFiles, type Place } from '../../../../core/swarm/data/places';
+import { type DataRecord } from '../../../../core/swarm/data/record';
+import { withImageVolumes } from '../../../../core/swarm/data/successors';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../../../core/swarm/services/replicas';
+import { withoutKeptMounts } from '../../../../core/swarm/volumes/kept-mounts';
 import { localNames, mounts, volumeMounts, writesTo } from '../../../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../../../core/swarm/volumes/location';
 import { liveLabel } from '../../../../core/swarm/volumes/marks';
@@ -21,25 +29,30 @@ import { outlineOf, runningOutlines, type StackOutlines, volumesIn } from '../..
 import {
   describeSwitch,
   findSwitches,
+  isSameService,
   keepingLine,
   serviceNameOf,
   switchesToNewVolumes,
+  type Use,
   type VolumeSwitch,
 } from '../../../../core/swarm/volumes/switches';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { readSwarm } from '../../../../operations/access/services';
+import { refuseLosses } from '../../../../operations/data/guard';
+import { NodeReader } from '../../../../operations/data/reader';
+import { readRecords } from '../../../../operations/data/record';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
 import { nameInStack } from '../../../../operations/stacks/view';
 import { type OperationContext, type PreviewInputs } from '../../../protocol/resource';
 import { getResolved, isResolved } from '../../../run/inputs';
-import { allowsEmptyVolumes, EMPTY_VOLUMES_OVERRIDE } from '../../../run/outages/override';
+import { dataAccess } from '../../../run/node-access';
 import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
-import { findData } from './volume-data';
+import { occasionOf } from './guard';
 
 /** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
-export class DataGuard {
+export class RenameGuard {
   constructor(
     private readonly run: RunParts<'access' | 'checked' | 'environment' | 'stacks'>,
     private readonly stored = new StoredStacks(),
@@ -59,10 +72,15 @@ export class DataGuard {
     const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
     for (const one of switches.filter(({ to }) => to.stack === name)) {
       revealNames([one], context);
-      const result = allowsEmptyVolumes(context.urn)
+      const result = allowsEmptyVolumes(environmentOf(context.urn))
         ? 'that is allowed in this run'
         : `\`up\` refuses that, unless ${one.to.volume} has data already`;
-      context.warn(withFix(`${describeSwitch(one)}; ${result}`, fixOf([one], context)));
+      context.warn(
+        withFix(
+          `${describeSwitch(one)}; ${result}`,
+          `${keepingFix([one])}; to start empty: ${overrideCommand(context)}`,
+        ),
+      );
     }
   }
 
@@ -77,7 +95,8 @@ export class DataGuard {
   ): Promise<string[]> {
     const { name, clusterId } = inputs;
     const wanted = volumesIn(outlineOf(name, inputs.model));
-    if (wanted.length + volumesIn(outlineOf(name, old?.model)).length === 0) return [];
+    const records = await this.recordsOf(inputs, context);
+    if (wanted.length + volumesIn(outlineOf(name, old?.model)).length + records.length === 0) return [];
     const snapshot = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(snapshot, name, old);
     const own = snapshot.services.filter(({ Spec }) => stackOf(Spec) === name);
@@ -91,16 +110,16 @@ export class DataGuard {
     // An undeclared stack was either removed from the program or deployed by hand, and only the state tells which.
     // Reading the state takes time, so it is only read if such a stack is involved.
     const suspects = [
-      ...this.switchesOf(inputs, running).map(({ from }) => from.stack),
+      ...this.switchesOf(inputs, running, records).map(({ from }) => from.stack),
       ...writers.flatMap(({ Spec }) => stackOf(Spec) ?? []),
     ];
     const needsState = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
     const stored = needsState ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
     const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
-    const switches = this.switchesOf(inputs, only(running, isOwn));
+    const switches = this.switchesOf(inputs, only(running, isOwn), records);
     const found = await this.assertFilled(
       switches,
-      { stack: name, step: 'deploying it (nothing was changed)' },
+      { inputs, records, step: 'deploying it (nothing was changed)' },
       snapshot,
       context,
     );
@@ -112,15 +131,16 @@ export class DataGuard {
   async beforeRemoval(inputs: StackInputs, context: OperationContext): Promise<void> {
     const { name, model } = inputs;
     const volumes = [volumesIn(outlineOf(name, model)), Object.values(this.declared).flatMap(volumesIn)];
-    if (volumes.some(({ length }) => length === 0)) return;
+    const records = await this.recordsOf(inputs, context);
+    if (records.length === 0 && volumes.some(({ length }) => length === 0)) return;
     const snapshot = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(snapshot, name, inputs);
     const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
-    const switches = this.switchesOf({ name, volumes: policies }, before);
+    const switches = this.switchesOf({ name, volumes: policies }, before, records);
     const found = await this.assertFilled(
       switches,
-      { stack: name, step: 'removing it (it keeps running)' },
+      { inputs, records, step: 'removing it (it keeps running)' },
       snapshot,
       context,
     );
@@ -132,7 +152,7 @@ export class DataGuard {
   }
 
   /** True unless the program is known not to have this service. */
-  private isDeclared({ Spec }: ApiService): boolean {
+  private isDeclared({ Spec }: { Spec: Pick<ServiceSpec, 'Name' | 'Labels'> }): boolean {
     const stack = stackOf(Spec) ?? '';
     const outline = ownValue(this.declared, stack);
     return outline === null || Object.hasOwn(outline ?? {}, nameInStack(stack, Spec));
@@ -150,32 +170,56 @@ export class DataGuard {
     return this.run.stacks.isCompleteFor(urn) ? this.stored.beside(urn, clusterId) : {};
   }
 
-  private switchesOf({ name, volumes }: Pick<StackInputs, 'name' | 'volumes'>, before: StackOutlines): VolumeSwitch[] {
-    return findSwitches(before, this.declared, volumes).filter(({ from, to }) => [from.stack, to.stack].includes(name));
+  /** Returns the records of the services that are no longer declared. */
+  private async recordsOf(inputs: StackInputs, context: OperationContext): Promise<DataRecord[]> {
+    const records = [...(await readRecords(this.managerOf(inputs, context), context.signal)).values()];
+    return records.filter(({ stack, entries }) =>
+      entries.some(({ service }) => !this.isDeclared({ Spec: { Name: service, Labels: { [STACK_LABEL]: stack } } })),
+    );
+  }
+
+  private switchesOf(
+    { name, volumes }: Pick<StackInputs, 'name' | 'volumes'>,
+    before: StackOutlines,
+    records: readonly DataRecord[],
+  ): VolumeSwitch[] {
+    return findSwitches(...withImageVolumes(before, this.declared, records), volumes).filter(({ from, to }) =>
+      [from.stack, to.stack].includes(name),
+    );
   }
 
   /** @returns the nodes on which the new volumes have data */
   private async assertFilled(
     switches: readonly VolumeSwitch[],
-    { stack, step }: { stack: string; step: string },
+    { inputs, records, step }: { inputs: StackInputs; records: readonly DataRecord[]; step: string },
     { nodes }: SwarmSnapshot,
     context: OperationContext,
   ): Promise<LabelledNodes> {
     if (switches.length === 0) return new Map();
-    const volumes = switches.flatMap(({ from, to }) => [from.volume, to.volume]);
-    const { filled, unknown } = await findData(volumes, nodes, this.run, context);
-    const losses = switches.filter(
-      ({ from, to }) => (filled.has(from.volume) || unknown.length > 0) && !filled.has(to.volume),
+    const { environment, machineOf } = dataAccess(this.run, inputs, context);
+    const reader = new NodeReader(machineOf, context.signal);
+    const placeOf = ({ volume }: Use): Place => ({ kind: 'volume', source: volume });
+    await reader.readDisks(
+      nodes,
+      switches.flatMap(({ from, to }) => [from, to].map(placeOf)),
     );
-    const found = new Map([...filled].filter(([volume]) => switches.some(({ to }) => to.volume === volume)));
-    if (losses.length === 0) return found;
-    revealNames(losses, context);
-    const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
-    const cause = [...losses.map(describeSwitch), ...doubt].join('; ');
-    if (!allowsEmptyVolumes(context.urn))
-      throw new StepError({ machine: `stack ${stack}`, step, cause, fix: fixOf(losses, context) });
-    context.warn(`continuing as requested: ${cause}`);
-    return found;
+    const unknown = nodes.filter(({ ID }) => !reader.disks.has(ID));
+    const filledOn = (use: Use): ApiNode[] =>
+      nodes.filter((node) => !unknown.includes(node) && mayHaveFiles(placeOf(use), reader.disks.get(node.ID)));
+    const unnamed = records.flatMap(({ entries }) => entries).filter(({ kind }) => kind === 'unnamed');
+    const mayHaveData = (use: Use): boolean =>
+      filledOn(use).length + unknown.length > 0 ||
+      unnamed.some(({ service, path }) => service === serviceNameOf(use) && isWithin(path, use.target));
+    const losses = switches.filter(
+      ({ from, to }) => !isSameService(from, to) && mayHaveData(from) && filledOn(to).length === 0,
+    );
+    if (losses.length > 0) {
+      revealNames(losses, context);
+      const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
+      const loss = { cause: [...losses.map(describeSwitch), ...doubt].join('; '), fix: keepingFix(losses) };
+      refuseLosses([loss], occasionOf(inputs.name, step, environment), environment, context);
+    }
+    return new Map(switches.map(({ to }) => [to.volume, filledOn(to)] as const).filter(([, { length }]) => length > 0));
   }
 
   /**
@@ -216,7 +260,7 @@ export class DataGuard {
  * may still have data.
  */
 function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: StackInputs | undefined): StackOutlines {
-  const running = runningOutlines(services.map(({ Spec }) => Spec));
+  const running = runningOutlines(services.map(({ Spec }) => withoutKeptMounts(Spec)));
   return stored ? { ...running, [stack]: { ...outlineOf(stack, stored.model), ...ownValue(running, stack) } } : running;
 }
 
@@ -226,11 +270,11 @@ function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): Stac
 
 function overrideCommand({ urn }: OperationContext): string {
   const environment = environmentOf(urn);
-  return `${EMPTY_VOLUMES_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
+  return allowingEmptyVolumes(environment, commandLine('up', environment));
 }
 
-function fixOf(switches: readonly VolumeSwitch[], context: OperationContext): string {
-  return `to keep the data, ${switches.map(keepingLine).join(', and ')}; to start empty: ${overrideCommand(context)}`;
+function keepingFix(switches: readonly VolumeSwitch[]): string {
+  return `to keep the data, ${switches.map(keepingLine).join(', and ')}`;
 }
 
 /**
@@ -252,7 +296,7 @@ function revealNames(switches: readonly VolumeSwitch[], context: OperationContex
 /** Returns the handler for a state that can't be read. */
 function unlessAllowed(stack: string, context: OperationContext): (error: unknown) => StackOutlines {
   return (error) => {
-    if (allowsEmptyVolumes(context.urn)) return {};
+    if (allowsEmptyVolumes(environmentOf(context.urn))) return {};
     throw new StepError({
       machine: `stack ${stack}`,
       step: 'reading from the state whether it replaces a stack with data (nothing was changed)',

@@ -1,0 +1,127 @@
+/** The causes and fixes in messages about a service's data. */
+import { page } from '../../command-line';
+import type { Cause } from '../causes/cause';
+import { nameOf } from '../membership/nodes';
+import { moveCommand, namingLine, restoreCommand } from '../volumes/advice';
+import { nodesNeeded, replicasOf } from '../volumes/choose-nodes';
+import { nodesText } from '../volumes/location';
+import { isDatabaseAt, type Workload } from './image-volumes';
+import { type Inventory, type MissingData, mountedData, nodesOf } from './inventory';
+import type { LeftData, Loss } from './judge';
+import { isMarkedOn, isTemplate, nameOfPlace, type Place } from './places';
+
+/** Returns a text such as `the volume shop_data` or `the folder /srv/data`. */
+export function placeText(place: Place): string {
+  const { kind, source, subpath } = place;
+  if (kind === 'unnamed') return source === '' ? 'an unnamed volume' : `the unnamed volume ${source.slice(0, 12)}`;
+  if (kind === 'folder') return `the folder ${nameOfPlace(place)}`;
+  return `${subpath === undefined ? '' : `the folder ${subpath} of `}the volume ${source}`;
+}
+
+/** @param keys the key of each volume in the compose file, by its name on the swarm */
+export function describeLoss(
+  loss: Loss,
+  inventory: Inventory,
+  environment: string,
+  keys: ReadonlyMap<string, string>,
+): Cause {
+  if (!('nodes' in loss)) {
+    const { cause, fix } = describeMissing(loss, inventory, environment);
+    return { cause: `${loss.entry.service} would start without its data: ${cause}`, fix };
+  }
+  const { cause, fix } = describeLeft(loss, inventory, keys);
+  const unread = loss.nodes.filter(({ ID }) => !inventory.disks.has(ID));
+  const doubt = unread.length > 0 ? `; the volumes on ${nodesText(unread)} could not be checked` : '';
+  return { cause: cause + doubt, fix: `to keep the data, ${fix}` };
+}
+
+export function describeMissing(
+  { entry, reason, node }: MissingData,
+  inventory: Inventory,
+  environment: string,
+): Cause {
+  const { kind, source, device, path } = entry;
+  const place = placeText({ ...entry, subpath: undefined });
+  const former = entry.nodes.map(({ name }) => name);
+  const [home] = nodesOf(entry, inventory).filter((other) => other !== node);
+  if (
+    node &&
+    home &&
+    former.length === 1 &&
+    (isMarkedOn(entry, inventory.disks.get(home.ID)) ?? !inventory.disks.has(home.ID))
+  ) {
+    const cause = `its files are in ${place} on ${nameOf(home)}, but swarm has moved the service to ${nameOf(node)}`;
+    return { cause, fix: `take it back to its data: ${moveCommand(environment, source, nameOf(home), nameOf(home))}` };
+  }
+  const state = reason === 'missing' ? 'is gone' : entry.isMarked ? 'was removed and created again' : 'is empty';
+  const name = node ? nameOf(node) : former.join(', ');
+  const cause = `${place}${name && ` on ${name}`} ${state}`;
+  if (kind === 'unnamed')
+    return {
+      cause: `swarm has deleted ${place}, which had the files of ${path}`,
+      fix: 'load a dump after the start, if you have one',
+    };
+  if (kind === 'folder' || (device !== undefined && !entry.isMarked))
+    return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
+  const target = inventory.nodes.some((one) => nameOf(one) === name) ? name : undefined;
+  return { cause, fix: `restore its backup: ${restoreCommand(environment, source, target)}` };
+}
+
+function describeLeft(
+  { entry, reason, nodes, place, path }: LeftData,
+  { record }: Inventory,
+  keys: ReadonlyMap<string, string>,
+): Cause {
+  const { service, source } = entry;
+  const old = `${placeText(entry)} on ${nodesText(nodes)}`;
+  if (reason === 'unreadable')
+    return {
+      cause: `${service} has the data of ${entry.path} in ${old}`,
+      fix: 'run this again when that node answers',
+    };
+  if (reason === 'image') {
+    return {
+      cause: `${service} would look for its data in ${path ?? ''} and start empty, while its data is at ${entry.path}, in ${old}`,
+      fix: `stay with ${entry.image.replace(/@.*/, '')} and its settings, or migrate the data (${page('volumes.md#change-a-mount-or-an-image')})`,
+    };
+  }
+  if (path !== undefined) {
+    return {
+      cause: `${service} gets ${placeText(entry)} at ${path}, and starts empty if it still looks in ${entry.path}`,
+      fix: `mount it at ${entry.path} again, or tell the program the new path`,
+    };
+  }
+  const key = place && entry.kind === 'volume' && place.source !== source && keys.get(place.source);
+  if (key) {
+    return {
+      cause: `${service} would start on an empty volume, ${place.source}, while its data is in ${source}`,
+      fix: namingLine(
+        { volume: source, hasDevice: (entry.device ?? entry.isRemote) !== undefined },
+        { stack: record.stack, key },
+      ),
+    };
+  }
+  const copying = place
+    ? `, or first copy the files to ${placeText(place)} (${page('volumes.md#change-a-mount-or-an-image')})`
+    : '';
+  return {
+    cause: `${service} would start without its data at ${entry.path}, which is in ${old}`,
+    fix: `leave its mounts${place ? '' : ' and replicas'} as they were${copying}`,
+  };
+}
+
+/** Returns undefined unless several replicas of a database may get the same files. */
+export function describeSharedFiles(workload: Workload): Cause | undefined {
+  const { spec } = workload;
+  const replicas = replicasOf(spec);
+  const { path } =
+    mountedData(workload).find(
+      (entry) =>
+        isDatabaseAt(workload, entry.path) && !isTemplate(entry) && replicas > (entry.isRemote ? 1 : nodesNeeded(spec)),
+    ) ?? {};
+  if (path === undefined) return undefined;
+  return {
+    cause: `the ${replicas} replicas of ${spec.Name} share the database files in ${path}, which fails on their lock, or damages them`,
+    fix: 'set `replicas: 1`, or give each replica its own volume',
+  };
+}

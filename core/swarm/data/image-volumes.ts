@@ -1,0 +1,198 @@
+/**
+ * Decides what becomes of each `VOLUME` of an image that no mount covers. Docker compose passes such an unnamed volume
+ * on to the next container. Swarm gives each task a new one, and deletes the old one with its task.
+ */
+import { repositoryOf } from '../../compose/image';
+import { dataVolumeKey, normalPath } from '../../compose/mounted';
+import { supportsSubpath } from '../../compose/newer-keys';
+import { STACK_LABEL } from '../../compose/objects';
+import type { ApiImage, ApiMount, ApiNode, ServiceSpec } from '../../docker/types';
+import { ownValue } from '../../records';
+import { isStaleJoin } from '../membership/nodes';
+import { imageOf } from '../releases/undo';
+import { unhalted } from '../services/halt';
+import { isAnyJob, isGlobal } from '../services/mode';
+import { stackOf } from '../services/refusals';
+import { replicasOf } from '../volumes/choose-nodes';
+import { keptMounts, withKeptMounts, withoutKeptMounts } from '../volumes/kept-mounts';
+import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
+import { isDatabaseFolder, isOfSystem, isScratch, isWithin, runsClient } from './paths';
+import { type Disks, isSamePlace, isTemplate, mountAbove, nameOfPlace, type Place, placeIn, rootsOf } from './places';
+
+export interface ImageFacts {
+  /** The paths of its `VOLUME`s. */
+  volumes: string[];
+  /** As `NAME=value`. */
+  variables: string[];
+}
+
+export function factsOf({ Config }: Pick<ApiImage, 'Config'>): ImageFacts {
+  const volumes = Object.keys(Config?.Volumes ?? {}).map((path) => normalPath(`/${path}`));
+  return { volumes: volumes.sort(), variables: Config?.Env ?? [] };
+}
+
+/** A service with what is known of its image. */
+export interface Workload {
+  spec: ServiceSpec;
+  /** Undefined if the image wasn't read. */
+  image?: ImageFacts;
+}
+
+/** Lists the paths at which each task gets a new, unnamed volume. */
+export function unnamedPaths({ spec, image }: Workload): string[] {
+  const mounts = mountsIn(spec);
+  const declared = mounts.filter(({ Type, Source, ReadOnly }) => Type === 'volume' && !Source && !ReadOnly);
+  const uncovered = image?.volumes.filter((path) => !mounts.some(({ Target }) => normalPath(Target) === path)) ?? [];
+  return [...uncovered, ...declared.map(({ Target }) => normalPath(Target))];
+}
+
+/** Returns the path of the unnamed volume that contains a path, if there is one. */
+export function unnamedAbove(workload: Workload, path: string): string | undefined {
+  const { Target = '/' } = mountAbove(workload.spec, path) ?? {};
+  return unnamedPaths(workload).findLast((unnamed) => isWithin(path, unnamed) && isWithin(unnamed, Target));
+}
+
+/** Returns where a task has the files at a path; undefined if they end with the task. */
+export function placeAt(workload: Workload, path: string): Place | undefined {
+  const mount = mountAbove(workload.spec, path);
+  return mount && unnamedAbove(workload, path) === undefined ? placeIn(mount, path) : undefined;
+}
+
+/** Lists the paths at which the image says that its program keeps data. */
+export function dataPaths(workload: Workload): string[] {
+  const folder = postgresFolder(workload);
+  return folder === undefined ? (workload.image?.volumes.filter((path) => !isScratch(path)) ?? []) : [folder];
+}
+
+/** PostgreSQL's images name the exact folder: from 18 on, one for each major version within the same `VOLUME`. */
+function postgresFolder({ spec, image }: Workload): string | undefined {
+  const isSetting = (variable: string): boolean => variable.startsWith('PGDATA=/');
+  // Other services may get the variable from a shared env_file.
+  const inImage = image?.variables.find(isSetting);
+  const setting = inImage && (spec.TaskTemplate.ContainerSpec?.Env?.findLast(isSetting) ?? inImage);
+  return setting && normalPath(setting.slice('PGDATA='.length));
+}
+
+/** Returns the name of the volume that `mounts: { 'service:/path': data }` stands for. */
+export function ownVolume(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: string): string {
+  return `${stackOf(spec) ?? ''}_${dataVolumeKey(mountsKey(spec, path))}`;
+}
+
+/** Returns the key of a path under `mounts` of the stack. */
+export function mountsKey(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: string): string {
+  return `${spec.Name.slice((stackOf(spec) ?? '').length + 1)}:${path}`;
+}
+
+/**
+ * - `data`: gets a mount.
+ * - `disposable`: each task starts with the files of the image.
+ * - `unclear`: the user has to decide.
+ * - `unused`: a database has no data there as it is set up. Counts as unclear once it has files.
+ */
+export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
+
+/** @param path one of {@link unnamedPaths} */
+export function useOf(workload: Workload, path: string, policies: VolumePolicies = {}): VolumeUse {
+  const { spec } = workload;
+  const above = placeAbove(spec, path);
+  const own = ownVolume(spec, path);
+  const policy = ownValue(policies, own) ?? policyOf(above?.source ?? own, policies);
+  if (policy === 'disposable' || isScratch(path) || isAnyJob(spec)) return 'disposable';
+  // WordPress copies its code into its `VOLUME` at each start, and keeps a site's own files in this folder.
+  if (mountsIn(spec).some(({ Target }) => Target === `${path}/wp-content`)) return 'disposable';
+  const folder = postgresFolder(workload);
+  const isDatabase = isDatabaseAt(workload, path);
+  if (isDatabase && folder !== undefined && unnamedAbove(workload, folder) !== path) return 'unused';
+  const { Command = [], Args = [] } = spec.TaskTemplate.ContainerSpec ?? {};
+  if (isDatabase && runsClient([...Command, ...Args])) return 'unused';
+  if (isGlobal(spec.Mode)) return 'unclear';
+  // Replicas would share the files, which no database allows.
+  if (isDatabase) return (unhalted(spec).Mode.Replicated?.Replicas ?? 1) === 1 ? 'data' : 'unclear';
+  if (above) return 'data';
+  return dataPaths(workload).some((other) => isDatabaseAt(workload, other)) ? 'unused' : 'unclear';
+}
+
+export function isDatabaseAt({ spec, image }: Workload, path: string): boolean {
+  return isDatabaseFolder(path, imageOf(spec), image?.variables);
+}
+
+/** Returns the place that a path would have in the writable volume or folder above it, without the image's `VOLUME`. */
+function placeAbove(spec: ServiceSpec, path: string): Place | undefined {
+  const mount = mountAbove(withoutKeptMounts(spec), path);
+  const place = mount && !mount.ReadOnly ? placeIn(mount, path) : undefined;
+  return place?.kind === 'folder' && isOfSystem(place.source) ? undefined : place;
+}
+
+export interface Surroundings {
+  policies?: VolumePolicies;
+  nodes: readonly ApiNode[];
+  disks: Disks;
+  /** All services of the stack. */
+  specs: readonly ServiceSpec[];
+}
+
+/**
+ * Returns the spec with a mount for each `VOLUME` that holds data.
+ * @param before the service so far, whose added mounts stay
+ */
+export function keepImageVolumes(
+  workload: Workload,
+  before: ServiceSpec | undefined,
+  around: Surroundings,
+): ServiceSpec {
+  const plain = { ...workload, spec: withoutKeptMounts(workload.spec) };
+  const staying = before ? keptMounts(before).flatMap((mount) => stillKept(mount, before, plain, around) ?? []) : [];
+  const added = unnamedPaths(plain)
+    .filter((path) => useOf(plain, path, around.policies) === 'data' && !staying.some(({ Target }) => Target === path))
+    .map((path) => keepingMount(plain, path, around));
+  return withKeptMounts(plain.spec, [...staying, ...added]);
+}
+
+function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around: Surroundings): ApiMount | undefined {
+  const { spec, image } = next;
+  const path = mount.Target;
+  const isUnnamed = unnamedPaths(next).includes(path);
+  if (!isUnnamed && mountAbove(spec, path)?.Target === path) return undefined;
+  if (useOf(next, path, around.policies) === 'disposable') return undefined;
+  if (isDatabaseAt(next, path) && replicasOf(spec) > replicasOf(unhalted(before))) return undefined;
+  const [place, above] = [placeIn(mount), placeAbove(before, path)];
+  if (above && isSamePlace(above, place)) return isUnnamed || !image ? mountWithin(spec, path) : undefined;
+  // Redis 8 still writes to /data, but has dropped its VOLUME.
+  const isSameProgram = image?.volumes.length === 0 && repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
+  return isUnnamed || !image || isSameProgram ? mount : undefined;
+}
+
+/** Prefers the volume or folder above, so that its backups, moves and restores include the files. */
+function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: Surroundings): ApiMount {
+  const above = placeAbove(spec, path);
+  const own = ownMount(spec, path);
+  if (!above || above.isRemote || isTemplate(above) || [...disks.values()].some((disk) => !rootsOf(above, disk)))
+    return own;
+  const isTwin = (other: ServiceSpec): boolean =>
+    other.Name !== spec.Name &&
+    placeAbove(other, path)?.source === above.source &&
+    repositoryOf(imageOf(other)) === repositoryOf(imageOf(spec)) &&
+    useOf({ spec: withoutKeptMounts(other), image }, path) === 'data';
+  if (isDatabaseAt({ spec, image }, path) && specs.some(isTwin)) return own;
+  const isOld = (node: ApiNode): boolean =>
+    !isStaleJoin(node) && !supportsSubpath(node.Description.Engine.EngineVersion);
+  return above.kind === 'volume' && nodes.some(isOld) ? own : (mountWithin(spec, path) ?? own);
+}
+
+export function ownMount(spec: ServiceSpec, path: string): ApiMount {
+  const Labels = { [STACK_LABEL]: stackOf(spec) ?? '' };
+  return { Type: 'volume', Source: ownVolume(spec, path), Target: path, VolumeOptions: { Labels } };
+}
+
+function mountWithin(spec: ServiceSpec, path: string): ApiMount | undefined {
+  const [mount, place] = [mountAbove(spec, path), placeAbove(spec, path)];
+  if (!mount || !place) return undefined;
+  if (place.kind === 'folder') return { ...mount, Source: nameOfPlace(place), Target: path };
+  return { ...mount, Target: path, VolumeOptions: { ...mount.VolumeOptions, Subpath: place.subpath } };
+}
+
+/** Returns the place of a mount. If that is a subfolder of the mount above, the place has the source of that mount. */
+export function placeOfMount(spec: ServiceSpec, mount: ApiMount): Place | undefined {
+  const [place, above] = [placeIn(mount), placeAbove(spec, mount.Target)];
+  return above && isSamePlace(above, place) ? above : place;
+}

@@ -1,0 +1,261 @@
+/** Works out where the services of a stack have their data, from their containers, their images and the record. */
+import { normalPath } from '../../compose/mounted';
+import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
+import { nameOf } from '../membership/nodes';
+import { imageOf } from '../releases/undo';
+import { isHalted } from '../services/halt';
+import { isAnyJob, isGlobal } from '../services/mode';
+import type { SwarmSnapshot } from '../services/replicas';
+import { isComplete } from '../services/tasks';
+import { replicasOf } from '../volumes/choose-nodes';
+import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
+import { nodesWithDataOf } from '../volumes/location';
+import { pinOf } from '../volumes/marks';
+import {
+  dataPaths,
+  type ImageFacts,
+  isDatabaseAt,
+  ownVolume,
+  placeAt,
+  unnamedPaths,
+  useOf,
+  type Workload,
+} from './image-volumes';
+import { isOfSystem } from './paths';
+import {
+  contentOf,
+  type Disks,
+  isMarkedOn,
+  isSamePlace,
+  isTemplate,
+  mayHaveFiles,
+  mountAbove,
+  type Place,
+  rootsOf,
+} from './places';
+import type { DataEntry, DataRecord } from './record';
+import { unnamedOn, type UnnamedVolume } from './unnamed';
+
+/** A stack as it runs, with what was read from its nodes. */
+export interface Inventory extends SwarmSnapshot {
+  record: DataRecord;
+  /** By reference. Images that weren't read are missing. */
+  images: ReadonlyMap<string, ImageFacts>;
+  disks: Disks;
+}
+
+export function workloadOf(spec: ServiceSpec, { images }: Inventory): Workload {
+  return { spec, image: images.get(imageOf(spec)) };
+}
+
+export function serviceNamed(name: string, { services }: SwarmSnapshot): ApiService | undefined {
+  return services.find(({ Spec }) => Spec.Name === name);
+}
+
+export function nodesOf({ nodes }: Pick<DataEntry, 'nodes'>, snapshot: SwarmSnapshot): ApiNode[] {
+  return snapshot.nodes.filter(({ ID }) => nodes.some(({ id }) => id === ID));
+}
+
+/** Returns the nodes on which a service runs, or has run last. */
+export function homesOf(service: ApiService, inventory: Inventory): ApiNode[] {
+  const homes = nodesWithDataOf(service, inventory);
+  if (homes.length > 0 || pinOf(service.Spec)) return homes;
+  return nodesOf({ nodes: recordedFor(service.Spec.Name, inventory).flatMap(({ nodes }) => nodes) }, inventory);
+}
+
+export function recordedFor(service: string, { record }: Inventory): DataEntry[] {
+  return record.entries.filter((entry) => entry.service === service && !isDisposable(entry, record.policies));
+}
+
+export function isDisposable({ kind, source }: Place, policies: VolumePolicies | undefined): boolean {
+  return kind !== 'unnamed' && policyOf(source, policies) === 'disposable';
+}
+
+/** Lists the paths at which a service writes to a named volume or a folder. */
+export function mountedData(
+  workload: Workload,
+  policies?: VolumePolicies,
+  nodes: readonly ApiNode[] = [],
+): DataEntry[] {
+  const { spec } = workload;
+  const ofImage = dataPaths(workload);
+  return [...new Set([...ofImage, ...mountsIn(spec).map(({ Target }) => normalPath(Target))])].flatMap((path) => {
+    const place = placeAt(workload, path);
+    if (!place || mountAbove(spec, path)?.ReadOnly || isDisposable(place, policies)) return [];
+    if (place.kind === 'folder' && (isOfSystem(place.source) || isGlobal(spec.Mode))) return [];
+    return { ...place, ...entryFor(spec, path, nodes), isOfImage: ofImage.includes(path) || undefined };
+  });
+}
+
+function entryFor(spec: ServiceSpec, path: string, nodes: readonly ApiNode[]): Omit<DataEntry, keyof Place> {
+  const named = nodes.map((node) => ({ id: node.ID, name: nameOf(node) }));
+  return { service: spec.Name, path, image: imageOf(spec), nodes: named };
+}
+
+/** Lists a service's unnamed volumes on a node, the newest first. */
+export function unnamedOf({ Spec }: ApiService, node: ApiNode, { disks, tasks }: Inventory): UnnamedVolume[] {
+  const disk = disks.get(node.ID);
+  // Users rescue an unnamed volume by mounting it with its name.
+  const isMounted = (volume: string): boolean =>
+    tasks.some((task) => task.Spec.ContainerSpec?.Mounts?.some(({ Source }) => Source === volume));
+  return disk ? unnamedOn(disk).filter(({ service, source }) => service === Spec.Name && !isMounted(source)) : [];
+}
+
+/** Returns the volume that gets the files of a path when its unnamed volume is rescued. */
+export function rescuePlace(spec: ServiceSpec, path: string): Place {
+  return { kind: 'volume', source: ownVolume(spec, path) };
+}
+
+/**
+ * Lists the data that a service has in unnamed volumes. If swarm has replaced the task since the record was written, the
+ * data is still in the recorded volume, as long as that has its files.
+ */
+export function unnamedData(service: ApiService, inventory: Inventory): DataEntry[] {
+  const { Spec } = service;
+  const workload = workloadOf(Spec, inventory);
+  const recorded = recordedUnnamed(service, inventory);
+  if (!workload.image) return recorded;
+  const paths = unnamedPaths(workload).filter((path) => useOf(workload, path, inventory.record.policies) === 'data');
+  return paths.flatMap((path) => {
+    const intact = recorded.filter((entry) => entry.path === path && nodesThatMayHave(entry, inventory).length > 0);
+    if (intact.length > 0) return intact;
+    return homesOf(service, inventory).flatMap((node): DataEntry[] => {
+      const { source } = unnamedOf(service, node, inventory).find((volume) => volume.path === path) ?? {};
+      // A halt may have deleted the container, after its files were rescued.
+      if (source === undefined && inventory.disks.has(node.ID) && !isHalted(Spec)) return [];
+      return [{ kind: 'unnamed', source: source ?? '', ...entryFor(Spec, path, [node]), isOfImage: true }];
+    });
+  });
+}
+
+function recordedUnnamed({ Spec }: ApiService, inventory: Inventory): DataEntry[] {
+  const isOpen = (path: string): boolean =>
+    !mountsIn(Spec).some(({ Source, Target }) => Source && Target === path) &&
+    useOf(workloadOf(Spec, inventory), path, inventory.record.policies) !== 'disposable';
+  return recordedFor(Spec.Name, inventory).filter(({ kind, path }) => kind === 'unnamed' && isOpen(path));
+}
+
+/** Lists the data of a service: as it runs, or as it was recorded if the swarm doesn't have the service. */
+export function dataOf(name: string, inventory: Inventory): DataEntry[] {
+  const service = serviceNamed(name, inventory);
+  const recorded = recordedFor(name, inventory);
+  if (!service) return recorded;
+  const workload = workloadOf(service.Spec, inventory);
+  const mounted = mountedData(workload, inventory.record.policies, homesOf(service, inventory));
+  // The image may have been pruned, or its node may be down.
+  const remembered = workload.image
+    ? []
+    : recorded.filter((entry) => entry.isOfImage && isStillMounted(entry, workload));
+  const others = mounted.filter(({ path }) => !remembered.some((entry) => entry.path === path));
+  return [...unnamedData(service, inventory), ...remembered, ...others];
+}
+
+export function isStillMounted(entry: DataEntry, workload: Workload): boolean {
+  return isSamePlace(entry, placeAt(workload, entry.path));
+}
+
+/** Returns the nodes that have files of an entry, or can't be asked. Any node counts if the entry's nodes are gone. */
+export function nodesThatMayHave(entry: DataEntry, inventory: Inventory): ApiNode[] {
+  const own = nodesOf(entry, inventory);
+  const nodes = own.length > 0 || entry.kind === 'unnamed' ? own : inventory.nodes;
+  return nodes.filter(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
+}
+
+/** Recorded data that isn't where the service would look for it. */
+export interface MissingData {
+  entry: DataEntry;
+  /** `replaced`: the node has another volume of that name, or an empty folder. */
+  reason: 'missing' | 'replaced';
+  /** Absent if the service has no node. */
+  node?: ApiNode;
+}
+
+/** Compares the recorded data of a service with the disks. A node that can't be asked proves nothing. */
+export function missingData(name: string, inventory: Inventory): MissingData[] {
+  const service = serviceNamed(name, inventory);
+  const entries = recordedFor(name, inventory).filter((entry) => !entry.isRemote && !isTemplate(entry));
+  if (!service)
+    return entries.filter((entry) => !isAnywhere(entry, inventory)).map((entry) => ({ entry, reason: 'missing' }));
+  const { Spec } = service;
+  const workload = workloadOf(Spec, inventory);
+  const homes = homesOf(service, inventory);
+  const hasOneCopy =
+    homes.length === 1 && !isGlobal(Spec.Mode) && (replicasOf(Spec) === 1 || pinOf(Spec) !== undefined);
+  const mounted = entries
+    .filter((entry) => isStillMounted(entry, workload))
+    .flatMap((entry) => {
+      // A further replica gets a new copy on its node.
+      const nodes = hasOneCopy ? homes : nodesOf(entry, { ...inventory, nodes: homes });
+      return nodes.flatMap((node): MissingData[] => {
+        const reason = reasonOn(node, entry, isDatabaseAt(workload, entry.path), inventory);
+        return reason ? [{ entry, reason, node }] : [];
+      });
+    });
+  // A halted service is about to get its mounts, and its files may have moved already.
+  const unnamed = (isHalted(Spec) ? [] : recordedUnnamed(service, inventory)).filter(
+    (entry) =>
+      entry.hadFiles &&
+      nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing'),
+  );
+  return [...mounted, ...unnamed.map((entry): MissingData => ({ entry, reason: 'missing' }))];
+}
+
+function reasonOn(
+  node: ApiNode,
+  entry: DataEntry,
+  isDatabase: boolean,
+  inventory: Inventory,
+): MissingData['reason'] | undefined {
+  const disk = inventory.disks.get(node.ID);
+  const former = nodesOf(entry, inventory);
+  const hadFiles = entry.hadFiles ?? former.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
+  if (!former.includes(node) && !hadFiles) return undefined;
+  if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
+  if (entry.isMarked) return isMarkedOn(entry, disk) === false ? 'replaced' : undefined;
+  // A folder has no marker. Other programs may empty theirs, but a database doesn't: its disk may not be mounted.
+  return isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk) ? 'replaced' : undefined;
+}
+
+/** True if the data of a service that has to be created again may be on a node. Old copies don't count. */
+function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
+  if (entry.kind === 'unnamed') return false;
+  return nodes.some((node) => {
+    const disk = disks.get(node.ID);
+    const wasThere = entry.nodes.length === 0 || entry.nodes.some(({ name }) => name === nameOf(node));
+    if (!disk) return wasThere;
+    if (entry.isMarked) return isMarkedOn(entry, disk) === true || (wasThere && mayHaveFiles(entry, disk));
+    return entry.hadFiles ? mayHaveFiles(entry, disk) : contentOf(entry, disk) !== 'missing';
+  });
+}
+
+/**
+ * Returns the entries to record for a service. Missing data stays in the record until it is back, or the user has agreed
+ * to the loss.
+ */
+export function entriesToRecord(service: ApiService, inventory: Inventory, isLossAgreed: boolean): DataEntry[] {
+  const { ID, Spec } = service;
+  // A job without a pin gets any node's copy.
+  if (isAnyJob(Spec) && !pinOf(Spec)) return [];
+  const recorded = recordedFor(Spec.Name, inventory);
+  const hasWorked = inventory.tasks.some(
+    (task) => task.ServiceID === ID && (task.Status.State === 'running' || isComplete(task)),
+  );
+  // What a failed first start has left behind may be removed without a question.
+  if (!hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0) return [];
+  const missing = isLossAgreed ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
+  const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
+  const seen = present.flatMap((entry): DataEntry[] => {
+    const disks = entry.nodes.flatMap(({ id }) => inventory.disks.get(id) ?? []);
+    if (disks.length === 0) return recorded.filter((old) => old.path === entry.path && isSamePlace(old, entry));
+    const contents = disks.map((disk) => contentOf(entry, disk));
+    const nodes = entry.nodes
+      .filter(({ id }) => inventory.disks.has(id))
+      .filter((_, at) => !['missing', 'other'].includes(contents[at] ?? ''));
+    const isRemote = disks.some((disk) => !rootsOf(entry, disk)) || undefined;
+    const isMarked = nodes.every(({ id }) => isMarkedOn(entry, inventory.disks.get(id))) || undefined;
+    return nodes.length > 0
+      ? [{ ...entry, nodes, isRemote, isMarked, hadFiles: contents.includes('files') || undefined }]
+      : [];
+  });
+  return [...new Set(missing), ...seen];
+}

@@ -1,0 +1,153 @@
+/** Compares the data that a service has with what its next task would get. Every way to start a task asks this function. */
+import type { ApiNode, ServiceSpec } from '../../docker/types';
+import { imageOf } from '../releases/undo';
+import { isAnyJob } from '../services/mode';
+import { canonical } from '../services/tasks';
+import { mountsIn } from '../volumes/local';
+import { dataPaths, placeAt, useOf, unnamedAbove, type Workload } from './image-volumes';
+import {
+  dataOf,
+  type Inventory,
+  isDisposable,
+  isStillMounted,
+  missingData,
+  type MissingData,
+  mountedData,
+  nodesThatMayHave,
+  serviceNamed,
+  workloadOf,
+} from './inventory';
+import { isScratch, isWithin } from './paths';
+import { isSamePlace, mayHaveFiles, nameOfPlace, type Place } from './places';
+import type { DataEntry } from './record';
+
+/** Data that stays where it is, while the next task looks elsewhere. */
+export interface LeftData {
+  entry: DataEntry;
+  /**
+   * - `mount`: the path gets another volume or folder, or none.
+   * - `image`: the program keeps its data at another path.
+   * - `target`: the data is mounted at another path, and a changed setting may tell the program. Only a warning.
+   * - `unreadable`: the data is in an unnamed volume that can't be moved now.
+   */
+  reason: 'mount' | 'image' | 'target' | 'unreadable';
+  /** The nodes that have the files, or can't be asked. */
+  nodes: ApiNode[];
+  /** What the task gets instead. */
+  place?: Place;
+  /** The other path. */
+  path?: string;
+}
+
+export type Loss = MissingData | LeftData;
+
+export interface NextTask {
+  spec: ServiceSpec;
+  /** The other services of the stack after the change. */
+  others: readonly ServiceSpec[];
+  /** Where the files of unnamed volumes are moved beforehand, by their paths in the container. */
+  carried: ReadonlyMap<string, Place>;
+}
+
+/** Lists the data that the next task of a service would start without. */
+export function findLosses(task: NextTask, inventory: Inventory): Loss[] {
+  const { spec, others } = task;
+  const next = workloadOf(spec, inventory);
+  const isRemoved = (name: string): boolean => name !== spec.Name && !others.some(({ Name }) => Name === name);
+  const predecessors = [...new Set(inventory.record.entries.map(({ service }) => service))].filter(isRemoved);
+  const missing = [
+    ...missingData(spec.Name, inventory).filter(({ entry }) => isStillMounted(entry, next) || entry.kind === 'unnamed'),
+    ...predecessors.flatMap((name) => missingData(name, inventory)).filter(({ entry }) => isStillMounted(entry, next)),
+  ];
+  const entries = dataOf(spec.Name, inventory);
+  // The image names the folder that matters within a volume.
+  const isAboveData = (entry: DataEntry): boolean =>
+    mountsIn(spec).some(({ Source }) => Source === entry.source) &&
+    entries.some(({ path, isOfImage }) => isOfImage && path !== entry.path && isWithin(path, entry.path));
+  const left = entries
+    .filter((entry) => !isAboveData(entry))
+    .flatMap((entry) => leftBy(task, entry, entries, inventory) ?? []);
+  const isStopped = spec.Mode.Replicated?.Replicas === 0 && !isAnyJob(spec);
+  return oncePerSource([...(isStopped ? [] : missing), ...left]);
+}
+
+export function oncePerSource<One extends Loss>(losses: readonly One[]): One[] {
+  const isSame = (one: Loss, other: Loss): boolean =>
+    one.entry.source === other.entry.source && one.reason === other.reason;
+  return losses.filter((loss, index) => losses.findIndex((other) => isSame(loss, other)) === index);
+}
+
+function leftBy(
+  task: NextTask,
+  entry: DataEntry,
+  entries: readonly DataEntry[],
+  inventory: Inventory,
+): LeftData | undefined {
+  const next = workloadOf(task.spec, inventory);
+  const nodes = nodesThatMayHave(entry, inventory);
+  if (nodes.length === 0 || isGivenUp(entry, next, inventory)) return undefined;
+  const running = serviceNamed(entry.service, inventory)?.Spec;
+  const before = running && workloadOf(running, inventory);
+  const old = entry.kind === 'unnamed' ? task.carried.get(entry.path) : entry;
+  if (!old) return running && { entry, nodes, reason: 'unreadable' };
+
+  const leadsToData = (path: string): boolean => {
+    const place = placeAt(next, path);
+    // The same files at a path above or below are in the wrong folder for the program.
+    if (isSamePlace(old, place)) return path === entry.path || !areNested(path, entry.path);
+    return place !== undefined && !isWithin(nameOfPlace(old), nameOfPlace(place)) && isFilled(place, inventory);
+  };
+  const known = before?.image
+    ? dataPaths(before)
+    : entries.filter(({ isOfImage }) => isOfImage).map(({ path }) => path);
+  const wanted = dataPaths(next);
+  const isAbandoned = known.some((path) => isWithin(path, entry.path) && !wanted.includes(path));
+  const successors = entry.isOfImage && isAbandoned ? wanted.filter((path) => !known.includes(path)) : [];
+  if (successors.length > 0)
+    return successors.some(leadsToData) ? undefined : { entry, nodes, reason: 'image', path: successors[0] };
+  if (leadsToData(entry.path)) return undefined;
+
+  const loss: LeftData = { entry, nodes, reason: 'mount', place: placeAt(next, entry.path) };
+  if (wanted.includes(entry.path)) return loss;
+  const mounted = mountedData(next);
+  const added = mounted.filter(({ path }) => !entries.some((other) => other.path === path));
+  const moved = mounted.find((other) => isSamePlace(old, other));
+  if (moved && !loss.place)
+    return added.includes(moved) ? movedTarget({ ...loss, path: moved.path }, task.spec, running) : undefined;
+  const nearby = added.find(({ path }) => areNested(path, entry.path));
+  if (nearby && leadsToData(nearby.path)) return undefined;
+  if (loss.place ?? nearby) return { ...loss, place: loss.place ?? nearby };
+  // A worker may no longer need the uploads that its web service keeps.
+  const isStillUsed = task.others.some((spec) => !isAnyJob(spec) && isStillMounted(entry, { spec }));
+  return isStillUsed || isScratch(entry.path) ? undefined : loss;
+}
+
+/** A program follows its data to another path only if something tells it to. */
+function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | undefined): LeftData | undefined {
+  if (loss.entry.image !== imageOf(next)) return undefined;
+  const settingsOf = ({ TaskTemplate: { ContainerSpec: container } }: ServiceSpec): string =>
+    canonical([
+      container?.Env?.toSorted().join() ?? '',
+      [...(container?.Command ?? []), ...(container?.Args ?? [])],
+      container?.Dir ?? '',
+      container?.Configs?.map(({ ConfigName }) => ConfigName).join() ?? '',
+      container?.Secrets?.map(({ SecretName }) => SecretName).join() ?? '',
+    ]);
+  return running && settingsOf(running) === settingsOf(next) ? loss : { ...loss, reason: 'target' };
+}
+
+/** True if the user calls the files at this path disposable from now on. */
+function isGivenUp({ path }: DataEntry, next: Workload, { record: { policies } }: Inventory): boolean {
+  const [place, unnamed] = [placeAt(next, path), unnamedAbove(next, path)];
+  if (place) return isDisposable(place, policies);
+  return unnamed !== undefined && !isAnyJob(next.spec) && useOf(next, unnamed, policies) === 'disposable';
+}
+
+/** True if a place has data of its own. A volume with a device, as for NFS, finds its data by its options. */
+export function isFilled(place: Place, { disks }: Pick<Inventory, 'disks'>): boolean {
+  return place.isRemote ?? [...disks.values()].some((disk) => mayHaveFiles(place, disk));
+}
+
+function areNested(one: string, other: string): boolean {
+  return isWithin(one, other) || isWithin(other, one);
+}

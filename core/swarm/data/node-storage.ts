@@ -1,0 +1,48 @@
+/** Finds the storage that is on a node's own disk, although a service's spec doesn't show that. */
+import type { ServiceSpec } from '../../docker/types';
+import { replicasOf } from '../volumes/choose-nodes';
+import { keptMounts, withoutKeptMounts } from '../volumes/kept-mounts';
+import { isLocal, nodeStorageOf, policyOf } from '../volumes/local';
+import { mayBeRescheduled } from '../volumes/location';
+import { homesOf, type Inventory, mountedData, recordedFor, serviceNamed } from './inventory';
+import { isOfSystem, isWithin } from './paths';
+import { boundFolder, copiesOf, type Disks, isTemplate } from './places';
+
+/** File systems that several machines mount, as `stat --file-system` names them. GlusterFS and sshfs are `fuse`. */
+const SHARED = /^(nfs|cifs|smb|fuse|ceph|gfs|ocfs|lustre|gpfs|fhgfs|v9fs|vboxsf|prl_fs|vmhgfs|afs|k-afs|autofs)/;
+
+/**
+ * Lists the folders that keep a service on its node, and the volumes that are local although they are declared with a
+ * driver or a device.
+ */
+export function findNodeStorage(spec: ServiceSpec, inventory: Inventory): string[] {
+  const { record, disks } = inventory;
+  const running = serviceNamed(spec.Name, inventory);
+  const before = running ? nodeStorageOf(running.Spec) : [];
+  const homes = running ? homesOf(running, inventory) : [];
+  const isSpread =
+    replicasOf(spec) > 1 &&
+    (homes.length > 1 || recordedFor(spec.Name, inventory).some(({ nodes }) => nodes.length > 1));
+  const found = mountedData({ spec: withoutKeptMounts(spec) }, record.policies).flatMap((entry) => {
+    const { kind, source, device, isRemote } = entry;
+    const copies = (homes.length > 0 ? homes : inventory.nodes).flatMap(({ ID }) => copiesOf(source, disks.get(ID)));
+    const isUnread = homes.some(({ ID }) => !disks.has(ID));
+    if (copies.some(isLocal) || (kind === 'volume' && isUnread && before.includes(source)))
+      return (device ?? isRemote) ? source : [];
+    const folder = kind === 'folder' ? source : copies[0] ? boundFolder(copies[0]) : device;
+    if (folder === undefined || isOfSystem(folder) || isTemplate(entry) || !mayBeRescheduled(spec)) return [];
+    const hasKeptData = keptMounts(spec).some(({ Target }) => isWithin(Target, entry.path));
+    if (policyOf(source, record.policies) !== 'pinned' && !hasKeptData) return [];
+    // The server of an NFS share has the folder on its own disk, so one node that mounts it decides.
+    if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return [];
+    return before.includes(folder) || (!isSpread && nodesWithFolder(folder, disks).length > 0) ? folder : [];
+  });
+  return [...new Set(found)].sort();
+}
+
+/** Returns the ids of the nodes that have files in a folder; if none has, of the nodes that have the folder. */
+export function nodesWithFolder(folder: string, disks: Disks): string[] {
+  const having = (content: string): string[] =>
+    [...disks].filter(([, { paths }]) => paths.get(folder)?.content === content).map(([id]) => id);
+  return [having('files'), having('empty')].find(({ length }) => length > 0) ?? [];
+}

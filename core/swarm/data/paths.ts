@@ -1,0 +1,66 @@
+/** What a path tells about the files in it. */
+import { repositoryOf } from '../../compose/image';
+import { type ServiceSpec } from '../../docker/types';
+
+/** True if `path` is `folder`, or below it. */
+export function isWithin(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
+}
+
+/** True for a folder with installed or built code, whose files must change with the image. */
+export function holdsCode(path: string): boolean {
+  return /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(path);
+}
+
+const TRANSIENT = /^\/(dev|proc|sys|(var\/)?(tmp|run)|var\/log)(\/|$)/;
+
+/** True for a folder of a container that holds temporary files, a cache, logs or code. */
+export function isScratch(path: string): boolean {
+  // A log below /var/lib may be a transaction log, as in /var/lib/zookeeper/log.
+  const isLog = /\/logs?$/.test(path) && !isWithin(path, '/var/lib');
+  return TRANSIENT.test(path) || /^\/var\/cache\/|\/(te?mp|\.?cache)$/.test(path) || isLog || holdsCode(path);
+}
+
+/** True for a path of a node that belongs to its system. Monitors and agents often mount these without `:ro`. */
+export function isOfSystem(path: string): boolean {
+  const system =
+    /^\/(etc|var\/lib\/docker(\/volumes|\/containers)?)?$|^\/(boot|s?bin|lib|usr\/(s?bin|lib|share)|etc\/ssl)(\/|$)/;
+  return TRANSIENT.test(path) || system.test(path) || path.endsWith('.sock');
+}
+
+/** Folders that identify a database in any image. Source: the Dockerfiles of their official images. */
+const DATABASE_FOLDERS = [
+  /^\/var\/lib\/(postgresql|mysql|mariadb|rabbitmq|influxdb\d?|clickhouse|cassandra|scylla|arangodb3)(\/|$)/,
+  /^\/bitnami\/(postgresql|mysql|mariadb|mongodb|redis)(\/|$)/,
+  /^\/(data\/db|prometheus|opt\/couchdb\/data|var\/opt\/mssql|usr\/share\/(elastic|open)search\/data)$/,
+];
+
+/** Databases that use /data, like many other programs: by the image's name, or a variable that derived images inherit. */
+const IN_DATA = /(^|\/)(redis|valkey|keydb|dragonfly|mongo|neo4j|minio)(-stack(-server)?)?$|^(REDIS|VALKEY)_VERSION=/;
+
+/**
+ * True if a well-known database keeps its files at this path of a container.
+ * @param variables of the image, as `NAME=value`
+ */
+export function isDatabaseFolder(path: string, image: string, variables: readonly string[] = []): boolean {
+  if (path === '/data') return [repositoryOf(image), ...variables].some((sign) => IN_DATA.test(sign));
+  return DATABASE_FOLDERS.some((folder) => folder.test(path));
+}
+
+/** True if a command uses the image of a database only for its tools, as a service for dumps does. */
+export function runsClient(command: readonly string[]): boolean {
+  const text = command.join(' ');
+  const client = /\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli|crond?|sleep)\b/;
+  const server = /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^(-|postgres\b)/;
+  return client.test(text) && !server.test(text);
+}
+
+/** True if a service may be a database, by its name, its image or its variables. Only its image can tell for sure. */
+export function suggestsDatabase({ Name, TaskTemplate: { ContainerSpec } }: ServiceSpec): boolean {
+  const names =
+    /db\b|database|sql|postg|pgvector|percona|mongo|redis|valkey|dragonfly|neo4j|minio|rabbit|clickhouse|cassandra|scylla|search|prometheus/;
+  const isOfServer = (variable: string): boolean => /^(POSTGRES_PASSWORD|\w+_ROOT_PASSWORD)/.test(variable);
+  return (
+    names.test(`${Name} ${repositoryOf(ContainerSpec?.Image ?? '')}`) || (ContainerSpec?.Env ?? []).some(isOfServer)
+  );
+}

@@ -1,0 +1,145 @@
+/** Says where on a node the files at a path of a container are, and what the node's disk has there. */
+import { posix } from 'node:path';
+import { normalPath } from '../../compose/mounted';
+import type { ApiListedContainer, ApiMount, ApiVolume, ServiceSpec } from '../../docker/types';
+import { isLocal, mountsIn } from '../volumes/local';
+import { isWithin } from './paths';
+
+export interface Place {
+  /** `unnamed`: a volume that Docker has made for one container, and deletes with it. */
+  kind: 'volume' | 'folder' | 'unnamed';
+  /** The name of the volume, or the path of the folder. */
+  source: string;
+  /** Default: the root of the source. */
+  subpath?: string;
+  /** For a volume that is declared as a folder of the node: that folder. */
+  device?: string;
+  /** True for a volume that is declared with other storage, such as NFS. */
+  isRemote?: true;
+}
+
+/**
+ * - `other`: no folder, but a file or a socket.
+ * - `empty`: a folder without files. It may have empty folders.
+ * - `unchanged`: an unnamed volume that has only the files of its image.
+ */
+export type Content = 'missing' | 'other' | 'empty' | 'unchanged' | 'files' | 'unknown';
+
+export interface PathState {
+  content: Content;
+  /** As `stat --file-system` names it. */
+  fileSystem?: string;
+}
+
+/** What was read from one node. */
+export interface Disk {
+  volumes: readonly ApiVolume[];
+  containers: readonly ApiListedContainer[];
+  /** The paths that were inspected. */
+  paths: ReadonlyMap<string, PathState>;
+}
+
+/** By node id. Nodes that weren't asked, or didn't answer, are missing. */
+export type Disks = ReadonlyMap<string, Disk>;
+
+/** Returns the innermost mount that contains a path. */
+export function mountAbove(spec: ServiceSpec, path: string): ApiMount | undefined {
+  return mountsIn(spec)
+    .filter(({ Target }) => isWithin(path, normalPath(Target)))
+    .sort((one, other) => other.Target.length - one.Target.length)[0];
+}
+
+/** Returns the place of a path within a mount; undefined if its files end with the task. */
+export function placeIn({ Type, Source, Target, VolumeOptions }: ApiMount, path = Target): Place | undefined {
+  if (!Source || !['volume', 'bind'].includes(Type)) return undefined;
+  const below = posix.join(VolumeOptions?.Subpath ?? '', posix.relative(Target, path));
+  const subpath = below === '.' ? undefined : below;
+  if (Type === 'bind') return { kind: 'folder', source: normalPath(Source), subpath };
+  const { Name: Driver, Options } = VolumeOptions?.DriverConfig ?? {};
+  const device = boundFolder({ Options });
+  const isRemote = (!isLocal({ Driver, Options }) && device === undefined) || undefined;
+  return { kind: 'volume', source: Source, subpath, device, isRemote };
+}
+
+/** Returns the folder of the node that a volume stands for by its option `o: bind`. */
+export function boundFolder({ Options }: Partial<Pick<ApiVolume, 'Options'>>): string | undefined {
+  return Options?.device && /(^|,)r?bind(,|$)/.test(Options.o ?? '') ? normalPath(Options.device) : undefined;
+}
+
+/** Returns the same text for the same place, such as `shop_data/data` or `/srv/data`. */
+export function nameOfPlace({ source, subpath = '' }: Place): string {
+  return posix.join(source, subpath);
+}
+
+export function isSamePlace(one: Place, other: Place | undefined): boolean {
+  return other !== undefined && nameOfPlace(one) === nameOfPlace(other);
+}
+
+export function isTemplate({ source }: Place): boolean {
+  return source.includes('{{');
+}
+
+/** Returns a node's volumes with this name. The template `data-{{.Task.Slot}}` matches `data-1` and `data-2`. */
+export function copiesOf(volume: string, disk: Disk | undefined): ApiVolume[] {
+  const parts = volume.split(/\{\{.*?\}\}/).map((part) => part.replaceAll(/[^\w-]/g, '\\$&'));
+  const pattern = new RegExp(`^${parts.join('.+')}$`);
+  return disk?.volumes.filter(({ Name }) => pattern.test(Name)) ?? [];
+}
+
+/**
+ * Returns the folders of a place's source on a node; undefined if only a container can mount its files. A volume that
+ * exists keeps its options, whatever a service declares.
+ */
+export function rootsOf({ kind, source, device }: Place, disk: Disk): string[] | undefined {
+  if (kind === 'folder') return [source];
+  const roots = copiesOf(source, disk).map((copy) => (isLocal(copy) ? copy.Mountpoint : boundFolder(copy)));
+  if (roots.length === 0) return device === undefined ? [] : [device];
+  return roots.every((root) => root !== undefined) ? roots : undefined;
+}
+
+/** Lists the paths of a node that the functions of this file need for a place. */
+export function pathsToInspect(place: Place, disk: Disk): string[] {
+  const folders = (rootsOf(place, disk) ?? []).flatMap((root) => [root, posix.join(root, place.subpath ?? '')]);
+  return [...folders, ...markersOf(place, disk)];
+}
+
+const BY_WEIGHT: readonly Content[] = ['files', 'unknown', 'unchanged', 'empty', 'other'];
+
+export function contentOf(place: Place, disk: Disk | undefined): Content {
+  const roots = disk && rootsOf(place, disk);
+  if (!roots) return 'unknown';
+  const contents = roots.map((root) => disk.paths.get(posix.join(root, place.subpath ?? ''))?.content ?? 'unknown');
+  return BY_WEIGHT.find((content) => contents.includes(content)) ?? 'missing';
+}
+
+/** True unless the place is known to have no files on this node. */
+export function mayHaveFiles(place: Place, disk: Disk | undefined): boolean {
+  return ['files', 'unknown'].includes(contentOf(place, disk));
+}
+
+/** True if a script can put files there. A missing folder of the node isn't created, as its disk may not be mounted. */
+export function canTakeFiles(place: Place, disk: Disk | undefined): boolean {
+  if (!disk || place.isRemote || !rootsOf(place, disk)) return false;
+  const isFolder = place.kind === 'folder' || place.device !== undefined;
+  return !isFolder || contentOf({ ...place, subpath: undefined }, disk) !== 'missing';
+}
+
+/**
+ * Returns the file that marks a volume as the one with the data. It is beside the volume's files, so no container sees
+ * it, and it is deleted with the volume. `CreatedAt` can't serve: it is the time of the last change of that folder.
+ */
+export function markerOf({ Mountpoint }: ApiVolume): string {
+  return posix.join(Mountpoint, '../pulumi-swarm.live');
+}
+
+export function markersOf(place: Place, disk: Disk | undefined): string[] {
+  return place.kind === 'volume' && !isTemplate(place)
+    ? copiesOf(place.source, disk).filter(isLocal).map(markerOf)
+    : [];
+}
+
+/** Returns undefined if the node has no such local volume, or its marker can't be read. */
+export function isMarkedOn(place: Place, disk: Disk | undefined): boolean | undefined {
+  const [content = 'unknown'] = markersOf(place, disk).map((marker) => disk?.paths.get(marker)?.content);
+  return content === 'unknown' ? undefined : content !== 'missing';
+}

@@ -1,0 +1,99 @@
+/** Plans what a change of a stack means for its data: the mounts to add, the files to move, and the losses to refuse. */
+import type { ApiService, ServiceSpec } from '../../docker/types';
+import { changeOf, updateFor } from '../services/change';
+import { matchesConstraints } from '../services/constraints';
+import { isAnyJob } from '../services/mode';
+import { type SwarmSnapshot } from '../services/replicas';
+import { replacesTasks } from '../services/slow-stop';
+import { replicasOf } from '../volumes/choose-nodes';
+import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
+import { ownConstraints, withNodeStorage, withoutMarks } from '../volumes/marks';
+import { type Carry, planCarries } from './carry';
+import { keepImageVolumes } from './image-volumes';
+import {
+  homesOf,
+  type Inventory,
+  mountedData,
+  nodesThatMayHave,
+  serviceNamed,
+  unnamedData,
+  workloadOf,
+} from './inventory';
+import { findLosses, type Loss } from './judge';
+import { findNodeStorage } from './node-storage';
+import { contentOf } from './places';
+
+export interface StackChange {
+  /** All services of the stack afterwards. */
+  specs: readonly ServiceSpec[];
+  /** Names of the services whose tasks are started, replaced or removed. */
+  touched: ReadonlySet<string>;
+}
+
+export interface DataPlan {
+  /** With the mounts that keep image volumes, and with the storage that keeps them on their nodes. */
+  specs: ServiceSpec[];
+  /** The running services that lose their tasks, each with the files to move beforehand. */
+  ending: { service: ApiService; carries: Carry[] }[];
+  losses: Loss[];
+}
+
+export function planData({ specs, touched }: StackChange, inventory: Inventory): DataPlan {
+  const { nodes, disks, services, record } = inventory;
+  const keep = (spec: ServiceSpec, before: ServiceSpec | undefined, all: readonly ServiceSpec[]): ServiceSpec =>
+    keepImageVolumes(workloadOf(spec, inventory), before, { policies: record.policies, nodes, disks, specs: all });
+  const running = services.map(({ Spec }) => Spec);
+  const kept = new Map(running.map((spec) => [spec.Name, touched.has(spec.Name) ? keep(spec, spec, running) : spec]));
+  const next = specs.map((spec) => {
+    const before = kept.get(spec.Name);
+    // A new mount would restart a service that nothing else restarts.
+    const mounted =
+      before && !touched.has(spec.Name) ? withKeptMounts(spec, keptMounts(before)) : keep(spec, before, specs);
+    return withNodeStorage(mounted, findNodeStorage(mounted, inventory));
+  });
+  const ending = services
+    .filter(({ Spec }) => touched.has(Spec.Name))
+    .map((service) => {
+      const { Name } = service.Spec;
+      const successor = next.find((spec) => spec.Name === Name);
+      return { service, carries: planCarries(service, kept.get(Name) ?? service.Spec, successor, inventory) };
+    });
+  const losses = [...touched].flatMap((name): Loss[] => {
+    const { service, carries = [] } = ending.find((one) => one.service.Spec.Name === name) ?? {};
+    const carried = new Map(carries.map(({ mount, place }) => [mount.Target, place]));
+    const spec = next.find(({ Name }) => Name === name);
+    if (spec) return findLosses({ spec, others: next.filter((other) => other !== spec), carried }, inventory);
+    // Named volumes outlast a removed service, but swarm deletes its unnamed ones.
+    const stuck = service ? unnamedData(service, inventory).filter(({ path }) => !carried.has(path)) : [];
+    return stuck.map((entry) => ({ entry, reason: 'unreadable', nodes: nodesThatMayHave(entry, inventory) }));
+  });
+  return { specs: next, ending, losses };
+}
+
+/** True if a service has its files on one node, and swarm could start its only task on another. */
+export function mayLeaveItsData(spec: ServiceSpec, inventory: Inventory): boolean {
+  const { nodes, disks, record } = inventory;
+  const running = serviceNamed(spec.Name, inventory);
+  const volumes = mountedData({ spec }, record.policies).filter(({ kind }) => kind === 'volume');
+  const [home, ...others] = (running ? homesOf(running, inventory) : nodes).filter(({ ID }) =>
+    volumes.some((volume) => contentOf(volume, disks.get(ID)) === 'files'),
+  );
+  if (!home || others.length > 0 || replicasOf(spec) > 1) return false;
+  return nodes.some((node) => node !== home && matchesConstraints(node, ownConstraints(spec)));
+}
+
+/** True if a change to `spec` starts, replaces or removes a task of a service. */
+export function touchesTasks(
+  running: ApiService,
+  spec: ServiceSpec,
+  networkNames: Readonly<Record<string, string>>,
+  snapshot: SwarmSnapshot,
+): boolean {
+  const next = updateFor(running, withKeptMounts(spec, keptMounts(running.Spec)), networkNames);
+  const isUp = snapshot.tasks.some(({ ServiceID, Status }) => ServiceID === running.ID && Status.State === 'running');
+  if (!isUp)
+    return !isAnyJob(spec) || changeOf({ ...running, Spec: withoutMarks(running.Spec) }, spec, networkNames) !== 'keep';
+  return (
+    running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas || replacesTasks(running, next, snapshot)
+  );
+}

@@ -1,0 +1,58 @@
+/**
+ * The record of a stack's data. It is a config of the swarm, so that every command and checkout sees it. The state has a
+ * copy, which outlives the swarm.
+ */
+import { randomUUID } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { ApiSwarmFile } from '../../docker/types';
+import type { HistoryConfig } from '../releases/history';
+import type { VolumePolicies } from '../volumes/local';
+import type { Place } from './places';
+
+/** Label of a config with a record; its value is the version of the format. */
+export const DATA_LABEL = 'pulumi-swarm.data';
+const FORMAT = '1';
+
+/** The data that a service has at one path. */
+export interface DataEntry extends Place {
+  service: string;
+  /** In the container. */
+  path: string;
+  /** The image that writes it. */
+  image: string;
+  /** True if the image names the path, so that its program looks for the data there. */
+  isOfImage?: true;
+  /** Empty if they are unknown. */
+  nodes: { id: string; name: string }[];
+  /** True if the volume has got a marker on these nodes (places.ts). */
+  isMarked?: true;
+  hadFiles?: true;
+}
+
+export interface DataRecord {
+  stack: string;
+  /** As of the last deployment. A path that `mounts` calls `source` is here as a disposable volume. */
+  policies?: VolumePolicies;
+  entries: DataEntry[];
+}
+
+/** The config lacks the stack's label, so that it stays after a `docker stack rm`, like the volumes. */
+export function recordConfig(record: DataRecord): HistoryConfig {
+  return {
+    name: `${DATA_LABEL}.${randomUUID().slice(0, 8)}`,
+    data: gzipSync(JSON.stringify(record)),
+    labels: { [DATA_LABEL]: FORMAT },
+  };
+}
+
+/** Returns undefined for another config, and for a later format. */
+export function recordIn({ Spec: { Labels, Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): DataRecord | undefined {
+  if (Labels?.[DATA_LABEL] !== FORMAT) return undefined;
+  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString()) as DataRecord;
+}
+
+/** Returns the newest record of each stack. */
+export function recordsAmong(configs: readonly ApiSwarmFile[]): Map<string, DataRecord> {
+  const oldestFirst = configs.toSorted((one, other) => one.Version.Index - other.Version.Index);
+  return new Map(oldestFirst.flatMap((config) => recordIn(config) ?? []).map((record) => [record.stack, record]));
+}

@@ -1,0 +1,236 @@
+/**
+ * Keeps a service from starting without its data. Whatever starts, replaces or removes tasks goes through these steps:
+ * check, secure, make its change, record.
+ */
+import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { messageOf, StepError, withFix } from '../../core/errors';
+import { type Cause } from '../../core/swarm/causes/cause';
+import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../core/swarm/data/agreement';
+import { describeLoss } from '../../core/swarm/data/describe';
+import { type Inventory } from '../../core/swarm/data/inventory';
+import { type DataPlan, mayLeaveItsData, planData, type StackChange } from '../../core/swarm/data/plan';
+import { type DataRecord } from '../../core/swarm/data/record';
+import { isReady } from '../../core/swarm/membership/nodes';
+import { isAnyJob } from '../../core/swarm/services/mode';
+import { stackOf } from '../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { nodesWithDataOf } from '../../core/swarm/volumes/location';
+import { type StackToPin } from '../../core/swarm/volumes/plan';
+import { type ConnectedMachine } from '../access/access';
+import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
+import { type Logins } from '../access/registry-logins';
+import { readSwarm } from '../access/services';
+import { type StepContext } from '../context';
+import { resume } from '../services/halt';
+import { waitForServices } from '../services/wait';
+import { readNextImage } from './images';
+import { readNextPlaces, takeInventory } from './inventory';
+import { type DataAccess, NodeReader } from './reader';
+import { readOwnRecords, recordData } from './record';
+import { createSubfolders, secureService } from './secure';
+import { rescueUnnamed } from './unnamed';
+
+/** A change was refused before any service was changed. */
+export class DataRefusal extends StepError {}
+
+/** How a refusal names the work. */
+export interface Occasion {
+  /** Such as `stack shop`. */
+  machine: string;
+  /** Such as `deploying it (no service was changed)`. */
+  step: string;
+  /** The command to repeat with the agreement. */
+  command: string;
+}
+
+/** @throws DataRefusal if there are any losses, unless the user has agreed */
+export function refuseLosses(
+  losses: readonly Cause[],
+  { command, ...work }: Occasion,
+  environment: string,
+  context: Pick<StepContext, 'warn'>,
+): void {
+  if (losses.length === 0) return;
+  const cause = losses.map((loss) => loss.cause).join('; ');
+  if (allowsEmptyVolumes(environment)) {
+    context.warn(`continuing as requested: ${cause}`);
+    return;
+  }
+  const fixes = [
+    ...new Set(losses.map(({ fix }) => fix)),
+    `to start empty: ${allowingEmptyVolumes(environment, command)}`,
+  ];
+  throw new DataRefusal({ ...work, cause, fix: fixes.join('; ') });
+}
+
+export interface GuardedChange extends StackChange {
+  record: DataRecord;
+  snapshot: SwarmSnapshot;
+  /** Default: none. */
+  logins?: Logins;
+  /** The key of each volume in the compose file, by its name on the swarm. Default: unknown. */
+  keys?: ReadonlyMap<string, string>;
+  /** Absent for work that must go on in any case, as a shutdown or a restore. */
+  occasion?: Occasion;
+}
+
+export class DataGuard {
+  private constructor(
+    private readonly change: GuardedChange,
+    /** As it was read for the check. */
+    readonly inventory: Inventory,
+    readonly plan: DataPlan,
+    private readonly access: DataAccess & { reader: NodeReader },
+    private readonly context: StepContext,
+  ) {}
+
+  /** Changes nothing, but may pull images. @throws DataRefusal if a service would start without its data */
+  static async check(
+    change: GuardedChange,
+    { environment, onManager, machineOf }: DataAccess,
+    context: StepContext,
+  ): Promise<DataGuard> {
+    const { record, snapshot, specs, touched, occasion, logins = {}, keys = new Map() } = change;
+    const reader = new NodeReader(machineOf, context.signal);
+    const inventory = await takeInventory(record, snapshot, reader);
+    const starting = occasion ? specs.filter(({ Name }) => touched.has(Name)) : [];
+    const pulls = await Promise.all(
+      starting.map((spec) => readNextImage(spec, inventory, { reader, onManager, logins }, context)),
+    );
+    const failure = pulls.find((one) => one !== undefined);
+    if (occasion && failure) throw new DataRefusal({ ...occasion, ...failure });
+    await readNextPlaces(specs, inventory, reader);
+    const plan = planData(change, inventory);
+    const losses = plan.losses.map((loss) => ({ ...loss, ...describeLoss(loss, inventory, environment, keys) }));
+    if (occasion)
+      refuseLosses(
+        losses.filter(({ reason }) => reason !== 'target'),
+        occasion,
+        environment,
+        context,
+      );
+    for (const { reason, cause, fix } of losses) if (reason === 'target') context.warn(withFix(cause, fix));
+    const access = { environment, onManager, machineOf, reader };
+    return new DataGuard(change, { ...inventory, disks: new Map(reader.disks) }, plan, access, context);
+  }
+
+  /**
+   * Takes the files out of the unnamed volumes of the tasks that are about to end. A service with data there is restarted
+   * with mounts for it.
+   * @param leavesHalted true if the caller starts or removes these services next
+   * @returns true if a service was changed
+   */
+  async secure({ leavesHalted = false } = {}): Promise<boolean> {
+    const { inventory, plan, access, context } = this;
+    const nodes = inventory.nodes.filter(({ ID }) => inventory.disks.has(ID));
+    for (const ending of plan.ending) {
+      await Promise.all(nodes.map((node) => rescueUnnamed(ending, node, inventory, access.reader, context)));
+      if (ending.carries.length === 0) continue;
+      await secureService(ending, inventory, access, context);
+      if (!leavesHalted) await this.restart(ending.service);
+    }
+    access.reader.forgetDisks();
+    return plan.ending.some(({ carries }) => carries.length > 0);
+  }
+
+  /** The services to deploy, with what decides on their nodes. */
+  get placement(): Pick<StackToPin, 'specs' | 'held' | 'disks'> {
+    const { change, inventory, plan, access } = this;
+    const starting = allowsEmptyVolumes(access.environment)
+      ? []
+      : plan.specs.filter(({ Name }) => change.touched.has(Name));
+    const held = starting.filter((spec) => mayLeaveItsData(spec, inventory)).map(({ Name }) => Name);
+    return { specs: plan.specs, held, disks: inventory.disks };
+  }
+
+  /** Prepares the nodes on which a service is about to start. */
+  async prepare(service: string, nodes: readonly ApiNode[]): Promise<void> {
+    const { touched, logins = {} } = this.change;
+    const spec = this.plan.specs.find(({ Name }) => Name === service);
+    if (spec && touched.has(service)) await createSubfolders(spec, nodes, this.access.reader, logins, this.context);
+  }
+
+  /**
+   * Records where the data is after the change. A failure is only a warning, as the old record still guards the data.
+   * @returns undefined after a failure
+   */
+  async record(): Promise<Inventory | undefined> {
+    const { change, access, context } = this;
+    const { record, specs, touched, occasion } = change;
+    const wasChecked = (spec: ServiceSpec): boolean =>
+      touched.has(spec.Name) && (spec.Mode.Replicated?.Replicas !== 0 || isAnyJob(spec));
+    const accepted = new Set(occasion ? specs.filter(wasChecked).map(({ Name }) => Name) : []);
+    const isRemoved = (service: string): boolean => !specs.some(({ Name }) => Name === service);
+    return recordData(record, { accepted, isRemoved }, access.onManager, access.reader).catch((error: unknown) => {
+      if (!context.signal.aborted)
+        context.warn(`could not record where the data of ${record.stack} is: ${messageOf(error)}`);
+      return undefined;
+    });
+  }
+
+  /** A version that doesn't run must not block the change that repairs it, so the result doesn't count. */
+  private async restart({ ID, Spec }: ApiService): Promise<void> {
+    const { onManager } = this.access;
+    await resume(onManager, ID, this.context);
+    const before = new Set(this.inventory.tasks.map((task) => task.ID));
+    const wait = {
+      services: new Set([Spec.Name]),
+      touched: new Map<string, number>(),
+      before,
+      limitSeconds: DEFAULT_CONVERGE_SECONDS,
+      lasting: false,
+    };
+    await waitForServices({ ...wait, stack: stackOf(Spec) }, onManager, this.context);
+  }
+}
+
+type Selection = (service: ApiService, snapshot: SwarmSnapshot) => boolean;
+
+/** Checks running services whose tasks end or start without a change of their specs. @returns a guard for each stack */
+export async function checkServices(
+  isTouched: Selection,
+  access: DataAccess,
+  context: StepContext,
+  occasion?: Occasion,
+): Promise<DataGuard[]> {
+  const snapshot = await readSwarm(access.onManager, context);
+  const selected = snapshot.services.filter((service) => isTouched(service, snapshot)).map(({ Spec }) => Spec);
+  const stacks = [...new Set(selected.flatMap((spec) => stackOf(spec) ?? []))];
+  const records = await readOwnRecords(stacks, snapshot, access.onManager, context.signal);
+  const checks = records.map((record) => {
+    const specs = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === record.stack);
+    const touched = new Set(specs.filter((spec) => selected.includes(spec)).map(({ Name }) => Name));
+    return DataGuard.check({ record, snapshot, specs, touched, occasion }, access, context);
+  });
+  return Promise.all(checks);
+}
+
+/** Checks and secures services before they are stopped or started. @returns true if a service was changed */
+export async function guardServices(
+  isTouched: Selection,
+  access: DataAccess,
+  context: StepContext,
+  occasion?: Occasion,
+): Promise<boolean> {
+  let hasChanged = false;
+  for (const guard of await checkServices(isTouched, access, context, occasion)) {
+    const isSecured = await guard.secure();
+    if (isSecured || (occasion && guard.plan.losses.length > 0)) await guard.record();
+    hasChanged ||= isSecured;
+  }
+  return hasChanged;
+}
+
+/** Guards the services of one node before it is drained, or takes tasks again. The tasks of a dead node have ended already. */
+export async function guardNode(
+  node: { id: string; connect: () => Promise<ConnectedMachine> },
+  access: Omit<DataAccess, 'machineOf'>,
+  context: StepContext,
+  occasion?: Occasion,
+): Promise<void> {
+  const machineOf = ({ ID }: ApiNode): Promise<ConnectedMachine | undefined> =>
+    ID === node.id ? node.connect() : Promise.resolve(undefined);
+  const isOnNode: Selection = (service, snapshot) =>
+    nodesWithDataOf(service, snapshot).some((one) => one.ID === node.id && isReady(one));
+  await guardServices(isOnNode, { ...access, machineOf }, context, occasion);
+}

@@ -1,0 +1,73 @@
+/** Reads the image that a service is about to get. A registry tells an engine no `VOLUME`, so the image has to be pulled. */
+import { repositoryOf } from '../../core/compose/image';
+import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
+import { messageOf, StepError } from '../../core/errors';
+import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
+import { type Cause } from '../../core/swarm/causes/cause';
+import { dataOf, homesOf, type Inventory, mountedData, serviceNamed } from '../../core/swarm/data/inventory';
+import { suggestsDatabase } from '../../core/swarm/data/paths';
+import { isReady } from '../../core/swarm/membership/nodes';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { matchesConstraints } from '../../core/swarm/services/constraints';
+import { loadIn, rankNodes } from '../../core/swarm/volumes/choose-nodes';
+import { mayBeRescheduled } from '../../core/swarm/volumes/location';
+import { ownConstraints } from '../../core/swarm/volumes/marks';
+import { type ConnectedMachine, type RunOnManager } from '../access/access';
+import { withDefaultLimits } from '../access/limits';
+import { authenticationFor, type Logins } from '../access/registry-logins';
+import { readSwarm } from '../access/services';
+import { type StepContext } from '../context';
+import { type NodeReader } from './reader';
+
+/**
+ * Pulls only for a service that may have data, on the node that is likely to run it. Other images are read after their
+ * tasks have started.
+ * @returns why the pull has failed, if the service has data
+ */
+export async function readNextImage(
+  spec: ServiceSpec,
+  inventory: Inventory,
+  { reader, onManager, logins }: { reader: NodeReader; onManager: RunOnManager; logins: Logins },
+  context: StepContext,
+): Promise<Cause | undefined> {
+  const image = imageOf(spec);
+  if (reader.images.has(image) || !mayBeRescheduled(spec)) return undefined;
+  const running = serviceNamed(spec.Name, inventory);
+  const homes = running ? homesOf(running, inventory).filter(isReady) : [];
+  if (isBuiltOnNodes(image)) return void (await reader.readImage(image, [...homes, ...inventory.nodes]));
+  const hasData = dataOf(spec.Name, inventory).length > 0;
+  const before = running ? imageOf(running.Spec) : '';
+  const isKnownProgram = reader.images.has(before) && repositoryOf(before) === repositoryOf(image);
+  const hasMounts = mountedData({ spec }, inventory.record.policies).length > 0;
+  if (!hasData && !hasMounts && (isKnownProgram || !suggestsDatabase(spec))) return undefined;
+
+  const nodes = homes.length > 0 ? homes : await likelyNodes(spec, onManager, context);
+  // An image without a digest may have been built by hand, on any node.
+  const [node] = await reader.readImage(image, image.includes('@') ? nodes.slice(0, 2) : nodes);
+  if (!node || reader.images.has(image)) return undefined;
+  try {
+    await pullImage(await reader.connect(node), image, logins, context);
+  } catch (error) {
+    context.signal.throwIfAborted();
+    const message = error instanceof StepError ? error.parts.cause : messageOf(error);
+    return hasData && before !== image ? explainPullFailure(image, message, registryOf(image) in logins) : undefined;
+  }
+  return void (await reader.readImage(image, [node]));
+}
+
+async function likelyNodes(spec: ServiceSpec, onManager: RunOnManager, context: StepContext): Promise<ApiNode[]> {
+  const snapshot = await readSwarm(onManager, context);
+  const fits = (node: ApiNode): boolean => matchesConstraints(node, ownConstraints(spec));
+  return rankNodes(snapshot.nodes.filter(isReady), spec, loadIn(snapshot), [fits]);
+}
+
+export async function pullImage(
+  { name, api }: ConnectedMachine,
+  image: string,
+  logins: Logins,
+  context: StepContext,
+): Promise<void> {
+  context.status(`pulling ${image.replace(/@.*/, '')} on ${name}`);
+  const options = { signal: context.signal, timeoutSeconds: withDefaultLimits(undefined).installSeconds };
+  await api.imagePull(image, authenticationFor(image, logins), options);
+}

@@ -1,0 +1,110 @@
+/** Reads from the nodes what is needed to say where a stack's data is. For a service without data, that is only its image. */
+import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
+import { dataPaths, keepImageVolumes, unnamedPaths, useOf } from '../../core/swarm/data/image-volumes';
+import {
+  homesOf,
+  type Inventory,
+  mountedData,
+  nodesOf,
+  recordedFor,
+  rescuePlace,
+  serviceNamed,
+  workloadOf,
+} from '../../core/swarm/data/inventory';
+import { isSamePlace, mountAbove, type Place, placeIn } from '../../core/swarm/data/places';
+import { type DataRecord } from '../../core/swarm/data/record';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { isAnyJob } from '../../core/swarm/services/mode';
+import { stackOf } from '../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { nodeStorageOf, policyOf } from '../../core/swarm/volumes/local';
+import { ownConstraints } from '../../core/swarm/volumes/marks';
+import { type NodeReader } from './reader';
+
+/** Reads the images and the data of a stack's running services. Later reads of `reader` add to the result. */
+export async function takeInventory(
+  record: DataRecord,
+  snapshot: SwarmSnapshot,
+  reader: NodeReader,
+): Promise<Inventory> {
+  const services = snapshot.services.filter(({ Spec }) => stackOf(Spec) === record.stack);
+  const inventory = { ...snapshot, services, record, images: reader.images, disks: reader.disks };
+  const lasting = services.filter(({ Spec }) => !isAnyJob(Spec));
+  await Promise.all(lasting.map((service) => reader.readImage(imageOf(service.Spec), homesOf(service, inventory))));
+  const needs = services.map((service) => ({
+    places: placesOf([service.Spec], inventory),
+    nodes: [
+      ...homesOf(service, inventory),
+      ...recordedFor(service.Spec.Name, inventory).flatMap((entry) => nodesOf(entry, inventory)),
+    ],
+  }));
+  await read(needs, inventory, reader);
+  return inventory;
+}
+
+/** Reads the places that services are about to get. A new place may be on any node. */
+export async function readNextPlaces(
+  specs: readonly ServiceSpec[],
+  inventory: Inventory,
+  reader: NodeReader,
+): Promise<void> {
+  const { record, nodes, disks } = inventory;
+  const needs = specs.map((spec) => {
+    const running = serviceNamed(spec.Name, inventory);
+    const homes = running ? homesOf(running, inventory) : [];
+    const kept = keepImageVolumes(workloadOf(spec, inventory), running?.Spec, { ...record, nodes, disks, specs });
+    const isSettled = running && homes.length > 0 && keepsItsPlaces(running.Spec, kept, record);
+    return { places: placesOf([kept, running?.Spec ?? spec], inventory), nodes: isSettled ? homes : nodes };
+  });
+  await read(needs, inventory, reader);
+}
+
+function keepsItsPlaces(running: ServiceSpec, spec: ServiceSpec, { policies }: DataRecord): boolean {
+  const old = mountedData({ spec: running }, policies);
+  const isFolder = ({ kind, device }: Place): boolean => kind === 'folder' || device !== undefined;
+  // Another node may mount the folder from this one, or have the copy that a new constraint leads to.
+  const mayChangeNode =
+    nodeStorageOf(running).length === 0 || ownConstraints(running).join() !== ownConstraints(spec).join();
+  return mountedData({ spec }, policies).every(
+    (place) =>
+      old.some((other) => isSamePlace(place, other)) &&
+      !(isFolder(place) && mayChangeNode && policyOf(place.source, policies) === 'pinned'),
+  );
+}
+
+/** Lists the places that the versions of a service have at any of their paths with data. */
+function placesOf(versions: readonly [ServiceSpec, ...ServiceSpec[]], inventory: Inventory): Place[] {
+  const { policies } = inventory.record;
+  const workloads = versions.map((spec) => workloadOf(spec, inventory));
+  const entries = [
+    ...recordedFor(versions[0].Name, inventory),
+    ...workloads.flatMap((one) => mountedData(one, policies)),
+  ];
+  const unnamed = workloads.flatMap((one) =>
+    unnamedPaths(one).filter((path) => useOf(one, path, policies) !== 'disposable'),
+  );
+  if (entries.length + unnamed.length === 0) return [];
+  const paths = new Set([...entries.map(({ path }) => path), ...unnamed, ...workloads.flatMap(dataPaths)]);
+  const mounted = versions.flatMap((spec) =>
+    [...paths].flatMap((path) => {
+      const mount = mountAbove(spec, path);
+      return (mount && placeIn(mount, path)) ?? [];
+    }),
+  );
+  return [...entries, ...mounted, ...unnamed.map((path) => rescuePlace(versions[0], path))];
+}
+
+/** Inspects all places on each node that was read, so that no answer depends on which service has led there. */
+async function read(
+  needs: readonly { places: Place[]; nodes: readonly ApiNode[] }[],
+  { services, record, disks, nodes: all }: Inventory,
+  reader: NodeReader,
+): Promise<void> {
+  const nodes = needs.flatMap((need) => (need.places.length > 0 ? need.nodes : []));
+  if (nodes.length === 0) return;
+  await reader.readDisks(
+    [...nodes, ...all.filter(({ ID }) => disks.has(ID))],
+    [...record.entries, ...needs.flatMap(({ places }) => places)],
+    services.map(({ Spec }) => Spec.Name),
+  );
+}

@@ -1,0 +1,136 @@
+/** Reads and writes the record of a stack's data (core/swarm/data/record.ts). */
+import { STACK_LABEL } from '../../core/compose/objects';
+import { unnamedPaths, useOf } from '../../core/swarm/data/image-volumes';
+import {
+  entriesToRecord,
+  type Inventory,
+  missingData,
+  nodesOf,
+  serviceNamed,
+  workloadOf,
+} from '../../core/swarm/data/inventory';
+import { isMarkedOn, markersOf } from '../../core/swarm/data/places';
+import {
+  DATA_LABEL,
+  type DataEntry,
+  type DataRecord,
+  recordConfig,
+  recordIn,
+  recordsAmong,
+} from '../../core/swarm/data/record';
+import { historiesAmong } from '../../core/swarm/releases/history';
+import { stackOf } from '../../core/swarm/services/refusals';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { canonical } from '../../core/swarm/services/tasks';
+import { disposableOf } from '../../core/swarm/volumes/marks';
+import { type RunOnManager } from '../access/access';
+import { ignoreNotFound, viewStack } from '../access/services';
+import { runOnFiles } from '../volumes/files';
+import { takeInventory } from './inventory';
+import { type NodeReader } from './reader';
+import { anchorUnnamed } from './unnamed';
+
+export async function readRecords(onManager: RunOnManager, signal: AbortSignal): Promise<Map<string, DataRecord>> {
+  return recordsAmong(await onManager(({ api }) => api.configs({ label: [DATA_LABEL] }, { signal })));
+}
+
+/** Returns the record to begin with for a stack that has none. */
+export function blankRecord(stack: string, { services }: SwarmSnapshot): DataRecord {
+  const disposable = services.flatMap(({ Spec }) => (stackOf(Spec) === stack ? disposableOf(Spec) : []));
+  return { stack, policies: Object.fromEntries(disposable.map((name) => [name, 'disposable'])), entries: [] };
+}
+
+/** Returns the records of these stacks, without the stacks that were deployed by hand. */
+export async function readOwnRecords(
+  stacks: readonly string[],
+  snapshot: SwarmSnapshot,
+  onManager: RunOnManager,
+  signal: AbortSignal,
+): Promise<DataRecord[]> {
+  if (stacks.length === 0) return [];
+  const [records, configs] = await Promise.all([
+    readRecords(onManager, signal),
+    onManager(({ api }) => api.configs({ label: [STACK_LABEL] }, { signal })),
+  ]);
+  const histories = historiesAmong(configs);
+  return stacks.flatMap((stack) => records.get(stack) ?? (histories.has(stack) ? blankRecord(stack, snapshot) : []));
+}
+
+interface Changes {
+  /** The services whose present volumes count as their data, even if the record has others. Default: none. */
+  accepted?: ReadonlySet<string>;
+  /** True for a service that is no longer declared. Other services keep their entries while the swarm lacks them. */
+  isRemoved?: (service: string) => boolean;
+}
+
+/**
+ * Records where the services of a stack have their data now, and marks their volumes.
+ * @returns the stack with its new record
+ */
+export async function recordData(
+  old: DataRecord,
+  { accepted = new Set(), isRemoved }: Changes,
+  onManager: RunOnManager,
+  reader: NodeReader,
+): Promise<Inventory> {
+  const { signal } = reader;
+  reader.forgetDisks();
+  const inventory = await takeInventory(old, await onManager(({ api }) => viewStack(api, old.stack, signal)), reader);
+  const { services } = inventory;
+  const current = (): DataEntry[] =>
+    services.flatMap((service) => entriesToRecord(service, inventory, accepted.has(service.Spec.Name)));
+  const missingOf = (isAccepted: boolean): string[] =>
+    services
+      .flatMap(({ Spec }) => (accepted.has(Spec.Name) === isAccepted ? missingData(Spec.Name, inventory) : []))
+      .map(({ entry }) => entry.source);
+  // Services may share a volume, and the agreement for one of them holds for the volume.
+  const [missing, agreed] = [missingOf(false), missingOf(true)];
+  await mark(
+    current().filter(({ source }) => !missing.includes(source) || agreed.includes(source)),
+    inventory,
+    reader,
+  );
+  const absent = old.entries.filter(({ service }) => !serviceNamed(service, inventory) && !isRemoved?.(service));
+  const record = { ...old, entries: [...current(), ...absent] };
+  await anchorUnnamed({ ...inventory, record }, reader);
+  // Commands learn from the record which unnamed volumes the user calls disposable.
+  const hasUnnamed = services
+    .map(({ Spec }) => workloadOf(Spec, inventory))
+    .some((workload) => unnamedPaths(workload).some((path) => useOf(workload, path) !== 'disposable'));
+  await storeRecord(old.stack, record.entries.length > 0 || hasUnnamed ? record : undefined, onManager, signal);
+  return { ...inventory, record };
+}
+
+async function mark(entries: readonly DataEntry[], inventory: Inventory, reader: NodeReader): Promise<void> {
+  const marking = inventory.nodes.map(async (node) => {
+    const disk = reader.disks.get(node.ID);
+    const unmarked = entries.filter(
+      (entry) => isMarkedOn(entry, disk) === false && nodesOf(entry, inventory).includes(node),
+    );
+    const markers = [...new Set(unmarked.flatMap((entry) => markersOf(entry, disk)))];
+    if (markers.length === 0) return;
+    await runOnFiles((await reader.connect(node)).ssh, 'mark', markers, reader.signal);
+    for (const marker of markers) disk?.paths.set(marker, { content: 'other' });
+  });
+  await Promise.all(marking);
+}
+
+/** @param record undefined to remove it */
+export function storeRecord(
+  stack: string,
+  record: DataRecord | undefined,
+  onManager: RunOnManager,
+  signal: AbortSignal,
+): Promise<void> {
+  return onManager(async ({ api }) => {
+    const configs = await api.configs({ label: [DATA_LABEL] }, { signal });
+    const own = configs.filter((config) => recordIn(config)?.stack === stack);
+    const same = own.find((config) => canonical(recordIn(config)) === canonical(record));
+    if (record && !same) {
+      const { name, data, labels } = recordConfig(record);
+      await api.configCreate(name, data, labels, { signal });
+    }
+    for (const { ID } of own.filter((config) => config !== same))
+      await api.configRemove(ID, { signal }).catch(ignoreNotFound);
+  });
+}

@@ -1,0 +1,121 @@
+/** Gives a running service mounts for the data that it has in unnamed volumes, and prepares such mounts for new tasks. */
+import { type ApiMount, type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { type Carry } from '../../core/swarm/data/carry';
+import { placeText } from '../../core/swarm/data/describe';
+import { ownMount, placeOfMount } from '../../core/swarm/data/image-volumes';
+import { homesOf, type Inventory } from '../../core/swarm/data/inventory';
+import { boundFolder, canTakeFiles, contentOf, type Disk, mountAbove, type Place } from '../../core/swarm/data/places';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { isGlobal } from '../../core/swarm/services/mode';
+import { keptMounts, withKeptMounts, withoutKeptMounts } from '../../core/swarm/volumes/kept-mounts';
+import { nodeStorageOf } from '../../core/swarm/volumes/local';
+import { pinOf, withNodeStorage } from '../../core/swarm/volumes/marks';
+import { type ConnectedMachine, type RunOnManager } from '../access/access';
+import { type Logins } from '../access/registry-logins';
+import { changeService, ignoreNotFound } from '../access/services';
+import { type StepContext } from '../context';
+import { halt } from '../services/halt';
+import { inspectPaths, keptFolders, runOnFiles } from '../volumes/files';
+import { pin } from '../volumes/holds';
+import { pullImage } from './images';
+import { type NodeReader } from './reader';
+import { createVolume } from './unnamed';
+
+/**
+ * Halts a service, moves its rescued files into place, and adds the mounts and a pin to the version that ran. So a failed
+ * release returns to a version with the data. The service stays halted, also after an interruption.
+ */
+export async function secureService(
+  { service, carries }: { service: ApiService; carries: readonly Carry[] },
+  inventory: Inventory,
+  { onManager, reader }: { onManager: RunOnManager; reader: NodeReader },
+  context: StepContext,
+): Promise<void> {
+  const { ID, Spec } = service;
+  await halt(onManager, service, context);
+  for (const carry of carries) {
+    await moveIntoPlace(Spec, carry, await reader.connect(carry.node), context).catch((error: unknown) => {
+      context.warn(`${Spec.Name} stays stopped, with all its files, until you run this again`);
+      throw error;
+    });
+  }
+  const added = new Map(carries.map(({ mount }) => [mount.Target, mount]));
+  const folders = carries.flatMap(({ place }) => (place.kind === 'folder' ? place.source : (place.device ?? [])));
+  const mounted = (spec: ServiceSpec): ServiceSpec =>
+    withNodeStorage(withKeptMounts(spec, [...keptMounts(Spec), ...added.values()]), [
+      ...nodeStorageOf(Spec),
+      ...folders,
+    ]);
+  const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ node }) => node))];
+  if (isGlobal(Spec.Mode)) await changeService(onManager, ID, context, mounted);
+  else await pin(onManager, { service, nodes }, mounted, inventory, context);
+}
+
+async function moveIntoPlace(
+  spec: ServiceSpec,
+  { mount, place }: Carry,
+  machine: ConnectedMachine,
+  context: StepContext,
+): Promise<void> {
+  const { signal } = context;
+  const { Name, Mountpoint } = await createVolume(machine, ownMount(spec, mount.Target), signal);
+  if (place.source !== Name) {
+    const isEmpty =
+      (await inspectPaths(machine.ssh, new Map([[Mountpoint, '']]), signal)).get(Mountpoint)?.content === 'empty';
+    // An empty folder must not replace the files that an interrupted run has moved.
+    const kept = await runOnFiles(
+      machine.ssh,
+      isEmpty ? 'seed' : 'take',
+      [Mountpoint, await rootOf(place, mount, machine, signal), place.subpath ?? ''],
+      signal,
+    );
+    if (kept) context.info(`the previous content of ${placeText(place)} is kept in ${kept} on ${machine.name}`);
+    const hasOlderFiles = (await keptFolders(machine, signal)).some(({ volume }) => volume === Name);
+    if (!hasOlderFiles) await machine.api.volumeRemove(Name, { signal });
+  }
+  context.info(`moved the files of ${spec.Name} at ${mount.Target} to ${placeText(place)} on ${machine.name}`);
+}
+
+async function rootOf(place: Place, mount: ApiMount, machine: ConnectedMachine, signal: AbortSignal): Promise<string> {
+  if (place.kind === 'folder') return place.source;
+  const volume = await createVolume(machine, mount, signal);
+  return boundFolder(volume) ?? volume.Mountpoint;
+}
+
+/**
+ * Creates the subfolders that a service's added mounts need on these nodes, as Docker doesn't. A container that never
+ * starts lets Docker fill the volume above, and a folder for the `VOLUME`, with the image's files and owners.
+ */
+export async function createSubfolders(
+  spec: ServiceSpec,
+  nodes: readonly ApiNode[],
+  reader: NodeReader,
+  logins: Logins,
+  context: StepContext,
+): Promise<void> {
+  const { signal } = context;
+  const image = imageOf(spec);
+  for (const mount of keptMounts(spec)) {
+    const [place, above] = [placeOfMount(spec, mount), mountAbove(withoutKeptMounts(spec), mount.Target)];
+    if (place?.subpath === undefined || !above) continue;
+    await reader.readDisks(nodes, [place]);
+    for (const node of nodes.filter(({ ID }) => needsSubfolder(place, reader.disks.get(ID)))) {
+      const machine = await reader.connect(node);
+      const { api, ssh } = machine;
+      if (!(await api.image(image, { signal }).catch(ignoreNotFound))) await pullImage(machine, image, logins, context);
+      const id = await api.containerCreate(image, [above], {}, { signal });
+      try {
+        const { Source } =
+          (await api.container(id, { signal })).Mounts?.find(({ Destination }) => Destination === mount.Target) ?? {};
+        if (Source)
+          await runOnFiles(ssh, 'seed', [Source, await rootOf(place, mount, machine, signal), place.subpath], signal);
+      } finally {
+        await api.containerRemove(id, { withVolumes: true });
+      }
+    }
+  }
+}
+
+function needsSubfolder(place: Place, disk: Disk | undefined): boolean {
+  return canTakeFiles(place, disk) && contentOf(place, disk) === 'missing';
+}

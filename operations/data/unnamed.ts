@@ -1,0 +1,110 @@
+/** Keeps swarm from deleting the files in unnamed volumes: it removes them with their task, and when Docker restarts. */
+import {
+  type ApiListedContainer,
+  type ApiMount,
+  type ApiNode,
+  type ApiService,
+  type ApiVolume,
+} from '../../core/docker/types';
+import { type Carry } from '../../core/swarm/data/carry';
+import { ownMount, useOf } from '../../core/swarm/data/image-volumes';
+import { type Inventory, rescuePlace, unnamedOf, workloadOf } from '../../core/swarm/data/inventory';
+import { contentOf, copiesOf, mayHaveFiles } from '../../core/swarm/data/places';
+import { isUnnamed, isUp, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
+import { mounts } from '../../core/swarm/volumes/local';
+import { type ConnectedMachine } from '../access/access';
+import { ignoreNotFound } from '../access/services';
+import { type StepContext } from '../context';
+import { inspectPaths, runOnFiles } from '../volumes/files';
+import { type NodeReader } from './reader';
+
+/** Label of a container that never runs, and only keeps a volume in use; its value is the stack. */
+const ANCHOR_LABEL = 'pulumi-swarm.anchor';
+
+/** Gives each unnamed volume in the record a second container, as Docker deletes no volume that a container has. */
+export async function anchorUnnamed({ record, nodes, disks }: Inventory, reader: NodeReader): Promise<void> {
+  const { signal } = reader;
+  for (const node of nodes) {
+    const disk = disks.get(node.ID);
+    const anchors = disk?.containers.filter(({ Labels }) => Labels?.[ANCHOR_LABEL] === record.stack) ?? [];
+    const unwanted = new Set(anchors);
+    for (const { kind, source, path, image } of record.entries) {
+      if (kind !== 'unnamed' || copiesOf(source, disk).length === 0) continue;
+      const anchor = anchors.find(({ Mounts }) => Mounts?.some(({ Name }) => Name === source));
+      if (anchor) unwanted.delete(anchor);
+      else {
+        const mount = { Type: 'volume', Source: source, Target: path };
+        await (
+          await reader.connect(node)
+        ).api.containerCreate(image, [mount], { [ANCHOR_LABEL]: record.stack }, { signal });
+      }
+    }
+    for (const { Id } of unwanted)
+      await (await reader.connect(node)).api.containerRemove(Id, { signal, withVolumes: true }).catch(ignoreNotFound);
+  }
+}
+
+/**
+ * Moves the files that a service has written to unnamed volumes on a node into a named volume, and those of its older
+ * tasks beside it. Running tasks go on writing to the moved folders.
+ */
+export async function rescueUnnamed(
+  { service, carries }: { service: ApiService; carries: readonly Carry[] },
+  node: ApiNode,
+  inventory: Inventory,
+  reader: NodeReader,
+  context: StepContext,
+): Promise<void> {
+  const { Spec } = service;
+  const { signal } = context;
+  const disk = inventory.disks.get(node.ID);
+  const matters = (path: string): boolean =>
+    useOf(workloadOf(Spec, inventory), path, inventory.record.policies) !== 'disposable';
+  const written = unnamedOf(service, node, inventory).filter(
+    (one) => matters(one.path) && contentOf(one, disk) === 'files',
+  );
+  const carried = carries.filter((carry) => carry.node.ID === node.ID);
+  for (const path of new Set([...carried.map(({ mount }) => mount.Target), ...written.map((one) => one.path)])) {
+    const machine = await reader.connect(node);
+    const place = rescuePlace(Spec, path);
+    const { Mountpoint } = await createVolume(machine, ownMount(Spec, path), signal);
+    const here = written.filter((one) => one.path === path);
+    const carry = carried.find(({ mount }) => mount.Target === path);
+    const isInUse = inventory.services.some((other) => mounts(other.Spec, place.source));
+    const { source = '' } = carry ?? here.find(({ container }) => isUp(container) && !isInUse) ?? {};
+    const tell = (folder: string): void => {
+      if (folder) context.info(`earlier files of ${Spec.Name} at ${path} are kept in ${folder} on ${machine.name}`);
+    };
+    for (const { folder } of here.filter((one) => one.source !== source))
+      tell(await runOnFiles(machine.ssh, 'set_aside', [folder, Mountpoint], signal));
+    const [current] = copiesOf(source, disk);
+    // An interrupted run has left an empty folder in place of the one that it has moved.
+    if (!current || (!mayHaveFiles({ kind: 'unnamed', source }, disk) && mayHaveFiles(place, disk))) continue;
+    tell(await runOnFiles(machine.ssh, 'take', [current.Mountpoint, Mountpoint, ''], signal));
+    if (!carry)
+      context.info(`the files of ${Spec.Name} at ${path} are kept in the volume ${place.source} on ${machine.name}`);
+  }
+}
+
+/** Lists the unnamed volumes of these containers that may have other files than those of their image. */
+export async function writtenVolumes(
+  { api, ssh }: ConnectedMachine,
+  containers: readonly ApiListedContainer[],
+  signal: AbortSignal,
+): Promise<UnnamedVolume[]> {
+  if (!containers.some(({ Mounts }) => Mounts?.some(({ Name = '' }) => isUnnamed(Name)))) return [];
+  const disk = { containers, volumes: await api.volumes({ signal }) };
+  const unnamed = unnamedOn(disk);
+  const paths = await inspectPaths(ssh, new Map(unnamed.map(({ folder, startFile }) => [folder, startFile])), signal);
+  return unnamed.filter((volume) => mayHaveFiles(volume, { ...disk, paths }));
+}
+
+/** Creates the volume of a mount as a task would. A volume that exists is returned unchanged. */
+export function createVolume(
+  { api }: ConnectedMachine,
+  { Source = '', VolumeOptions }: ApiMount,
+  signal: AbortSignal,
+): Promise<ApiVolume> {
+  const { Name: Driver = 'local', Options = null } = VolumeOptions?.DriverConfig ?? {};
+  return api.volumeCreate({ Name: Source, Driver, Options, Labels: VolumeOptions?.Labels ?? null }, { signal });
+}

@@ -1,0 +1,115 @@
+/** Finds data that is lost, or that a service would lose with its task. */
+import { commandLine, subcommandLine } from '../../../core/command-line';
+import { type ApiService } from '../../../core/docker/types';
+import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
+import { writtenAt } from '../../../core/swarm/data/carry';
+import { describeMissing, describeSharedFiles, placeText } from '../../../core/swarm/data/describe';
+import { mountsKey, unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
+import {
+  homesOf,
+  type Inventory,
+  missingData,
+  unnamedData,
+  unnamedOf,
+  workloadOf,
+} from '../../../core/swarm/data/inventory';
+import { oncePerSource } from '../../../core/swarm/data/judge';
+import { contentOf } from '../../../core/swarm/data/places';
+import { isUp } from '../../../core/swarm/data/unnamed';
+import { isAnyJob } from '../../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { takeInventory } from '../../data/inventory';
+import { NodeReader } from '../../data/reader';
+import { blankRecord, readRecords } from '../../data/record';
+import { type Investigation } from '../../services/diagnose';
+import { type Finding } from '../findings';
+
+export async function readDataFindings(
+  stacks: readonly string[],
+  snapshot: SwarmSnapshot,
+  { environment, onManager, machineOf, signal }: Investigation,
+): Promise<Finding[]> {
+  const records = await readRecords(onManager, signal);
+  const reader = new NodeReader(machineOf, signal);
+  const inventories = stacks.map((stack) =>
+    takeInventory(records.get(stack) ?? blankRecord(stack, snapshot), snapshot, reader),
+  );
+  return (await Promise.all(inventories)).flatMap((inventory) => dataFindings(environment, inventory));
+}
+
+type Part = Omit<Finding, 'kind' | 'services'>;
+
+export function dataFindings(environment: string, inventory: Inventory): Finding[] {
+  return inventory.services.flatMap((service) => {
+    const restart = subcommandLine('restart', environment, service.Spec.Name);
+    const lost = lostData(service, inventory, environment, restart);
+    const parts = [
+      ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
+      ...unclearPaths(service, inventory),
+      ...sharedFiles(service, inventory),
+    ];
+    return parts.map((part): Finding => ({ ...part, kind: 'data', services: [service.Spec.Name] }));
+  });
+}
+
+function lostData({ Spec }: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
+  return oncePerSource(missingData(Spec.Name, inventory)).map((missing) => {
+    const { cause, fix } = describeMissing(missing, inventory, environment);
+    const hasTasks = Spec.Mode.Replicated?.Replicas !== 0 && !isAnyJob(Spec);
+    const agreement = allowingEmptyVolumes(environment, hasTasks ? restart : commandLine('up', environment));
+    return {
+      severity: hasTasks || missing.reason === 'replaced' ? 'problem' : 'warning',
+      message: `${Spec.Name}: is without its data: ${cause}`,
+      fix: `${fix}; to start empty: ${agreement}`,
+    };
+  });
+}
+
+function dataAtRisk(service: ApiService, inventory: Inventory, restart: string): Part[] {
+  const mounted = inventory.nodes
+    .flatMap((node) => unnamedOf(service, node, inventory))
+    .filter(({ container }) => isUp(container));
+  return unnamedData(service, inventory).map((entry) => {
+    const { service: name, path, source, nodes } = entry;
+    const place = `${placeText(entry)} on ${nodes.map((node) => node.name).join(', ')}`;
+    if (source !== '' && mounted.length > 0 && !mounted.some((volume) => volume.source === source)) {
+      const message = `${name}: has started again without its data at ${path}, which is still in ${place}`;
+      return { severity: 'problem', message, fix: `take it back to that data; the newer files are kept: ${restart}` };
+    }
+    const message = `${name}: its data at ${path} is in ${place}; no backup has it, and after a crash or reboot the service starts empty`;
+    return { severity: 'warning', message, fix: `move the data to a lasting volume: ${restart}` };
+  });
+}
+
+/** A volume that has only the files of its image is most likely code. */
+function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
+  const { Spec } = service;
+  const { record, disks } = inventory;
+  const workload = workloadOf(Spec, inventory);
+  return unnamedPaths(workload).flatMap((path): Part[] => {
+    const use = useOf(workload, path, record.policies);
+    if (use === 'data' || use === 'disposable') return [];
+    const line = (kind: string): string => `\`'${mountsKey(Spec, path)}': ${kind}\``;
+    const fix = `under stacks.${record.stack}.mounts, keep the files with ${line('data')}, or give them up with ${line('source')}`;
+    if (writtenAt(path, service, inventory).length > 0)
+      return [
+        {
+          severity: 'warning',
+          message: `${Spec.Name}: writes to the unnamed volume at ${path}, and each new task starts without those files`,
+          fix,
+        },
+      ];
+    const isEmpty = homesOf(service, inventory).some((node) =>
+      unnamedOf(service, node, inventory).some(
+        (one) => one.path === path && contentOf(one, disks.get(node.ID)) === 'empty',
+      ),
+    );
+    const message = `${Spec.Name}: has an unnamed volume at ${path}, which is empty for each new task`;
+    return use === 'unclear' && isEmpty ? [{ severity: 'advice', message, fix }] : [];
+  });
+}
+
+function sharedFiles({ Spec }: ApiService, inventory: Inventory): Part[] {
+  const shared = describeSharedFiles(workloadOf(Spec, inventory));
+  return shared ? [{ severity: 'warning', message: shared.cause, fix: shared.fix }] : [];
+}

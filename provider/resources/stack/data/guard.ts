@@ -1,0 +1,172 @@
+/** Applies the guard for data (operations/data/guard.ts) to the deployment and the removal of a stack. */
+import { commandLine } from '../../../../core/command-line';
+import { type ServiceSpec } from '../../../../core/docker/types';
+import { withFix } from '../../../../core/errors';
+import { environmentOf } from '../../../../core/state/urn';
+import { type Cause } from '../../../../core/swarm/causes/cause';
+import { placeText } from '../../../../core/swarm/data/describe';
+import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
+import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
+import { copiesOf } from '../../../../core/swarm/data/places';
+import { touchesTasks } from '../../../../core/swarm/data/plan';
+import { type DataRecord } from '../../../../core/swarm/data/record';
+import { isUnnamed } from '../../../../core/swarm/data/unnamed';
+import { isReady, isStaleJoin } from '../../../../core/swarm/membership/nodes';
+import { keptMounts } from '../../../../core/swarm/volumes/kept-mounts';
+import { mounts, policyOf } from '../../../../core/swarm/volumes/local';
+import { nodesText } from '../../../../core/swarm/volumes/location';
+import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
+import { nearest } from '../../../../core/text/suggest';
+import { type Logins } from '../../../../operations/access/registry-logins';
+import { type StackView, viewStack } from '../../../../operations/access/services';
+import { DataGuard, guardServices, type Occasion, refuseLosses } from '../../../../operations/data/guard';
+import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
+import { readRecords, storeRecord } from '../../../../operations/data/record';
+import { dataFindings } from '../../../../operations/health/workloads/data';
+import { viewServices } from '../../../../operations/stacks/view';
+import { type OperationContext } from '../../../protocol/resource';
+import { type RunParts } from '../../../run/run';
+import { type Deployment } from '../deployment';
+import { isChanged, isConnected } from '../networks';
+
+export function occasionOf(stack: string, step: string, environment: string): Occasion {
+  return { machine: `stack ${stack}`, step, command: commandLine('up', environment) };
+}
+
+/** Returns the swarm's record of a stack, or else the state's, with the policies of this run. */
+export async function currentRecord(
+  stored: DataRecord,
+  { onManager }: DataAccess,
+  signal: AbortSignal,
+): Promise<DataRecord> {
+  const { entries } = (await readRecords(onManager, signal)).get(stored.stack) ?? stored;
+  return { ...stored, entries };
+}
+
+interface Release {
+  specs: readonly ServiceSpec[];
+  before: StackView;
+  logins: Logins;
+  /** Names of the services that are restarted without a change. */
+  forced: readonly string[];
+}
+
+/** @throws DataRefusal if a service would start without its data */
+export async function checkDeployment(
+  deployment: Deployment,
+  { specs, before, logins, forced }: Release,
+  run: RunParts<'stacks'>,
+  access: DataAccess,
+  context: OperationContext,
+): Promise<DataGuard> {
+  const { name, model, predecessors = [] } = deployment;
+  const { environment, onManager } = access;
+  const [record, { networks, networkNames }] = await Promise.all([
+    currentRecord(deployment.data, access, context.signal),
+    onManager(({ api }) => viewServices(api, name, context.signal)),
+  ]);
+  const replaced = networks.filter((network) => isChanged(network, deployment));
+  const names = [...specs, ...before.services.map(({ Spec }) => Spec)].map(({ Name }) => Name);
+  const touched = names.filter((service) => {
+    const [running, spec] = [serviceNamed(service, before), specs.find(({ Name }) => Name === service)];
+    if (!running || !spec || forced.includes(service)) return true;
+    return (
+      replaced.some((network) => isConnected(running, network)) || touchesTasks(running, spec, networkNames, before)
+    );
+  });
+  const declared = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
+  const keys = new Map(declared.map(({ volume, key }) => [volume, key]));
+  context.reveal?.([...keys.values()]);
+  const occasion = occasionOf(name, 'deploying it (no service was changed)', environment);
+  const guard = await DataGuard.check(
+    { record, snapshot: before, specs, touched: new Set(touched), logins, keys, occasion },
+    access,
+    context,
+  );
+  // Another stack of this run may be about to create the volume.
+  const elsewhere = Object.entries(run.stacks.outlinesSoFar).flatMap(([stack, outline]) =>
+    stack === name ? [] : volumesIn(outline),
+  );
+  const external = declared.filter(({ key, volume }) => model.volumes[key]?.external && !elsewhere.includes(volume));
+  refuseLosses(
+    await missingVolumes(
+      external.map(({ volume }) => volume),
+      guard.inventory,
+      access,
+      context,
+    ),
+    occasion,
+    environment,
+    context,
+  );
+  if (predecessors.length > 0) await guardServices(({ Spec }) => predecessors.includes(Spec.Name), access, context);
+  announceMounts(guard, context);
+  return guard;
+}
+
+/** Finds the external volumes that are new to the stack, and that no node has. Docker would create them empty. */
+async function missingVolumes(
+  external: readonly string[],
+  { services, nodes, record }: Inventory,
+  access: DataAccess,
+  { signal }: OperationContext,
+): Promise<Cause[]> {
+  const added = [...new Set(external)].filter(
+    (volume) =>
+      policyOf(volume, record.policies) !== 'disposable' && !services.some(({ Spec }) => mounts(Spec, volume)),
+  );
+  if (added.length === 0) return [];
+  const reader = new NodeReader(access.machineOf, signal);
+  await reader.readDisks(nodes, []);
+  const disks = [...reader.disks.values()];
+  // A program without nodes has no login for the workers.
+  if (nodes.some((node) => isReady(node) && !reader.disks.has(node.ID))) return [];
+  const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node));
+  const known = disks.flatMap(({ volumes }) => volumes.map(({ Name }) => Name)).filter((name) => !isUnnamed(name));
+  return added
+    .filter((volume) => disks.every((disk) => copiesOf(volume, disk).length === 0))
+    .map((volume) => {
+      const meant = nearest(volume, known);
+      const doubt = down.length > 0 ? `; the volumes on ${nodesText(down)} could not be checked` : '';
+      return {
+        cause: `no node has the external volume ${volume}${doubt}${meant ? `; the nearest name is ${meant}` : ''}`,
+        fix: 'correct its name, create it on a node, or remove `external`',
+      };
+    });
+}
+
+function announceMounts({ plan, inventory }: DataGuard, context: OperationContext): void {
+  for (const spec of plan.specs.filter(({ Name }) => !serviceNamed(Name, inventory))) {
+    for (const mount of keptMounts(spec)) {
+      const place = placeOfMount(spec, mount);
+      if (place) context.info(`${spec.Name} keeps its data at ${mount.Target} in ${placeText(place)}`);
+    }
+  }
+}
+
+/** Says what `status` would say about the data, as plain Pulumi has no verdict. */
+export function reportData(inventory: Inventory, context: OperationContext): void {
+  for (const { severity, message, fix = '' } of dataFindings(environmentOf(context.urn), inventory))
+    context[severity === 'advice' ? 'info' : 'warn'](withFix(message, fix));
+}
+
+/** Moves the files of unnamed volumes to named ones, which outlast the stack, and removes its record. */
+export async function secureBeforeRemoval(
+  stored: DataRecord,
+  access: DataAccess,
+  isDestroy: boolean,
+  context: OperationContext,
+): Promise<void> {
+  const { stack } = stored;
+  const { environment, onManager } = access;
+  const { signal } = context;
+  const [record, snapshot] = await Promise.all([
+    currentRecord(stored, access, signal),
+    onManager(({ api }) => viewStack(api, stack, signal)),
+  ]);
+  const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
+  const occasion = isDestroy ? undefined : occasionOf(stack, 'removing it (it keeps running)', environment);
+  const guard = await DataGuard.check({ record, snapshot, specs: [], touched, occasion }, access, context);
+  if (await guard.secure({ leavesHalted: true })) await guard.record();
+  await storeRecord(stack, undefined, onManager, signal);
+}

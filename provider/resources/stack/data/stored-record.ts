@@ -1,0 +1,77 @@
+/** The copy of a stack's record of data in the state, which outlives the swarm. */
+import { dataVolumeKey, normalPath } from '../../../../core/compose/mounted';
+import { environmentOf } from '../../../../core/state/urn';
+import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
+import { isOfSystem } from '../../../../core/swarm/data/paths';
+import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
+import { policyOf, type VolumePolicies } from '../../../../core/swarm/volumes/local';
+import { outlineOf } from '../../../../core/swarm/volumes/outline';
+import { type Diff, type Existing } from '../../../protocol/resource';
+import { type StackInputs, type StackOutputs } from '../state/properties';
+
+type ExistingStack = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
+
+export function storedRecord(inputs: StackInputs, old: ExistingStack | undefined): DataRecord {
+  return { stack: inputs.name, policies: policiesOf(inputs), entries: old ? storedEntries(old) : [] };
+}
+
+/** A state of 0.3.0 or earlier has no record. Its services are known to have had their declared volumes. */
+export function storedEntries({
+  inputs: { name, model, volumes },
+  outputs: { data, deployed },
+}: ExistingStack): DataEntry[] {
+  if (data !== undefined) return JSON.parse(data) as DataEntry[];
+  return Object.entries(outlineOf(name, model) ?? {}).flatMap(([key, { mounts = [] }]) => {
+    const service = model?.services[key];
+    if (!Object.hasOwn(deployed, key) || service?.deploy.mode !== 'replicated' || service.deploy.replicas === 0)
+      return [];
+    const isWritten = (path: string): boolean =>
+      service.volumes.some(({ target, read_only }) => target === path && !read_only);
+    return mounts
+      .filter(
+        ({ volume, target, hasDevice }) =>
+          !hasDevice && isWritten(target) && policyOf(volume, volumes) !== 'disposable',
+      )
+      .map(({ volume, target }): DataEntry => ({
+        kind: 'volume',
+        source: volume,
+        service: `${name}_${key}`,
+        path: target,
+        image: service.image,
+        nodes: [],
+      }));
+  });
+}
+
+/** A stack is updated for its record alone if it has none yet, or if the user gives up data that may be missing. */
+export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] {
+  if (old.outputs.data === undefined) return { data: { kind: 'add', input: false } };
+  const mayGiveUp = allowsEmptyVolumes(environmentOf(urn)) && storedEntries(old).length > 0;
+  return mayGiveUp ? { data: { kind: 'update', input: false } } : {};
+}
+
+/** Returns the policies of volumes, in which an image's `VOLUME` that `mounts` calls `source` is disposable. */
+function policiesOf({ name, volumes, mounts = {} }: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>): VolumePolicies {
+  const sources = Object.keys(mounts).filter((path) => mounts[path] === 'source' && path.includes(':'));
+  return { ...volumes, ...Object.fromEntries(sources.map((path) => [`${name}_${dataVolumeKey(path)}`, 'disposable'])) };
+}
+
+/** True if a policy changes for data that isn't in a volume of the compose file: for a folder, or an image's `VOLUME`. */
+export function changesOtherPolicies(old: ExistingStack, news: Pick<StackInputs, 'volumes' | 'mounts'>): boolean {
+  const { name, model } = old.inputs;
+  const [before, after] = [policiesOf(old.inputs), policiesOf({ ...news, name })];
+  const own = Object.keys({ ...before, ...after }).filter((volume) =>
+    volume.startsWith(`${name}_${dataVolumeKey('.')}-`),
+  );
+  const folders = Object.values(model?.services ?? {}).flatMap(({ volumes }) =>
+    volumes.flatMap(({ type, source = '', read_only }) => (type === 'bind' && !read_only ? normalPath(source) : [])),
+  );
+  const outline = Object.values(outlineOf(name, model) ?? {}).flatMap(({ mounts = [] }) => mounts);
+  const declared = outline.filter(({ hasDevice }) => !hasDevice).map(({ volume }) => volume);
+  return [
+    ...own,
+    ...folders.filter((folder) => !isOfSystem(folder)),
+    ...outline.map(({ volume }) => volume),
+    ...storedEntries(old).map(({ source }) => source),
+  ].some((volume) => !declared.includes(volume) && policyOf(volume, before) !== policyOf(volume, after));
+}

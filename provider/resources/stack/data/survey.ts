@@ -1,0 +1,58 @@
+/** Records the data of a stack that doesn't change, as after an upgrade from 0.3.0. Restarts no task. */
+import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
+import { describeMissing } from '../../../../core/swarm/data/describe';
+import { homesOf, type Inventory, missingData } from '../../../../core/swarm/data/inventory';
+import { oncePerSource } from '../../../../core/swarm/data/judge';
+import { findNodeStorage } from '../../../../core/swarm/data/node-storage';
+import { type DataRecord } from '../../../../core/swarm/data/record';
+import { isFolder, nodeStorageOf, policyOf, volumesText } from '../../../../core/swarm/volumes/local';
+import { mayBeRescheduled, nodesText } from '../../../../core/swarm/volumes/location';
+import { withNodeStorage } from '../../../../core/swarm/volumes/marks';
+import { viewStack } from '../../../../operations/access/services';
+import { readNextPlaces, takeInventory } from '../../../../operations/data/inventory';
+import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
+import { recordData } from '../../../../operations/data/record';
+import { pin } from '../../../../operations/volumes/holds';
+import { type OperationContext } from '../../../protocol/resource';
+import { currentRecord, reportData } from './guard';
+
+/** With the agreement to start empty, also gives up the data that is missing. */
+export async function surveyData(
+  stored: DataRecord,
+  access: DataAccess,
+  context: OperationContext,
+): Promise<DataRecord> {
+  const { environment, onManager, machineOf } = access;
+  const { signal } = context;
+  const reader = new NodeReader(machineOf, signal);
+  const [record, snapshot] = await Promise.all([
+    currentRecord(stored, access, signal),
+    onManager(({ api }) => viewStack(api, stored.stack, signal)),
+  ]);
+  const inventory = await takeInventory(record, snapshot, reader);
+  const specs = inventory.services.map(({ Spec }) => Spec);
+  await readNextPlaces(specs, inventory, reader);
+  await pinToNodeStorage(inventory, access, context);
+  const accepted = allowsEmptyVolumes(environment) ? specs.map(({ Name }) => Name) : [];
+  for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
+    context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
+  const recorded = await recordData(record, { accepted: new Set(accepted) }, onManager, reader);
+  reportData(recorded, context);
+  return recorded.record;
+}
+
+async function pinToNodeStorage(
+  inventory: Inventory,
+  { onManager }: DataAccess,
+  context: OperationContext,
+): Promise<void> {
+  const isPinned = (name: string): boolean => isFolder(name) || policyOf(name, inventory.record.policies) === 'pinned';
+  for (const service of inventory.services.filter(({ Spec }) => mayBeRescheduled(Spec))) {
+    const storage = findNodeStorage(service.Spec, inventory);
+    const added = storage.filter((name) => isPinned(name) && !nodeStorageOf(service.Spec).includes(name));
+    const nodes = homesOf(service, inventory);
+    if (added.length === 0 || nodes.length === 0) continue;
+    context.info(`${service.Spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(added)}`);
+    await pin(onManager, { service, nodes }, (spec) => withNodeStorage(spec, storage), inventory, context);
+  }
+}

@@ -1,0 +1,47 @@
+/** Connects to the machine of a node that a manager has listed. */
+import { type ApiNode } from '../../core/docker/types';
+import { environmentOf } from '../../core/state/urn';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { addressOf, isAt } from '../../core/swarm/membership/nodes';
+import { type Access, type ConnectedMachine, type SwarmTarget } from '../../operations/access/access';
+import { SHORT_TIMEOUTS } from '../../operations/access/limits';
+import { type DataAccess } from '../../operations/data/reader';
+import { type OperationContext } from '../protocol/resource';
+import { type RunParts } from './run';
+
+/** @returns undefined if the program doesn't declare the node */
+export function machineOf(
+  run: RunParts<'access' | 'checked'>,
+  node: ApiNode,
+  context: OperationContext,
+): Promise<ConnectedMachine | undefined> {
+  return connect(run.access, run.checked.nodesSoFar.get(addressOf(node)), context);
+}
+
+/** Also works before Pulumi has checked the nodes. A destroy, and a program without nodes, only reach the managers. */
+export function dataAccess(
+  { access, checked, environment }: RunParts<'access' | 'checked' | 'environment'>,
+  swarm: SwarmTarget,
+  context: OperationContext,
+): DataAccess {
+  const endpointOf = (node: ApiNode): MachineEndpoint | undefined =>
+    checked.nodesSoFar.get(addressOf(node)) ??
+    environment.declaration?.machines.find(({ name }) => name === environment.machineAt(addressOf(node))) ??
+    swarm.managers.find((manager) => isAt(node, manager));
+  return {
+    environment: environmentOf(context.urn),
+    onManager: (work) => access.onManager(swarm, context, work),
+    machineOf: (node) => connect(access, endpointOf(node), context),
+  };
+}
+
+async function connect(
+  access: Access,
+  machine: MachineEndpoint | undefined,
+  context: OperationContext,
+): Promise<ConnectedMachine | undefined> {
+  if (!machine) return undefined;
+  // Other timeouts would need another login.
+  const timeouts = access.isLoggedIn(machine) ? {} : SHORT_TIMEOUTS;
+  return access.connect({ ...machine, connection: { ...machine.connection, ...timeouts } }, context);
+}
