@@ -1,0 +1,278 @@
+/** Facts about popular images, from their Dockerfiles and documentation. Settings of their base images are left out. */
+
+interface PopularImage {
+  image: string;
+  /** The repository on GitHub, the path of the Dockerfile, and the commit or version that was read. */
+  source: string;
+  /** The paths of `VOLUME`. */
+  volumes: string[];
+  /** Only `PGDATA`, and variables that identify the product. */
+  env: string[];
+  /** `ENTRYPOINT`, followed by `CMD`. */
+  command: string[];
+  /** Folders that the documentation tells users to mount, except for sockets and for configuration that users write. */
+  usualMounts: string[];
+}
+
+export const POPULAR_IMAGES: readonly PopularImage[] = [
+  {
+    image: 'postgres:17',
+    source: 'docker-library/postgres: 17/trixie/Dockerfile at 6edb0a8',
+    volumes: ['/var/lib/postgresql/data'],
+    env: ['PG_MAJOR=17', 'PG_VERSION=17.9-1.pgdg13+1', 'PGDATA=/var/lib/postgresql/data'],
+    command: ['docker-entrypoint.sh', 'postgres'],
+    usualMounts: ['/var/lib/postgresql/data'],
+  },
+  {
+    image: 'postgres:18',
+    source: 'docker-library/postgres: 18/trixie/Dockerfile at 6edb0a8',
+    volumes: ['/var/lib/postgresql'],
+    env: ['PG_MAJOR=18', 'PG_VERSION=18.3-1.pgdg13+1', 'PGDATA=/var/lib/postgresql/18/docker'],
+    command: ['docker-entrypoint.sh', 'postgres'],
+    usualMounts: ['/var/lib/postgresql'],
+  },
+  {
+    image: 'mysql:8.4',
+    source: 'docker-library/mysql: 8.4/Dockerfile.oracle at 7f30fdb',
+    volumes: ['/var/lib/mysql'],
+    env: ['MYSQL_MAJOR=8.4', 'MYSQL_VERSION=8.4.10-1.el9'],
+    command: ['docker-entrypoint.sh', 'mysqld'],
+    usualMounts: ['/var/lib/mysql'],
+  },
+  {
+    image: 'mariadb:11.8',
+    source: 'MariaDB/mariadb-docker: 11.8/Dockerfile at 1b6429b',
+    volumes: ['/var/lib/mysql'],
+    env: ['MARIADB_VERSION=1:11.8.8+maria~ubu2404'],
+    command: ['docker-entrypoint.sh', 'mariadbd'],
+    usualMounts: ['/var/lib/mysql'],
+  },
+  {
+    image: 'mongo:8.0',
+    source: 'docker-library/mongo: 8.0/Dockerfile at 2c69a57',
+    volumes: ['/data/db', '/data/configdb'],
+    env: ['MONGO_MAJOR=8.0', 'MONGO_VERSION=8.0.26'],
+    command: ['docker-entrypoint.sh', 'mongod'],
+    usualMounts: ['/data/db'],
+  },
+  {
+    image: 'redis:7',
+    source: 'redis/docker-library-redis: 7.4/debian/Dockerfile at e5650da',
+    volumes: ['/data'],
+    env: ['REDIS_VERSION=7.4.1'],
+    command: ['docker-entrypoint.sh', 'redis-server'],
+    usualMounts: ['/data'],
+  },
+  // Read from the build history of the published image. /data is its working directory, but no VOLUME.
+  {
+    image: 'redis:8',
+    source: 'redis/docker-library-redis: debian/Dockerfile at 8.10.1',
+    volumes: [],
+    env: ['REDIS_VERSION=8.10.1'],
+    command: ['docker-entrypoint.sh', 'redis-server'],
+    usualMounts: ['/data'],
+  },
+  {
+    image: 'valkey/valkey:8.0',
+    source: 'valkey-io/valkey-container: 8.0/debian/Dockerfile at ae6141e',
+    volumes: ['/data'],
+    env: ['VALKEY_VERSION=8.0.2'],
+    command: ['docker-entrypoint.sh', 'valkey-server'],
+    usualMounts: ['/data'],
+  },
+  // Its page names this path as the volume with the database, but has no example that mounts it.
+  {
+    image: 'rabbitmq:4.2',
+    source: 'docker-library/rabbitmq: 4.2/ubuntu/Dockerfile at 9193c1d',
+    volumes: ['/var/lib/rabbitmq'],
+    env: ['RABBITMQ_VERSION=4.2.8'],
+    command: ['docker-entrypoint.sh', 'rabbitmq-server'],
+    usualMounts: ['/var/lib/rabbitmq'],
+  },
+  {
+    image: 'influxdb:2.8',
+    source: 'influxdata/influxdata-docker: influxdb/2.8/Dockerfile at d457cb9',
+    volumes: ['/var/lib/influxdb2', '/etc/influxdb2'],
+    env: ['INFLUXDB_VERSION=2.8.0'],
+    command: ['/entrypoint.sh', 'influxd'],
+    usualMounts: ['/var/lib/influxdb2', '/etc/influxdb2'],
+  },
+  {
+    image: 'clickhouse/clickhouse-server:25.1',
+    source: 'ClickHouse/ClickHouse: docker/server/Dockerfile.ubuntu at 0077b8c',
+    volumes: ['/var/lib/clickhouse'],
+    env: ['CLICKHOUSE_CONFIG=/etc/clickhouse-server/config.xml'],
+    command: ['/entrypoint.sh'],
+    usualMounts: ['/var/lib/clickhouse', '/var/log/clickhouse-server'],
+  },
+  {
+    image: 'cassandra:5.0',
+    source: 'docker-library/cassandra: 5.0/Dockerfile at 7b9da8f',
+    volumes: ['/var/lib/cassandra'],
+    env: ['CASSANDRA_VERSION=5.0.8'],
+    command: ['docker-entrypoint.sh', 'cassandra', '-f'],
+    usualMounts: ['/var/lib/cassandra'],
+  },
+  {
+    image: 'couchdb:3.5',
+    source: 'apache/couchdb-docker: 3.5.1/Dockerfile at 4c82ee0',
+    volumes: ['/opt/couchdb/data'],
+    env: ['COUCHDB_VERSION=3.5.1'],
+    command: ['tini', '--', '/docker-entrypoint.sh', '/opt/couchdb/bin/couchdb'],
+    usualMounts: ['/opt/couchdb/data'],
+  },
+  {
+    image: 'neo4j:2026.06.0',
+    source: 'neo4j/docker-neo4j-publish: 2026.06.0/trixie/community/Dockerfile at a9a15fb',
+    volumes: ['/data', '/logs'],
+    env: ['NEO4J_EDITION=community', 'NEO4J_HOME=/var/lib/neo4j'],
+    command: ['tini', '-g', '--', '/startup/docker-entrypoint.sh', 'neo4j'],
+    usualMounts: ['/data'],
+  },
+  // Its page names /data for snapshots and /datalog for the transaction log, but has no example that mounts them.
+  {
+    image: 'zookeeper:3.9',
+    source: '31z4/zookeeper-docker: 3.9.4/Dockerfile at 52a8364',
+    volumes: ['/data', '/datalog', '/logs'],
+    env: ['ZOO_DATA_DIR=/data'],
+    command: ['/docker-entrypoint.sh', 'zkServer.sh', 'start-foreground'],
+    usualMounts: ['/data', '/datalog'],
+  },
+  {
+    image: 'wordpress',
+    source: 'docker-library/wordpress: latest/php8.3/apache/Dockerfile at bf223d1',
+    volumes: ['/var/www/html'],
+    env: [],
+    command: ['docker-entrypoint.sh', 'apache2-foreground'],
+    usualMounts: ['/var/www/html'],
+  },
+  {
+    image: 'nextcloud:33',
+    source: 'nextcloud/docker: 33/apache/Dockerfile at 4de1eed',
+    volumes: ['/var/www/html'],
+    env: ['NEXTCLOUD_VERSION=33.0.7'],
+    command: ['/entrypoint.sh', 'apache2-foreground'],
+    usualMounts: ['/var/www/html'],
+  },
+  {
+    image: 'ghost:6',
+    source: 'docker-library/ghost: 6/bookworm/Dockerfile at 7edb45d',
+    volumes: ['/var/lib/ghost/content'],
+    env: ['GHOST_VERSION=6.45.0'],
+    command: ['docker-entrypoint.sh', 'node', 'current/index.js'],
+    usualMounts: ['/var/lib/ghost/content'],
+  },
+  {
+    image: 'gitea/gitea',
+    source: 'go-gitea/gitea: Dockerfile at 00d39b6',
+    volumes: ['/data'],
+    env: ['GITEA_CUSTOM=/data/gitea'],
+    command: ['/usr/bin/entrypoint', '/bin/s6-svscan', '/etc/s6'],
+    usualMounts: ['/data'],
+  },
+  {
+    image: 'vaultwarden/server',
+    source: 'dani-garcia/vaultwarden: docker/Dockerfile.debian at 46d7110',
+    volumes: ['/data'],
+    env: [],
+    command: ['/start.sh'],
+    usualMounts: ['/data'],
+  },
+  {
+    image: 'prom/prometheus',
+    source: 'prometheus/prometheus: Dockerfile at d15adb9',
+    volumes: ['/prometheus'],
+    env: [],
+    command: ['/bin/prometheus', '--config.file=/etc/prometheus/prometheus.yml', '--storage.tsdb.path=/prometheus'],
+    usualMounts: ['/prometheus'],
+  },
+  {
+    image: 'registry:3',
+    source: 'distribution/distribution-library-image: Dockerfile at a829ed8',
+    volumes: ['/var/lib/registry'],
+    env: [],
+    command: ['/entrypoint.sh', '/etc/distribution/config.yml'],
+    usualMounts: ['/var/lib/registry'],
+  },
+  {
+    image: 'jenkins/jenkins',
+    source: 'jenkinsci/docker: debian/Dockerfile at ab3f5e0',
+    volumes: ['/var/jenkins_home'],
+    env: ['JENKINS_HOME=/var/jenkins_home', 'JENKINS_VERSION=2.577'],
+    command: ['/usr/bin/tini', '--', '/usr/local/bin/jenkins.sh'],
+    usualMounts: ['/var/jenkins_home'],
+  },
+  {
+    image: 'minio/minio',
+    source: 'minio/minio: Dockerfile.release at 7aac2a2',
+    volumes: ['/data'],
+    env: ['MINIO_CONFIG_ENV_FILE=config.env'],
+    command: ['/usr/bin/docker-entrypoint.sh', 'minio'],
+    usualMounts: ['/data'],
+  },
+  {
+    image: 'portainer/portainer-ce',
+    source: 'portainer/portainer: build/linux/Dockerfile at 063e3a9',
+    volumes: ['/data'],
+    env: [],
+    command: ['/portainer'],
+    usualMounts: ['/data'],
+  },
+  {
+    image: 'eclipse-mosquitto:2.0',
+    source: 'eclipse-mosquitto/mosquitto: docker/2.0-openssl/Dockerfile at 7b8aba1',
+    volumes: ['/mosquitto/data', '/mosquitto/log'],
+    env: [],
+    command: ['/docker-entrypoint.sh', '/usr/sbin/mosquitto', '-c', '/mosquitto/config/mosquitto.conf'],
+    usualMounts: ['/mosquitto/data', '/mosquitto/log'],
+  },
+  {
+    image: 'jellyfin/jellyfin',
+    source: 'jellyfin/jellyfin-packaging: docker/Dockerfile at 69a2981',
+    volumes: ['/config', '/cache'],
+    env: ['JELLYFIN_DATA_DIR=/config'],
+    command: ['/jellyfin/jellyfin'],
+    usualMounts: ['/config', '/cache', '/media'],
+  },
+  {
+    image: 'nginx:stable',
+    source: 'nginx/docker-nginx: stable/debian/Dockerfile at 0d7f438',
+    volumes: [],
+    env: ['NGINX_VERSION=1.30.0'],
+    command: ['/docker-entrypoint.sh', 'nginx', '-g', 'daemon off;'],
+    usualMounts: [],
+  },
+  {
+    image: 'traefik:v3.6',
+    source: 'traefik/traefik-library-image: v3.6/alpine/Dockerfile at 6973938',
+    volumes: [],
+    env: [],
+    command: ['/entrypoint.sh', 'traefik'],
+    usualMounts: [],
+  },
+  // For the remaining images, only the Dockerfile was read, and no documentation.
+  {
+    image: 'traefik/traefik',
+    source: 'traefik/traefik: Dockerfile at 0a6cf71',
+    volumes: ['/tmp'],
+    env: [],
+    command: ['/traefik'],
+    usualMounts: [],
+  },
+  {
+    image: 'goharbor/nginx-photon',
+    source: 'goharbor/harbor: make/photon/nginx/Dockerfile at 084e5a0',
+    volumes: ['/var/cache/nginx', '/var/log/nginx', '/run'],
+    env: [],
+    command: ['nginx', '-g', 'daemon off;'],
+    usualMounts: [],
+  },
+  {
+    image: 'geerlingguy/docker-ubuntu2204-ansible',
+    source: 'geerlingguy/docker-ubuntu2204-ansible: Dockerfile at dd3a015',
+    volumes: ['/sys/fs/cgroup', '/tmp', '/run'],
+    env: [],
+    command: ['/lib/systemd/systemd'],
+    usualMounts: [],
+  },
+];
