@@ -1,5 +1,6 @@
 /** Swarms of simulated machines that released versions set up (test/released): this version takes them over. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type ApiService } from '../../../core/docker/types';
 import {
   BEFORE_0_2,
   hostConversion,
@@ -180,6 +181,47 @@ describe('the stack that a5065711 has built and released three times behind clos
     expect(onMachines()).toEqual(recorded.map(({ settings }) => ({ settings, images: [...built, image()] })));
     expect(simulation.record.violations).toEqual([]);
     expect(await command('rollback', 'e2e-store', 'store', '--list')).toMatch(/^4 \(current\) .*\n3 .*\n2 .*\n1 /m);
+  });
+});
+
+describe('the database that 0f8d9b6f has pinned to its volume and released three times', () => {
+  const released = readReleased('0f8d9b6f', 'ledger');
+  let machines: ReleasedMachines;
+
+  const databaseIn = (services: Iterable<ApiService>): ApiService['Spec']['TaskTemplate'] | undefined =>
+    [...services].find(({ Spec }) => Spec.Name === 'ledger_database')?.Spec.TaskTemplate;
+  const expectOnItsVolume = (version: string): void => {
+    const { simulation } = machines;
+    const database = databaseIn(simulation.swarm.workload.services.values());
+    expect(database?.ContainerSpec?.Env).toEqual([`VERSION=${version}`]);
+    expect(database?.ContainerSpec?.Mounts).toEqual(databaseIn(released.swarm.services)?.ContainerSpec?.Mounts);
+    expect(database?.Placement?.Constraints).toContain(
+      'node.labels.pulumi-swarm.pin.ledger_database.ledger_data==true',
+    );
+    // A task on another node would have created an empty volume there.
+    const holders = simulation.machines.filter(({ volumes }) => volumes.has('ledger_data'));
+    expect(holders.map(({ name }) => name)).toEqual(['n1']);
+    expect(simulation.record.violations).toEqual([]);
+  };
+
+  beforeEach(async () => {
+    machines = new ReleasedMachines('e2e-ledger', released);
+    await machines.open();
+    expectOnItsVolume('3');
+  });
+  afterEach(() => machines.close());
+
+  it('stays on its volume in a fourth release', async () => {
+    const { config, project } = machines;
+    const { ledger } = config.stacks as { ledger: object };
+    await machines.configure({ ...config, stacks: { ledger: { ...ledger, variables: { VERSION: '4' } } } });
+    await project.run('up');
+    expectOnItsVolume('4');
+  });
+
+  it('stays on its volume in a rollback as the first command', async () => {
+    await machines.project.command('rollback', 'e2e-ledger', 'ledger', '--to', '1');
+    expectOnItsVolume('1');
   });
 });
 

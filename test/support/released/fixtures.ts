@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type ParsedKey, utils } from 'ssh2';
 import { parse } from 'yaml';
+import { type ApiVolume } from '../../../core/docker/types';
 import { isRecord } from '../../../core/records';
 import { type KeyPair } from '../../unit/ssh/server';
 import { type ExportedState } from '../environment';
@@ -44,6 +45,8 @@ export interface SimulatedEnvironment extends ReleasedEnvironment {
   swarm: StoredSwarm;
   /** SSH servers by name of the machine, including a jump host. Not recorded for fda450f. */
   servers?: Record<string, { port: number; hostKey: KeyPair }>;
+  /** Volumes by name of the machine. Recorded since 0f8d9b6f. */
+  volumes?: Record<string, ApiVolume[]>;
   /** Path of the program that wrote the state. Default: the project's own. */
   program?: string;
 }
@@ -59,12 +62,13 @@ export function releasedEnvironments(): [release: string, name: string][] {
 
 export function readReleased(release: string, name: string): SimulatedEnvironment {
   const text = readFileSync(path.join(RELEASED, release, name, 'swarm.json'), 'utf8');
-  const { servers, program, ...swarm } = JSON.parse(text) as StoredSwarm &
-    Pick<SimulatedEnvironment, 'servers' | 'program'>;
+  const { servers, volumes, program, ...swarm } = JSON.parse(text) as StoredSwarm &
+    Pick<SimulatedEnvironment, 'servers' | 'volumes' | 'program'>;
   return {
     ...decrypted(release, `${name}/Pulumi.e2e-${name}.yaml`, `${name}/state.json`),
     swarm,
     servers,
+    volumes,
     program: program && programOf(release, program),
   };
 }

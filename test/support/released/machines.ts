@@ -34,11 +34,14 @@ export class ReleasedMachines {
 
   /** Starts the machines. @returns the release's state, with the ports and keys of these machines */
   async start(): Promise<SimulatedEnvironment['state']> {
-    const { swarm, servers = {} } = this.released;
+    const { swarm, servers = {}, volumes = {} } = this.released;
     this.simulation.addMachines(Math.max(swarm.machines.length, Object.keys(servers).length));
     await this.lan.connect(Object.fromEntries(Object.entries(servers).map(([name, { hostKey }]) => [name, hostKey])));
     const state = this.adapted(this.released.state);
     restore(this.simulation, structuredClone(swarm), (machine) => scriptsRunOn(machine, state));
+    for (const machine of this.simulation.machines) {
+      for (const volume of volumes[machine.name] ?? []) machine.volumes.set(volume.Name, structuredClone(volume));
+    }
     this.simulation.faults.add({
       request: CHANGE,
       times: Infinity,

@@ -47,7 +47,8 @@ async function main([release = '', name = '', root = '']: string[]): Promise<voi
   }
 
   const servers = Object.fromEntries(lan.machines.map(({ name, port }) => [name, { port, hostKey: hostKeys[name] }]));
-  fs.writeFileSync(path.join(folder, 'swarm.json'), `${JSON.stringify({ servers, ...stored(simulation) })}\n`);
+  const volumes = Object.fromEntries(simulation.machines.map(({ name, volumes }) => [name, [...volumes.values()]]));
+  fs.writeFileSync(path.join(folder, 'swarm.json'), `${JSON.stringify({ servers, volumes, ...stored(simulation) })}\n`);
   fs.writeFileSync(path.join(folder, 'state.json'), await project.pulumi('stack', 'export'));
   const file = `Pulumi.${project.stack}.yaml`;
   fs.copyFileSync(project.file(file), path.join(folder, file));
