@@ -17,7 +17,7 @@ import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { TEMPLATE_OPTIONS } from '../support/pulumi/typescript-template';
 
 const GOLDEN = path.join(projectRoot, 'test/golden/package.txt');
-const MEGABYTE = 1_000_000;
+const BUNDLED = path.join(projectRoot, 'test/golden/bundled-packages.txt');
 
 const TSCONFIG = { compilerOptions: TEMPLATE_OPTIONS, files: ['program.ts'] };
 
@@ -79,8 +79,15 @@ describe('the npm package', () => {
     const list = `${[...new Set(shown)].sort().join('\n')}\n`;
     if (process.env.UPDATE_GOLDEN) writeFileSync(GOLDEN, list);
     expect(list).toBe(readFileSync(GOLDEN, 'utf8'));
-    // It has 2.17 MB. The margin is for code of our own, and too small for a large dependency that is bundled by mistake.
-    expect(tarball.size).toBeLessThan(2.2 * MEGABYTE);
+  });
+
+  it('bundles only the listed npm packages', () => {
+    // The build writes a heading for each package among the inputs of a bundle.
+    const licences = installation.read('node_modules/pulumi-swarm/dist/third-party-licences.txt');
+    const names: string[] = licences.match(/^\S+(?= \d+\.\d+\.\d\S*\n=+$)/gm) ?? [];
+    const list = `${names.sort().join('\n')}\n`;
+    if (process.env.UPDATE_GOLDEN) writeFileSync(BUNDLED, list);
+    expect(list).toBe(readFileSync(BUNDLED, 'utf8'));
     // `import { z } from 'zod'`, unlike `import * as z`, would bring its translations into each bundle.
     expect(installation.read('node_modules/pulumi-swarm/dist/library.js').includes('Unbekannter Schl')).toBe(false);
   });

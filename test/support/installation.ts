@@ -27,8 +27,6 @@ interface PackedFile {
 
 export interface Tarball {
   file: string;
-  /** In bytes. */
-  size: number;
   files: PackedFile[];
 }
 
@@ -54,11 +52,10 @@ export class Installation {
     const { stdout } = await run('flock', [tree, 'npm', ...args], { cwd: tree, env: this.variables });
     const [packed] = JSON.parse(stdout.slice(stdout.search(/^\[/m))) as {
       filename: string;
-      size: number;
       files: PackedFile[];
     }[];
     if (!packed) throw new Error(`npm packed nothing: ${stdout}`);
-    return { file: path.join(this.base, packed.filename), size: packed.size, files: packed.files };
+    return { file: path.join(this.base, packed.filename), files: packed.files };
   }
 
   /** Commits the working tree to a new git repository. @returns its URL for npm */
