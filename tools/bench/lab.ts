@@ -12,7 +12,8 @@ export const labSettings = { LAB: 'bench', LAB_SUBNET: SUBNET };
 /** .gitignore excludes environments with this prefix. */
 export const environmentName = 'e2e-bench';
 
-export const devConfig = devInLab(labSettings.LAB, SUBNET);
+/** `dev` without pinning, as the scripts that it is compared with pin nothing. */
+export const devConfig: EnvironmentConfig = { ...devInLab(labSettings.LAB, SUBNET), volumes: undefined };
 /** Local addresses at which the nodes' published ports answer. */
 const endpoints: readonly string[] = devConfig.nodes.map(({ address }) => address.replace(/^\d+/, '127'));
 

@@ -22,7 +22,7 @@ const node = (number: number, more: object = {}): NodeConfig => ({
 
 describe('a database with a local volume', () => {
   const machines = LabMachines.withDocker(LAB, SUBNET, '22 6379', 768);
-  const config: Record<string, unknown> = { ...devInLab(LAB, SUBNET), stacks: DATABASE_STACKS };
+  const config: Record<string, unknown> = { ...devInLab(LAB, SUBNET), volumes: undefined, stacks: DATABASE_STACKS };
   const nodes = [node(1), node(2), node(3)];
   let environment: Environment;
   let database: Database;
