@@ -1,5 +1,7 @@
 /** Simulated machines for tests that would need too many real ones, take too long, or inject faults. */
 import { type Server } from 'node:http';
+import { type SimulatedContainer } from './data/container';
+import { type ImageConfig } from './data/pulled-images';
 import { engineOf } from './docker/engine';
 import { Faults } from './faults';
 import { SimulatedMachine } from './machines/machine';
@@ -16,6 +18,8 @@ export class Simulation {
   readonly faults = new Faults();
   /** Digests in the registry, by image. For other images, the registry doesn't answer. */
   readonly digests = new Map<string, string>();
+  /** What images declare, by a name such as `postgres:17`, which also stands for that name with any digest. */
+  readonly imageConfigs = new Map<string, ImageConfig>();
   /** For the swarms that are formed from now on. */
   programs: Programs | undefined;
   private readonly engines = new Map<SimulatedMachine, Server>();
@@ -26,7 +30,7 @@ export class Simulation {
   addMachines(count: number): SimulatedMachine[] {
     const added = Array.from({ length: count }, (_, index) => {
       const number = this.machines.length + index + 1;
-      return new SimulatedMachine(`n${number}`, addressOf(number));
+      return new SimulatedMachine(`n${number}`, addressOf(number), this.imageConfigs);
     });
     this.machines.push(...added);
     return added;
@@ -37,6 +41,17 @@ export class Simulation {
     const found = this.machines.find((machine) => machine.name === name);
     if (!found) throw new RangeError(`there is no simulated machine ${name}`);
     return found;
+  }
+
+  /** Returns a running container of a service, to read and write its files. @throws RangeError if there is none */
+  containerOf(service: string): SimulatedContainer {
+    for (const swarm of this.swarms) swarm.settle();
+    const tasks = this.machines
+      .flatMap((machine) => machine.tasks)
+      .filter((task) => task.service.Spec.Name === service);
+    const { container } = tasks.find(({ endsAt }) => endsAt === undefined) ?? tasks[0] ?? {};
+    if (!container) throw new RangeError(`no task of ${service} runs`);
+    return container;
   }
 
   engine(machine: SimulatedMachine): Server {

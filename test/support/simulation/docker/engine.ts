@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type NetworkRequest } from '../../../../core/docker/requests';
 import { mapValues } from '../../../../core/records';
 import { type ApiNode, type NodeSpec, type SwarmSpec } from '../../../../core/docker/types';
+import { DATA_ROUTES } from '../data/routes';
 import { push } from './images';
 import { type Membership, type SimulatedMachine } from '../machines/machine';
 import { init, type InitRequest, join, type JoinRequest, leave } from './membership';
@@ -93,13 +94,8 @@ const SWARM_ROUTES = mapValues(
 
 const ROUTES: Partial<Record<string, Handler>> = {
   'POST /build/prune': () => ({}),
-  'GET /containers/json': () => [],
+  ...DATA_ROUTES,
   'GET /images/json': ({ machine }) => [...machine.images].map((name) => ({ Id: `sha256:${name}`, RepoTags: [name] })),
-  'GET /images/*': ({ machine, id }) => {
-    const name = id.replaceAll(/^sha256:|\/json$/g, '');
-    if (!machine.images.has(name)) throw new Refusal(404, `No such image: ${name}`);
-    return { Id: `sha256:${name}`, RepoTags: [name] };
-  },
   'POST /images/*': ({ machine, id, headers }) =>
     id.endsWith('/push') ? push(machine, String(headers['x-registry-auth'])) : undefined,
   'POST /images/load': ({ machine, body }) => {
@@ -108,10 +104,9 @@ const ROUTES: Partial<Record<string, Handler>> = {
   'GET /version': ({ machine }) => ({ Version: machine.info().ServerVersion, Arch: machine.engineArchitecture }),
   'DELETE /images/*': ({ machine, id }) => {
     machine.images.delete(id);
+    machine.pulledImages.delete(id);
   },
   'GET /info': ({ machine }) => machine.info(),
-  'GET /volumes': ({ machine }) => ({ Volumes: [...machine.volumes.values()] }),
-  'DELETE /volumes/*': ({ machine, id }) => void machine.volumes.delete(id),
   'GET /swarm': (call) => swarmOf(call).inspect(),
   'POST /swarm/init': ({ simulation, machine, body }) => init(simulation, machine, body as InitRequest),
   'POST /swarm/join': ({ simulation, machine, body }) => {

@@ -74,6 +74,8 @@ export function leave(simulation: Simulation, machine: SimulatedMachine, force: 
   }
   if (member.isManager && !force) throw new Refusal(503, MANAGER + consequenceOf(swarm));
   machine.membership = undefined;
+  for (const container of machine.containersById.values())
+    if (container.state === 'exited') container.remove({ withVolumes: false });
 }
 
 /** Returns the warning of an engine about a manager that leaves. Source: moby, daemon/cluster/swarm.go. */

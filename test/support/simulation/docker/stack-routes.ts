@@ -74,7 +74,7 @@ function fileRoutes(kind: 'configs' | 'secrets'): typeof STACK_ROUTES {
   };
 }
 
-function isLabelled(labels: Record<string, string> | null | undefined, wanted: string[] = []): boolean {
+export function isLabelled(labels: Record<string, string> | null | undefined, wanted: string[] = []): boolean {
   return wanted.every((filter) =>
     Object.entries(labels ?? {}).some((entry) => [entry[0], entry.join('=')].includes(filter)),
   );

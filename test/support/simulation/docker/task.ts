@@ -2,9 +2,10 @@
 import { type ApiService, type ApiTask, type TaskSpec } from '../../../../core/docker/types';
 import { isJob } from '../../../../core/swarm/services/mode';
 import { canonical } from '../../../../core/swarm/services/tasks';
-import { volumeNamed } from '../machines/machine';
+import { SimulatedContainer } from '../data/container';
 import { type Member, randomId } from './member';
 import { type Pace } from '../pace';
+import { Refusal } from './refusal';
 
 /** The slot of a task: the number of a replica, or the id of a node for a global service. */
 export type Place = number | string;
@@ -21,6 +22,8 @@ const POWER_CUT_STATUS = 255;
 export class Task {
   state: 'pending' | 'running' | 'complete' | 'failed' | 'rejected' | 'shutdown' = 'pending';
   member: Member | undefined;
+  /** Undefined until it starts, and if it was rejected. */
+  container: SimulatedContainer | undefined;
   /** Time at which the task ends, in milliseconds since the epoch. Set when it has to stop. */
   endsAt: number | undefined;
   /**
@@ -96,12 +99,28 @@ export class Task {
     else this.run(member);
   }
 
-  /** Like Docker, creates the volumes that the machine lacks. */
-  private run({ machine: { volumes } }: Member): void {
-    this.state = 'running';
-    for (const { Type, Source: Name, VolumeOptions } of this.spec.ContainerSpec?.Mounts ?? []) {
-      if (Type !== 'volume' || !Name || volumes.has(Name)) continue;
-      volumes.set(Name, volumeNamed(Name, VolumeOptions?.DriverConfig?.Options));
+  private run(member: Member): void {
+    const { id, image, service, place, spec } = this;
+    const { machine } = member;
+    const name = `${service.Spec.Name}.${place}.${id}`;
+    const labels = {
+      ...spec.ContainerSpec?.Labels,
+      'com.docker.swarm.node.id': member.id,
+      'com.docker.swarm.service.id': service.ID,
+      'com.docker.swarm.service.name': service.Spec.Name,
+      'com.docker.swarm.task.id': id,
+      'com.docker.swarm.task.name': name,
+    };
+    const mounts = spec.ContainerSpec?.Mounts ?? [];
+    const isRunning = (): boolean => this.isRunning && !this.isLost && machine.membership?.member === member;
+    machine.pulledImages.add(image);
+    try {
+      this.container = new SimulatedContainer(machine, { name, image, labels, mounts, isRunning });
+      this.state = 'running';
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      this.refusal = error.message;
+      this.end('rejected');
     }
   }
 
@@ -132,6 +151,7 @@ export class Task {
     const { id: ID, createdAt, service, member, place, spec, iteration, state } = this;
     const wanted = isJob(service.Spec.Mode) ? 'complete' : 'running';
     const changedAt = this.changedAt ?? createdAt;
+    const ContainerStatus = { ContainerID: this.container?.id, ExitCode: 0 };
     return {
       ...{ ID, CreatedAt: createdAt, UpdatedAt: changedAt, ServiceID: service.ID, Spec: spec },
       ...(member && { NodeID: member.id }),
@@ -148,7 +168,7 @@ export class Task {
     if (this.state === 'rejected') return { Err: this.refusal, ContainerStatus: { ContainerID: '', ExitCode: 0 } };
     if (this.state !== 'failed') return {};
     const ExitCode = this.ending?.status ?? 1;
-    return { Err: `task: non-zero exit (${ExitCode})`, ContainerStatus: { ContainerID: 'container', ExitCode } };
+    return { Err: `task: non-zero exit (${ExitCode})`, ContainerStatus: { ContainerID: this.container?.id, ExitCode } };
   }
 
   private end(state: 'failed' | 'rejected' | 'complete'): void {
@@ -166,9 +186,6 @@ function unplaced(spec: TaskSpec): string {
   unplacedTexts.set(spec, text);
   return text;
 }
-
-/** Container status of a task that hasn't failed. */
-const ContainerStatus = { ContainerID: 'container', ExitCode: 0 };
 
 /** `new Date()` alone doesn't follow the simulated clock. */
 function timestamp(): string {

@@ -24,6 +24,10 @@ export interface Programs {
   restartDelay: number;
   /** Returns why the node rejects a task, or how its process ends. */
   start: (task: Task, member: Member) => { refusal?: string; ending?: Ending };
+  /** Returns false if the registry doesn't deliver an image. Default: it does. */
+  pull?: (image: string, machine: Member['machine']) => boolean;
+  /** Is called once a task has its container. */
+  started?: (task: Task, member: Member) => void;
   /** What each task has printed. Default: nothing. */
   log?: string;
 }
@@ -130,6 +134,7 @@ export class Workload {
     }
     // Swarm deletes the tasks of a removed service when they have ended.
     const isKept = ({ service, isScaledAway }: Task): boolean => this.services.has(service.ID) && !isScaledAway;
+    for (const task of this.tasks) if (!isKept(task) && task.hasEnded) task.container?.remove({ withVolumes: true });
     this.tasks = this.tasks.filter((task) => isKept(task) || !task.hasEnded);
     for (const service of this.services.values()) {
       const places = this.placesOf(service, members);
@@ -242,6 +247,7 @@ export class Workload {
     const { refusal = this.refusalOf(task), ending } = this.programs?.start(task, member) ?? {};
     task.ending = ending ?? this.endings.get(task.image)?.shift();
     task.start(member, refusal);
+    if (task.isRunning) this.programs?.started?.(task, member);
     if (old && task.isRunning) this.overlaps.push(`${Name}: ${task.image} beside ${old.image}`);
   }
 

@@ -1,10 +1,16 @@
 /** A simulated machine: its installed Docker, whether it answers, and the swarm to which its engine belongs. */
 import { randomUUID } from 'node:crypto';
-import { type ApiInfo, type ApiNetwork, type ApiSwarmInfo, type ApiVolume } from '../../../../core/docker/types';
+import { type ApiInfo, type ApiNetwork, type ApiSwarmInfo } from '../../../../core/docker/types';
 import { type Snapshot } from '../../../../operations/backup/snapshots';
+import { type SimulatedContainer } from '../data/container';
+import { Folder } from '../data/file-tree';
+import { type ImageConfig, PulledImages } from '../data/pulled-images';
+import { DOCKER_ROOT, Volumes } from '../data/volumes';
 import { type Member } from '../docker/member';
 import { LEADERLESS, type SimulatedSwarm } from '../docker/swarm';
 import { type Task } from '../docker/task';
+
+export { volumeNamed } from '../data/volumes';
 
 export interface Membership {
   swarm: SimulatedSwarm;
@@ -66,10 +72,17 @@ export class SimulatedMachine {
   pathMtu = 1500;
   /** Networks of its engine alone, by id. */
   readonly networks = new Map<string, ApiNetwork>();
+  /** Its root folder. */
+  readonly files = new Folder();
   /** Volumes on its disk, by name. */
-  readonly volumes = new Map<string, ApiVolume>();
-  /** Names of the volumes without any file. */
+  readonly volumes = new Volumes(this.files, (name) => this.assumesFiles && !this.emptyVolumes.has(name));
+  /** True if a named volume that a container or a test has created counts as having files, unless it is in `emptyVolumes`. */
+  assumesFiles = true;
+  /** Names of the volumes that only have the files that were written to them. */
   readonly emptyVolumes = new Set<string>();
+  /** Including those that have ended, the oldest first. */
+  readonly containersById = new Map<string, SimulatedContainer>();
+  readonly pulledImages: PulledImages;
   /** Images that it has built, with their tags. */
   readonly images = new Set<string>();
   /** The archive that it has got last for each copy of a build context, as text. */
@@ -90,7 +103,9 @@ export class SimulatedMachine {
     readonly name: string,
     /** Advertise address. */
     readonly address: string,
+    imageConfigs: ReadonlyMap<string, ImageConfig> = new Map(),
   ) {
+    this.pulledImages = new PulledImages(imageConfigs);
     this.addresses = [address];
   }
 
@@ -119,6 +134,11 @@ export class SimulatedMachine {
 
   get engineVersion(): string {
     return (this.installed ?? '').replace(/-.*/, '');
+  }
+
+  /** Returns a container that has a volume, whether it runs or not. */
+  containerWith(volume: string): SimulatedContainer | undefined {
+    return [...this.containersById.values()].find((container) => container.hasVolume(volume));
   }
 
   /** Installs Docker and sets the host name. */
@@ -155,6 +175,9 @@ export class SimulatedMachine {
     this.timers.clear();
     this.volumes.clear();
     this.images.clear();
+    this.pulledImages.clear();
+    this.containersById.clear();
+    this.files.entries.clear();
   }
 
   info(): ApiInfo {
@@ -163,7 +186,7 @@ export class SimulatedMachine {
       Name: this.hostname,
       ServerVersion: this.engineVersion,
       Driver: 'overlay2',
-      DockerRootDir: '/var/lib/docker',
+      DockerRootDir: DOCKER_ROOT,
       Architecture: 'x86_64',
       OperatingSystem: 'Debian GNU/Linux 13 (trixie)',
       KernelVersion: KERNEL,
@@ -202,7 +225,3 @@ export const DOCKER = '26.1.5+dfsg1-9+b3';
 const OUTSIDE: ApiSwarmInfo = {
   ...{ NodeID: '', NodeAddr: '', LocalNodeState: 'inactive', ControlAvailable: false, Error: '', RemoteManagers: null },
 };
-
-export function volumeNamed(Name: string, Options: ApiVolume['Options'] = null): ApiVolume {
-  return { Name, Driver: 'local', Mountpoint: `/var/lib/docker/volumes/${Name}/_data`, Options, Labels: null };
-}

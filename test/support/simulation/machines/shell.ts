@@ -1,6 +1,7 @@
 /** Simulates the project's scripts on a machine. No shell is started. */
 import { MARKER } from '../../../../core/ssh/greeting';
 import { RESTORE_SCRIPTS } from './backups';
+import { FILE_SCRIPTS } from '../data/scripts';
 import { certificateOf } from '../docker/certificate';
 import { isHostLook, lookAtHost, setUpHost } from './host';
 import { IMAGE_SCRIPTS } from '../docker/images';
@@ -61,10 +62,12 @@ const SCRIPTS: Script[] = [
   {
     name: 'volume files',
     matches: (command) => command.endsWith(' -mindepth 1 -print -quit'),
-    run: ({ emptyVolumes }, _, command) =>
-      [...emptyVolumes].some((name) => command.includes(`/${name}/`)) ? '' : 'file\n',
+    run: ({ files }, _, command) => {
+      const folder = files.folder(/\/[^' ]+/.exec(command)?.[0] ?? '');
+      return folder && (folder.entries.size > 0 || folder.hasFiles()) ? 'file\n' : '';
+    },
   },
-  { name: 'kept files and sizes', matches: (_, stdin) => /^set -- '(kept|sizes)'/m.test(stdin), run: () => '' },
+  ...FILE_SCRIPTS,
   {
     name: 'usage',
     matches: (_, stdin) => stdin.includes('/proc/loadavg'),
