@@ -1,5 +1,6 @@
 /** Drawing, writing and shrinking histories. */
 import fc from 'fast-check';
+import { LAYOUTS } from '../support/histories/database';
 import { formatHistory, type History, historyOf, parseHistory, shrink } from '../support/histories/history';
 import { KINDS, Situation } from '../support/histories/steps';
 
@@ -18,9 +19,14 @@ it('histories have one to five nodes, 10 to 30 steps, and every kind of step', (
   expect(new Set(kinds)).toEqual(new Set(Object.keys(KINDS)));
 });
 
+it('histories have every layout of the database, and no other', () => {
+  expect(new Set(histories.map(({ layout }) => layout))).toEqual(new Set(Object.keys(LAYOUTS)));
+  expect(() => parseHistory('1+0 below: up')).toThrow('below is none of the layouts: plain, exact, above, unmounted');
+});
+
 it('the files always have an odd number of managers, and an active node', () => {
-  for (const { managers, workers, steps } of histories) {
-    const now = new Situation(managers, workers);
+  for (const { steps, ...start } of histories) {
+    const now = new Situation(start);
     for (const step of steps) {
       now.take(step);
       expect(now.files.nodes.filter(({ role }) => role === 'manager').length % 2).toBe(1);
@@ -49,7 +55,7 @@ it('a step that isn’t possible is refused', () => {
 
 it('shrinking keeps only the steps and nodes that the failure needs', async () => {
   const long = parseHistory(
-    '3+2: secret, add-stack, up, off node2, prune, drain node4, break blog, source, status, up',
+    '3+2 above: secret, add-stack, up, off node2, prune, drain node4, break blog, source, status, up',
   );
   const fails = (history: History) => Promise.resolve(/off node2.*break blog.*up$/.test(formatHistory(history)));
   expect(formatHistory(await shrink(long, fails))).toBe('1+1: add-stack, off node2, break blog, up');

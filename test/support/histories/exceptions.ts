@@ -12,9 +12,12 @@ import {
   takesTasks,
   type View,
 } from './differences';
-import { admits, CLIENTS, type Files, isBroken, type Role, servicesOf, type Stack, VOLUME } from './files';
+import { admits, CLIENTS, type Files, isBroken, leavesRows, type Role, servicesOf, type Stack } from './files';
 import { type Situation } from './steps';
 import { type Answer, serviceWithRole, SITE_PORT } from './world';
+
+/** The variable by which a user agrees that a service starts without its data. */
+export const START_EMPTY = 'SWARM_ALLOW_EMPTY_VOLUMES';
 
 /** A run of `up`, with all that the test knows of it. */
 export interface Attempt {
@@ -27,6 +30,8 @@ export interface Attempt {
   earlier: Files[];
   /** True if a service was changed by hand since the last refresh. */
   hasDrift: boolean;
+  /** True if the volume with the rows was pruned, and nobody has agreed to an empty start. */
+  areRowsGone: boolean;
   /** All that the command has printed. */
   text: string;
   before: View;
@@ -52,8 +57,7 @@ export function arePortsSwapped(files: Files, view: View): boolean {
 /** Mistakes in the files, for which `up` has to fail. */
 export const MISTAKES: Record<string, (attempt: Attempt) => boolean> = {
   'the release is broken': ({ stacks }) => stacks.some(isBroken),
-  'volumes.md: a rename starts no service on an empty volume': ({ stacks }) =>
-    stacks.some(({ volume }) => volume !== VOLUME),
+  'volumes.md: no edit starts a service without its data': ({ stacks }) => stacks.some(leavesRows),
   'volumes.md: no node leaves with the only copy of a volume': ({ now, before: { dataNode } }) =>
     dataNode !== undefined && !now.files.nodes.some(({ name }) => name === dataNode),
 };
@@ -67,6 +71,8 @@ export const OBSTACLES: typeof MISTAKES = {
   },
   'no node takes tasks': ({ now: { files, off } }) =>
     files.nodes.every(({ name, availability }) => off.has(name) || availability === 'drain'),
+  'volumes.md: a service whose volume is gone only starts empty if the user agrees': ({ areRowsGone, text }) =>
+    areRowsGone && text.includes(`to start empty: ${START_EMPTY}=`),
   'images can’t be pulled': ({ now }) => now.isRegistryAway,
   'recovery.md: up ends with an error while a pinned service waits for a dead node': ({ now, before, stacks, text }) =>
     isVerdict(text) && now.off.has(before.dataNode ?? '') && stacks.some(({ id }) => id === 'shop'),

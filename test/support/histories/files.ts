@@ -1,4 +1,5 @@
 /** What the files of a history's project say, as plain data. */
+import { type Database, type Layout } from './database';
 
 /** The purpose of a service, which outlasts a change of its name. */
 export type Role = 'web' | 'worker' | 'db' | 'migrate' | 'report' | 'cache' | 'blog';
@@ -28,6 +29,8 @@ export interface Stack {
   pull?: string;
   /** The name of the database's volume. */
   volume: string;
+  /** Only the shop has one. */
+  database?: Database;
 }
 
 export interface Node {
@@ -64,7 +67,7 @@ export function newStack(id: string, services: Service[]): Stack {
   return { id, name: id, services, source: 'good-0', secret: 'secret-0', volume: VOLUME };
 }
 
-export function firstFiles(managers: number, workers: number): Files {
+export function firstFiles(managers: number, workers: number, layout: Layout = 'plain'): Files {
   const nodes = Array.from({ length: managers + workers }, (_, index): Node => {
     return { name: `node${index + 1}`, role: index < managers ? 'manager' : 'worker', availability: 'active' };
   });
@@ -73,7 +76,7 @@ export function firstFiles(managers: number, workers: number): Files {
     newService('db', { port: { number: DATABASE_PORT, audience: 'nobody' } }),
     ...(['worker', 'migrate', 'report'] as const).map((role) => newService(role)),
   ];
-  return { nodes, stacks: [newStack('shop', services)] };
+  return { nodes, stacks: [{ ...newStack('shop', services), database: { layout } }] };
 }
 
 export function servicesOf({ stacks }: Pick<Files, 'stacks'>): Service[] {
@@ -87,6 +90,16 @@ export function admits({ port }: Service, client: Client): boolean {
 /** True if the stack's image can't be built, or one of its processes fails. */
 export function isBroken({ source, services }: Stack): boolean {
   return !source.startsWith('good') || services.some(({ variable }) => variable === 'failing');
+}
+
+/** True if the database would get another place for its rows than at the first `up`. */
+export function leavesRows({ id, name, services, volume, database }: Stack): boolean {
+  if (!database) return false;
+  if (database.mountChange ?? database.hasNextImage) return true;
+  // Without a mount, its volume is named after the stack and the service.
+  return database.layout === 'unmounted'
+    ? name !== id || !services.some((one) => one.name === 'db')
+    : volume !== VOLUME;
 }
 
 /** Returns the element that a step has named. */

@@ -1,12 +1,11 @@
 /** Draws a history from a seed, writes and reads it as a line of text, and shrinks it. */
 import { createHash } from 'node:crypto';
+import { type Layout, LAYOUTS } from './database';
 import { required } from './files';
-import { KINDS, MOST_NODES, Situation, type Step } from './steps';
+import { KINDS, MOST_NODES, Situation, type Start, type Step } from './steps';
 
 /** The steps come after a first `up`. */
-export interface History {
-  managers: number;
-  workers: number;
+export interface History extends Start {
   steps: Step[];
 }
 
@@ -34,7 +33,8 @@ export function historyOf(seed: number): History {
   };
   const size = between(1, MOST_NODES);
   const managers = size >= 3 && random() < 0.6 ? 3 : 1;
-  const now = new Situation(managers, size - managers);
+  const start = { managers, workers: size - managers, layout: required(pick(Object.keys(LAYOUTS) as Layout[])) };
+  const now = new Situation(start);
   const kinds = Object.entries(KINDS).filter(([, { isRepair }]) => isRepair ?? random() >= LEFT_OUT);
   const steps: Step[] = [];
   for (const length = between(10, 30); steps.length < length;) {
@@ -47,23 +47,30 @@ export function historyOf(seed: number): History {
     now.take(step);
     steps.push(step);
   }
-  return { managers, workers: size - managers, steps };
+  return { ...start, steps };
 }
 
-/** Returns a line such as `3+1: off node4, source, up` for three managers and one worker. */
-export function formatHistory({ managers, workers, steps }: History): string {
-  return `${managers}+${workers}: ${steps.join(', ')}`.trim();
+/**
+ * Returns a line such as `3+1: off node4, source, up` for three managers and one worker. A layout other than `plain`
+ * follows the numbers: `3+1 above: …`.
+ */
+export function formatHistory({ managers, workers, layout, steps }: History): string {
+  return `${managers}+${workers}${layout === 'plain' ? '' : ` ${layout}`}: ${steps.join(', ')}`.trim();
 }
 
 /** @throws RangeError for another form than that of {@link formatHistory}, and for a step that isn't possible */
 export function parseHistory(text: string): History {
-  const [, managers, workers, list = ''] = /^([135])\+([0-4]):(.*)$/s.exec(text.trim()) ?? [];
+  const [, managers, workers, layout = 'plain', list = ''] =
+    /^([135])\+([0-4])(?: (\w+))?:(.*)$/s.exec(text.trim()) ?? [];
   if (!managers) throw new RangeError('a history begins with its managers and workers, as in "1+2: source, up"');
+  if (!Object.hasOwn(LAYOUTS, layout))
+    throw new RangeError(`${layout} is none of the layouts: ${Object.keys(LAYOUTS).join(', ')}`);
+  const start = { managers: Number(managers), workers: Number(workers), layout: layout as Layout };
   const steps = list.split(',').flatMap((step) => step.trim() || []);
-  const now = new Situation(Number(managers), Number(workers));
+  const now = new Situation(start);
   const impossible = steps.findIndex((step) => !now.take(step));
   if (impossible >= 0) throw new RangeError(`step ${impossible + 1} isn’t possible there: ${steps[impossible]}`);
-  return { managers: Number(managers), workers: Number(workers), steps };
+  return { ...start, steps };
 }
 
 /**
@@ -75,7 +82,7 @@ export async function shrink(history: History, fails: (candidate: History) => Pr
   const tried = new Set([formatHistory(history)]);
   const attempt = async (change: Partial<History>): Promise<boolean> => {
     const candidate = { ...smallest, ...change };
-    const now = new Situation(candidate.managers, candidate.workers);
+    const now = new Situation(candidate);
     candidate.steps = candidate.steps.filter((step) => now.take(step));
     if (tried.has(formatHistory(candidate))) return false;
     tried.add(formatHistory(candidate));
@@ -91,5 +98,6 @@ export async function shrink(history: History, fails: (candidate: History) => Pr
       if (!(await attempt({ steps: smallest.steps.toSpliced(start, count) }))) start += count;
     }
   }
+  await attempt({ layout: 'plain' });
   return smallest;
 }

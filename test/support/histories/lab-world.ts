@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { type ApiService } from '../../../core/docker/types';
 import { LabMachines } from '../existing';
 import { labKeyFile } from '../lab';
+import { configOf, IMAGES, volumeAt } from './database';
 import { CLIENTS, PORTS, required, type Role, SITE } from './files';
 import {
   type Answer,
@@ -13,7 +14,6 @@ import {
   isAtRest,
   type Observation,
   REGISTRY,
-  REPOSITORIES,
   SITE_PORT,
   type SwarmLists,
   type World,
@@ -28,7 +28,7 @@ const MANIFESTS = 'application/vnd.oci.image.manifest.v1+json, application/vnd.d
 interface ListedContainer {
   Id: string;
   Labels: Record<string, string>;
-  Mounts: { Name?: string }[];
+  Mounts: { Name?: string; Destination: string }[];
 }
 
 const numberOf = (node: string): number => Number(node.replace('node', ''));
@@ -79,7 +79,7 @@ export class LabWorld implements World {
     this.running.delete(node);
   }
 
-  /** Copies the lab's web server within the registry, with the version as a variable. */
+  /** Copies the lab's web server within the registry, with the version as a variable, and each image's `VOLUME`. */
   async push(code: string): Promise<void> {
     const api = `http://${this.gateway}:5000/v2`;
     const manifest = JSON.parse(await this.curl('-H', `Accept: ${MANIFESTS}`, `${api}/swarm/httpd/manifests/1`)) as {
@@ -87,9 +87,14 @@ export class LabWorld implements World {
       config: { digest: string };
       layers: { digest: string }[];
     };
-    const original = await this.curl(`${api}/swarm/httpd/blobs/${manifest.config.digest}`);
-    for (const repository of REPOSITORIES) {
-      const config = original.replace('"PATH=/bin"', `$&,"CODE=${code}","REPOSITORY=${repository}"`);
+    const original = JSON.parse(await this.curl(`${api}/swarm/httpd/blobs/${manifest.config.digest}`)) as {
+      config: { Env: string[] };
+    };
+    for (const image of Object.values(IMAGES)) {
+      const [repository, tag] = image.name.split(':');
+      const own = configOf(image);
+      const Env = [...original.config.Env, ...own.Env, `CODE=${code}`, `REPOSITORY=${repository}`];
+      const config = JSON.stringify({ ...original, config: { ...original.config, ...own, Env } });
       const digest = `sha256:${createHash('sha256').update(config).digest('hex')}`;
       const uploads = `${api}/${repository}/blobs/uploads/`;
       const put = (url: string, type: string, body: string): Promise<string> =>
@@ -102,7 +107,7 @@ export class LabWorld implements World {
         config,
       );
       const changed = { ...manifest, config: { ...manifest.config, digest, size: config.length } };
-      await put(`${api}/${repository}/manifests/latest`, manifest.mediaType, JSON.stringify(changed));
+      await put(`${api}/${repository}/manifests/${tag}`, manifest.mediaType, JSON.stringify(changed));
     }
   }
 
@@ -115,6 +120,14 @@ export class LabWorld implements World {
     await Promise.all([...this.running].map((node) => this.run(node, 'docker system prune --all --force')));
   }
 
+  async pruneVolumes(): Promise<Record<string, string[]>> {
+    const command = 'docker container prune --force >/dev/null && docker volume prune --all --force';
+    const removed = [...this.running].map(
+      async (node) => [node, (await this.run(node, command)).filter((line) => /^\S+$/.test(line))] as const,
+    );
+    return Object.fromEntries(await Promise.all(removed));
+  }
+
   async removeService({ ID }: ApiService): Promise<void> {
     await this.run(required(this.managers[0]), `docker service rm ${ID}`);
   }
@@ -123,8 +136,8 @@ export class LabWorld implements World {
     await this.run(required(this.managers[0]), `docker service scale --detach ${ID}=${replicas}`);
   }
 
-  async addRow({ node, id }: Container, row: string): Promise<void> {
-    await this.run(node, `echo ${row} >>${rootOf(id)}/data/rows`);
+  async addRow({ node, id, data }: Container, row: string): Promise<void> {
+    await this.run(node, `echo ${row} >>${rootOf(id)}${required(data).folder}/rows`);
   }
 
   /** Pulumi takes some seconds to start, and a release about half a minute. */
@@ -182,11 +195,12 @@ export class LabWorld implements World {
   private async containersOn(node: string): Promise<Container[]> {
     const found: Container[] = [];
     for (const { Id: id, Labels, Mounts } of await this.get<ListedContainer[]>(node, 'containers/json')) {
-      const [page = '', ...rows] = await this.run(node, `cd ${rootOf(id)} && cat www/index.html data/rows || true`);
+      const files = 'www/index.html www/folder ".$(cat www/folder)/rows"';
+      const [page = '', folder, ...rows] = await this.run(node, `cd ${rootOf(id)} && cat ${files} || true`);
       const [, role, code = '', variable = '', secret = ''] = /^(\w+) (\S+) (\S+) ?(\S*)$/.exec(page) ?? [];
       if (!role) continue;
-      const volume = Mounts.find(({ Name }) => Name)?.Name;
-      const data = volume === undefined ? undefined : { volume, rows, hadTwoWriters: rows.includes('two-writers') };
+      const hadTwoWriters = rows.includes('two-writers');
+      const data = folder ? { folder, volume: volumeAt(folder, Mounts), rows, hadTwoWriters } : undefined;
       const service = Labels['com.docker.swarm.service.name'] ?? '';
       found.push({ id, node, service, role: role as Role, code, variable, secret, data });
     }

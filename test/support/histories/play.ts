@@ -1,11 +1,12 @@
 /** Plays one history: a first `up`, its steps, and in the end the repair of rule 6. */
 import { type Installation } from '../installation';
 import { nameOf, nodesOf } from './differences';
-import { arePortsSwapped } from './exceptions';
+import { arePortsSwapped, START_EMPTY } from './exceptions';
 import { type History } from './history';
-import { type CommandResult, ENVIRONMENT, Project } from './project';
-import { Rules, Violation } from './rules';
+import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './project';
+import { Rules } from './rules';
 import { KINDS, Situation, type Step } from './steps';
+import { Violation } from './violation';
 import { serviceWithRole, type World } from './world';
 
 /** One fix may uncover the next problem, but a user shouldn't need more commands than this. */
@@ -28,7 +29,7 @@ export async function play(
 ): Promise<Outcome> {
   const outcome: Outcome = { steps: 0, exceptions: [] };
   const project = new Project(installation, world);
-  const now = new Situation(history.managers, history.workers);
+  const now = new Situation(history);
   const rules = new Rules(now, (exception) => {
     outcome.exceptions.push(exception);
     log(`-- excused: ${exception}`);
@@ -92,12 +93,15 @@ class Player {
     const known = [...now.files.nodes.map(({ name }) => name), ...nodesOf(rules.view).map(nameOf)];
     await world.switchOn([...now.off].filter((name) => !rules.view.swarm || known.includes(name)));
     now.off.clear();
-    await this.observe();
+    await this.observe('world');
     let [result, isDeployed] = [await this.status(), rules.isDeployed];
     for (let fixes = 0; result.status !== 0 || !isDeployed;) {
       if (result.status !== 0 && ++fixes > MOST_FIXES) throw new Violation(6, 'the printed fixes don’t help');
-      const [command = '', , ...options] = result.status === 0 ? ['up'] : fixIn(result.text);
-      result = await (command === 'up' ? this.up(options) : this.change(command, options));
+      const { words, startsEmpty } = result.status === 0 ? { words: ['up'], startsEmpty: false } : fixIn(result.text);
+      const [command = '', ...options] = words.filter((word) => word !== ENVIRONMENT);
+      const how = startsEmpty ? { variables: { [START_EMPTY]: ENVIRONMENT } } : {};
+      if (startsEmpty) rules.rows.giveUp(`push-${this.pushes}`);
+      result = await (command === 'up' ? this.up(options, how) : this.change(command, options, how));
       isDeployed ||= command === 'up' && result.status === 0;
       if (result.status === 0) result = await this.status();
     }
@@ -111,13 +115,24 @@ class Player {
     if (kind === 'move-tags') await world.push(`push-${++this.pushes}`);
     if (kind.startsWith('registry')) await world.setRegistry(this.now.isRegistryAway ? 'away' : 'back');
     if (kind === 'prune') await world.prune();
+    if (kind === 'prune-volumes') await this.pruneVolumes(subject);
     if (kind === 'remove-by-hand' && service) await world.removeService(service);
     if (kind === 'scale-by-hand' && service) {
       await world.scaleService(service, Number(count));
       rules.scaled.set(service.Spec.Name, Number(count));
     }
     rules.hasDrift ||= service !== undefined;
-    await this.observe();
+    await this.observe('world');
+  }
+
+  private async pruneVolumes(how: string): Promise<void> {
+    const { world, rules } = this;
+    const replicas = serviceWithRole(rules.view, 'db')?.Spec.Mode.Replicated?.Replicas ?? 0;
+    if (how) await this.changeWorld('scale-by-hand', ['db', '0']);
+    const removed = await world.pruneVolumes();
+    this.log(`-- pruned: ${JSON.stringify(removed)}`);
+    rules.rows.afterPrune(removed);
+    if (how === 'db-restarted') await this.changeWorld('scale-by-hand', ['db', String(replicas)]);
   }
 
   private async command(kind: string, [subject = '']: string[]): Promise<void> {
@@ -125,18 +140,18 @@ class Player {
     if (kind === 'up') await this.up([]);
     if (kind === 'up-refresh') await this.up(['--refresh']);
     if (kind === 'up-only') await this.up(['--only', now.stack(subject).name]);
-    if (kind === 'up-killed') await this.up([], Number(subject));
+    if (kind === 'up-killed') await this.up([], { killAt: Number(subject) });
     if (kind === 'rollback') rules.afterRollback(subject, await this.change(kind, [now.stack(subject).name, '--yes']));
     if (kind === 'restart')
       rules.afterOtherCommand(await this.change(kind, [serviceWithRole(rules.view, subject)?.Spec.Name ?? subject]));
     if (kind === 'drift') rules.afterDrift(await this.change(kind, []));
   }
 
-  private async up(options: readonly string[], killAt?: number): Promise<CommandResult> {
+  private async up(options: readonly string[], how?: RunOptions): Promise<CommandResult> {
     const isOnly = options.includes('--only');
     const stacks = this.now.files.stacks.filter(({ name }) => !isOnly || options.includes(name));
     this.rules.beforeUp(stacks, `push-${this.pushes}`);
-    const result = await this.change('up', [...options, '--yes'], killAt);
+    const result = await this.change('up', [...options, '--yes'], how);
     this.rules.afterUp({ stacks, isOnly, isRefresh: options.includes('--refresh') }, result);
     return result;
   }
@@ -148,23 +163,26 @@ class Player {
   }
 
   /** Runs a command, and looks at what it has done. */
-  private async change(command: string, options: readonly string[], killAt?: number): Promise<CommandResult> {
-    const result = await this.run(command, options, killAt);
-    await this.observe();
+  private async change(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
+    const result = await this.run(command, options, how);
+    await this.observe('command');
     return result;
   }
 
-  private async run(command: string, options: readonly string[], killAt?: number): Promise<CommandResult> {
+  private async run(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
     const [args, begin] = [[command, ENVIRONMENT, ...options], Date.now()];
     this.project.write(this.now.files);
-    const result = await this.project.run(args, killAt);
+    const result = await this.project.run(args, how);
     const end = result.wasKilled ? 'killed' : `exit status ${result.status}`;
-    this.log(`$ ${args.join(' ')}: ${end} after ${Math.round((Date.now() - begin) / 1000)} s\n${result.text}`);
+    const variables = Object.entries(how?.variables ?? {}).map((entry) => entry.join('='));
+    this.log(
+      `$ ${[...variables, ...args].join(' ')}: ${end} after ${Math.round((Date.now() - begin) / 1000)} s\n${result.text}`,
+    );
     return result;
   }
 
   /** Also gives the database a new row, if it runs. */
-  private async observe(): Promise<void> {
+  private async observe(cause: 'command' | 'world'): Promise<void> {
     const seen = await this.world.observe();
     this.log(
       `-- running: ${seen.containers
@@ -172,18 +190,19 @@ class Player {
         .sort()
         .join(', ')}`,
     );
-    this.rules.see(seen);
-    const [database, row] = [seen.containers.find(({ data }) => data), `row-${this.rules.rows.length}`];
-    if (!database) return;
-    await this.world.addRow(database, row);
-    this.rules.rows.push(row);
+    this.rules.see(seen, cause);
+    const database = seen.containers.find(({ data }) => data);
+    if (database) await this.world.addRow(database, this.rules.rows.add());
   }
 }
 
-/** Returns the words of the first command that a text gives as a fix. */
-function fixIn(text: string): string[] {
-  if (text.includes('fix: run `up` with --refresh')) return ['up', ENVIRONMENT, '--refresh'];
-  const [, words] = /fix: .*?npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [\w-]+)/.exec(text) ?? [];
-  if (words === undefined) throw new Violation(6, 'no command is printed as the fix');
-  return words.split(' ');
+const COMMAND = String.raw`npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [\w-]+)`;
+
+/** Returns the command that a text gives for an empty start, as histories have no backups; or else its first fix. */
+function fixIn(text: string): { words: string[]; startsEmpty: boolean } {
+  const [, empty] = new RegExp(`to start empty: ${START_EMPTY}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
+  const [, first] = new RegExp(`fix: .*?${COMMAND}`).exec(text) ?? [];
+  const command = empty ?? (text.includes('fix: run `up` with --refresh') ? 'up --refresh' : first);
+  if (command === undefined) throw new Violation(6, 'no command is printed as the fix');
+  return { words: command.split(' '), startsEmpty: empty !== undefined };
 }

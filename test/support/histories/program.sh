@@ -6,16 +6,21 @@ case "$ROLE $CODE" in
   *crashing*) exit 3 ;;
 esac
 
+data=${PGDATA:-/data}
+
 # A database takes a moment to stop, and notices if another one has opened its files by then.
 stop() {
   if [ "$ROLE" = db ]; then
     sleep 2
-    [ "$(cat /data/writer)" = "$(hostname)" ] || echo two-writers >>/data/rows
+    [ "$(cat "$data/writer")" = "$(hostname)" ] || echo two-writers >>"$data/rows"
   fi
   exit 0
 }
 trap stop TERM
-[ "$ROLE" != db ] || hostname >/data/writer
+case $ROLE in
+  db) mkdir -p "$data" && hostname >"$data/writer" && echo "$data" >/www/folder ;;
+  worker | cache | blog) hostname >/tmp/scratch ;;
+esac
 echo "$ROLE $CODE $VARIABLE $(cat /run/secrets/token 2>/dev/null)" >/www/index.html
 httpd -f -p 80 -h /www &
 wait

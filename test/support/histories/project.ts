@@ -9,8 +9,9 @@ import { Installation, type Result } from '../installation';
 import { killWithDescendants } from '../processes';
 import { OnScreen } from '../command/screen';
 import { keeperVariables, SECRETS_PROVIDER } from '../pulumi/secrets-keeper';
+import { imageOf, IMAGES, mountsOf } from './database';
 import { type Files, isBuilt, isJob, required, type Service, servicesOf, SITE, type Stack } from './files';
-import { REGISTRY, REPOSITORIES, type World } from './world';
+import { REGISTRY, type World } from './world';
 
 export const ENVIRONMENT = 'production';
 const FILE = `Pulumi.${ENVIRONMENT}.yaml`;
@@ -21,6 +22,12 @@ const LONGEST_MS = 15 * 60_000;
 
 export interface CommandResult extends Result {
   wasKilled: boolean;
+}
+
+export interface RunOptions {
+  /** See {@link World.atMoment}. Default: the command runs to its end. */
+  killAt?: number;
+  variables?: Record<string, string>;
 }
 
 /** Installs the package once for any number of histories. @param tarball default: this working tree, packed */
@@ -65,9 +72,8 @@ export class Project {
     }
   }
 
-  /** @param killAt see {@link World.atMoment}. Default: the command runs to its end */
-  async run(args: readonly string[], killAt?: number): Promise<CommandResult> {
-    const env = { ...this.installation.variables, ...(await keeperVariables()) };
+  async run(args: readonly string[], { killAt, variables }: RunOptions = {}): Promise<CommandResult> {
+    const env = { ...this.installation.variables, ...(await keeperVariables()), ...variables };
     const child = spawn('node_modules/.bin/pulumi-swarm', args, {
       cwd: this.folder,
       env,
@@ -140,19 +146,23 @@ function composeOf(stack: Stack, { settings }: World): object {
   const after = (role: string, condition: string): object => ({
     depends_on: { [required(nameOf(stack, role))]: { condition } },
   });
+  const mounts = stack.database ? mountsOf(stack.database) : [];
   const entryOf = ({ role, variable, replicas, port }: Service): object => ({
-    ...(isBuilt(role) ? { build: 'app' } : { image: `${REGISTRY}/${REPOSITORIES[role === 'db' ? 0 : 1]}:latest` }),
+    ...(isBuilt(role)
+      ? { build: 'app' }
+      : { image: `${REGISTRY}/${(role === 'db' ? imageOf(required(stack.database)) : IMAGES.app).name}` }),
     command: ['sh', '-c', PROGRAM.replaceAll('$', '$$$$')],
     environment: { ROLE: role, VARIABLE: variable },
     deploy: isJob(role) ? { mode: 'replicated-job' } : { replicas, update_config: settings.update },
     ...(port && { ports: [`${port.number}:80`] }),
-    ...(role === 'db' && { volumes: ['data:/data'] }),
+    ...(role === 'db' && mounts.length > 0 && { volumes: mounts }),
     ...(role === 'migrate' && after('db', 'service_started')),
     ...(role === 'web' && { secrets: ['token'], ...after('migrate', 'service_completed_successfully') }),
   });
   return {
     services: Object.fromEntries(stack.services.map((service) => [service.name, entryOf(service)])),
-    ...(stack.id === 'shop' && { volumes: { data: { name: stack.volume } }, secrets: { token: { file: 'token' } } }),
+    ...(mounts[0]?.startsWith('data:') && { volumes: { data: { name: stack.volume } } }),
+    ...(stack.id === 'shop' && { secrets: { token: { file: 'token' } } }),
   };
 }
 

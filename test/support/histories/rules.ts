@@ -15,29 +15,15 @@ import {
   type View,
 } from './differences';
 import { applying, type Attempt, LOSSES, MISTAKES, OBSTACLES } from './exceptions';
-import { type Files, isBroken, type Stack, VOLUME } from './files';
+import { type Files, isBroken, type Stack } from './files';
 import { type CommandResult } from './project';
+import { Rows } from './rows';
 import { type Situation } from './steps';
+import { requireNone, Violation } from './violation';
 import { imageOfRole, type Observation, serviceWithRole, variableOf } from './world';
 
-export class Violation extends Error {
-  constructor(
-    readonly rule: number,
-    /** The same for all histories with this fault. */
-    readonly summary: string,
-    details: readonly string[] = [],
-  ) {
-    super([`rule ${rule}: ${summary}`, ...new Set(details)].join('\n  '));
-  }
-}
-
-function requireNone(rule: number, summary: string, details: readonly string[]): void {
-  if (details.length > 0) throw new Violation(rule, summary, details);
-}
-
 export class Rules {
-  /** The rows that the database has stored. */
-  readonly rows: string[] = [];
+  readonly rows = new Rows();
   readonly scaled = new Map<string, number>();
   view: View = { containers: [], answers: [], images: {}, scaled: this.scaled };
   /** See {@link Attempt}. */
@@ -58,8 +44,6 @@ export class Rules {
   /** True if the last command has certainly begun a release that has failed. */
   private hasFailedRelease = false;
   private isRolledBack = false;
-  /** The versions of its image that the database may run. */
-  private readonly databaseCodes = new Set(['push-0']);
 
   /** @param note gets the name of each exception that is used */
   constructor(
@@ -77,32 +61,29 @@ export class Rules {
   /** To be called before `up`. @param code the version that the tags have now */
   beforeUp(stacks: readonly Stack[], code: string): void {
     const [shop, old] = [stacks, this.deployed.stacks].map((all) => all.find(({ id }) => id === 'shop'));
-    if (shop && shop.pull !== old?.pull) this.databaseCodes.add(code);
+    if (shop && shop.pull !== old?.pull) this.rows.codes.add(code);
   }
 
   /** Takes the observation after a step, and checks rule 4. */
-  see(observation: Observation): void {
-    const databases = observation.containers.filter(({ role }) => role === 'db');
+  see(observation: Observation, cause: 'command' | 'world'): void {
+    this.rows.check(observation, cause);
     this.before = this.view;
-    this.view = { ...observation, scaled: this.scaled, dataNode: this.view.dataNode ?? databases[0]?.node };
-    if (databases.length > 1 || databases[0]?.data?.hadTwoWriters)
-      throw new Violation(4, 'the volume has had two writers');
-    for (const { node, code, data } of databases) {
-      if (data?.volume !== VOLUME) throw new Violation(4, 'the database has another volume');
-      const lost = this.rows.filter((row) => !data.rows.includes(row));
-      requireNone(
-        4,
-        'rows are lost',
-        lost.map((row) => `${row} is not on ${node}`),
-      );
-      if (!this.databaseCodes.has(code)) throw new Violation(4, 'the database has another image', [code]);
-    }
+    this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node };
   }
 
   /** Checks rules 1, 3 and 5. */
   afterUp(run: Pick<Attempt, 'stacks' | 'isOnly' | 'isRefresh'>, { status, wasKilled, text }: CommandResult): void {
     const { now, earlier, hasDrift, before, view: after } = this;
-    const attempt: Attempt = { ...run, now, earlier, hasDrift, text, before, after };
+    const attempt: Attempt = {
+      ...run,
+      now,
+      earlier,
+      hasDrift,
+      areRowsGone: this.rows.loss !== undefined,
+      text,
+      before,
+      after,
+    };
     this.earlier = [...earlier, structuredClone(now.files)];
     for (const node of now.off) this.missed.add(node);
     this.versions.unshift(...structuredClone(run.stacks));
@@ -149,7 +130,7 @@ export class Rules {
   afterStatus({ status }: CommandResult): void {
     const faults = this.faults();
     if (status === 0) requireNone(2, 'status is healthy, but the environment is not as declared', faults);
-    else if (faults.length === 0 && !this.isUnfinished && !this.mayKeepOldRules)
+    else if (faults.length === 0 && !this.isUnfinished && !this.mayKeepOldRules && !this.rows.loss)
       throw new Violation(2, 'status is unhealthy, but the environment is as declared');
   }
 
@@ -172,6 +153,7 @@ export class Rules {
       ...(declared.some((files) => differences(files, view).length === 0) ? [] : differences(this.deployed, view)),
       ...nodesOf(view).flatMap((node) => (isReady(node) ? [] : `${nameOf(node)} is down`)),
       ...lostImages(view),
+      ...(this.rows.loss === 'recreated' ? ['the database has started without its rows'] : []),
       ...(this.hasFailedRelease ? ['the last release has failed'] : []),
     ];
   }

@@ -10,6 +10,7 @@ import { passesFilter } from '../simulation/machines/port-filter';
 import { Simulation } from '../simulation/simulation';
 import { type Task } from '../simulation/docker/task';
 import { type Programs } from '../simulation/docker/workload';
+import { configOf, type Image, IMAGES, NODE_FOLDER, volumeAt } from './database';
 import { CLIENTS, isJob, PORTS, required, type Role } from './files';
 import {
   type Answer,
@@ -17,7 +18,6 @@ import {
   isAtRest,
   type Observation,
   REGISTRY,
-  REPOSITORIES,
   SITE_PORT,
   type SwarmLists,
   variableOf,
@@ -32,7 +32,8 @@ const TICK_MS = 50;
 const TICKS = { atRest: 6, most: 80 };
 
 /** Requests and scripts that change a machine or the swarm. */
-const CHANGE = /^(POST|DELETE) (?!\/images\/(127\.|.*\/tag$))|^exec (set-up|build|load|install)/;
+const CHANGE =
+  /^(POST|DELETE) (?!\/images\/(127\.|.*\/tag$))|^exec (set-up|build|load|install|mark|set_aside|take|seed)/;
 
 export class SimulatedWorld implements World {
   readonly friend = ADDRESSES.friend;
@@ -55,8 +56,6 @@ export class SimulatedWorld implements World {
   private readonly pulled = new Map<string, string>();
   /** The tasks whose process serves requests. */
   private readonly servers = new WeakMap<Task, Container>();
-  /** By machine and volume. */
-  private readonly volumes = new Map<string, NonNullable<Container['data']>>();
   private readonly listeners: Server[] = [];
   private isRegistryAway = false;
   private readonly clock = setInterval(() => {
@@ -67,8 +66,16 @@ export class SimulatedWorld implements World {
     // Several histories run at the same time, with the same ports.
     const network = `127.${randomInt(16, 64)}.${randomInt(256)}`;
     this.lan.hostOf = (address) => address.replace(/.*(?=\.)/, network);
-    this.simulation.programs = { log: LOG, restartDelay: 200, start: (task, { machine }) => this.start(task, machine) };
-    this.publish('swarm/caddy:1', 'caddy');
+    this.simulation.programs = {
+      log: LOG,
+      restartDelay: 200,
+      start: (task, { machine }) => this.start(task, machine),
+      started: (task, { machine }) => {
+        this.writeFiles(task, machine);
+      },
+      pull: (image, machine) => this.pull(image, machine),
+    };
+    this.publish({ name: 'swarm/caddy:1' }, 'caddy');
   }
 
   login(node: string): object {
@@ -89,7 +96,7 @@ export class SimulatedWorld implements World {
   }
 
   push(code: string): void {
-    for (const repository of REPOSITORIES) this.publish(`${repository}:latest`, code);
+    for (const image of Object.values(IMAGES)) this.publish(image, code);
     if (!this.isRegistryAway) this.setRegistry('back');
   }
 
@@ -100,8 +107,23 @@ export class SimulatedWorld implements World {
   }
 
   prune(): void {
-    for (const { images, tasks } of this.running)
+    for (const machine of this.running) {
+      pruneContainers(machine);
+      const { images, pulledImages, tasks } = machine;
       for (const image of images) if (!tasks.some((task) => task.image === image)) images.delete(image);
+      pulledImages.clear();
+      for (const { image } of tasks) pulledImages.add(image);
+    }
+  }
+
+  pruneVolumes(): Record<string, string[]> {
+    const removed = this.running.map((machine) => {
+      pruneContainers(machine);
+      const unused = [...machine.volumes.keys()].filter((name) => !machine.containerWith(name));
+      for (const name of unused) machine.volumes.delete(name);
+      return [nodeOf(machine), unused] as const;
+    });
+    return Object.fromEntries(removed);
   }
 
   removeService({ ID }: ApiService): void {
@@ -113,8 +135,8 @@ export class SimulatedWorld implements World {
     swarm.workload.update(ID, { ...Spec, Mode: { Replicated: { Replicas } } }, swarm.nextVersion());
   }
 
-  addRow({ node, data }: Container, row: string): void {
-    required(this.volumes.get(`${node} ${data?.volume}`)).rows.push(row);
+  addRow({ node, id }: Container, row: string): void {
+    appendRow(required(this.machine(node).tasks.find((task) => this.servers.get(task)?.id === id)), row);
   }
 
   /** The moment is that after so many changes, before the run learns that the last one was made. */
@@ -133,7 +155,7 @@ export class SimulatedWorld implements World {
       const lists = this.lists();
       quiet = !lists || isAtRest(lists, (node) => this.machine(node).power === 'on') ? quiet + 1 : 0;
     }
-    const containers = this.running.flatMap(({ tasks }) => tasks.flatMap((task) => this.servers.get(task) ?? []));
+    const containers = this.running.flatMap(({ tasks }) => tasks.flatMap((task) => this.containerOf(task) ?? []));
     return structuredClone({
       swarm: this.lists(),
       containers,
@@ -155,7 +177,10 @@ export class SimulatedWorld implements World {
 
   /** `up` shows a URL on loopback only if it answers, so the published ports get a listener. No rule reads those URLs. */
   private addMachine(): void {
-    const host = this.lan.hostOf(required(this.simulation.addMachines(1)[0]).address);
+    const machine = required(this.simulation.addMachines(1)[0]);
+    machine.assumesFiles = false;
+    machine.files.makeFolder(NODE_FOLDER);
+    const host = this.lan.hostOf(machine.address);
     for (const port of PORTS) {
       const listener = createServer((_, response) => response.end());
       // If the port is taken, `up` has something to connect to as well.
@@ -173,19 +198,27 @@ export class SimulatedWorld implements World {
     return { nodes: swarm.list(), services: [...swarm.workload.services.values()], tasks: swarm.workload.list() };
   }
 
-  private publish(tag: string, code: string): void {
+  private publish(image: Image, code: string): void {
+    const tag = image.name;
+    this.simulation.imageConfigs.set(`${REGISTRY}/${tag}`, configOf(image));
     const digest = `sha256:${createHash('sha256').update(`${tag} ${code}`).digest('hex')}`;
     this.pushed.set(`${REGISTRY}/${tag}`, digest).set(`${REGISTRY}/${tag}@${digest}`, digest);
     this.codes.set(digest, code);
   }
 
+  /** @returns false if the registry lacks the image, or is away */
+  private pull(image: string, machine: SimulatedMachine): boolean {
+    const digest = this.simulation.digests.get(image);
+    if (digest === undefined) return false;
+    this.pulled.set(`${machine.name} ${image}`, digest);
+    machine.images.add(image);
+    return true;
+  }
+
   /** Pulls an image if the registry has it. @returns its version; undefined if the machine lacks it */
   private codeOf(image: string, machine: SimulatedMachine): string | undefined {
-    const [key, digest] = [`${machine.name} ${image}`, this.simulation.digests.get(image)];
-    if (digest !== undefined) {
-      this.pulled.set(key, digest);
-      machine.images.add(image);
-    }
+    const key = `${machine.name} ${image}`;
+    this.pull(image, machine);
     if (!machine.images.has(image)) return undefined;
     const contexts = this.simulation.machines.map(({ builds }) => builds.get(image));
     return this.codes.get(this.pulled.get(key) ?? '') ?? /ENV CODE=(\S+)/.exec(contexts.join())?.[1];
@@ -199,20 +232,29 @@ export class SimulatedWorld implements World {
     if (variable === 'failing' || (role === 'web' && code.startsWith('crashing')))
       return { ending: { after: 0, status: 3 } };
     if (role === undefined || isJob(role)) return {};
-    const { Secrets = [], Mounts = [] } = spec.ContainerSpec ?? {};
+    const { Secrets = [] } = spec.ContainerSpec ?? {};
     const secret = textOf(machine.membership?.swarm.objects.secrets.get(Secrets[0]?.SecretID ?? ''));
-    const data = Mounts[0]?.Source === undefined ? undefined : this.open(Mounts[0].Source, machine);
     const place = { id: task.entry().ID, node: nodeOf(machine), service: service.Spec.Name };
-    this.servers.set(task, { ...place, role, code, variable, secret, data });
+    this.servers.set(task, { ...place, role, code, variable, secret });
     return {};
   }
 
-  private open(volume: string, machine: SimulatedMachine): Container['data'] {
-    const key = `${nodeOf(machine)} ${volume}`;
-    const data = this.volumes.get(key) ?? { volume, rows: [], hadTwoWriters: false };
-    data.hadTwoWriters ||= machine.tasks.some((task) => this.servers.get(task)?.data === data);
-    this.volumes.set(key, data);
-    return data;
+  private writeFiles(task: Task, { tasks }: SimulatedMachine): void {
+    const { id, role = '' } = this.servers.get(task) ?? {};
+    if (['worker', 'cache', 'blog'].includes(role)) task.container?.write('/tmp/scratch', id);
+    if (role !== 'db') return;
+    const fileOf = (one: Task): string => `${dataFolderOf(one)}/writer`;
+    task.container?.write(fileOf(task), id);
+    if (tasks.some((other) => other !== task && other.container?.read(fileOf(other)) === id))
+      appendRow(task, 'two-writers');
+  }
+
+  private containerOf(task: Task): Container | undefined {
+    const server = this.servers.get(task);
+    if (server?.role !== 'db') return server;
+    const [folder, rows] = [dataFolderOf(task), rowsOf(task)];
+    const volume = volumeAt(folder, required(task.container).entry().Mounts);
+    return { ...server, data: { folder, volume, rows, hadTwoWriters: rows.includes('two-writers') } };
   }
 
   private answersOf(machine: SimulatedMachine, containers: readonly Container[]): Answer[] {
@@ -230,6 +272,23 @@ export class SimulatedWorld implements World {
 
 function nodeOf({ name }: SimulatedMachine): string {
   return name.replace('n', 'node');
+}
+
+function pruneContainers({ containersById }: SimulatedMachine): void {
+  for (const container of containersById.values())
+    if (container.state !== 'running') container.remove({ withVolumes: false });
+}
+
+function dataFolderOf({ image }: Task): string {
+  return Object.values<Image>(IMAGES).find(({ name }) => image.startsWith(`${REGISTRY}/${name}`))?.data ?? '/data';
+}
+
+function rowsOf(task: Task): string[] {
+  return task.container?.read(`${dataFolderOf(task)}/rows`)?.split('\n') ?? [];
+}
+
+function appendRow(task: Task, row: string): void {
+  required(task.container).write(`${dataFolderOf(task)}/rows`, [...rowsOf(task), row].join('\n'));
 }
 
 function textOf(file: ApiSwarmFile | undefined): string {

@@ -1,10 +1,12 @@
 /** The steps of histories: when each is possible, how often it is drawn, and what it changes in the files. */
+import { type Database, type Layout } from './database';
 import {
   type Audience,
   CACHE_PORT,
   type Files,
   firstFiles,
   isJob,
+  leavesRows,
   newService,
   newStack,
   type Node,
@@ -22,6 +24,13 @@ export type Step = string;
 
 export const MOST_NODES = 5;
 
+/** What the first `up` deploys. */
+export interface Start {
+  managers: number;
+  workers: number;
+  layout: Layout;
+}
+
 /** What follows from the steps so far, whatever the product has done. */
 export class Situation {
   readonly files: Files;
@@ -36,9 +45,13 @@ export class Situation {
   machines: number;
   private edits = 0;
 
-  constructor(managers: number, workers: number) {
-    this.files = firstFiles(managers, workers);
+  constructor({ managers, workers, layout }: Start) {
+    this.files = firstFiles(managers, workers, layout);
     this.machines = managers + workers;
+  }
+
+  get database(): Database {
+    return required(this.stack('shop').database);
   }
 
   /** Lists the steps of one kind that are possible now. */
@@ -107,6 +120,7 @@ const freePort = ({ files }: Situation): number =>
 
 const OPTIONAL: Role[] = ['worker', 'cache', 'report'];
 
+const hasMount = ({ database }: Situation): boolean => database.layout !== 'unmounted';
 const hasNoEdits = ({ sinceUp }: Situation): boolean => !sinceUp.some((kind) => kind in EDITS);
 const isUntried =
   (fault: RegExp) =>
@@ -124,15 +138,17 @@ function losesQuorum(now: Situation, name: string): boolean {
 }
 
 function hasMistake(now: Situation): boolean {
-  const { source, volume } = now.stack('shop');
+  const shop = now.stack('shop');
   const failing = roles(now, ({ variable }) => variable === 'failing');
-  return !source.startsWith('good') || volume !== VOLUME || failing.length > 0;
+  return !shop.source.startsWith('good') || leavesRows(shop) || failing.length > 0;
 }
 
 function correct(now: Situation): void {
   const shop = now.stack('shop');
   if (!shop.source.startsWith('good')) shop.source = now.fresh('good');
   shop.volume = VOLUME;
+  shop.database = { layout: now.database.layout };
+  if (!hasMount(now)) [shop.name, now.service('db').name] = ['shop', 'db'];
   for (const service of servicesOf(now.files)) if (service.variable === 'failing') service.variable = 'value-0';
 }
 
@@ -150,10 +166,21 @@ const EDITS: Record<string, Omit<Kind, 'group'>> = {
     choices: (now) => roles(now, ({ role }) => ['migrate', 'worker', 'blog'].includes(role)),
     apply: (now, role) => (now.service(role).variable = 'failing'),
   },
-  'rename-volume': { weight: 0.5, apply: (now) => (now.stack('shop').volume = otherName(VOLUME)) },
+  'rename-volume': {
+    weight: 0.5,
+    choices: (now) => when(hasMount(now)),
+    apply: (now) => (now.stack('shop').volume = otherName(VOLUME)),
+  },
+  'change-mount': {
+    isDull: hasMistake,
+    weight: 3,
+    choices: (now) => (hasMount(now) ? ['target', 'removed', 'folder'] : ['folder']),
+    apply: ({ database }, how) => (database.mountChange = how as Database['mountChange']),
+  },
+  'change-image': { isDull: hasMistake, weight: 1.5, apply: ({ database }) => (database.hasNextImage = true) },
   correct: {
     weight: 60,
-    isDull: isUntried(/^break|volume/),
+    isDull: isUntried(/^break|^change|^rename-volume/),
     isRepair: true,
     choices: (now) => when(hasMistake(now)),
     apply: correct,
@@ -283,6 +310,8 @@ const WORLD: typeof EDITS = {
     apply: (now) => (now.isRegistryAway = false),
   },
   prune: { weight: 2 },
+  // With an argument, the database is scaled to 0 by hand before; with `db-restarted`, also scaled back afterwards.
+  'prune-volumes': { weight: 2, choices: () => ['', 'db-stopped', 'db-restarted'] },
   'remove-by-hand': { weight: 2, choices: (now) => roles(now, ({ role }) => role !== 'migrate') },
   'scale-by-hand': { weight: 2, choices: (now) => [...pairs(stateless(now), [0, 1, 4]), 'db 0'] },
 };

@@ -17,8 +17,8 @@ export interface Container extends Identity {
   id: string;
   node: string;
   service: string;
-  /** Only a database has these. */
-  data?: { volume: string; rows: string[]; hadTwoWriters: boolean };
+  /** Only a database has these: the rows that its process sees in its folder, and the volume with that folder. */
+  data?: { folder: string; volume?: string; rows: string[]; hadTwoWriters: boolean };
 }
 
 /** A request that was answered. Port 443 is the site. */
@@ -45,7 +45,6 @@ export interface Observation {
 }
 
 export const REGISTRY = 'registry.lab:5000';
-export const REPOSITORIES = ['history/db', 'history/app'] as const;
 export const SITE_PORT = 443;
 
 /** The simulation makes a change at once. */
@@ -61,11 +60,13 @@ export interface World {
   /** Also creates the machines that don't exist yet. */
   switchOn(nodes: readonly string[]): Promise<void>;
   switchOff(node: string): Done;
-  /** Points the tag `latest` of each repository at a new image. */
+  /** Points each tag at a new image. */
   push(code: string): Done;
   setRegistry(state: 'away' | 'back'): Done;
   /** Removes the images that no running container has, as `docker system prune --all` does. */
   prune(): Done;
+  /** Removes the containers that have ended, and then all unused volumes. @returns their names, by node */
+  pruneVolumes(): Promise<Record<string, string[]>> | Record<string, string[]>;
   removeService(service: ApiService): Done;
   scaleService(service: ApiService, replicas: number): Done;
   addRow(database: Container, row: string): Done;

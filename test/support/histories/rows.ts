@@ -1,0 +1,56 @@
+/** Rule 4: remembers the rows that the database has stored, and compares them with those that its process sees. */
+import { requireNone, Violation } from './violation';
+import { type Container, type Observation } from './world';
+
+export class Rows {
+  /**
+   * `pruned`: a step has removed the volume with the rows. `recreated`: swarm has then started the database by itself,
+   * which the product can't prevent. Both last until the user agrees to an empty start.
+   */
+  loss: 'pruned' | 'recreated' | undefined;
+  /** The node on which the database has written the rows. */
+  node: string | undefined;
+  /** The versions of its image that the database may run. */
+  readonly codes = new Set(['push-0']);
+  private stored: string[] = [];
+  private volume: string | undefined;
+
+  /** Returns a new row, which the caller has to write. */
+  add(): string {
+    const row = `row-${this.stored.length}`;
+    this.stored.push(row);
+    return row;
+  }
+
+  /** @param removed the names of the removed volumes, by node */
+  afterPrune(removed: Partial<Record<string, string[]>>): void {
+    if (removed[this.node ?? '']?.includes(this.volume ?? '')) this.loss = 'pruned';
+  }
+
+  /** To be called before a command that may start the database empty. @param code the version that the tags have now */
+  giveUp(code: string): void {
+    if (!this.loss) throw new Violation(6, 'the printed fix gives up rows that still exist');
+    [this.loss, this.node, this.volume, this.stored] = [undefined, undefined, undefined, []];
+    this.codes.add(code);
+  }
+
+  /** @param cause what has led to the observation */
+  check({ containers }: Observation, cause: 'command' | 'world'): void {
+    const [database, second] = containers.filter(({ role }) => role === 'db');
+    if (!database) return;
+    if (second ?? database.data?.hadTwoWriters) throw new Violation(4, 'the volume has had two writers');
+    if (this.loss === 'pruned' && cause === 'command')
+      throw new Violation(4, 'a command has started the database without its rows');
+    if (this.loss) this.loss = 'recreated';
+    else requireNone(4, 'rows are lost', this.missingIn(database));
+    if (!this.codes.has(database.code)) throw new Violation(4, 'the database has another image', [database.code]);
+    this.node ??= database.node;
+    this.volume = database.data?.volume;
+  }
+
+  private missingIn({ data, node }: Container): string[] {
+    return this.stored
+      .filter((row) => !data?.rows.includes(row))
+      .map((row) => `${row} is not in ${data?.folder} on ${node}`);
+  }
+}
