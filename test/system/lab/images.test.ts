@@ -11,7 +11,7 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'images-'));
   cpSync(join(project, 'lab'), join(root, 'lab'), { recursive: true });
   for (const name of ['stacks', 'docs', 'Pulumi.dev.yaml']) symlinkSync(join(project, name), join(root, name));
-  for (const name of ['computer', 'programs', 'kernel', 'base', 'debian'])
+  for (const name of ['computer', 'programs', 'kernel', 'base', 'docker', 'debian'])
     writeFileSync(join(root, 'lab/prepare', name), '#!/bin/sh\n');
   writeFileSync(join(root, 'lab/prepare/image'), '#!/bin/sh\n: >"$2/$1"\n');
 });
@@ -20,10 +20,10 @@ afterEach(() => {
 });
 
 /** @returns the images that exist then, and `debian` if the packages for nginx and Redis were unpacked */
-function prepare(file?: string): string[] {
+function prepare(file?: string, ...args: string[]): string[] {
   const env = { PATH: process.env.PATH, LAB_HOME: join(root, 'lab'), SWARM_CACHE: join(root, 'cache') };
   const chosen = file === undefined ? {} : { LAB_IMAGES_FOR: join(root, file) };
-  execFileSync(join(root, 'lab/prepare/all'), { env: { ...env, ...chosen }, stdio: 'pipe' });
+  execFileSync(join(root, 'lab/prepare/all'), args, { env: { ...env, ...chosen }, stdio: 'pipe' });
   return readdirSync(join(root, 'cache/lab')).flatMap((name) => /^(?:image-|(?=debian))(\w+)/.exec(name)?.[1] ?? []);
 }
 
@@ -31,9 +31,18 @@ test('only Caddy, httpd and the visualizer are built for dev', () => {
   expect(prepare('Pulumi.dev.yaml')).toEqual(['caddy', 'httpd', 'visualizer']);
 });
 
-test('all images are built if no environment is given', () => {
+test('all images but PostgreSQL are built if no environment is given', () => {
   const all = ['caddy', 'demo', 'httpd', 'mariadb', 'nginx', 'redis', 'registry', 'visualizer', 'wordpress'];
   expect(prepare()).toEqual(['debian', ...all]);
+});
+
+test('PostgreSQL is built on request', () => {
+  expect(prepare(undefined, 'postgres')).toContain('postgres');
+});
+
+test('PostgreSQL is built for an environment that names it', () => {
+  writeFileSync(join(root, 'Pulumi.mine.yaml'), 'image: registry.lab:5000/swarm/postgres:17\n');
+  expect(prepare('Pulumi.mine.yaml')).toEqual(['postgres']);
 });
 
 test('an image is built when a compose file first names it, and a running lab gets it', () => {
