@@ -1,6 +1,6 @@
-/** Copies real files over SSH, with the real tar. */
+/** Copies real files over SSH, with the real tar, and inspects and moves them on one machine. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -86,5 +86,151 @@ describe('the files of a volume', () => {
     expect(shell('cat _data.before-move-*/table; ls -d "$PWD"/_data.*; readlink _data/link')).toBe(
       `old\n${kept}\n/nowhere\n`,
     );
+  });
+});
+
+describe('the files of an unnamed volume', () => {
+  const script = join(__dirname, '../../../operations/volumes/files.sh');
+  let folder: string;
+  let base: string;
+
+  /** In the commands, `files` is files.sh, and `$base` is the folder of the volume that gets the files. */
+  const shell = (commands: string): string =>
+    execFileSync('sh', ['-ec', `files() { bash "$script" "$@"; }; ${commands}`], {
+      cwd: folder,
+      env: { ...process.env, script, base },
+      encoding: 'utf8',
+      stdio: 'pipe',
+    }).trimEnd();
+  const list = (path: string): string =>
+    shell(`cd "${path}"; find . -printf '%p %y %U:%G %m %T@ %l\\n' | sort; cksum table; stat -c %h table`);
+  const contents = (pairs: string): string[] => shell(`files inspect ${pairs} | cut -d ' ' -f 1`).split('\n');
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), "a volume's-"));
+    shell(FILES);
+  });
+  afterEach(() => {
+    rmSync(folder, { recursive: true });
+  });
+
+  describe('inspect', () => {
+    // The kernel's clock for files ticks every 10 ms at most.
+    const START = 'touch started; sleep 0.05';
+
+    it('tells files from empty folders, other things and missing paths', () => {
+      shell('mkdir -p mounts/data; ln -s from linked');
+      const found = contents("from '' linked '' mounts '' from/pipe '' absent '' from/link ''");
+      expect(found).toEqual(['files', 'files', 'empty', 'other', 'missing', 'missing']);
+    });
+
+    it('names the file system', () => {
+      expect(shell("files inspect /proc/version ''")).toBe('other proc');
+    });
+
+    it('goes on after a path that it can’t read', () => {
+      shell('ln -s loop loop');
+      expect(contents("loop '' from ''")).toEqual(['unknown', 'files']);
+    });
+
+    it('calls files unchanged that were only read since the container started', () => {
+      shell(`${START}; cksum from/table`);
+      expect(contents('from started')).toEqual(['unchanged']);
+    });
+
+    it.each(['echo x >>from/table', 'touch -d 2001-01-01 from/empty/unpacked'])('notices: %s', (change) => {
+      shell(`${START}; ${change}`);
+      expect(contents('from started')).toEqual(['files']);
+    });
+
+    it('counts all files if the container is gone', () => {
+      expect(contents('from started')).toEqual(['files']);
+    });
+  });
+
+  it('mark creates each file, and can be repeated', () => {
+    expect(shell('files mark ./a from/b; files mark ./a; ls a from/b')).toBe('a\nfrom/b');
+  });
+
+  it('set_aside leaves an empty folder, and keeps the files among the kept copies of a volume', () => {
+    const original = list('from');
+    const kept = shell('mkdir -p volumes/shop/_data; files set_aside from volumes/shop/_data');
+    expect(list(kept)).toBe(original);
+    expect(shell('files kept .')).toBe(kept);
+    expect(shell('ls -A from')).toBe('');
+  });
+
+  describe.each([
+    ['the same file system', tmpdir(), true],
+    ['another file system', '/dev/shm', false],
+  ])('for a volume on %s', (_name, parent, isSame) => {
+    let volume: string;
+    let original: string;
+
+    beforeEach(() => {
+      volume = mkdtempSync(join(parent, "a volume's-"));
+      base = join(volume, '_data');
+      shell('mkdir "$base"');
+      original = list('from');
+      expect(statSync(volume).dev === statSync(folder).dev).toBe(isSame);
+    });
+    afterEach(() => {
+      rmSync(volume, { recursive: true });
+    });
+
+    it.each([
+      ['take', ''],
+      ['take', '18/docker'],
+      ['seed', ''],
+      ['seed', 'data'],
+    ])('%s moves them to the subpath "%s" with owners, modes, times and links', (step, subpath) => {
+      expect(shell(`files ${step} from "$base" '${subpath}'`)).toBe('');
+      expect(list(`$base/${subpath}`)).toBe(original);
+      expect(shell('find . -mindepth 1')).toBe('./from');
+    });
+
+    it(`take ${isSame ? 'takes' : 'doesn’t take'} a running process along`, () => {
+      shell('exec 3>from/log; files take from "$base" data; echo later >&3');
+      expect(shell('cat "$base/data/log"')).toBe(isSame ? 'later' : '');
+    });
+
+    it('take replaces empty folders, and leaves the rest of the volume alone', () => {
+      shell('mkdir -p "$base/data/mount"; echo other >"$base/other"');
+      expect(shell('files take from "$base" data; cat "$base/other"')).toBe('other');
+      expect(list('$base/data')).toBe(original);
+    });
+
+    it('take keeps earlier files beside the volume', () => {
+      const kept = shell('mkdir "$base/data"; echo old >"$base/data/.hidden"; files take from "$base" data');
+      expect(kept).toContain(`${base}.before-move-`);
+      expect(shell(`cat "${kept}/.hidden"`)).toBe('old');
+      expect(list('$base/data')).toBe(original);
+    });
+
+    it('seed changes nothing if the volume has files there', () => {
+      shell('mkdir "$base/data"; touch "$base/data/old"');
+      expect(shell('files seed from "$base" data; ls "$base/data"')).toBe('old');
+      expect(list('from')).toBe(original);
+    });
+
+    it('take follows a link to the volume’s folder', () => {
+      shell('ln -s "$base" linked; files take from linked data');
+      expect(list('$base/data')).toBe(original);
+    });
+
+    it.each([
+      ['take', 'data'],
+      ['take', 'data/below'],
+      ['seed', 'data'],
+    ])('%s refuses a link in the subpath %s', (step, subpath) => {
+      shell('mkdir outside; ln -s "$PWD/outside" "$base/data"');
+      expect(() => shell(`files ${step} from "$base" ${subpath}`)).toThrow(`${subpath} is a symbolic link`);
+      expect([shell('ls -A outside'), list('from')]).toEqual(['', original]);
+    });
+
+    it('take refuses a volume that doesn’t exist', () => {
+      expect(() => shell('files take from "$base/absent" data')).toThrow('No such file');
+      expect(list('from')).toBe(original);
+    });
   });
 });
