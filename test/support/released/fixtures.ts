@@ -119,17 +119,20 @@ export function hostConversion({ deployment }: ExportedState): string[] {
 }
 
 /**
- * Returns all changes of the first run on a released state. Before 0.2.0, its hosts are converted, its swarm gets the
- * owner's mark, and its proxy gets today's configuration.
+ * Returns all changes of the first run on a released state. Each stack gets the record of its data. Before 0.2.0, its
+ * hosts are converted too, and its swarm gets the owner's mark.
  */
 export function upgradeChanges(release: string, state: ExportedState): string[] {
-  if (!BEFORE_0_2.includes(release)) return [];
-  const proxies = state.deployment.resources.filter(({ urn }) => urn.endsWith('swarm:index:Stack::https'));
+  const stacks = state.deployment.resources
+    .filter(({ type }) => type === 'swarm:index:Stack')
+    .map(({ urn }) => `update swarm:index:Stack ${urn.replace(/.*::/, '')}`)
+    .sort();
+  if (!BEFORE_0_2.includes(release)) return stacks;
   const swarms = state.deployment.resources.filter(({ type }) => type === 'swarm:index:Cluster');
   return [
     ...hostConversion(state),
     ...swarms.map(({ urn }) => `update swarm:index:Cluster ${urn.replace(/.*::/, '')}`),
-    ...proxies.map(() => 'update swarm:index:Stack https'),
+    ...stacks,
   ];
 }
 

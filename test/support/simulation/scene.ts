@@ -76,6 +76,8 @@ export class Scene {
       },
       ...(previous !== '' && { previous: modelOf(previous) }),
       contents: { configs, secrets },
+      data: { stack: name, policies: volumes, entries: [] },
+      onRecord: () => undefined,
       ...{ deployed: {}, rebalance: false },
     };
     const target = { run: this.run, swarm: this.swarm };
