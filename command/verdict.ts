@@ -34,8 +34,6 @@ interface Ending {
   results?: readonly string[];
   /** Ends the line of the verdict. */
   remark?: string;
-  /** Returns true for a finding that is on the screen already. */
-  isTold?: (finding: Finding) => boolean;
 }
 
 /**
@@ -45,13 +43,12 @@ interface Ending {
 export function reportVerdict(
   environment: string,
   { health, failures }: Settled,
-  { advice = [], results = [], remark = '', isTold }: Ending = {},
+  { advice = [], results = [], remark = '' }: Ending = {},
 ): void {
   const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
-  const untold = [...others, ...advice].filter((finding) => !isTold?.(finding));
-  for (const finding of untold)
+  for (const finding of [...others, ...advice])
     printError(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
-  if (results.length > 0 && untold.length > 0) printError('');
+  if (results.length > 0 && others.length + advice.length > 0) printError('');
   for (const line of results) print(line);
   if (failures.length > 0) {
     const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));

@@ -27,7 +27,7 @@ const ASSUMED: Readonly<Record<string, (inputs: PropertyMap) => PropertyMap>> = 
   'swarm:index:Engine': ({ version }) => ({ installedVersion: version, daemonFile: withLogRotation({}) }),
   'swarm:index:Host': () => ({ found: {} }),
   'swarm:index:Node': () => ({ state: 'ready' }),
-  'swarm:index:Stack': () => ({ deployed: { [FOUND]: {} } }),
+  'swarm:index:Stack': () => ({ deployed: { [FOUND]: {} }, data: '[]' }),
 };
 
 /** These types compare their inputs with the state of the machines, which a review doesn't know. */

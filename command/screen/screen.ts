@@ -164,11 +164,6 @@ export class Screen {
     this.position = 'result';
   }
 
-  /** True if a note or warning of the run has had this text. */
-  hasTold(text: string): boolean {
-    return [...this.printed].some((message) => message.includes(text));
-  }
-
   /** Prints the errors so far, if there are any. @param now what runs now */
   printFailure(now: readonly string[] = []): void {
     if (!this.hasErrors) return;

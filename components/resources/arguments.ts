@@ -678,11 +678,11 @@ export interface StackArgs {
   profiles?: pulumi.Input<pulumi.Input<string>[]>;
   /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
   envFileFormat?: pulumi.Input<EnvFileFormat>;
-  /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
+  /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. A `VOLUME` of an image is named like `web:/app/storage`. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
   mounts?: pulumi.Input<Record<string, pulumi.Input<MountKind>> | undefined>;
   /** A deployment fails if no further task starts running for this many seconds. It is also the time limit of a removal. Default: 300. */
   convergeTimeoutSeconds?: pulumi.Input<number>;
-  /** Policies of local volumes, by their names on the swarm; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
+  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
   /** All managers of the swarm, in any order. */
   managers: readonly ManagerEndpoint[];

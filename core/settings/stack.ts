@@ -126,7 +126,8 @@ const unchanged = {
     map(mountKind),
     'What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the ' +
       'files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the ' +
-      'image has the files. Default: a relative path must be a file, which is content; an absolute one is on the nodes.',
+      'image has the files. A `VOLUME` of an image is named like `web:/app/storage`. ' +
+      'Default: a relative path must be a file, which is content; an absolute one is on the nodes.',
     { example: { './uploads': 'data', './nginx': 'content', './src': 'source' } },
   ),
   convergeTimeoutSeconds: setting(

@@ -7,10 +7,12 @@ import { messageOf, StepError, withFix } from '../../core/errors';
 import { type Cause } from '../../core/swarm/causes/cause';
 import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../core/swarm/data/agreement';
 import { describeLoss } from '../../core/swarm/data/describe';
-import { type Inventory } from '../../core/swarm/data/inventory';
+import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
+import { homesOf, type Inventory, mountedData, serviceNamed, workloadOf } from '../../core/swarm/data/inventory';
 import { type DataPlan, mayLeaveItsData, planData, type StackChange } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
 import { isReady } from '../../core/swarm/membership/nodes';
+import { imageOf } from '../../core/swarm/releases/undo';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -152,9 +154,10 @@ export class DataGuard {
 
   /**
    * Records where the data is after the change. A failure is only a warning, as the old record still guards the data.
-   * @returns undefined after a failure
+   * @returns undefined after a failure, and for a stack without data
    */
   async record(): Promise<Inventory | undefined> {
+    if (await this.isWithoutData()) return undefined;
     const { change, access, context } = this;
     const { record, specs, touched, occasion } = change;
     const wasChecked = (spec: ServiceSpec): boolean =>
@@ -166,6 +169,20 @@ export class DataGuard {
         context.warn(`could not record where the data of ${record.stack} is: ${messageOf(error)}`);
       return undefined;
     });
+  }
+
+  /** Spares the release of a stack without data a further look at the swarm. Its new tasks are mostly on their old nodes. */
+  private async isWithoutData(): Promise<boolean> {
+    const { inventory, plan, access } = this;
+    if (inventory.record.entries.length > 0) return false;
+    const answers = plan.specs.map(async (spec) => {
+      const running = serviceNamed(spec.Name, inventory);
+      const homes = running ? homesOf(running, inventory) : [];
+      if (homes.length === 0 || mountedData({ spec }, inventory.record.policies).length > 0) return false;
+      const lacking = await access.reader.readImage(imageOf(spec), homes);
+      return lacking.length === 0 && !hasLastingVolumes(workloadOf(spec, inventory));
+    });
+    return (await Promise.all(answers)).every(Boolean);
   }
 
   /** A version that doesn't run must not block the change that repairs it, so the result doesn't count. */

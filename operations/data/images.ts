@@ -34,7 +34,10 @@ export async function readNextImage(
   if (reader.images.has(image) || !mayBeRescheduled(spec)) return undefined;
   const running = serviceNamed(spec.Name, inventory);
   const homes = running ? homesOf(running, inventory).filter(isReady) : [];
-  if (isBuiltOnNodes(image)) return void (await reader.readImage(image, [...homes, ...inventory.nodes]));
+  if (isBuiltOnNodes(image)) {
+    await reader.readImage(image, [...homes, ...inventory.nodes]);
+    return undefined;
+  }
   const hasData = dataOf(spec.Name, inventory).length > 0;
   const before = running ? imageOf(running.Spec) : '';
   const isKnownProgram = reader.images.has(before) && repositoryOf(before) === repositoryOf(image);
@@ -52,7 +55,8 @@ export async function readNextImage(
     const message = error instanceof StepError ? error.parts.cause : messageOf(error);
     return hasData && before !== image ? explainPullFailure(image, message, registryOf(image) in logins) : undefined;
   }
-  return void (await reader.readImage(image, [node]));
+  await reader.readImage(image, [node]);
+  return undefined;
 }
 
 async function likelyNodes(spec: ServiceSpec, onManager: RunOnManager, context: StepContext): Promise<ApiNode[]> {

@@ -1,6 +1,6 @@
 /** Reads and writes the record of a stack's data (core/swarm/data/record.ts). */
 import { STACK_LABEL } from '../../core/compose/objects';
-import { unnamedPaths, useOf } from '../../core/swarm/data/image-volumes';
+import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import {
   entriesToRecord,
   type Inventory,
@@ -94,9 +94,7 @@ export async function recordData(
   const record = { ...old, entries: [...current(), ...absent] };
   await anchorUnnamed({ ...inventory, record }, reader);
   // Commands learn from the record which unnamed volumes the user calls disposable.
-  const hasUnnamed = services
-    .map(({ Spec }) => workloadOf(Spec, inventory))
-    .some((workload) => unnamedPaths(workload).some((path) => useOf(workload, path) !== 'disposable'));
+  const hasUnnamed = services.some(({ Spec }) => hasLastingVolumes(workloadOf(Spec, inventory)));
   await storeRecord(old.stack, record.entries.length > 0 || hasUnnamed ? record : undefined, onManager, signal);
   return { ...inventory, record };
 }

@@ -32,7 +32,7 @@ export async function secureService(
   context: StepContext,
 ): Promise<void> {
   const { ID, Spec } = service;
-  await halt(onManager, service, context);
+  await halt(onManager, service, context, { purpose: 'to move its files out of an unnamed volume' });
   for (const carry of carries) {
     await moveIntoPlace(Spec, carry, await reader.connect(carry.node), context).catch((error: unknown) => {
       context.warn(`${Spec.Name} stays stopped, with all its files, until you run this again`);

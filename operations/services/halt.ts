@@ -52,7 +52,7 @@ export async function drainWithoutOverlap(
   const services = servicesToHaltForDrain(snapshot, node.id);
   // Halt before draining. If the run is interrupted during a halt, the next run finds the node not drained yet, and
   // repeats this step.
-  await Promise.all(services.map((service) => halt(onManager, service, context, node.id)));
+  await Promise.all(services.map((service) => halt(onManager, service, context, { drainedNode: node.id })));
   try {
     await setDrained();
   } finally {
@@ -71,7 +71,7 @@ export async function halt(
   onManager: RunOnManager,
   { ID, Spec }: ApiService,
   context: StepContext,
-  drainedNode?: string,
+  { drainedNode, purpose = 'before any new task starts' }: { drainedNode?: string; purpose?: string } = {},
 ): Promise<void> {
   const readTasks = (): Promise<ApiTask[]> => readUnfinished(onManager, { service: [ID] }, context);
   const graces = (await readTasks()).map((task) => graceSecondsOf(task.Spec));
@@ -80,8 +80,7 @@ export async function halt(
   };
   context.signal.addEventListener('abort', warn);
   try {
-    if (graces.length > 0)
-      context.info(`stopping ${Spec.Name} before any new task starts; that may take ${Math.max(...graces)} s`);
+    if (graces.length > 0) context.info(`stopping ${Spec.Name} ${purpose}; that may take ${Math.max(...graces)} s`);
     await changeService(onManager, ID, context, (spec) => halted(spec, drainedNode));
     await waitUntilEnded(Spec.Name, graces, context, readTasks);
   } finally {

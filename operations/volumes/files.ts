@@ -41,20 +41,24 @@ const KEPT = /^volumes\/([\w.-]+)\/_data\.before-\w+-\d[\w.-]*$|^restore\/([\w.-
 
 const PROGRESS_MILLISECONDS = 10_000;
 
+/** An inspection ends at the first file of each folder. */
+const INSPECT_SECONDS = 60;
+
 function callOf(action: keyof typeof STEPS, paths: readonly string[]): ScriptCall {
   const isStreamed = action === 'pack' || action === 'unpack';
   return scriptCall({ shell: 'bash', text: script, parameters: [action, ...paths], isStreamed });
 }
 
-/** Runs a function of files.sh, without a time limit, as volumes have any size. @returns its output */
+/** Runs a function of files.sh, by default without a time limit, as volumes have any size. @returns its output */
 export async function runOnFiles(
   ssh: Machine,
   action: keyof typeof STEPS,
   paths: readonly string[],
   signal: AbortSignal,
+  timeoutSeconds = Infinity,
 ): Promise<string> {
   const { command, stdin } = callOf(action, paths);
-  return (await ssh.run(STEPS[action], command, { stdin, signal, timeoutSeconds: Infinity })).trimEnd();
+  return (await ssh.run(STEPS[action], command, { stdin, signal, timeoutSeconds })).trimEnd();
 }
 
 /** Returns the bytes of each folder; undefined where that is unknown. */
@@ -74,7 +78,7 @@ export async function inspectPaths(
   signal: AbortSignal,
 ): Promise<Map<string, PathState>> {
   if (paths.size === 0) return new Map();
-  const lines = (await runOnFiles(ssh, 'inspect', [...paths].flat(), signal)).split('\n');
+  const lines = (await runOnFiles(ssh, 'inspect', [...paths].flat(), signal, INSPECT_SECONDS)).split('\n');
   return new Map(
     [...paths.keys()].map((path, index) => {
       const [content = 'unknown', fileSystem] = lines[index]?.match(/\S+/g) ?? [];

@@ -84,10 +84,11 @@ stacks:
   the swarm. Files with a private key, and those named like \`.env\` or \`db.env\`, are always sent this way.
 - \`source\` leaves the mount out. It is for sources that are mounted during development, and that the image has too.
 
-An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data.
+An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data, so
+\`up\` refuses until you have [copied the files](volumes.md#change-a-mount-or-an-image).
 
-A volume without a name is new and empty for each task, where docker compose keeps it. To keep it, call it \`data\` by its
-service and target, as in \`db:/var/lib/mysql: data\`.
+A volume without a name, or a \`VOLUME\` of the image, is [kept if it is known to hold data](volumes.md#volumes-of-images). Decide on any
+other by its service and target, as in \`'web:/app/storage': data\`, or \`source\` to give each task a new one.
 
 ## Configs and secrets
 

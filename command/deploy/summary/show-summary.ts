@@ -4,7 +4,6 @@ import { usesOpenSsh } from '../../../core/ssh/connection';
 import { outputsIn, resourcesIn } from '../../../core/state/exported';
 import { currentRelease } from '../../../core/swarm/releases/history';
 import { declaredServices } from '../../../operations/health/declared';
-import { type Finding } from '../../../operations/health/findings';
 import { serviceOf } from '../../../operations/health/network/routes';
 import { tasksCell } from '../../../operations/health/workloads/service-findings';
 import { type Scope, type Settled } from '../../../operations/health/settle';
@@ -103,7 +102,6 @@ async function summarize(
   }
   const ending = {
     advice: takeNewAdvice(running, settled.health.findings),
-    isTold: ({ kind, message }: Finding) => kind === 'data' && screen.hasTold(message),
     results: await releaseLines(running, screen, outputs, settled, sites),
     remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
   };

@@ -112,6 +112,11 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
   return dataPaths(workload).some((other) => isDatabaseAt(workload, other)) ? 'unused' : 'unclear';
 }
 
+/** True if a service has an unnamed volume whose files may have to last, unless a setting says otherwise. */
+export function hasLastingVolumes(workload: Workload): boolean {
+  return unnamedPaths(workload).some((path) => useOf(workload, path) !== 'disposable');
+}
+
 export function isDatabaseAt({ spec, image }: Workload, path: string): boolean {
   return isDatabaseFolder(path, imageOf(spec), image?.variables);
 }

@@ -117,7 +117,10 @@ export function unnamedData(service: ApiService, inventory: Inventory): DataEntr
   if (!workload.image) return recorded;
   const paths = unnamedPaths(workload).filter((path) => useOf(workload, path, inventory.record.policies) === 'data');
   return paths.flatMap((path) => {
-    const intact = recorded.filter((entry) => entry.path === path && nodesThatMayHave(entry, inventory).length > 0);
+    const intact = recorded.filter(
+      (entry) =>
+        entry.path === path && nodesOf(entry, inventory).some(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID))),
+    );
     if (intact.length > 0) return intact;
     return homesOf(service, inventory).flatMap((node): DataEntry[] => {
       const { source } = unnamedOf(service, node, inventory).find((volume) => volume.path === path) ?? {};
@@ -157,8 +160,7 @@ export function isStillMounted(entry: DataEntry, workload: Workload): boolean {
 /** Returns the nodes that have files of an entry, or can't be asked. Any node counts if the entry's nodes are gone. */
 export function nodesThatMayHave(entry: DataEntry, inventory: Inventory): ApiNode[] {
   const own = nodesOf(entry, inventory);
-  const nodes = own.length > 0 || entry.kind === 'unnamed' ? own : inventory.nodes;
-  return nodes.filter(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
+  return (own.length > 0 ? own : inventory.nodes).filter(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
 }
 
 /** Recorded data that isn't where the service would look for it. */
@@ -218,7 +220,6 @@ function reasonOn(
 
 /** True if the data of a service that has to be created again may be on a node. Old copies don't count. */
 function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
-  if (entry.kind === 'unnamed') return false;
   return nodes.some((node) => {
     const disk = disks.get(node.ID);
     const wasThere = entry.nodes.length === 0 || entry.nodes.some(({ name }) => name === nameOf(node));

@@ -56,7 +56,7 @@ export function findLosses(task: NextTask, inventory: Inventory): Loss[] {
   const isRemoved = (name: string): boolean => name !== spec.Name && !others.some(({ Name }) => Name === name);
   const predecessors = [...new Set(inventory.record.entries.map(({ service }) => service))].filter(isRemoved);
   const missing = [
-    ...missingData(spec.Name, inventory).filter(({ entry }) => isStillMounted(entry, next) || entry.kind === 'unnamed'),
+    ...missingData(spec.Name, inventory).flatMap((loss) => missedBy(next, loss, inventory) ?? []),
     ...predecessors.flatMap((name) => missingData(name, inventory)).filter(({ entry }) => isStillMounted(entry, next)),
   ];
   const entries = dataOf(spec.Name, inventory);
@@ -77,6 +77,15 @@ export function oncePerSource<One extends Loss>(losses: readonly One[]): One[] {
   return losses.filter((loss, index) => losses.findIndex((other) => isSame(loss, other)) === index);
 }
 
+function missedBy(next: Workload, loss: MissingData, inventory: Inventory): MissingData | undefined {
+  const { entry } = loss;
+  if (entry.kind !== 'unnamed') return isStillMounted(entry, next) ? loss : undefined;
+  const place = serviceNamed(entry.service, inventory) ? undefined : placeAt(next, entry.path);
+  if (!place) return loss;
+  // The state's copy of the record doesn't know that a command has moved the files since.
+  return isFilled(place, inventory) ? undefined : { ...loss, entry: { ...entry, ...place } };
+}
+
 function leftBy(
   task: NextTask,
   entry: DataEntry,
@@ -88,8 +97,8 @@ function leftBy(
   if (nodes.length === 0 || isGivenUp(entry, next, inventory)) return undefined;
   const running = serviceNamed(entry.service, inventory)?.Spec;
   const before = running && workloadOf(running, inventory);
-  const old = entry.kind === 'unnamed' ? task.carried.get(entry.path) : entry;
-  if (!old) return running && { entry, nodes, reason: 'unreadable' };
+  const old = entry.kind === 'unnamed' && running ? task.carried.get(entry.path) : entry;
+  if (!old) return { entry, nodes, reason: 'unreadable' };
 
   const leadsToData = (path: string): boolean => {
     const place = placeAt(next, path);
@@ -144,7 +153,7 @@ function isGivenUp({ path }: DataEntry, next: Workload, { record: { policies } }
 }
 
 /** True if a place has data of its own. A volume with a device, as for NFS, finds its data by its options. */
-export function isFilled(place: Place, { disks }: Pick<Inventory, 'disks'>): boolean {
+function isFilled(place: Place, { disks }: Pick<Inventory, 'disks'>): boolean {
   return place.isRemote ?? [...disks.values()].some((disk) => mayHaveFiles(place, disk));
 }
 

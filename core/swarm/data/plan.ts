@@ -1,5 +1,5 @@
 /** Plans what a change of a stack means for its data: the mounts to add, the files to move, and the losses to refuse. */
-import type { ApiService, ServiceSpec } from '../../docker/types';
+import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { changeOf, updateFor } from '../services/change';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
@@ -7,6 +7,7 @@ import { type SwarmSnapshot } from '../services/replicas';
 import { replacesTasks } from '../services/slow-stop';
 import { replicasOf } from '../volumes/choose-nodes';
 import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
+import { mounts } from '../volumes/local';
 import { ownConstraints, withNodeStorage, withoutMarks } from '../volumes/marks';
 import { type Carry, planCarries } from './carry';
 import { keepImageVolumes } from './image-volumes';
@@ -75,9 +76,9 @@ export function mayLeaveItsData(spec: ServiceSpec, inventory: Inventory): boolea
   const { nodes, disks, record } = inventory;
   const running = serviceNamed(spec.Name, inventory);
   const volumes = mountedData({ spec }, record.policies).filter(({ kind }) => kind === 'volume');
-  const [home, ...others] = (running ? homesOf(running, inventory) : nodes).filter(({ ID }) =>
-    volumes.some((volume) => contentOf(volume, disks.get(ID)) === 'files'),
-  );
+  const hasFiles = ({ ID }: ApiNode): boolean => volumes.some((volume) => contentOf(volume, disks.get(ID)) === 'files');
+  const isUsed = running && volumes.some(({ source }) => mounts(running.Spec, source));
+  const [home, ...others] = (isUsed ? homesOf(running, inventory) : nodes).filter(hasFiles);
   if (!home || others.length > 0 || replicasOf(spec) > 1) return false;
   return nodes.some((node) => node !== home && matchesConstraints(node, ownConstraints(spec)));
 }

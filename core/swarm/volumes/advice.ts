@@ -47,6 +47,6 @@ export function folderMove(folder: string): string {
 
 /** Returns the change of a compose file after which a declared volume is an existing one. */
 export function namingLine(from: { volume: string; hasDevice: boolean }, to: { stack: string; key: string }): string {
-  const options = from.hasDevice ? ' and its former `driver_opts`' : '';
-  return `set \`name: ${from.volume}\`${options} under volumes.${to.key} in the compose file of ${to.stack}`;
+  const driver = from.hasDevice ? ' and its former `driver_opts`' : '';
+  return `set \`name: ${from.volume}\`${driver} under volumes.${to.key} in the compose file of ${to.stack}`;
 }

@@ -3,6 +3,7 @@
  * service can still be compared with its compose file.
  */
 import type { ApiMount, ServiceSpec } from '../../docker/types';
+import { isDatabaseFolder, isWithin } from '../data/paths';
 import { mountsIn } from './local';
 
 const LABEL = 'pulumi-swarm.kept-mounts';
@@ -26,7 +27,10 @@ export function keptMounts(spec: ServiceSpec): ApiMount[] {
   return mountsIn(spec).filter(({ Target }) => targets.includes(Target));
 }
 
-/** Replaces the added mounts. The service then stops first, as its old and its new task have the same files. */
+/**
+ * Replaces the added mounts. The old and the new task then have the same files, so the service stops first, unless it
+ * shares the mount above in that way already, and is no database.
+ */
 export function withKeptMounts(service: ServiceSpec, mounts: readonly ApiMount[]): ServiceSpec {
   const spec = withoutKeptMounts(service);
   const declared = mountsIn(spec);
@@ -35,10 +39,13 @@ export function withKeptMounts(service: ServiceSpec, mounts: readonly ApiMount[]
   const added = mounts.filter(isFree).sort((one, other) => (one.Target < other.Target ? -1 : 1));
   if (added.length === 0) return spec;
   const targets = added.map(({ Target }) => Target);
+  const mayShare = (target: string): boolean =>
+    declared.some(({ Source, Target }) => Source && isWithin(target, Target)) &&
+    !isDatabaseFolder(target, spec.TaskTemplate.ContainerSpec?.Image ?? '');
   const changes: Changes = {
     targets,
     unnamed: targets.filter((target) => declared.some(({ Target }) => Target === target)),
-    orders: ORDERS.filter((key) => spec[key]?.Order === 'start-first'),
+    orders: targets.every(mayShare) ? [] : ORDERS.filter((key) => spec[key]?.Order === 'start-first'),
   };
   const labelled = { ...spec, Labels: { ...spec.Labels, [LABEL]: JSON.stringify(changes) } };
   return changed(labelled, changes, added, 'stop-first');

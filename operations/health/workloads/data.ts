@@ -16,6 +16,7 @@ import {
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { contentOf } from '../../../core/swarm/data/places';
 import { isUp } from '../../../core/swarm/data/unnamed';
+import { compareNames } from '../../../core/swarm/membership/nodes';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { takeInventory } from '../../data/inventory';
@@ -31,16 +32,17 @@ export async function readDataFindings(
 ): Promise<Finding[]> {
   const records = await readRecords(onManager, signal);
   const reader = new NodeReader(machineOf, signal);
-  const inventories = stacks.map((stack) =>
-    takeInventory(records.get(stack) ?? blankRecord(stack, snapshot), snapshot, reader),
-  );
+  const inventories = stacks
+    .toSorted(compareNames)
+    .map((stack) => takeInventory(records.get(stack) ?? blankRecord(stack, snapshot), snapshot, reader));
   return (await Promise.all(inventories)).flatMap((inventory) => dataFindings(environment, inventory));
 }
 
 type Part = Omit<Finding, 'kind' | 'services'>;
 
 export function dataFindings(environment: string, inventory: Inventory): Finding[] {
-  return inventory.services.flatMap((service) => {
+  const sorted = inventory.services.toSorted((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
+  return sorted.flatMap((service) => {
     const restart = subcommandLine('restart', environment, service.Spec.Name);
     const lost = lostData(service, inventory, environment, restart);
     const parts = [

@@ -15,7 +15,7 @@ describe('the diff of a stack names', () => {
       (await plugin.check('swarm:index:Stack', { ...stack, compose })).inputs.value;
     const old = {
       inputs: await checked(COMPOSE),
-      outputs: { clusterId: 'cluster', name: 'home', deployed: { web: {} }, observed: { web: {} } },
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed: { web: {} }, observed: { web: {} } },
     };
     const scaled = await plugin.diff('swarm:index:Stack', old, await checked(COMPOSE.replace('3', '5')));
     expect(scaled.changes).toEqual({ 'model.services.web.deploy.replicas': 'UPDATE' });
@@ -28,7 +28,7 @@ describe('the diff of a stack names', () => {
       (await plugin.check('swarm:index:Stack', { ...stack, ...more })).inputs.value;
     const old = {
       inputs: await checked({}),
-      outputs: { clusterId: 'cluster', name: 'home', deployed: { web: {} }, observed: { web: {} } },
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed: { web: {} }, observed: { web: {} } },
     };
     const changes = async (more: PropertyMap) =>
       (await plugin.diff('swarm:index:Stack', old, await checked(more))).changes;
@@ -55,7 +55,10 @@ describe('the diff of a stack names', () => {
 
   it('its last deployment, if that was interrupted', async () => {
     const { inputs } = await plugin.check('swarm:index:Stack', stack);
-    const old = { inputs: inputs.value, outputs: { clusterId: 'cluster', name: 'home', deployed: {}, observed: {} } };
+    const old = {
+      inputs: inputs.value,
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed: {}, observed: {} },
+    };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({ deployed: 'UPDATE' });
   });
 
@@ -66,6 +69,7 @@ describe('the diff of a stack names', () => {
       clusterId: 'cluster',
       name: 'home',
       nameKey: 'k',
+      data: '[]',
       deployed: { web: {} },
       observed: { web: {} },
     };

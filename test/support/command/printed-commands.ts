@@ -87,6 +87,8 @@ function variants(value: unknown, scope: Scope): string[] {
   const of = (child: unknown): string[] => variants(child, { ...scope, depth: scope.depth + 1 });
   if (!isRecord(value) || scope.depth > 20) return [UNKNOWN];
   if (node.type === 'StringLiteral') return [String(node.value)];
+  // Only numbers have to be converted.
+  if (node.type === 'CallExpression' && nameOf(node.callee) === 'String') return ['1'];
   if (node.type === 'BinaryExpression' && node.operator === '+') return joined([of(node.left), of(node.right)]);
   if (node.type === 'ConditionalExpression') {
     const isPackaged = nameOf((node.test as Node).callee) === 'isPackaged';

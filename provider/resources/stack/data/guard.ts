@@ -146,6 +146,8 @@ function announceMounts({ plan, inventory }: DataGuard, context: OperationContex
 
 /** Says what `status` would say about the data, as plain Pulumi has no verdict. */
 export function reportData(inventory: Inventory, context: OperationContext): void {
+  // The command's screen ends with these findings.
+  if (context.report) return;
   for (const { severity, message, fix = '' } of dataFindings(environmentOf(context.urn), inventory))
     context[severity === 'advice' ? 'info' : 'warn'](withFix(message, fix));
 }

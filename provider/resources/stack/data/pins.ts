@@ -19,6 +19,7 @@ import {
 } from '../../../../core/swarm/volumes/plan';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { readSwarm } from '../../../../operations/access/services';
+import { DataRefusal } from '../../../../operations/data/guard';
 import { hold, release, servicesToHold } from '../../../../operations/volumes/holds';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
 import { nameInStack } from '../../../../operations/stacks/view';
@@ -155,5 +156,9 @@ function refusalError(stack: string, { reason, service, volume, nodes }: PinRefu
       fix: `choose the node with the right data, and give it as both source and target: ${useCopyCommand(environment, volume)}`,
     },
   };
-  return new StepError({ machine: `stack ${stack}`, step: 'deploying it (no service was changed)', ...texts[reason] });
+  return new DataRefusal({
+    machine: `stack ${stack}`,
+    step: 'deploying it (no service was changed)',
+    ...texts[reason],
+  });
 }

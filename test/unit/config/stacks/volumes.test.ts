@@ -11,6 +11,11 @@ services:
   reader: { <<: *first, volumes: ['database:/data:ro', 'uploads:/uploads', /tmp, '/run/a.sock:/a.sock'] }
 volumes: { database: {}, uploads: { driver_opts: { type: nfs, device: ':/srv' } } }
 `,
+    'replicas.yaml': `services:
+  queue: { image: 'redis:7', volumes: ['queue:/data'], deploy: { replicas: 2 } }
+  web: { image: 'web:1', volumes: ['uploads:/data', '/srv/cache:/cache'], deploy: { replicas: 2 } }
+volumes: { queue: {}, uploads: {} }
+`,
     'shop.yaml': `services:
   db: { image: 'db:1', volumes: ['database:/data'] }
   reader: { image: 'db:1', volumes: ['database:/data:ro'] }
@@ -71,5 +76,15 @@ it('warns of start-first where two tasks would write to the same files of a node
       /services.db.deploy.update_config.order: .* of shop_db write to \/data at .*; set stop-first/,
     ),
     expect.stringContaining('of shop_folder write to /files at'),
+  ]);
+});
+
+it('warns of replicas on the files of a database, and of no setting for a folder or an image’s VOLUME', () => {
+  const stacks =
+    "{ shop: { compose: HOME/replicas.yaml, mounts: { 'web:/a': data, 'web:/b': source, 'wb:/c': data } } }";
+  const volumes = '{ default: pinned, /srv/cache: disposable, shop_folder-web-d: disposable }';
+  expect(read({ stacks, volumes }).warnings.toSorted()).toEqual([
+    expect.stringContaining('the 2 replicas of shop_queue share the database files in /data'),
+    expect.stringContaining('wb:/c has no effect'),
   ]);
 });

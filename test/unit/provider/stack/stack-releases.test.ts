@@ -254,7 +254,7 @@ describe('a rollback', () => {
 
   it('is refused if a service would get a volume that it no longer has', async () => {
     await deploy({ db: database('db:1') }, {}, DATA);
-    await deploy({ db: { image: 'db:1' } });
+    await deploy({ db: { image: 'db:1' } }, { volumes: { app_data: 'disposable' } });
     expect((await planFor(1)).refusals).toEqual([
       'app_db no longer has the volume app_data, and could start without its data',
     ]);

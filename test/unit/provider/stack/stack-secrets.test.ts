@@ -134,7 +134,7 @@ describe('a secret variable of a stack', () => {
 
   it('makes all observed values secret after a failed deployment, as they may come from other inputs', () => {
     const outputs = { deployed: {}, observed: {} };
-    expect([...resource.secretOutputs(new Set(), outputs)]).toEqual(['nameKey', 'deployed', 'observed']);
+    expect([...resource.secretOutputs(new Set(), outputs)]).toEqual(['nameKey', 'data', 'deployed', 'observed']);
     const ended = { deployed: { web: {} }, observed: {} };
     expect([...resource.secretOutputs(new Set(['model.services.web.user']), ended as never)]).toEqual([
       ...['nameKey', 'deployed.web', 'observed.web'],

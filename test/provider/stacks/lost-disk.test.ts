@@ -1,0 +1,60 @@
+/**
+ * The only server loses its swarm, and then its volumes too, with the real Pulumi engine on a simulated machine.
+ * @steps
+ */
+import { type Environment, succeed } from '../../support/environment';
+import { DATABASE_STACKS } from '../../support/probes/database';
+import { simulatedEnvironment } from '../../support/simulation/environment';
+import { machinesForPulumi } from '../../support/simulation/for-pulumi';
+
+describe('a database on the only server', () => {
+  const { simulation, lan, key, createEnvironment } = machinesForPulumi();
+  let environment: Environment;
+
+  const loseSwarm = (): void => {
+    simulation.machine('n1').membership = undefined;
+    simulation.swarms.length = 0;
+  };
+  const services = (): number => simulation.swarm.workload.services.size;
+
+  beforeAll(async () => {
+    simulation.addMachines(1);
+    await lan.connect();
+    const machines = simulatedEnvironment(lan.machines, key.path, new Map([['n1', { role: 'manager' }]]));
+    environment = await createEnvironment('e2e-lost', {
+      ...machines,
+      volumes: { default: 'pinned' },
+      stacks: DATABASE_STACKS,
+    });
+    succeed(await environment.up());
+  });
+
+  it('starts in a new swarm if its volume is still there', async () => {
+    loseSwarm();
+    succeed(await environment.up({ refresh: true }));
+    expect(services()).toBe(1);
+  });
+
+  it('is refused in each run once its volume is gone too', async () => {
+    loseSwarm();
+    simulation.machine('n1').volumes.clear();
+    for (const refresh of [true, true, false]) {
+      const { succeeded, text } = await environment.up({ refresh });
+      expect(text).toMatch(/the volume shop_data on n1 is gone\n.*restore .*VOLUME=shop_data NODE=n1/);
+      expect([succeeded, services()]).toEqual([false, 0]);
+    }
+  });
+
+  it('starts empty with the agreement, which the next run no longer needs', async () => {
+    const agreement = jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_EMPTY_VOLUMES: 'e2e-lost' });
+    succeed(await environment.up());
+    agreement.restore();
+    expect([services(), succeed(await environment.up({ refresh: true })).done]).toEqual([1, []]);
+  });
+
+  it('is no obstacle to a destroy after its swarm is gone', async () => {
+    loseSwarm();
+    succeed(await environment.refresh());
+    succeed(await environment.destroy());
+  });
+});

@@ -1,0 +1,166 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import type { ServiceSpec } from '../../../../../core/docker/types';
+import {
+  keepImageVolumes,
+  placeAt,
+  unnamedPaths,
+  useOf,
+  type Workload,
+} from '../../../../../core/swarm/data/image-volumes';
+import { type Inventory, mountedData } from '../../../../../core/swarm/data/inventory';
+import { suggestsDatabase } from '../../../../../core/swarm/data/paths';
+import { isSamePlace, nameOfPlace, pathsToInspect, type PathState } from '../../../../../core/swarm/data/places';
+import { planData } from '../../../../../core/swarm/data/plan';
+import { fingerprintService } from '../../../../../core/swarm/services/fingerprint';
+import { keptMounts } from '../../../../../core/swarm/volumes/kept-mounts';
+import { withoutMarks } from '../../../../../core/swarm/volumes/marks';
+import { volumeNamed } from '../../../../support/simulation/data/volumes';
+import { POPULAR_IMAGES } from '../../../../support/stacks/popular-images';
+import { aNode, aTask, using } from '../builders';
+
+/** @param mounts such as `data:/data` */
+function workload(Image: string, mounts: readonly string[] = [], more: object = {}, Name = 'app_x'): Workload {
+  const { volumes = [], env = [] } = POPULAR_IMAGES.find(({ image }) => image === Image) ?? {};
+  const Mounts = mounts
+    .map((text) => text.split(':'))
+    .map(([Source, Target = '']) => ({ Type: 'volume', Source, Target }));
+  const spec: ServiceSpec = {
+    Name,
+    Labels: { 'com.docker.stack.namespace': 'app' },
+    Mode: { Replicated: { Replicas: 1 } },
+    UpdateConfig: { Order: 'start-first' },
+    TaskTemplate: { ContainerSpec: { Image, Mounts, ...more } },
+  };
+  return { spec, image: { volumes, variables: env } };
+}
+
+const node = aNode({ name: 'a' });
+const around = { nodes: [node], disks: new Map(), specs: [] };
+const kept = (one: Workload, more: object = {}): Workload => ({
+  ...one,
+  spec: keepImageVolumes(one, undefined, { ...around, ...more }),
+});
+const placesOf = (one: Workload): string[] =>
+  keptMounts(one.spec)
+    .flatMap(({ Target }) => placeAt(one, Target) ?? [])
+    .map(nameOfPlace);
+
+describe('popular images', () => {
+  it('are treated as the manual lists them', () => {
+    const page = readFileSync('docs/stack-details.md', 'utf8').replaceAll(/ +/g, ' ');
+    const rows = POPULAR_IMAGES.filter(({ volumes }) => volumes.length > 0).map(({ image, volumes }) => {
+      const cells = ['data', 'disposable', 'unclear unused'].map((uses) => {
+        const paths = volumes.filter((path) => uses.includes(useOf(workload(image), path)));
+        return paths.map((path) => `\`${path}\``).join(', ') || '-';
+      });
+      return `| \`${image}\` | ${cells.join(' | ')} |`;
+    });
+    expect(page).toContain(rows.join('\n'));
+  });
+
+  it.each(POPULAR_IMAGES)(
+    '$image with its usual mounts gets no further volume and no question',
+    ({ image, usualMounts }) => {
+      const one = workload(
+        image,
+        usualMounts.map((path, index) => `v${index}:${path}`),
+      );
+      expect(unnamedPaths(one).filter((path) => ['data', 'unclear'].includes(useOf(one, path)))).toEqual([]);
+    },
+  );
+
+  it('are pulled beforehand if they are databases', () => {
+    const databases = POPULAR_IMAGES.map(({ image }) => kept(workload(image))).filter(
+      (one) => placesOf(one).length > 0,
+    );
+    expect(databases.filter(({ spec }) => !suggestsDatabase(spec))).toEqual([]);
+  });
+});
+
+it('keeps both VOLUMEs of mongo in the volume above them', () => {
+  expect(placesOf(kept(workload('mongo:8.0', ['data:/data'])))).toEqual(['data/configdb', 'data/db']);
+});
+
+it.each([
+  ['has PGDATA in another mount', ['data:/pg'], { Env: ['PGDATA=/pg/data'] }],
+  ['only makes dumps', [], { Args: ['sh', '-c', 'while pg_dump -U postgres; do sleep 1d; done'] }],
+])('adds no volume to a PostgreSQL that %s', (_, mounts, more) => {
+  expect(placesOf(kept(workload('postgres:17', mounts, more)))).toEqual([]);
+});
+
+it('uses a volume of its own on an engine without subpaths, and beside a twin', () => {
+  const mounts = ['data:/var/lib/postgresql'];
+  const old = { ...node, Description: { ...node.Description, Engine: { EngineVersion: '20.10.24' } } };
+  for (const more of [{ nodes: [old] }, { specs: [workload('postgres:17', mounts, {}, 'app_y').spec] }])
+    expect(placesOf(kept(workload('postgres:17', mounts), more))).toEqual(['app_folder-x-var-lib-postgresql-data']);
+});
+
+describe('any PostgreSQL with any mounts', () => {
+  const paths = [
+    '/var/lib',
+    '/var/lib/postgresql',
+    '/var/lib/postgresql/data',
+    '/var/lib/postgresql/18/docker',
+    '/dumps',
+  ];
+  const mounts = fc.uniqueArray(fc.tuple(fc.constantFrom('u', 'v', 'w'), fc.constantFrom(...paths)), {
+    selector: ([, path]) => path,
+    maxLength: 2,
+  });
+  const databases = fc.tuple(fc.constantFrom('postgres:17', 'postgres:18'), mounts).map(([image, pairs]) =>
+    workload(
+      image,
+      pairs.map((pair) => pair.join(':')),
+    ),
+  );
+  const rowsOf = (one: Workload) => mountedData(one).find(({ isOfImage }) => isOfImage);
+
+  it('gets a lasting place for its rows, once, and still compares with its file', () => {
+    fc.assert(
+      fc.property(databases, (one) => {
+        const { spec } = kept(one);
+        expect(rowsOf(kept(one))).toBeDefined();
+        expect(keepImageVolumes(one, spec, around)).toEqual(spec);
+        expect(fingerprintService(withoutMarks(spec), {})).toEqual(fingerprintService(one.spec, {}));
+      }),
+      { seed: 80, numRuns: 200 },
+    );
+  });
+
+  it('is refused any change after which its rows are elsewhere, and no release without a change', () => {
+    fc.assert(
+      fc.property(databases, databases, (first, next) => {
+        const before = kept(first);
+        const rows = rowsOf(before);
+        if (!rows) throw new Error('no place');
+        const disk = { volumes: [volumeNamed(rows.source)], containers: [], paths: new Map<string, PathState>() };
+        const [, folder = ''] = pathsToInspect(rows, disk);
+        disk.paths.get = (path) => ({ content: `${folder}/`.startsWith(`${path}/`) ? 'files' : 'missing' });
+        const service = { ...using('app_x', []), Spec: before.spec };
+        const inventory: Inventory = {
+          nodes: [node],
+          services: [service],
+          tasks: [aTask(service, { node: 'a' })],
+          record: { stack: 'app', entries: [] },
+          images: new Map(
+            [first, next].flatMap(({ spec, image }) =>
+              image ? [[spec.TaskTemplate.ContainerSpec?.Image ?? '', image]] : [],
+            ),
+          ),
+          disks: new Map([[node.ID, disk]]),
+        };
+        const plan = ({ spec }: Workload) => planData({ specs: [spec], touched: new Set(['app_x']) }, inventory);
+        expect(plan(first).losses).toEqual([]);
+        const {
+          specs: [spec = next.spec],
+          losses,
+        } = plan(next);
+        expect(losses.some(({ reason }) => reason !== 'target') || isSamePlace(rows, rowsOf({ ...next, spec }))).toBe(
+          true,
+        );
+      }),
+      { seed: 80, numRuns: 1000 },
+    );
+  });
+});

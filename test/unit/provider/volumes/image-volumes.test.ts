@@ -1,0 +1,247 @@
+/** The `VOLUME`s of images on a simulated swarm. Rows are read as the service sees them. */
+import { pinOf } from '../../../../core/swarm/volumes/marks';
+import { guardServices } from '../../../../operations/data/guard';
+import { stopServices } from '../../../../operations/services/stop';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { on } from '../../../support/simulation/volume-scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+let data: DataScene;
+beforeEach(async () => {
+  data = await DataScene.start();
+});
+
+const spec = () => data.app.scene.service('app_db').Spec;
+const OWN = 'app_folder-db-var-lib-postgresql-data';
+const LAYOUTS: [string, string[], string][] = [
+  ['below a volume', ['data:/var/lib/postgresql'], '/var/lib/docker/volumes/app_data/_data/data'],
+  ['below a folder', ['/srv/pg:/var/lib/postgresql'], '/srv/pg/data'],
+  ['without a mount', [], `/var/lib/docker/volumes/${OWN}/_data`],
+  ['in a volume without a name', [PGDATA], `/var/lib/docker/volumes/${OWN}/_data`],
+];
+
+describe.each(LAYOUTS)('the data of PostgreSQL 17 %s', (_, volumes, folder) => {
+  beforeEach(async () => {
+    for (const name of ['n4', 'n5']) data.machine(name).files.makeFolder('/srv/pg');
+    data.policies = undefined;
+    await data.release({ image: 'postgres:17', volumes });
+    data.write(PGDATA);
+  });
+
+  it('survives a crash, a release, a restart and a rollback, without a setting, a warning or drift', async () => {
+    for (const step of [() => data.crash(), () => data.release(), () => data.restart(), () => data.rollBack(1)]) {
+      await step();
+      expect(data.rows(PGDATA)).toBe('rows');
+    }
+    expect([data.machine().files.read(`${folder}/table`), pinOf(spec())?.kind]).toEqual(['rows', 'pinned']);
+    await data.release();
+    await data.app.run.refresh();
+    expect([await data.up(), await data.status(), data.app.scene.warnings]).toEqual([[], '', []]);
+  });
+
+  it('is not left behind for PostgreSQL 18, or for further replicas', async () => {
+    expect(await data.refusal(() => data.up({ image: 'postgres:18' }))).toContain(
+      `app_db would look for its data in /var/lib/postgresql/18/docker and start empty, while its data is at ${PGDATA}`,
+    );
+    expect(await data.refusal(() => data.up({ image: 'postgres:17', deploy: { replicas: 2 } }))).toContain(
+      'without its data',
+    );
+  });
+});
+
+describe('a database without a mount', () => {
+  it('stops before its new task starts, even behind a published port', async () => {
+    data.inputs = { startFirst: true };
+    await data.release({ image: 'redis:7', ports: ['6379:6379'] });
+    await data.release();
+    expect([spec().UpdateConfig?.Order, data.app.scene.simulation.swarm.workload.overlaps]).toEqual(['stop-first', []]);
+  });
+
+  it('keeps its volume when the image drops its VOLUME', async () => {
+    await data.up({ image: 'redis:7' });
+    data.write('/data');
+    await data.up({ image: 'redis:8' });
+    expect(data.rows('/data')).toBe('rows');
+  });
+
+  it('is free again once its volume is disposable', async () => {
+    await data.up({ image: 'redis:7' });
+    data.write('/data');
+    data.policies = { 'app_folder-db-data': 'disposable' };
+    await data.up();
+    expect(pinOf(spec())).toBeUndefined();
+    await data.release();
+    expect([data.rows('/data'), await data.status()]).toEqual([undefined, '']);
+  });
+
+  it('is renamed only together with its volume', async () => {
+    await data.up({ image: 'postgres:17' });
+    data.write(PGDATA);
+    data.app.services = { sql: { image: 'postgres:17' } };
+    expect(await data.refusal(() => data.app.up())).toContain(
+      `give app_sql a volume with \`name: ${OWN}\` at ${PGDATA}`,
+    );
+    data.app.services = { sql: { image: 'postgres:17', volumes: [`data:${PGDATA}`] } };
+    data.app.volumes = { data: { name: OWN } };
+    await data.app.up();
+    expect(data.rows(PGDATA, 'app_sql')).toBe('rows');
+  });
+});
+
+describe.each(LAYOUTS.slice(0, 3))('a database that already has an unnamed volume %s', (_, volumes, folder) => {
+  beforeEach(async () => {
+    for (const name of ['n4', 'n5']) data.machine(name).files.makeFolder('/srv/pg');
+    data.addImage('postgres:old', []);
+    await data.release({ image: 'postgres:old', volumes });
+    await data.release();
+    data.addImage('postgres:old', [PGDATA]);
+    await data.crash();
+    data.write(PGDATA);
+  });
+
+  const releaseAnother = (): Promise<unknown> => {
+    data.others = { web: { image: 'web:1' } };
+    return data.up();
+  };
+  const failRelease = async (): Promise<void> => {
+    data.addImage('postgres:broken', [PGDATA]);
+    data.app.scene.simulation.swarm.workload.brokenImages.add('postgres:broken');
+    await expect(data.up({ image: 'postgres:broken' })).rejects.toThrow('rolled back');
+  };
+  const stopAndStart = async (): Promise<void> => {
+    await guardServices(() => true, data.access, data.app.scene.context);
+    await stopServices(data.app.onManager, ['app_db'], data.app.scene.context);
+    await data.app.run.refresh();
+    await data.up();
+  };
+  const drainAndReturn = async (): Promise<void> => {
+    const drained = { availability: 'drain' } as const;
+    expect(await data.app.setWorkers({ n4: drained, n5: drained })).toBe('');
+    expect(await data.app.setWorkers({ n4: {}, n5: {} })).toBe('');
+    await releaseAnother();
+  };
+
+  it('keeps its task in the release of another service, and is named with the command that secures it', async () => {
+    const tasks = data.app.tasks();
+    await releaseAnother();
+    expect(data.app.tasks()).toEqual(tasks);
+    expect(await data.status()).toMatch(/^warning: app_db: its data at .* unnamed volume .*\n.* restart test app_db$/);
+    await data.restart();
+    await data.app.run.refresh();
+    expect([await data.up(), data.rows(PGDATA)]).toEqual([[], 'rows']);
+  });
+
+  it.each<[string, () => Promise<unknown>]>([
+    ['a release', () => data.release()],
+    ['a failed release', failRelease],
+    ['a rollback', () => data.rollBack(1)],
+    ['off and on', stopAndStart],
+    ['a drain', drainAndReturn],
+    ['a pause with no replicas', () => data.up({ deploy: { replicas: 0 } }).then(() => data.up({ deploy: {} }))],
+  ])('is secured by %s', async (_step, step) => {
+    await step();
+    await data.crash();
+    expect([data.rows(PGDATA), data.machine().files.read(`${folder}/table`), await data.status()]).toEqual([
+      'rows',
+      'rows',
+      '',
+    ]);
+  });
+
+  it('has its rows when its stack is removed and deployed again', async () => {
+    await data.app.run.down();
+    await data.up();
+    expect(data.rows(PGDATA)).toBe('rows');
+  });
+
+  it('returns to its rows after swarm has replaced the task and deleted its container', async () => {
+    await releaseAnother();
+    const old = data.app.scene.simulation.containerOf('app_db');
+    await data.crash();
+    old.remove({ withVolumes: true });
+    data.write(PGDATA, 'newer');
+    expect(await data.status()).toMatch(/^app_db: has started again without its data/);
+    await data.restart();
+    expect([data.rows(PGDATA), data.rowsOnDisks, await data.status()]).toEqual(['rows', ['newer', 'rows'], '']);
+  });
+
+  it('is secured by the next run, wherever a restart fails', async () => {
+    await releaseAnother();
+    const { faults } = data.app.scene.simulation;
+    const before = faults.before.bind(faults);
+    let left = 0;
+    faults.before = (machine, request) =>
+      /^(POST|DELETE) /.test(request) && left-- === 0 ? Promise.reject(new Error('cut')) : before(machine, request);
+    for (let allowed = 0; left <= 0; allowed++) {
+      left = allowed;
+      await data.restart().catch(() => undefined);
+      expect(data.rowsOnDisks).toEqual(['rows']);
+    }
+    expect([data.rows(PGDATA), await data.status()]).toEqual(['rows', '']);
+  });
+
+  it('is not replaced while its node does not answer', async () => {
+    await releaseAnother();
+    data.machine().setPower('off');
+    expect(await data.refusal(() => data.release())).toContain('could not be checked');
+  });
+});
+
+describe('the VOLUMEs of a web service', () => {
+  beforeEach(async () => {
+    data.addImage('shop:1', ['/tmp', '/var/log/shop', '/srv/code', '/srv/storage'], { files: ['/srv/code/index'] });
+    data.inputs = { startFirst: true };
+    await data.release({ image: 'shop:1', ports: ['80:80'] });
+  });
+
+  it('neither pin nor pause it, and only the unclear one is named', async () => {
+    for (const path of ['/tmp', '/var/log/shop']) data.write(path);
+    await data.release();
+    expect([pinOf(spec()), spec().UpdateConfig?.Order, data.app.scene.warnings]).toEqual([
+      undefined,
+      'start-first',
+      [],
+    ]);
+    expect(await data.status()).toMatch(/^note: .* at \/srv\/storage, .*\n.*`'db:\/srv\/storage': data`.*$/);
+  });
+
+  it('lose no written file to releases, or to the removal of the stack', async () => {
+    const written = ['a', 'b', 'c', 'd', 'e'];
+    for (const rows of written) {
+      await data.release();
+      data.write('/srv/storage', rows);
+    }
+    expect(await data.status()).toMatch(/^warning: app_db: writes to the unnamed volume at \/srv\/storage/);
+    await data.app.run.down();
+    expect(data.rowsOnDisks).toEqual(written);
+  });
+
+  it.each([false, true])('keep their files by the line `data`; after another release: %s', async (isLate) => {
+    data.write('/srv/storage');
+    if (isLate) await data.release({ deploy: on(`node.hostname != ${data.machine().name}`) });
+    data.inputs = { mounts: { 'db:/srv/storage': 'data' } };
+    await data.up({ deploy: {} });
+    expect([data.rows('/srv/storage'), await data.status()]).toEqual(['rows', '']);
+  });
+
+  it('are given up by the line `source`, which restarts nothing', async () => {
+    data.write('/srv/storage');
+    const tasks = data.app.tasks();
+    data.inputs = { ...data.inputs, mounts: { 'db:/srv/storage': 'source' } };
+    await data.up();
+    expect([await data.status(), data.app.tasks()]).toEqual(['', tasks]);
+  });
+});
+
+it('releases a service without data without a pull, a list of volumes or a script', async () => {
+  data.addImage('shop', ['/tmp']);
+  await data.up({ image: 'shop:1' });
+  const requests = jest.spyOn(data.app.scene.simulation.faults, 'before');
+  await data.up({ image: 'shop:2' });
+  const made = requests.mock.calls.map(([, request]) => request);
+  expect(made.filter((request) => /images\/create|\/volumes|^exec (?!logins)/.test(request))).toEqual([]);
+});

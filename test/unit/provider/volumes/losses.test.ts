@@ -1,0 +1,206 @@
+/** Changes after which a service would start without its data, on a simulated swarm. */
+import { pinOf, withReplicasBeforeStop } from '../../../../core/swarm/volumes/marks';
+import { stopped } from '../../../../operations/services/stop';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { volumeNamed } from '../../../support/simulation/data/volumes';
+import { changeByHand } from '../../../support/simulation/stack-run';
+import { on } from '../../../support/simulation/volume-scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+let data: DataScene;
+beforeEach(async () => {
+  data = await DataScene.start();
+});
+
+const isPinned = (): boolean => pinOf(data.app.scene.service('app_db').Spec) !== undefined;
+const BOUND = { data: { driver_opts: { type: 'none', o: 'bind', device: '/srv/data' } } };
+const makeFolders = (fileSystem?: string): void => {
+  data.machine('n4').files.makeFolder('/srv/data');
+  data.machine('n5').files.makeFolder('/srv/data', fileSystem);
+};
+
+describe('a service with rows in a volume', () => {
+  beforeEach(async () => {
+    await data.release({ image: 'store:1', volumes: ['data:/data'] });
+    data.write('/data');
+  });
+
+  it('does not start after the volume was pruned, until the user agrees', async () => {
+    await data.up({ deploy: { replicas: 0 } });
+    data.machine('n4').volumes.delete('app_data');
+    expect(await data.refusal(() => data.up({ deploy: {} }))).toMatch(
+      /the volume app_data on n4 is gone\n.*restore .*VOLUME=app_data NODE=n4; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test /,
+    );
+    await data.agreeing(() => data.up());
+    await data.release();
+    expect(await data.status()).toBe('');
+  });
+
+  it('is a problem once swarm has created the volume again, whatever else is released', async () => {
+    await data.release();
+    data.machine().volumes.delete('app_data');
+    await data.crash();
+    data.write('/data', 'fresh');
+    data.others = { web: { image: 'web:1' } };
+    await data.up();
+    const cause = 'the volume app_data on n4 was removed and created again';
+    expect(await data.status()).toMatch(new RegExp(`^app_db: is without its data: ${cause}`));
+    for (const step of [() => data.restart(), () => data.rollBack(1), () => data.release()])
+      expect(await data.refusal(step)).toContain(cause);
+    await data.agreeing(() => data.restart());
+    expect(await data.status()).toBe('');
+  });
+
+  it('keeps its node drained if the volume was pruned meanwhile', async () => {
+    await data.app.setWorkers({ n4: { availability: 'drain' }, n5: {} });
+    data.machine('n4').volumes.delete('app_data');
+    expect(await data.app.setWorkers({ n4: {}, n5: {} })).toContain('the volume app_data on n4 is gone');
+    expect(data.app.copies()).toEqual([]);
+  });
+
+  it.each([
+    ['no mount', [], 'without its data at /data, which is in the volume app_data on n4'],
+    ['a tmpfs', [{ type: 'tmpfs', target: '/data' }], 'which is in the volume app_data on n4'],
+    ['an empty folder', ['/srv/data:/data'], 'first copy the files to the folder /srv/data'],
+    ['another target', ['data:/app/data'], 'starts empty if it still looks in /data'],
+  ])('is refused %s', async (_, volumes, message) => {
+    makeFolders();
+    expect(await data.refusal(() => data.up({ volumes }))).toContain(message);
+  });
+
+  it('is only warned of another target together with another setting', async () => {
+    await data.up({ volumes: ['data:/app/data'], environment: { DATA: '/app/data' } });
+    expect([data.rows('/app/data'), data.app.scene.warnings]).toEqual([
+      'rows',
+      [expect.stringContaining('still looks in /data')],
+    ]);
+  });
+
+  it('may drop a mount that another service keeps', async () => {
+    data.others = { web: { image: 'web:1', volumes: ['data:/data'] } };
+    await data.up({ volumes: [] });
+    expect(data.rows('/data', 'app_web')).toBe('rows');
+  });
+
+  it('keeps running if its new image can’t be read', async () => {
+    data.app.scene.simulation.swarm.workload.missingImages.add('store:2');
+    expect(await data.refusal(() => data.up({ image: 'store:2' }))).toContain('store:2');
+  });
+
+  it('stays pinned after new driver_opts, which Docker does not apply', async () => {
+    data.app.volumes = BOUND;
+    await data.up();
+    await data.release();
+    expect([isPinned(), data.rows('/data')]).toEqual([true, 'rows']);
+  });
+
+  it('is not started by a deployment while a restore or move has stopped it', async () => {
+    changeByHand(data.app.scene, 'app_db', (spec) => Object.assign(spec, withReplicasBeforeStop(stopped(spec), 1)));
+    expect(await data.refusal(() => data.release())).toContain('app_db is stopped for a move or restore');
+  });
+});
+
+it('refuses PostgreSQL 18 on the mount of 17, and accepts it on a volume with migrated files', async () => {
+  await data.up({ image: 'postgres:17', volumes: [`data:${PGDATA}`] });
+  data.write(PGDATA);
+  for (const volumes of [[`data:${PGDATA}`], ['data:/var/lib/postgresql'], ['logs:/var/lib/postgresql']])
+    expect(await data.refusal(() => data.up({ image: 'postgres:18', volumes }))).toContain('stay with postgres:17');
+  data.machine().volumes.set('app_logs', volumeNamed('app_logs'));
+  data.machine().files.write('/var/lib/docker/volumes/app_logs/_data/18/docker/table', 'migrated');
+  await data.up();
+  expect(data.rows('/var/lib/postgresql/18/docker')).toBe('migrated');
+});
+
+describe.each([
+  ['a folder', ['/srv/data:/data']],
+  ['a volume that stands for a folder', ['data:/data']],
+])('a service that writes to %s', (_, volumes) => {
+  beforeEach(() => {
+    data.app.volumes = { ...BOUND, rows: {} };
+    data.db = { image: 'store:1', volumes };
+  });
+
+  it('starts where the files are, stays there, and follows a constraint only to a copy', async () => {
+    makeFolders();
+    data.machine('n5').files.write('/srv/data/table', 'rows');
+    await data.release();
+    await data.release();
+    await data.crash();
+    expect([isPinned(), data.rows('/data')]).toEqual([true, 'rows']);
+    expect(await data.app.setWorkers({ n4: {} })).toContain('n5 has the only copy of the folder /srv/data');
+    expect(await data.refusal(() => data.up({ deploy: on('node.hostname == n4') }))).toContain(
+      'the folder /srv/data is on n5',
+    );
+    data.machine('n4').files.write('/srv/data/table', 'copied');
+    await data.up();
+    expect([data.rows('/data'), await data.status()]).toEqual(['copied', '']);
+  });
+
+  it('is refused an empty volume instead', async () => {
+    makeFolders();
+    await data.up();
+    data.write('/data');
+    expect(await data.refusal(() => data.up({ volumes: ['rows:/data'] }))).toContain('app_rows');
+  });
+
+  it('stays free if a node mounts that folder over NFS', async () => {
+    makeFolders('nfs');
+    await data.up();
+    expect(isPinned()).toBe(false);
+  });
+
+  it.each([
+    [1, true],
+    [2, false],
+  ])('with %i replicas on as many nodes is pinned by the setting: %s', async (replicas, expected) => {
+    makeFolders();
+    data.policies = undefined;
+    await data.up({ deploy: { ...on('node.role == worker'), replicas } });
+    const taskIds = () => data.app.tasks().map(({ ID }) => ID);
+    const tasks = taskIds();
+    expect(isPinned()).toBe(false);
+    data.policies = { default: 'pinned' };
+    await data.up();
+    expect([isPinned(), taskIds()]).toEqual([expected, tasks]);
+  });
+});
+
+it('pins no service to a read-only folder, a socket, a single file or the node’s logs', async () => {
+  for (const file of ['/srv/www/index', '/var/run/docker.sock', '/etc/localtime', '/var/log/syslog'])
+    data.machine('n4').files.write(file);
+  const volumes = [
+    '/srv/www:/www:ro',
+    '/var/run/docker.sock:/socket',
+    '/etc/localtime:/etc/localtime',
+    '/var/log:/host',
+  ];
+  await data.up({ image: 'web:1', volumes });
+  expect(isPinned()).toBe(false);
+  await data.up({ volumes: [] });
+  expect(data.app.scene.warnings).toEqual([]);
+});
+
+it('refuses an external volume that no node has, and starts on the node that has the right one', async () => {
+  data.policies = undefined;
+  await data.up({ image: 'store:1' });
+  data.machine('n5').volumes.set('legacy_data', volumeNamed('legacy_data'));
+  data.machine('n5').files.write('/var/lib/docker/volumes/legacy_data/_data/table', 'rows');
+  data.app.volumes = { data: { external: true, name: 'legacy-data' } };
+  expect(await data.refusal(() => data.up({ volumes: ['data:/data'] }))).toContain(
+    'no node has the external volume legacy-data; the nearest name is legacy_data',
+  );
+  data.app.volumes = { data: { external: true, name: 'legacy_data' } };
+  await data.up();
+  expect(data.rows('/data')).toBe('rows');
+});
+
+it('warns of replicas on the same database files, but not on a copy each', async () => {
+  await data.up({ image: 'redis:7', volumes: ['data:/data'], deploy: { replicas: 2 } });
+  expect(await data.status()).toMatch(/^warning: the 2 replicas of app_db share the database files in \/data/);
+  await data.up({ deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } } });
+  expect(await data.status()).toBe('');
+});
