@@ -2,12 +2,14 @@ import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
+import { stackOf } from '../../core/swarm/services/refusals';
 import { foreignContents } from '../../core/swarm/takeover/stacks';
 import { type Access } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { allowsServiceLoss, serviceLossError } from '../../operations/access/ownership';
 import { readContents } from '../../operations/access/services';
 import { loggingContext } from '../../operations/context';
+import { guardServices } from '../../operations/data/guard';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
 import { labSharer, removeLab } from '../project/lab';
@@ -86,6 +88,7 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
     return withEnvironment(target, { resources }, async (running) => {
       await requireOnlyOwnWork(running, all);
       if (asks) await confirmDeletion(target, all);
+      await secureData(running);
       await deleteEnvironment(target, screen, settings, ownsLab);
       if (deletesMachines) print(MACHINES_DELETED);
       else await reportExistingMachines(running, all);
@@ -117,6 +120,15 @@ async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly Sto
   const stacks = stacksAmong(all).map(({ name }) => name);
   const foreign = foreignContents(await readContents(manager, quietly), stacks);
   if (foreign.length > 0) throw serviceLossError(environment, foreign, 'down');
+}
+
+/** Saves the files in unnamed volumes. The provider does the same, but a destroy gives it no login for the workers. */
+async function secureData(running: RunningEnvironment): Promise<void> {
+  const { storedNodes, resources, signal } = running;
+  if (storedNodes.every(({ role }) => role === 'manager') || !(await running.requireOwnSwarm())) return;
+  const stacks = stacksAmong(resources).map(({ name }) => name);
+  const context = { signal, status: () => undefined, info: print, warn: printError };
+  await guardServices(({ Spec }) => stacks.includes(stackOf(Spec) ?? ''), running, context);
 }
 
 /** Lab machines are removed even if `pulumi destroy` fails. */

@@ -54,7 +54,8 @@ describe('a database on the only server', () => {
 
   it('is no obstacle to a destroy after its swarm is gone', async () => {
     loseSwarm();
-    succeed(await environment.refresh());
+    simulation.machine('n1').volumes.clear();
+    expect((await environment.up({ refresh: true })).succeeded).toBe(false);
     succeed(await environment.destroy());
   });
 });
