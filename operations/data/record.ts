@@ -1,14 +1,9 @@
 /** Reads and writes the record of a stack's data (core/swarm/data/record.ts). */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
-import {
-  entriesToRecord,
-  type Inventory,
-  missingData,
-  nodesOf,
-  serviceNamed,
-  workloadOf,
-} from '../../core/swarm/data/inventory';
+import { type Inventory, nodesOf, serviceNamed, workloadOf } from '../../core/swarm/data/inventory';
+import { missingData } from '../../core/swarm/data/missing';
+import { entriesToRecord } from '../../core/swarm/data/next-record';
 import { isMarkedOn, markersOf } from '../../core/swarm/data/places';
 import {
   DATA_LABEL,

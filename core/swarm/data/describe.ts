@@ -6,8 +6,9 @@ import { moveCommand, namingLine, restoreCommand } from '../volumes/advice';
 import { nodesNeeded, replicasOf } from '../volumes/choose-nodes';
 import { nodesText } from '../volumes/location';
 import { isDatabaseAt, type Workload } from './image-volumes';
-import { type Inventory, type MissingData, mountedData, nodesOf } from './inventory';
+import { type Inventory, mountedData, nodesOf } from './inventory';
 import type { LeftData, Loss } from './judge';
+import { type MissingData } from './missing';
 import { isMarkedOn, isTemplate, nameOfPlace, type Place } from './places';
 
 /** Returns a text such as `the volume shop_data` or `the folder /srv/data`. */

@@ -36,6 +36,8 @@ export interface Workload {
   spec: ServiceSpec;
   /** Undefined if the image wasn't read. */
   image?: ImageFacts;
+  /** Returns true if a task has written files to its unnamed volume at this path. Default: unknown. */
+  hasWritten?: (path: string) => boolean;
 }
 
 /** Lists the paths at which each task gets a new, unnamed volume. */
@@ -87,7 +89,7 @@ export function mountsKey(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: stri
  * - `data`: gets a mount.
  * - `disposable`: each task starts with the files of the image.
  * - `unclear`: the user has to decide.
- * - `unused`: a database has no data there as it is set up. Counts as unclear once it has files.
+ * - `unused`: a database seems to have no data there as it is set up, so the user is only asked once it has files.
  */
 export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
 
@@ -100,16 +102,21 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
   if (policy === 'disposable' || isScratch(path) || isAnyJob(spec)) return 'disposable';
   // WordPress copies its code into its `VOLUME` at each start, and keeps a site's own files in this folder.
   if (mountsIn(spec).some(({ Target }) => Target === `${path}/wp-content`)) return 'disposable';
-  const folder = postgresFolder(workload);
   const isDatabase = isDatabaseAt(workload, path);
-  if (isDatabase && folder !== undefined && unnamedAbove(workload, folder) !== path) return 'unused';
-  const { Command = [], Args = [] } = spec.TaskTemplate.ContainerSpec ?? {};
-  if (isDatabase && runsClient([...Command, ...Args])) return 'unused';
+  if (isDatabase && seemsUnused(workload, path) && !workload.hasWritten?.(path)) return 'unused';
   if (isGlobal(spec.Mode)) return 'unclear';
   // Replicas would share the files, which no database allows.
   if (isDatabase) return (unhalted(spec).Mode.Replicated?.Replicas ?? 1) === 1 ? 'data' : 'unclear';
   if (above) return 'data';
   return dataPaths(workload).some((other) => isDatabaseAt(workload, other)) ? 'unused' : 'unclear';
+}
+
+/** True if the settings of a service suggest that it writes nothing to the data folder of its image. */
+function seemsUnused(workload: Workload, path: string): boolean {
+  const folder = postgresFolder(workload);
+  if (folder !== undefined && unnamedAbove(workload, folder) !== path) return true;
+  const { Command = [], Args = [] } = workload.spec.TaskTemplate.ContainerSpec ?? {};
+  return !placeAbove(workload.spec, path) && runsClient([...Command, ...Args]);
 }
 
 /** True if a service has an unnamed volume whose files may have to last, unless a setting says otherwise. */

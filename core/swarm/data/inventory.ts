@@ -4,35 +4,14 @@ import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { nameOf } from '../membership/nodes';
 import { imageOf } from '../releases/undo';
 import { isHalted } from '../services/halt';
-import { isAnyJob, isGlobal } from '../services/mode';
+import { isGlobal } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';
-import { isComplete } from '../services/tasks';
-import { replicasOf } from '../volumes/choose-nodes';
 import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
 import { nodesWithDataOf } from '../volumes/location';
 import { pinOf } from '../volumes/marks';
-import {
-  dataPaths,
-  type ImageFacts,
-  isDatabaseAt,
-  ownVolume,
-  placeAt,
-  unnamedPaths,
-  useOf,
-  type Workload,
-} from './image-volumes';
+import { dataPaths, type ImageFacts, ownVolume, placeAt, unnamedPaths, useOf, type Workload } from './image-volumes';
 import { isOfSystem } from './paths';
-import {
-  contentOf,
-  type Disks,
-  isMarkedOn,
-  isSamePlace,
-  isTemplate,
-  mayHaveFiles,
-  mountAbove,
-  type Place,
-  rootsOf,
-} from './places';
+import { contentOf, type Disk, type Disks, isSamePlace, mayHaveFiles, mountAbove, type Place } from './places';
 import type { DataEntry, DataRecord } from './record';
 import { unnamedOn, type UnnamedVolume } from './unnamed';
 
@@ -44,8 +23,15 @@ export interface Inventory extends SwarmSnapshot {
   disks: Disks;
 }
 
-export function workloadOf(spec: ServiceSpec, { images }: Inventory): Workload {
-  return { spec, image: images.get(imageOf(spec)) };
+export function workloadOf(spec: ServiceSpec, { images, disks, record }: Inventory): Workload {
+  const hasWritten = (path: string): boolean => {
+    const isThere = (one: DataEntry | UnnamedVolume): boolean =>
+      one.kind === 'unnamed' && one.service === spec.Name && one.path === path;
+    const hasFiles = (disk: Disk): boolean =>
+      unnamedOn(disk).some((one) => isThere(one) && contentOf(one, disk) === 'files');
+    return record.entries.some(isThere) || [...disks.values()].some(hasFiles);
+  };
+  return { spec, image: images.get(imageOf(spec)), hasWritten };
 }
 
 export function serviceNamed(name: string, { services }: SwarmSnapshot): ApiService | undefined {
@@ -131,7 +117,8 @@ export function unnamedData(service: ApiService, inventory: Inventory): DataEntr
   });
 }
 
-function recordedUnnamed({ Spec }: ApiService, inventory: Inventory): DataEntry[] {
+/** Lists the recorded unnamed volumes of a service that has neither got a mount for them, nor given them up. */
+export function recordedUnnamed({ Spec }: ApiService, inventory: Inventory): DataEntry[] {
   const isOpen = (path: string): boolean =>
     !mountsIn(Spec).some(({ Source, Target }) => Source && Target === path) &&
     useOf(workloadOf(Spec, inventory), path, inventory.record.policies) !== 'disposable';
@@ -161,102 +148,4 @@ export function isStillMounted(entry: DataEntry, workload: Workload): boolean {
 export function nodesThatMayHave(entry: DataEntry, inventory: Inventory): ApiNode[] {
   const own = nodesOf(entry, inventory);
   return (own.length > 0 ? own : inventory.nodes).filter(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
-}
-
-/** Recorded data that isn't where the service would look for it. */
-export interface MissingData {
-  entry: DataEntry;
-  /** `replaced`: the node has another volume of that name, or an empty folder. */
-  reason: 'missing' | 'replaced';
-  /** Absent if the service has no node. */
-  node?: ApiNode;
-}
-
-/** Compares the recorded data of a service with the disks. A node that can't be asked proves nothing. */
-export function missingData(name: string, inventory: Inventory): MissingData[] {
-  const service = serviceNamed(name, inventory);
-  const entries = recordedFor(name, inventory).filter((entry) => !entry.isRemote && !isTemplate(entry));
-  if (!service)
-    return entries.filter((entry) => !isAnywhere(entry, inventory)).map((entry) => ({ entry, reason: 'missing' }));
-  const { Spec } = service;
-  const workload = workloadOf(Spec, inventory);
-  const homes = homesOf(service, inventory);
-  const hasOneCopy =
-    homes.length === 1 && !isGlobal(Spec.Mode) && (replicasOf(Spec) === 1 || pinOf(Spec) !== undefined);
-  const mounted = entries
-    .filter((entry) => isStillMounted(entry, workload))
-    .flatMap((entry) => {
-      // A further replica gets a new copy on its node.
-      const nodes = hasOneCopy ? homes : nodesOf(entry, { ...inventory, nodes: homes });
-      return nodes.flatMap((node): MissingData[] => {
-        const reason = reasonOn(node, entry, isDatabaseAt(workload, entry.path), inventory);
-        return reason ? [{ entry, reason, node }] : [];
-      });
-    });
-  // A halted service is about to get its mounts, and its files may have moved already.
-  const unnamed = (isHalted(Spec) ? [] : recordedUnnamed(service, inventory)).filter(
-    (entry) =>
-      entry.hadFiles &&
-      nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing'),
-  );
-  return [...mounted, ...unnamed.map((entry): MissingData => ({ entry, reason: 'missing' }))];
-}
-
-function reasonOn(
-  node: ApiNode,
-  entry: DataEntry,
-  isDatabase: boolean,
-  inventory: Inventory,
-): MissingData['reason'] | undefined {
-  const disk = inventory.disks.get(node.ID);
-  const former = nodesOf(entry, inventory);
-  const hadFiles = entry.hadFiles ?? former.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
-  if (!former.includes(node) && !hadFiles) return undefined;
-  if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
-  if (entry.isMarked) return isMarkedOn(entry, disk) === false ? 'replaced' : undefined;
-  // A folder has no marker. Other programs may empty theirs, but a database doesn't: its disk may not be mounted.
-  return isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk) ? 'replaced' : undefined;
-}
-
-/** True if the data of a service that has to be created again may be on a node. Old copies don't count. */
-function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
-  return nodes.some((node) => {
-    const disk = disks.get(node.ID);
-    const wasThere = entry.nodes.length === 0 || entry.nodes.some(({ name }) => name === nameOf(node));
-    if (!disk) return wasThere;
-    if (entry.isMarked) return isMarkedOn(entry, disk) === true || (wasThere && mayHaveFiles(entry, disk));
-    return entry.hadFiles ? mayHaveFiles(entry, disk) : contentOf(entry, disk) !== 'missing';
-  });
-}
-
-/**
- * Returns the entries to record for a service. Missing data stays in the record until it is back, or the user has agreed
- * to the loss.
- */
-export function entriesToRecord(service: ApiService, inventory: Inventory, isLossAgreed: boolean): DataEntry[] {
-  const { ID, Spec } = service;
-  // A job without a pin gets any node's copy.
-  if (isAnyJob(Spec) && !pinOf(Spec)) return [];
-  const recorded = recordedFor(Spec.Name, inventory);
-  const hasWorked = inventory.tasks.some(
-    (task) => task.ServiceID === ID && (task.Status.State === 'running' || isComplete(task)),
-  );
-  // What a failed first start has left behind may be removed without a question.
-  if (!hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0) return [];
-  const missing = isLossAgreed ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
-  const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
-  const seen = present.flatMap((entry): DataEntry[] => {
-    const disks = entry.nodes.flatMap(({ id }) => inventory.disks.get(id) ?? []);
-    if (disks.length === 0) return recorded.filter((old) => old.path === entry.path && isSamePlace(old, entry));
-    const contents = disks.map((disk) => contentOf(entry, disk));
-    const nodes = entry.nodes
-      .filter(({ id }) => inventory.disks.has(id))
-      .filter((_, at) => !['missing', 'other'].includes(contents[at] ?? ''));
-    const isRemote = disks.some((disk) => !rootsOf(entry, disk)) || undefined;
-    const isMarked = nodes.every(({ id }) => isMarkedOn(entry, inventory.disks.get(id))) || undefined;
-    return nodes.length > 0
-      ? [{ ...entry, nodes, isRemote, isMarked, hadFiles: contents.includes('files') || undefined }]
-      : [];
-  });
-  return [...new Set(missing), ...seen];
 }

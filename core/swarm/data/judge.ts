@@ -1,4 +1,5 @@
 /** Compares the data that a service has with what its next task would get. Every way to start a task asks this function. */
+import { repositoryOf } from '../../compose/image';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { imageOf } from '../releases/undo';
 import { isAnyJob } from '../services/mode';
@@ -10,13 +11,12 @@ import {
   type Inventory,
   isDisposable,
   isStillMounted,
-  missingData,
-  type MissingData,
   mountedData,
   nodesThatMayHave,
   serviceNamed,
   workloadOf,
 } from './inventory';
+import { missingData, type MissingData } from './missing';
 import { isScratch, isWithin } from './paths';
 import { isSamePlace, mayHaveFiles, nameOfPlace, type Place } from './places';
 import type { DataEntry } from './record';
@@ -59,10 +59,15 @@ export function findLosses(task: NextTask, inventory: Inventory): Loss[] {
     ...missingData(spec.Name, inventory).flatMap((loss) => missedBy(next, loss, inventory) ?? []),
     ...predecessors.flatMap((name) => missingData(name, inventory)).filter(({ entry }) => isStillMounted(entry, next)),
   ];
-  const entries = dataOf(spec.Name, inventory);
+  const isMounted = ({ source }: DataEntry): boolean => mountsIn(spec).some(({ Source }) => Source === source);
+  // A renamed service may get a new image in the same change.
+  const isInherited = (entry: DataEntry): boolean =>
+    entry.isOfImage === true && isMounted(entry) && repositoryOf(entry.image) === repositoryOf(imageOf(spec));
+  const inherited = serviceNamed(spec.Name, inventory) ? [] : predecessors.flatMap((name) => dataOf(name, inventory));
+  const entries = [...dataOf(spec.Name, inventory), ...inherited.filter(isInherited)];
   // The image names the folder that matters within a volume.
   const isAboveData = (entry: DataEntry): boolean =>
-    mountsIn(spec).some(({ Source }) => Source === entry.source) &&
+    isMounted(entry) &&
     entries.some(({ path, isOfImage }) => isOfImage && path !== entry.path && isWithin(path, entry.path));
   const left = entries
     .filter((entry) => !isAboveData(entry))
@@ -104,7 +109,9 @@ function leftBy(
     const place = placeAt(next, path);
     // The same files at a path above or below are in the wrong folder for the program.
     if (isSamePlace(old, place)) return path === entry.path || !areNested(path, entry.path);
-    return place !== undefined && !isWithin(nameOfPlace(old), nameOfPlace(place)) && isFilled(place, inventory);
+    if (!place || isWithin(nameOfPlace(old), nameOfPlace(place))) return false;
+    // Nobody can look into another folder of the same share.
+    return !(place.isRemote && place.source === old.source) && isFilled(place, inventory);
   };
   const known = before?.image
     ? dataPaths(before)
@@ -117,10 +124,28 @@ function leftBy(
   if (leadsToData(entry.path)) return undefined;
 
   const loss: LeftData = { entry, nodes, reason: 'mount', place: placeAt(next, entry.path) };
-  if (wanted.includes(entry.path)) return loss;
+  return wanted.includes(entry.path) ? loss : unlessHarmless(loss, { task, entries, running, leadsToData }, next);
+}
+
+interface Comparison {
+  task: NextTask;
+  /** All data of the service so far. */
+  entries: readonly DataEntry[];
+  running?: ServiceSpec;
+  /** True if the next task finds data at this path. */
+  leadsToData: (path: string) => boolean;
+}
+
+/** Judges the change of a mount whose path the image doesn't name, so that the program may use another one. */
+function unlessHarmless(
+  loss: LeftData,
+  { task, entries, running, leadsToData }: Comparison,
+  next: Workload,
+): LeftData | undefined {
+  const { entry } = loss;
   const mounted = mountedData(next);
   const added = mounted.filter(({ path }) => !entries.some((other) => other.path === path));
-  const moved = mounted.find((other) => isSamePlace(old, other));
+  const moved = mounted.find((other) => isSamePlace(entry, other));
   if (moved && !loss.place)
     return added.includes(moved) ? movedTarget({ ...loss, path: moved.path }, task.spec, running) : undefined;
   const nearby = added.find(({ path }) => areNested(path, entry.path));

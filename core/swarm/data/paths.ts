@@ -50,8 +50,9 @@ export function isDatabaseFolder(path: string, image: string, variables: readonl
 /** True if a command uses the image of a database only for its tools, as a service for dumps does. */
 export function runsClient(command: readonly string[]): boolean {
   const text = command.join(' ');
-  const client = /\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli|crond?|sleep)\b/;
-  const server = /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^(-|postgres\b)/;
+  const client = /\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli|sleep infinity)\b/;
+  const server =
+    /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^-|(^|[;&\n] *)postgres\b/;
   return client.test(text) && !server.test(text);
 }
 

@@ -5,15 +5,9 @@ import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { writtenAt } from '../../../core/swarm/data/carry';
 import { describeMissing, describeSharedFiles, placeText } from '../../../core/swarm/data/describe';
 import { mountsKey, unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
-import {
-  homesOf,
-  type Inventory,
-  missingData,
-  unnamedData,
-  unnamedOf,
-  workloadOf,
-} from '../../../core/swarm/data/inventory';
+import { homesOf, type Inventory, unnamedData, unnamedOf, workloadOf } from '../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../core/swarm/data/judge';
+import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
 import { isUp } from '../../../core/swarm/data/unnamed';
 import { compareNames } from '../../../core/swarm/membership/nodes';

@@ -1,8 +1,9 @@
 /** Records the data of a stack that doesn't change, as after an upgrade from 0.3.0. Restarts no task. */
 import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
 import { describeMissing } from '../../../../core/swarm/data/describe';
-import { homesOf, type Inventory, missingData } from '../../../../core/swarm/data/inventory';
+import { homesOf, type Inventory } from '../../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../../core/swarm/data/judge';
+import { missingData } from '../../../../core/swarm/data/missing';
 import { findNodeStorage } from '../../../../core/swarm/data/node-storage';
 import { type DataRecord } from '../../../../core/swarm/data/record';
 import { isFolder, nodeStorageOf, policyOf, volumesText } from '../../../../core/swarm/volumes/local';

@@ -61,6 +61,13 @@ describe('a database without a mount', () => {
     expect([spec().UpdateConfig?.Order, data.app.scene.simulation.swarm.workload.overlaps]).toEqual(['stop-first', []]);
   });
 
+  it('keeps what it has written, although its command looks like that of a client', async () => {
+    await data.release({ image: 'postgres:17', command: ['sh', '-c', '/start.sh & psql -f /seed.sql; wait'] });
+    data.write(PGDATA);
+    await data.release();
+    expect(data.rows(PGDATA)).toBe('rows');
+  });
+
   it('keeps its volume when the image drops its VOLUME', async () => {
     await data.up({ image: 'redis:7' });
     data.write('/data');

@@ -109,6 +109,8 @@ it('refuses PostgreSQL 18 on the mount of 17, and accepts it on a volume with mi
   data.write(PGDATA);
   for (const volumes of [[`data:${PGDATA}`], ['data:/var/lib/postgresql'], ['logs:/var/lib/postgresql']])
     expect(await data.refusal(() => data.up({ image: 'postgres:18', volumes }))).toContain('stay with postgres:17');
+  data.app.services = { renamed: { image: 'postgres:18', volumes: [`data:${PGDATA}`] } };
+  expect(await data.refusal(() => data.app.up())).toContain('stay with postgres:17');
   data.machine().volumes.set('app_logs', volumeNamed('app_logs'));
   data.machine().files.write('/var/lib/docker/volumes/app_logs/_data/18/docker/table', 'migrated');
   await data.up();

@@ -1,0 +1,86 @@
+/** Finds recorded data that is no longer on the disks. */
+import type { ApiNode } from '../../docker/types';
+import { nameOf } from '../membership/nodes';
+import { isHalted } from '../services/halt';
+import { isGlobal } from '../services/mode';
+import { replicasOf } from '../volumes/choose-nodes';
+import { pinOf } from '../volumes/marks';
+import { isDatabaseAt } from './image-volumes';
+import {
+  homesOf,
+  type Inventory,
+  isStillMounted,
+  nodesOf,
+  recordedFor,
+  recordedUnnamed,
+  serviceNamed,
+  workloadOf,
+} from './inventory';
+import { contentOf, isMarkedOn, isTemplate, mayHaveFiles } from './places';
+import type { DataEntry } from './record';
+
+/** Recorded data that isn't where the service would look for it. */
+export interface MissingData {
+  entry: DataEntry;
+  /** `replaced`: the node has another volume of that name, or an empty folder. */
+  reason: 'missing' | 'replaced';
+  /** Absent if the service has no node. */
+  node?: ApiNode;
+}
+
+/** Compares the recorded data of a service with the disks. A node that can't be asked proves nothing. */
+export function missingData(name: string, inventory: Inventory): MissingData[] {
+  const service = serviceNamed(name, inventory);
+  const entries = recordedFor(name, inventory).filter((entry) => !entry.isRemote && !isTemplate(entry));
+  if (!service)
+    return entries.filter((entry) => !isAnywhere(entry, inventory)).map((entry) => ({ entry, reason: 'missing' }));
+  const { Spec } = service;
+  const workload = workloadOf(Spec, inventory);
+  const homes = homesOf(service, inventory);
+  const hasOneCopy =
+    homes.length === 1 && !isGlobal(Spec.Mode) && (replicasOf(Spec) === 1 || pinOf(Spec) !== undefined);
+  const mounted = entries
+    .filter((entry) => isStillMounted(entry, workload))
+    .flatMap((entry) => {
+      // A further replica gets a new copy on its node.
+      const nodes = hasOneCopy ? homes : nodesOf(entry, { ...inventory, nodes: homes });
+      return nodes.flatMap((node): MissingData[] => {
+        const reason = reasonOn(node, entry, isDatabaseAt(workload, entry.path), inventory);
+        return reason ? [{ entry, reason, node }] : [];
+      });
+    });
+  // A halted service is about to get its mounts, and its files may have moved already.
+  const unnamed = (isHalted(Spec) ? [] : recordedUnnamed(service, inventory)).filter(
+    (entry) =>
+      entry.hadFiles &&
+      nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing'),
+  );
+  return [...mounted, ...unnamed.map((entry): MissingData => ({ entry, reason: 'missing' }))];
+}
+
+function reasonOn(
+  node: ApiNode,
+  entry: DataEntry,
+  isDatabase: boolean,
+  inventory: Inventory,
+): MissingData['reason'] | undefined {
+  const disk = inventory.disks.get(node.ID);
+  const former = nodesOf(entry, inventory);
+  const hadFiles = entry.hadFiles ?? former.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
+  if (!former.includes(node) && !hadFiles) return undefined;
+  if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
+  if (entry.isMarked) return isMarkedOn(entry, disk) === false ? 'replaced' : undefined;
+  // A folder has no marker. Other programs may empty theirs, but a database doesn't: its disk may not be mounted.
+  return isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk) ? 'replaced' : undefined;
+}
+
+/** True if the data of a service that has to be created again may be on a node. Old copies don't count. */
+function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
+  return nodes.some((node) => {
+    const disk = disks.get(node.ID);
+    const wasThere = entry.nodes.length === 0 || entry.nodes.some(({ name }) => name === nameOf(node));
+    if (!disk) return wasThere;
+    if (entry.isMarked) return isMarkedOn(entry, disk) === true || (wasThere && mayHaveFiles(entry, disk));
+    return entry.hadFiles ? mayHaveFiles(entry, disk) : contentOf(entry, disk) !== 'missing';
+  });
+}

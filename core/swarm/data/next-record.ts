@@ -1,0 +1,48 @@
+/** Decides what the record says after a look at the nodes. */
+import type { ApiService } from '../../docker/types';
+import { isAnyJob } from '../services/mode';
+import { isComplete } from '../services/tasks';
+import { pinOf } from '../volumes/marks';
+import { dataOf, type Inventory, recordedFor } from './inventory';
+import { missingData } from './missing';
+import { contentOf, type Disks, isMarkedOn, isSamePlace, rootsOf } from './places';
+import type { DataEntry } from './record';
+
+/**
+ * Returns the entries to record for a service. Missing data stays in the record until it is back, or the user has agreed
+ * to the loss.
+ */
+export function entriesToRecord(service: ApiService, inventory: Inventory, isLossAgreed: boolean): DataEntry[] {
+  const { ID, Spec } = service;
+  // A job without a pin gets any node's copy.
+  if (isAnyJob(Spec) && !pinOf(Spec)) return [];
+  const recorded = recordedFor(Spec.Name, inventory);
+  const hasWorked = inventory.tasks.some(
+    (task) => task.ServiceID === ID && (task.Status.State === 'running' || isComplete(task)),
+  );
+  // What a failed first start has left behind may be removed without a question.
+  if (!hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0) return [];
+  const missing = isLossAgreed ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
+  const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
+  const seen = present.flatMap((entry) => {
+    if (entry.nodes.some(({ id }) => inventory.disks.has(id))) return asFound(entry, inventory.disks) ?? [];
+    return recorded.filter((old) => old.path === entry.path && isSamePlace(old, entry));
+  });
+  return [...new Set(missing), ...seen];
+}
+
+/** Returns undefined if none of the entry's nodes has such a volume or folder. */
+function asFound(entry: DataEntry, all: Disks): DataEntry | undefined {
+  const nodes = entry.nodes.filter(
+    ({ id }) => all.has(id) && !['missing', 'other'].includes(contentOf(entry, all.get(id))),
+  );
+  const disks = nodes.flatMap(({ id }) => all.get(id) ?? []);
+  if (disks.length === 0) return undefined;
+  return {
+    ...entry,
+    nodes,
+    isRemote: disks.some((disk) => !rootsOf(entry, disk)) || undefined,
+    isMarked: disks.every((disk) => isMarkedOn(entry, disk)) || undefined,
+    hadFiles: disks.some((disk) => contentOf(entry, disk) === 'files') || undefined,
+  };
+}
