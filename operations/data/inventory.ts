@@ -1,6 +1,12 @@
 /** Reads from the nodes what is needed to say where a stack's data is. For a service without data, that is only its image. */
-import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
-import { dataPaths, keepImageVolumes, unnamedPaths, useOf } from '../../core/swarm/data/image-volumes';
+import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
+import {
+  dataPaths,
+  hasLastingVolumes,
+  keepImageVolumes,
+  unnamedPaths,
+  useOf,
+} from '../../core/swarm/data/image-volumes';
 import {
   homesOf,
   type Inventory,
@@ -35,11 +41,18 @@ export async function takeInventory(
     places: placesOf([service.Spec], inventory),
     nodes: [
       ...homesOf(service, inventory),
+      // Earlier tasks may have left files in unnamed volumes.
+      ...(hasLastingVolumes(workloadOf(service.Spec, inventory)) ? nodesWithTasksOf(service, snapshot) : []),
       ...recordedFor(service.Spec.Name, inventory).flatMap((entry) => nodesOf(entry, inventory)),
     ],
   }));
   await read(needs, inventory, reader);
   return inventory;
+}
+
+function nodesWithTasksOf(service: ApiService, { tasks, nodes }: SwarmSnapshot): ApiNode[] {
+  const ids = new Set(tasks.filter(({ ServiceID }) => ServiceID === service.ID).map(({ NodeID }) => NodeID));
+  return nodes.filter(({ ID }) => ids.has(ID));
 }
 
 /** Reads the places that services are about to get. A new place may be on any node. */

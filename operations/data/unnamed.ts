@@ -82,7 +82,9 @@ export async function rescueUnnamed(
     if (!current || (!mayHaveFiles({ kind: 'unnamed', source }, disk) && mayHaveFiles(place, disk))) continue;
     tell(await runOnFiles(machine.ssh, 'take', [current.Mountpoint, Mountpoint, ''], signal));
     if (!carry)
-      context.info(`the files of ${Spec.Name} at ${path} are kept in the volume ${place.source} on ${machine.name}`);
+      context.warn(
+        `no new task of ${Spec.Name} gets its files at ${path}; they are saved in the volume ${place.source} on ${machine.name}`,
+      );
   }
 }
 

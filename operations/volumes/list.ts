@@ -1,6 +1,8 @@
 /** Lists the volumes of all nodes. */
-import { type ApiNode } from '../../core/docker/types';
+import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
+import { isWithin } from '../../core/swarm/data/paths';
+import { boundFolder } from '../../core/swarm/data/places';
 import { isUnnamed } from '../../core/swarm/data/unnamed';
 import { compareNames } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -13,7 +15,7 @@ import { formatTime, type Snapshot } from '../backup/volume';
 import { keptFolders, sizesOf } from './files';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
-/** A volume on one node. */
+/** A volume on one node, or a folder that pins a service. */
 interface VolumeCopy {
   volume: string;
   node: string;
@@ -50,7 +52,7 @@ export async function listVolumes(
   readBackups: () => Promise<Snapshot[]>,
   only?: string,
 ): Promise<VolumeList> {
-  const isListed = (volume: string): boolean => volume === (only ?? volume) && !isUnnamed(volume) && !isFolder(volume);
+  const isListed = (volume: string): boolean => volume === (only ?? volume) && !isUnnamed(volume);
   const snapshot = await swarm.snapshot();
   const found = await swarm.volumesOn(snapshot.nodes);
   const problems = found.flatMap(({ node, failure }) =>
@@ -105,23 +107,30 @@ async function copiesOn(
     bytes,
     ...usageOf(volume, node, snapshot),
   });
-  if (failure !== undefined) {
-    const inUse = statefulServices(snapshot).flatMap((stateful) =>
-      stateful.nodes.includes(node) ? stateful.volumes : [],
-    );
-    return [...new Set(inUse)].map((volume) => describe(volume));
-  }
+  const inUse = [
+    ...new Set(
+      statefulServices(snapshot).flatMap((stateful) => (stateful.nodes.includes(node) ? stateful.volumes : [])),
+    ),
+  ];
+  if (failure !== undefined) return inUse.map((volume) => describe(volume));
   const named = volumes.filter(({ Name }) => isListed(Name));
-  const local = named.filter(isLocal);
+  const isOnNode = (copy: ApiVolume): boolean => isLocal(copy) || inUse.includes(boundFolder(copy) ?? '');
+  const folders = inUse.filter(
+    (name) => isFolder(name) && isListed(name) && !volumes.some((copy) => boundFolder(copy) === name),
+  );
+  const local = [
+    ...named.filter(isOnNode).map((copy) => ({ name: copy.Name, path: boundFolder(copy) ?? copy.Mountpoint })),
+    ...folders.map((path) => ({ name: path, path })),
+  ];
   const { ssh } = await swarm.connect(node);
   const sizes = await sizesOf(
     ssh,
-    local.map(({ Mountpoint }) => Mountpoint),
+    local.map(({ path }) => path),
     swarm.context.signal,
   );
   return [
-    ...local.map(({ Name }, index) => describe(Name, sizes[index])),
-    ...named.filter((one) => !isLocal(one)).map(({ Name }): Unsaved => ({ ...describe(Name), state: 'not local' })),
+    ...local.map(({ name }, index) => describe(name, sizes[index])),
+    ...named.filter((one) => !isOnNode(one)).map(({ Name }): Unsaved => ({ ...describe(Name), state: 'not local' })),
   ];
 }
 
@@ -150,7 +159,9 @@ function lostCopies(snapshot: SwarmSnapshot): Unsaved[] {
 function lastBackupOf(copy: Unsaved, all: readonly Unsaved[], snapshots: readonly Snapshot[] | undefined): LastBackup {
   if (!snapshots) return { lastBackup: 'unknown' };
   const { volume, node, services, state } = copy;
-  const own = restorationsOf(node, snapshots).find(({ kind, name }) => kind === 'volume' && name === volume);
+  const own = restorationsOf(node, snapshots).find(({ kind, name }) =>
+    kind === 'volume' ? name === volume : isWithin(volume, name),
+  );
   // The backups of the live copy don't have the data of an old one.
   const live = state === 'old copy' ? [] : liveBackupsOf(snapshots, volume);
   const restored = backupFor(node, live);

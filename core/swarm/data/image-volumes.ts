@@ -57,7 +57,7 @@ export function unnamedAbove(workload: Workload, path: string): string | undefin
 /** Returns where a task has the files at a path; undefined if they end with the task. */
 export function placeAt(workload: Workload, path: string): Place | undefined {
   const mount = mountAbove(workload.spec, path);
-  return mount && unnamedAbove(workload, path) === undefined ? placeIn(mount, path) : undefined;
+  return mount && unnamedAbove(workload, path) === undefined ? placeOfMount(workload.spec, mount, path) : undefined;
 }
 
 /** Lists the paths at which the image says that its program keeps data. */
@@ -203,8 +203,8 @@ function mountWithin(spec: ServiceSpec, path: string): ApiMount | undefined {
   return { ...mount, Target: path, VolumeOptions: { ...mount.VolumeOptions, Subpath: place.subpath } };
 }
 
-/** Returns the place of a mount. If that is a subfolder of the mount above, the place has the source of that mount. */
-export function placeOfMount(spec: ServiceSpec, mount: ApiMount): Place | undefined {
-  const [place, above] = [placeIn(mount), placeAbove(spec, mount.Target)];
+/** Returns the place of a path within a mount. An added mount of a subfolder has the source of the mount above it. */
+export function placeOfMount(spec: ServiceSpec, mount: ApiMount, path = mount.Target): Place | undefined {
+  const [place, above] = [placeIn(mount, path), placeAbove(spec, path)];
   return above && isSamePlace(above, place) ? above : place;
 }

@@ -5,7 +5,14 @@ import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { writtenAt } from '../../../core/swarm/data/carry';
 import { describeMissing, describeSharedFiles, placeText } from '../../../core/swarm/data/describe';
 import { mountsKey, unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
-import { homesOf, type Inventory, unnamedData, unnamedOf, workloadOf } from '../../../core/swarm/data/inventory';
+import {
+  homesOf,
+  type Inventory,
+  rescuePlace,
+  unnamedData,
+  unnamedOf,
+  workloadOf,
+} from '../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
@@ -13,6 +20,7 @@ import { isUp } from '../../../core/swarm/data/unnamed';
 import { compareNames } from '../../../core/swarm/membership/nodes';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { nodesText } from '../../../core/swarm/volumes/location';
 import { takeInventory } from '../../data/inventory';
 import { NodeReader } from '../../data/reader';
 import { blankRecord, readRecords } from '../../data/record';
@@ -87,14 +95,13 @@ function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
     if (use === 'data' || use === 'disposable') return [];
     const line = (kind: string): string => `\`'${mountsKey(Spec, path)}': ${kind}\``;
     const fix = `under stacks.${record.stack}.mounts, keep the files with ${line('data')}, or give them up with ${line('source')}`;
-    if (writtenAt(path, service, inventory).length > 0)
-      return [
-        {
-          severity: 'warning',
-          message: `${Spec.Name}: writes to the unnamed volume at ${path}, and each new task starts without those files`,
-          fix,
-        },
-      ];
+    const saved = rescuePlace(Spec, path);
+    const nodes = inventory.nodes.filter(({ ID }) => contentOf(saved, disks.get(ID)) === 'files');
+    if (nodes.length + writtenAt(path, service, inventory).length > 0) {
+      const earlier = nodes.length > 0 ? `; earlier ones are saved in ${placeText(saved)} on ${nodesText(nodes)}` : '';
+      const message = `${Spec.Name}: writes to the unnamed volume at ${path}, and each new task starts without those files${earlier}`;
+      return [{ severity: 'warning', message, fix }];
+    }
     const isEmpty = homesOf(service, inventory).some((node) =>
       unnamedOf(service, node, inventory).some(
         (one) => one.path === path && contentOf(one, disks.get(node.ID)) === 'empty',

@@ -195,9 +195,11 @@ function forceUpdateValues(
 /** Warns about changes of objects that swarm can't change. */
 function warnAboutUnchangeable({ previous, model }: Deployment, context: OperationContext): void {
   const changes = previous ? diffStacks(previous, model) : [];
-  for (const { keys } of changes.filter(isKept)) {
+  const warnings = changes.filter(isKept).map(({ keys }) =>
     // A volume outlasts its stack.
-    const other = keys[0] === 'volumes' ? 'and copy its files there' : 'or remove the stack first';
-    context.warn(`${keys.join('.')} is not applied: swarm can’t change it. Give it another name, ${other}`);
-  }
+    keys[0] === 'volumes'
+      ? `${keys.slice(0, 3).join('.')} is not applied: a volume that exists keeps its settings. Give the volume another name, and copy its files there`
+      : `${keys.join('.')} is not applied: swarm can’t change it. Give it another name, or remove the stack first`,
+  );
+  for (const warning of new Set(warnings)) context.warn(warning);
 }

@@ -25,11 +25,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   // The only restarts that the changelog names.
   const isOld = BEFORE_0_2.includes(release);
   const proxy = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
-  const firstChanges = [
-    ...upgradeChanges(release, released.state),
-    ...filters,
-    ...pinned.map(() => 'update swarm:index:Stack data'),
-  ].sort();
+  const firstChanges = [...upgradeChanges(release, released.state), ...filters].sort();
   const worker = nodes.find(({ role }) => role === 'worker')?.name;
   let machines: ReleasedMachines;
 
@@ -43,8 +39,9 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     expect(updated.map(({ Spec }) => Spec.Name)).toEqual([...pinned, ...proxy]);
     // A pin takes labels of the node and a constraint of the service.
     expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
-    // The mark is the only change, but for the two scripts that set up a port filter.
-    if (updated.length === 0) expect(changed).toHaveLength((isOld ? 1 : 0) + 2 * filtered.length);
+    // The only changes are the owner's mark, the record of a stack with data, and the two scripts that set up a port filter.
+    const records = ['applications', 'ledger'].includes(name) ? 1 : 0;
+    if (updated.length === 0) expect(changed).toHaveLength((isOld ? 1 : 0) + records + 2 * filtered.length);
     const owner = expect.stringMatching(`/e2e-${name}$`) as string;
     const Labels = { ...released.swarm.swarm.Spec.Labels, 'pulumi-swarm.owner': owner };
     expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });

@@ -230,6 +230,9 @@ describe('the VOLUMEs of a web service', () => {
   it.each([false, true])('keep their files by the line `data`; after another release: %s', async (isLate) => {
     data.write('/srv/storage');
     if (isLate) await data.release({ deploy: on(`node.hostname != ${data.machine().name}`) });
+    expect(await data.status()).toMatch(
+      isLate ? /^warning: .* are saved in the volume app_folder-db-srv-storage on n4/ : /^warning: /,
+    );
     data.inputs = { mounts: { 'db:/srv/storage': 'data' } };
     await data.up({ deploy: {} });
     expect([data.rows('/srv/storage'), await data.status()]).toEqual(['rows', '']);

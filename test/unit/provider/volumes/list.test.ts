@@ -16,6 +16,13 @@ function backup(hostname: string, day: number, replica = 1): Snapshot {
   return { id: `${hostname}${day}`, time: time(day), hostname, tags, paths: ['/data'] };
 }
 
+async function list(app: VolumeScene, snapshots: Snapshot[]) {
+  const { run, context, swarm } = app.scene;
+  const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
+  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
+  return (await listVolumes(volumes, () => Promise.resolve(snapshots))).copies;
+}
+
 it.each<[string, Snapshot[], string]>([
   ['none', [], 'never'],
   ['its own', [backup('gone', 1), backup('n4', 2)], time(2)],
@@ -26,9 +33,18 @@ it.each<[string, Snapshot[], string]>([
   const app = await VolumeScene.start();
   app.services = { db: database(on('node.hostname == n4')) };
   await app.up(PINNED);
-  const { run, context, swarm } = app.scene;
-  const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
-  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
-  const { copies } = await listVolumes(volumes, () => Promise.resolve(snapshots));
+  const copies = await list(app, snapshots);
   expect(copies.map(lastBackupText)).toEqual([expected]);
+});
+
+it('lists each folder that pins a service once, with the backup of a folder above it', async () => {
+  const app = await VolumeScene.start();
+  for (const folder of ['/srv/files', '/mnt/data']) app.scene.simulation.machine('n4').files.makeFolder(folder);
+  app.services = { db: database({}, { volumes: ['data:/data', '/srv/files:/files'] }) };
+  app.volumes = { data: { driver_opts: { type: 'none', o: 'bind', device: '/mnt/data' } } };
+  await app.up(PINNED);
+  expect(await list(app, [{ ...backup('n4', 1), tags: ['folder:/srv'] }])).toMatchObject([
+    { volume: '/srv/files', node: 'n4', state: 'pinned', lastBackup: time(1) },
+    { volume: 'app_data', node: 'n4', state: 'pinned', lastBackup: 'never' },
+  ]);
 });
