@@ -43,12 +43,14 @@ export interface Occasion {
   step: string;
   /** The command to repeat with the agreement. */
   command: string;
+  /** Replaces the fixes that ask for an edit of the compose file. Default: none. */
+  withoutEdit?: string;
 }
 
 /** @throws DataRefusal if there are any losses, unless the user has agreed */
 export function refuseLosses(
   losses: readonly Cause[],
-  { command, ...work }: Occasion,
+  { command, machine, step }: Occasion,
   environment: string,
   context: Pick<StepContext, 'warn'>,
 ): void {
@@ -62,7 +64,7 @@ export function refuseLosses(
     ...new Set(losses.map(({ fix }) => fix)),
     `to start empty: ${allowingEmptyVolumes(environment, command)}`,
   ];
-  throw new DataRefusal({ ...work, cause, fix: fixes.join('; ') });
+  throw new DataRefusal({ machine, step, cause, fix: fixes.join('; ') });
 }
 
 export interface GuardedChange extends StackChange {
@@ -103,7 +105,10 @@ export class DataGuard {
     if (occasion && failure) throw new DataRefusal({ ...occasion, ...failure });
     await readNextPlaces(specs, inventory, reader);
     const plan = planData(change, inventory);
-    const losses = plan.losses.map((loss) => ({ ...loss, ...describeLoss(loss, inventory, environment, keys) }));
+    const losses = plan.losses.map((loss) => {
+      const { cause, fix } = describeLoss(loss, inventory, environment, keys);
+      return { reason: loss.reason, cause, fix: (loss.reason === 'mount' ? occasion?.withoutEdit : undefined) ?? fix };
+    });
     if (occasion)
       refuseLosses(
         losses.filter(({ reason }) => reason !== 'target'),

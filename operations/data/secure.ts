@@ -1,16 +1,19 @@
 /** Gives a running service mounts for the data that it has in unnamed volumes, and prepares such mounts for new tasks. */
 import { type ApiMount, type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
 import { type Carry } from '../../core/swarm/data/carry';
 import { placeText } from '../../core/swarm/data/describe';
 import { ownMount, placeOfMount } from '../../core/swarm/data/image-volumes';
-import { homesOf, type Inventory } from '../../core/swarm/data/inventory';
+import { homesOf, type Inventory, rescuePlace } from '../../core/swarm/data/inventory';
 import { boundFolder, canTakeFiles, contentOf, type Disk, mountAbove, type Place } from '../../core/swarm/data/places';
 import { imageOf } from '../../core/swarm/releases/undo';
 import { isGlobal } from '../../core/swarm/services/mode';
+import { useCopyCommand } from '../../core/swarm/volumes/advice';
 import { keptMounts, withKeptMounts, withoutKeptMounts } from '../../core/swarm/volumes/kept-mounts';
 import { nodeStorageOf } from '../../core/swarm/volumes/local';
+import { nodesText } from '../../core/swarm/volumes/location';
 import { pinOf, withNodeStorage } from '../../core/swarm/volumes/marks';
-import { type ConnectedMachine, type RunOnManager } from '../access/access';
+import { type ConnectedMachine } from '../access/access';
 import { type Logins } from '../access/registry-logins';
 import { changeService, ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
@@ -18,7 +21,7 @@ import { halt } from '../services/halt';
 import { inspectPaths, keptFolders, runOnFiles } from '../volumes/files';
 import { pin } from '../volumes/holds';
 import { pullImage } from './images';
-import { type NodeReader } from './reader';
+import { type DataAccess, type NodeReader } from './reader';
 import { createVolume } from './unnamed';
 
 /**
@@ -28,7 +31,7 @@ import { createVolume } from './unnamed';
 export async function secureService(
   { service, carries }: { service: ApiService; carries: readonly Carry[] },
   inventory: Inventory,
-  { onManager, reader }: { onManager: RunOnManager; reader: NodeReader },
+  { environment, onManager, reader }: DataAccess & { reader: NodeReader },
   context: StepContext,
 ): Promise<void> {
   const { ID, Spec } = service;
@@ -47,6 +50,17 @@ export async function secureService(
       ...folders,
     ]);
   const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ node }) => node))];
+  for (const { Target, Source } of added.values()) {
+    const saved = rescuePlace(Spec, Target);
+    const others = inventory.nodes.filter(
+      (node) => !nodes.includes(node) && contentOf(saved, inventory.disks.get(node.ID)) === 'files',
+    );
+    if (others.length === 0 || saved.source !== Source) continue;
+    const problem = `${Spec.Name} doesn’t get the files that its earlier tasks wrote to ${Target}, which are in ${placeText(saved)} on ${nodesText(others)}`;
+    context.warn(
+      withFix(problem, `copy what you need, or return to them: ${useCopyCommand(environment, saved.source)}`),
+    );
+  }
   if (isGlobal(Spec.Mode)) await changeService(onManager, ID, context, mounted);
   else await pin(onManager, { service, nodes }, mounted, inventory, context);
 }

@@ -131,7 +131,13 @@ async function checkData(
   const staying = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => !touched.has(Name));
   const record = records.get(stack) ?? blankRecord(stack, snapshot);
   const command = subcommandLine('rollback', environment, stack, '--to', String(to.number));
-  const occasion = { machine: `stack ${stack}`, step: 'rolling it back (no service was changed)', command };
+  const withoutEdit = 'to keep the data, take your other changes back in the files, and run up';
+  const occasion = {
+    machine: `stack ${stack}`,
+    step: 'rolling it back (no service was changed)',
+    command,
+    withoutEdit,
+  };
   return DataGuard.check(
     { record, snapshot, specs: [...specs, ...staying], touched, logins, occasion },
     { environment, onManager, machineOf },

@@ -89,6 +89,7 @@ async function recordUsers({ onManager, machineOf, context }: VolumeSwarm, { sto
 export async function startUsers(swarm: VolumeSwarm, handover: Handover): Promise<void> {
   const { onManager, context } = swarm;
   const services = new Set(stoppingServices(handover));
+  if (services.size === 0) return;
   const before = new Set((await swarm.snapshot()).tasks.map(({ ID }) => ID));
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
   const wait = { services, before, touched: new Map(), limitSeconds: DEFAULT_CONVERGE_SECONDS, lasting: true };

@@ -28,7 +28,10 @@ export function describeLoss(
 ): Cause {
   if (!('nodes' in loss)) {
     const { cause, fix } = describeMissing(loss, inventory, environment);
-    return { cause: `${loss.entry.service} would start without its data: ${cause}`, fix };
+    return {
+      cause: `${loss.entry.service} would start without its data: ${cause}`,
+      fix: loss.entry.kind === 'unnamed' ? fix : `${fix}, then run this again`,
+    };
   }
   const { cause, fix } = describeLeft(loss, inventory, keys);
   const unread = loss.nodes.filter(({ ID }) => !inventory.disks.has(ID));
@@ -102,8 +105,9 @@ function describeLeft(
       ),
     };
   }
+  const top = place?.source === source && place.subpath === undefined ? 'the top of ' : '';
   const copying = place
-    ? `, or first copy the files to ${placeText(place)} (${page('volumes.md#change-a-mount-or-an-image')})`
+    ? `, or first ${top ? 'move' : 'copy'} the files to ${top}${placeText(place)} (${page('volumes.md#change-a-mount-or-an-image')})`
     : '';
   return {
     cause: `${service} would start without its data at ${entry.path}, which is in ${old}`,

@@ -153,7 +153,13 @@ export function keepImageVolumes(
   around: Surroundings,
 ): ServiceSpec {
   const plain = { ...workload, spec: withoutKeptMounts(workload.spec) };
-  const staying = before ? keptMounts(before).flatMap((mount) => stillKept(mount, before, plain, around) ?? []) : [];
+  const earlier = new Map(
+    [before ?? [], workload.spec]
+      .flat()
+      .flatMap(keptMounts)
+      .map((mount) => [mount.Target, mount]),
+  );
+  const staying = before ? [...earlier.values()].flatMap((mount) => stillKept(mount, before, plain, around) ?? []) : [];
   const added = unnamedPaths(plain)
     .filter((path) => useOf(plain, path, around.policies) === 'data' && !staying.some(({ Target }) => Target === path))
     .map((path) => keepingMount(plain, path, around));
@@ -168,7 +174,7 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   if (useOf(next, path, around.policies) === 'disposable') return undefined;
   if (isDatabaseAt(next, path) && replicasOf(spec) > replicasOf(unhalted(before))) return undefined;
   const [place, above] = [placeIn(mount), placeAbove(before, path)];
-  if (above && isSamePlace(above, place)) return isUnnamed || !image ? mountWithin(spec, path) : undefined;
+  if (above?.subpath && isSamePlace(above, place)) return isUnnamed || !image ? mountWithin(spec, path) : undefined;
   // Redis 8 still writes to /data, but has dropped its VOLUME.
   const isSameProgram = image?.volumes.length === 0 && repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
   return isUnnamed || !image || isSameProgram ? mount : undefined;

@@ -80,7 +80,9 @@ function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
     const disk = disks.get(node.ID);
     const wasThere = entry.nodes.length === 0 || entry.nodes.some(({ name }) => name === nameOf(node));
     if (!disk) return wasThere;
-    if (entry.isMarked) return isMarkedOn(entry, disk) === true || (wasThere && mayHaveFiles(entry, disk));
+    // The restore of a whole machine brings the files back, but not the marker.
+    const isRestored = wasThere && !entry.nodes.some(({ id }) => id === node.ID) && mayHaveFiles(entry, disk);
+    if (entry.isMarked) return isRestored || (isMarkedOn(entry, disk) ?? mayHaveFiles(entry, disk));
     return entry.hadFiles ? mayHaveFiles(entry, disk) : contentOf(entry, disk) !== 'missing';
   });
 }

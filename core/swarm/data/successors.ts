@@ -1,4 +1,4 @@
-/** Lets ../volumes/switches.ts recognise a renamed service whose data is in a volume that no compose file names. */
+/** Lets ../volumes/switches.ts recognise a renamed service whose old or new compose file has no mount for its data. */
 import { dataVolumeKey } from '../../compose/mounted';
 import { mapValues, ownValue } from '../../records';
 import { type MountOutline, type StackOutlines } from '../volumes/outline';
@@ -6,8 +6,8 @@ import { isWithin } from './paths';
 import type { DataRecord } from './record';
 
 /**
- * Adds the recorded image volumes to the services that are removed. New services with the same image get the volumes
- * that a deployment would give them. Such a mount has an empty key.
+ * Adds the recorded image volumes to the services that are removed. A new service with the same image, and no mount at a
+ * recorded path, gets the volume that a deployment would at most give it. Such a mount has an empty key.
  */
 export function withImageVolumes(
   before: StackOutlines,
@@ -20,13 +20,15 @@ export function withImageVolumes(
     entries.flatMap(({ service: name, path, source, subpath, kind }) => {
       const service = name.slice(stack.length + 1);
       const { image, mounts } = ownValue(ownValue(before, stack) ?? {}, service) ?? {};
-      const isUndeclared = kind !== 'folder' && subpath === undefined && mounts?.every(({ target }) => target !== path);
-      return isUndeclared && !has(after, stack, service) ? [{ stack, service, image, path, source }] : [];
+      if (kind === 'folder' || subpath !== undefined || !mounts || has(after, stack, service)) return [];
+      return { stack, service, image, path, source, isDeclared: mounts.some(({ target }) => target === path) };
     }),
   );
   return [
     withMounts(before, (stack, service) =>
-      orphans.filter((one) => one.stack === stack && one.service === service).map(({ path, source }) => [path, source]),
+      orphans
+        .filter((one) => one.stack === stack && one.service === service && !one.isDeclared)
+        .map(({ path, source }) => [path, source]),
     ),
     withMounts(after, (stack, service, { image, mounts }) =>
       orphans
@@ -34,7 +36,7 @@ export function withImageVolumes(
           (one) =>
             !has(before, stack, service) && one.image === image && (image !== undefined || one.service === service),
         )
-        .filter(({ path }) => !mounts.some(({ target }) => isWithin(path, target)))
+        .filter(({ path }) => !mounts.some(({ target }) => isWithin(path, target) || isWithin(target, path)))
         .map(({ path }) => [path, `${stack}_${dataVolumeKey(`${service}:${path}`)}`]),
     ),
   ];

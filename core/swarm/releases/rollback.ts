@@ -2,15 +2,16 @@
 import { diffTrees } from '../../compose/diff';
 import { isUserDefined } from '../../compose/swarm-spec';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
-import type { ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
+import type { ApiMount, ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { type LabelledRoute } from '../../https/route-labels';
+import { ownVolume } from '../data/image-volumes';
 import { changeOf, storageOf } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
 import { isPaused } from '../services/pause';
 import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
-import { localNames, mounts, nodeStorageOf, volumeMounts, volumesText } from '../volumes/local';
+import { localNames, mounts, mountsIn, nodeStorageOf, volumeMounts, volumesText } from '../volumes/local';
 import { dataVolumes } from '../volumes/location';
 import {
   disposableOf,
@@ -97,7 +98,7 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     const limited = now && !hasOwnLogging(now) ? withLogLimitOf(now, spec) : spec;
     const linked = withPorts(withFileIds(withoutMarks(limited), stack), (port) => isOpen(spec, port));
     const placed = now && dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
-    const kept = withKeptMounts(now ? inOrderOf(now, placed) : placed, keptMounts(now ?? spec));
+    const kept = withKeptMounts(now ? inOrderOf(now, placed) : placed, now ? lastingMounts(now) : keptMounts(spec));
     return withDisposable(now ? kept : withNodeStorage(kept, nodeStorageOf(spec)), disposableOf(now ?? spec));
   });
   const specs = wanted.filter((spec) => changeOf(running.get(spec.Name), spec, networkNames) !== 'keep');
@@ -137,6 +138,13 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     exposed: specs.flatMap((spec) => exposedPorts(spec, [...ruled, ...release.services])),
     refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...(isRenamed ? orphaned : [])],
   };
+}
+
+/** Lists the mounts that keep an image's `VOLUME`s, including those that `mounts` calls data. Earlier releases get them too. */
+function lastingMounts(spec: ServiceSpec): ApiMount[] {
+  return mountsIn(spec).filter(
+    (mount) => keptMounts(spec).includes(mount) || mount.Source === ownVolume(spec, mount.Target),
+  );
 }
 
 function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): string[] {

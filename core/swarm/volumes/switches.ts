@@ -94,7 +94,8 @@ export function serviceNameOf({ stack, service }: Use): string {
 
 export function describeSwitch({ from, to }: VolumeSwitch): string {
   const whose = isSameService(from, to) ? 'its data' : `the data of ${serviceNameOf(from)}`;
-  return `${serviceNameOf(to)} would start on an empty volume, ${to.volume}, while ${whose} is in ${from.volume}`;
+  const start = to.key === '' ? `empty at ${to.target}` : `on an empty volume, ${to.volume}`;
+  return `${serviceNameOf(to)} would start ${start}, while ${whose} is in ${from.volume}`;
 }
 
 /** Returns the change of the compose file that keeps the data. */

@@ -56,11 +56,15 @@ export function dataFindings(environment: string, inventory: Inventory): Finding
   });
 }
 
-function lostData({ Spec }: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
+function lostData({ ID, Spec }: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
   return oncePerSource(missingData(Spec.Name, inventory)).map((missing) => {
     const { cause, fix } = describeMissing(missing, inventory, environment);
     const hasTasks = Spec.Mode.Replicated?.Replicas !== 0 && !isAnyJob(Spec);
-    const agreement = allowingEmptyVolumes(environment, hasTasks ? restart : commandLine('up', environment));
+    const isRunning = inventory.tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
+    const agreement = allowingEmptyVolumes(
+      environment,
+      hasTasks && isRunning ? restart : commandLine('up', environment),
+    );
     return {
       severity: hasTasks || missing.reason === 'replaced' ? 'problem' : 'warning',
       message: `${Spec.Name}: is without its data: ${cause}`,

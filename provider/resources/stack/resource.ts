@@ -69,8 +69,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly derived = ['model', 'hiddenValues'];
   readonly stateEncoding = stackEncoding;
   readonly mayTakeOver = true;
-  /** The stacks that this run has deleted, by name. In a replacement, Pulumi shows the new stack nothing of the old one. */
-  private readonly deleted = new Map<string, Existing<StackInputs, StackOutputs>>();
+  /** The stacks that this run has deleted. In a replacement, Pulumi shows the new stack nothing of the old one. */
+  private readonly deleted: Existing<StackInputs, StackOutputs>[] = [];
 
   constructor(
     private readonly run: RunParts<
@@ -235,7 +235,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     // If the resource was renamed in the program, the new one manages the stack now.
     if (this.run.checked.belongsToOtherResource(idOf(id), context.urn)) return;
     await this.run.handOver.track(id, async () => {
-      this.deleted.set(id, old);
+      this.deleted.push(old);
       if (outputs.isLost) return;
       await this.renames.beforeRemoval(inputs, context);
       await secureBeforeRemoval(
@@ -274,7 +274,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const { clusterId, name, file, model, rebalance: reasons = {} } = inputs;
     if (!model) throw new Error(`stack ${name}: the compose file has not been checked`);
     const outputs = { clusterId, name, file, services: summarize(model) as StackOutputs['services'], nameKey };
-    let data = storedRecord(inputs, old ?? this.deleted.get(name));
+    let data = storedRecord(inputs, old, this.deleted);
     const limitSeconds = inputs.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
     const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
     const target = { run: this.run, swarm: inputs };

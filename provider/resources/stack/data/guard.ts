@@ -33,14 +33,23 @@ export function occasionOf(stack: string, step: string, environment: string): Oc
   return { machine: `stack ${stack}`, step, command: commandLine('up', environment) };
 }
 
-/** Returns the swarm's record of a stack, or else the state's, with the policies of this run. */
+/**
+ * Returns the swarm's record of a stack, or else the state's, with the policies of this run.
+ * @param predecessors services of other stacks whose volumes the stack gets. Default: none
+ */
 export async function currentRecord(
   stored: DataRecord,
   { onManager }: DataAccess,
   signal: AbortSignal,
+  predecessors: readonly string[] = [],
 ): Promise<DataRecord> {
-  const { entries } = (await readRecords(onManager, signal)).get(stored.stack) ?? stored;
-  return { ...stored, entries };
+  const records = await readRecords(onManager, signal);
+  const own = records.get(stored.stack)?.entries;
+  const ofState = stored.entries.filter(({ service }) => !own || !service.startsWith(`${stored.stack}_`));
+  const inherited = [...records.values()].flatMap(({ entries }) =>
+    entries.filter(({ service }) => predecessors.includes(service)),
+  );
+  return { ...stored, entries: [...(own ?? []), ...ofState, ...inherited] };
 }
 
 interface Release {
@@ -62,7 +71,7 @@ export async function checkDeployment(
   const { name, model, predecessors = [] } = deployment;
   const { environment, onManager } = access;
   const [record, { networks, networkNames }] = await Promise.all([
-    currentRecord(deployment.data, access, context.signal),
+    currentRecord(deployment.data, access, context.signal, predecessors),
     onManager(({ api }) => viewServices(api, name, context.signal)),
   ]);
   const replaced = networks.filter((network) => isChanged(network, deployment));

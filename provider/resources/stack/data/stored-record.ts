@@ -5,14 +5,24 @@ import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
 import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { policyOf, type VolumePolicies } from '../../../../core/swarm/volumes/local';
-import { outlineOf } from '../../../../core/swarm/volumes/outline';
+import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { type Diff, type Existing } from '../../../protocol/resource';
 import { type StackInputs, type StackOutputs } from '../state/properties';
 
 type ExistingStack = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
 
-export function storedRecord(inputs: StackInputs, old: ExistingStack | undefined): DataRecord {
-  return { stack: inputs.name, policies: policiesOf(inputs), entries: old ? storedEntries(old) : [] };
+/** @param deleted stacks that this run has deleted. Their entries pass to the stack that gets their volumes. Default: none */
+export function storedRecord(
+  inputs: StackInputs,
+  old: ExistingStack | undefined,
+  deleted: readonly ExistingStack[] = [],
+): DataRecord {
+  const { name, model } = inputs;
+  const volumes = volumesIn(outlineOf(name, model));
+  const inherited = deleted.flatMap((stack) =>
+    storedEntries(stack).filter(({ source }) => stack.inputs.name === name || volumes.includes(source)),
+  );
+  return { stack: name, policies: policiesOf(inputs), entries: [...(old ? storedEntries(old) : []), ...inherited] };
 }
 
 /** A state of 0.3.0 or earlier has no record. Its services are known to have had their declared volumes. */

@@ -236,6 +236,9 @@ describe('the VOLUMEs of a web service', () => {
     data.inputs = { mounts: { 'db:/srv/storage': 'data' } };
     await data.up({ deploy: {} });
     expect([data.rows('/srv/storage'), await data.status()]).toEqual(['rows', '']);
+    await data.release();
+    await data.rollBack(1);
+    expect(data.rows('/srv/storage')).toBe('rows');
   });
 
   it('are given up by the line `source`, which restarts nothing', async () => {

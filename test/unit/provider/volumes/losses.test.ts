@@ -4,7 +4,7 @@ import { stopped } from '../../../../operations/services/stop';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { volumeNamed } from '../../../support/simulation/data/volumes';
-import { changeByHand } from '../../../support/simulation/stack-run';
+import { changeByHand, StackRun } from '../../../support/simulation/stack-run';
 import { on } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
@@ -33,7 +33,7 @@ describe('a service with rows in a volume', () => {
     await data.up({ deploy: { replicas: 0 } });
     data.machine('n4').volumes.delete('app_data');
     expect(await data.refusal(() => data.up({ deploy: {} }))).toMatch(
-      /the volume app_data on n4 is gone\n.*restore .*VOLUME=app_data NODE=n4; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test /,
+      /the volume app_data on n4 is gone\n.*restore .*VOLUME=app_data NODE=n4, then run this again; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test /,
     );
     await data.agreeing(() => data.up());
     await data.release();
@@ -78,6 +78,20 @@ describe('a service with rows in a volume', () => {
       'rows',
       [expect.stringContaining('still looks in /data')],
     ]);
+  });
+
+  it('is refused a new name without its mount', async () => {
+    data.app.services = { renamed: { image: 'store:1' } };
+    expect(await data.refusal(() => data.app.up())).toContain('app_renamed would start empty at /data');
+  });
+
+  it('does not start in another stack after its volume was pruned', async () => {
+    await data.up({ deploy: { replicas: 0 } });
+    data.machine('n4').volumes.delete('app_data');
+    data.app.scene.run.stacks.add('app', {});
+    const moved =
+      'services: { db: { image: "store:1", volumes: ["data:/data"] } }\nvolumes: { data: { name: app_data } }';
+    await expect(new StackRun(data.app.scene, 'other').up(moved)).rejects.toThrow('the volume app_data on n4 is gone');
   });
 
   it('may drop a mount that another service keeps', async () => {
