@@ -106,7 +106,9 @@ function describeLeft(
     };
   }
   const top = place?.source === source && place.subpath === undefined ? 'the top of ' : '';
-  const copying = place
+  // A volume that no compose file names is no place to copy to.
+  const isDeclared = place && (place.kind === 'folder' || keys.has(place.source));
+  const copying = isDeclared
     ? `, or first ${top ? 'move' : 'copy'} the files to ${top}${placeText(place)} (${page('volumes.md#change-a-mount-or-an-image')})`
     : '';
   return {
