@@ -5,7 +5,8 @@ import { SimulatedWorld } from '../support/histories/simulated-world';
 
 const violationOf = historyPlayer(() => new SimulatedWorld());
 
-// Short ones, with a node that is off, failed releases, moved ports and tags, changes by hand and a rollback.
-it.each([108, 156, 202])('the history of seed %i breaks no rule', async (seed) => {
+// Short ones, with a node that is off, failed releases, moved ports and tags, changes by hand, a rollback, rows in an
+// image's VOLUME, a changed mount and a pruned volume.
+it.each([4329, 8284, 8542])('the history of seed %i breaks no rule', async (seed) => {
   expect(await violationOf(historyOf(seed))).toBe('');
 });

@@ -23,6 +23,15 @@ it.each([
     'a failed demotion leaves a readable state',
     '3+0: allow db friend, off node2, demote node1 node2, off node1, up-refresh',
   ],
+  ['an image’s VOLUME below a volume survives a release', '1+0 above: variable db, up'],
+  ['a database without a mount survives a restart', '1+0 unmounted: restart db'],
+  ['a new image with another VOLUME is refused', '1+0 exact: change-image, up'],
+  ['a new image with another folder in the same volume is refused', '1+0 above: change-image, up'],
+  ['a removed mount is refused', '1+0: change-mount removed, up'],
+  ['a folder in place of a volume is refused', '1+0: change-mount folder, up'],
+  ['a mount with another target is refused', '1+0: change-mount target, up'],
+  ['a database doesn’t start after its volume was pruned', '1+0: prune-volumes db-stopped, up-refresh'],
+  ['a volume that swarm has created again is unhealthy', '1+0: prune-volumes db-restarted'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });
