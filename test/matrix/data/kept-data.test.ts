@@ -25,7 +25,7 @@ const SHOP = ['shop_above', 'shop_bare', 'shop_folder', 'shop_device'];
 const ON_WORKER = { placement: { constraints: ['node.role == worker'] } };
 const STATUS = 'npx pulumi-swarm status';
 const RESTORE = /npx pulumi-swarm restore production --volume store_data --node node1/;
-const START_EMPTY = /(?<=to start empty: )SWARM_ALLOW_EMPTY_VOLUMES=production .*/;
+const START_EMPTY = /(?<=to start empty: )SWARM_ALLOW_EMPTY_VOLUMES=production npx pulumi-swarm up production/;
 
 const DOCKERFILE = `FROM ${labImage('httpd:1')}
 USER 0
@@ -60,7 +60,7 @@ function setStore(change: object = {}, volumes: object = { data: {} }): void {
 async function refused(line: string): Promise<string> {
   const tasks = await project.tasks();
   const text = await fail(line);
-  expect(text).toContain('nothing was changed');
+  expect(text).toContain('no service was changed');
   expect(await project.tasks()).toEqual(tasks);
   return text;
 }
@@ -107,32 +107,37 @@ describe('databases below a volume, without a mount, below a folder, and in a vo
     expect((await project.tasks()).filter((task) => tasks.includes(task))).toEqual([]);
   });
 
-  it('keep them through a crash', async () => {
-    expect(await machines.run(2, 'docker kill $(docker ps --quiet)')).toHaveLength(SHOP.length);
+  it('are listed as pinned', async () => {
+    const text = await succeed('npx pulumi-swarm volumes');
+    expect(text).toMatch(/^shop_data +node2 +\d+ MB +shop_above .* {2}pinned$/m);
+    expect(text).toMatch(/^shop_folder-bare-var-lib-postgresql-data +node2 +\d+ MB +shop_bare .* {2}pinned$/m);
+    expect(text).toMatch(/^\/srv\/folder +node2 .* shop_folder .* {2}pinned$/m);
+    expect(text).toMatch(/^shop_device +node2 .* {2}pinned$/m);
+  });
+
+  it('get deleted rows back from the backup of the volume above, and no release starts them during the restore', async () => {
+    await succeed('npx pulumi-swarm backup');
+    await rows.delete('shop_above');
+    const restore = project.start(['restore', '--volume', 'shop_data']);
+    restore.child.stdout.on('data', () => {
+      if (restore.text.includes('its containers to end')) restore.child.kill('SIGKILL');
+    });
+    await restore.status;
+    setShop(3);
+    expect(await fail(PLAIN_UP)).toContain('shop_above is stopped for a move or restore');
+    expect(await project.tasks('shop_above')).toEqual([]);
+    await succeed('npx pulumi-swarm restore --volume shop_data');
+  });
+
+  it('stay with a volume whose new driver_opts Docker ignores', async () => {
+    setShop(2, boundTo('/srv/other'));
+    expect(await succeed(PLAIN_UP)).toMatch(/volumes.data.driver_opts.* not applied/);
   });
 
   it('wait for their node during a power cut', async () => {
     await machines.off(2);
     expect(await lasting(() => project.nodesOf('shop_'))).toEqual([]);
     await machines.boot(2);
-  });
-
-  it('are listed as pinned', async () => {
-    const text = await succeed('npx pulumi-swarm volumes');
-    expect(text).toMatch(/^shop_data +node2 +\d+ MB +shop_above .* {2}pinned$/m);
-    expect(text).toMatch(/^shop_folder-bare-var-lib-postgresql-data +node2 +\d+ MB +shop_bare .* {2}pinned$/m);
-  });
-
-  it('get deleted rows back from the backup of the volume above', async () => {
-    await succeed('npx pulumi-swarm backup');
-    await rows.delete('shop_above');
-    await succeed('npx pulumi-swarm restore --volume shop_data');
-  });
-
-  it('stay with a volume whose new driver_opts Docker ignores', async () => {
-    setShop(2, boundTo('/srv/other'));
-    expect(await succeed(UP)).toMatch(/shop_data.*options/);
-    await succeed('npx pulumi-swarm restart shop_above');
   });
 });
 
@@ -152,7 +157,9 @@ describe('a change that would leave the rows behind is refused:', () => {
   it('a volume in place of a folder', async () => {
     project.set(['stacks', 'shop', 'mounts'], { '/srv/folder': 'data' });
     try {
-      expect(await refused(UP)).toMatch(/shop_folder would .* the folder \/srv\/folder\S* on node2/);
+      const text = await refused(PLAIN_UP);
+      expect(text).toMatch(/shop_folder would .* the folder \/srv\/folder\S* on node2/);
+      expect(text).not.toMatch(/shop_folder would .*shop_folder would/);
     } finally {
       project.set(['stacks', 'shop', 'mounts'], {});
     }
@@ -170,7 +177,9 @@ it('a missing external volume is refused with the nearest name', async () => {
 
 it('two replicas on the files of a database get a warning', async () => {
   setStore({ deploy: { ...ON_MANAGER, replicas: 2 } });
-  expect(await succeed('npx pulumi-swarm preview')).toMatch(/store_db.*2 replicas/);
+  expect(await succeed('npx pulumi-swarm preview')).toMatch(
+    /warning: .*2 replicas of store_db share the database files/,
+  );
 });
 
 describe('a VOLUME whose use is unclear', () => {
@@ -192,7 +201,7 @@ describe('a VOLUME whose use is unclear', () => {
 
   it('keeps the files of the running task with that line, and those of a replaced task beside them', async () => {
     setApp(2);
-    const text = await succeed(UP);
+    const text = await succeed(PLAIN_UP);
     await inApp('echo second >/app/storage/upload');
     project.set(['stacks', 'blog', 'mounts'], parse(printed(text, LINE)));
     expect(await succeed(UP)).not.toMatch(LINE);
@@ -202,27 +211,15 @@ describe('a VOLUME whose use is unclear', () => {
   });
 });
 
-it('a deployment doesn’t start a database that a killed restore has stopped', async () => {
-  const restore = project.start(['restore', '--volume', 'store_data']);
-  await restore.shows(/its containers to end/);
-  restore.child.kill('SIGKILL');
-  await restore.status;
-  setStore(postgres({}, 2));
-  expect((await project.type(PLAIN_UP)).text).toMatch(/store_db.* stopped for a move or restore/);
-  expect(await project.tasks('store_')).toEqual([]);
-  await succeed('npx pulumi-swarm restore --volume store_data');
-  await rows.check('store_db');
-});
-
 it('a database whose volume was pruned is refused until the printed restore', async () => {
   setStore({ deploy: { ...ON_MANAGER, replicas: 0 } });
-  await succeed(UP);
+  await succeed(PLAIN_UP);
   await pruneStore();
   setStore();
   const text = await refused(PLAIN_UP);
   expect(text).toContain('the volume store_data on node1 is gone');
   await succeed(printed(text, RESTORE));
-  await succeed(UP);
+  await succeed(PLAIN_UP);
   await rows.check('store_db');
 });
 
@@ -247,7 +244,14 @@ it('status is red if swarm has created a volume again, until the user agrees to 
   await rows.create('store_db');
   expect(await fail(STATUS)).toContain('the volume store_data on node1 was removed and created again');
   setStore(postgres({}, 2));
-  await succeed(printed(await refused(UP), START_EMPTY));
+  await succeed(printed(await refused(PLAIN_UP), START_EMPTY));
   await succeed(STATUS);
   await rows.check('store_db');
+});
+
+// Last, as commands watch a service for two minutes after a crash.
+it('the databases keep their rows and their node through a crash', async () => {
+  expect(await machines.run(2, 'docker kill $(docker ps --quiet --filter name=shop_)')).toHaveLength(SHOP.length);
+  await rows.check(...SHOP);
+  expect(await project.nodesOf('shop_')).toEqual(['node2']);
 });
