@@ -42,10 +42,10 @@ export class VolumeSwarm {
     return this.endpointOf(node)?.name ?? nameOf(node);
   }
 
-  /** @throws Error with the names that exist */
+  /** Also accepts a host name, which messages about the swarm have. @throws Error with the names that exist */
   nodeNamed(name: string, { nodes }: SwarmSnapshot): ApiNode {
     const named = nodes.filter((node) => this.nameOf(node) === name);
-    const found = named.find(isReady) ?? named[0];
+    const found = named.find(isReady) ?? named[0] ?? nodes.find((node) => nameOf(node) === name);
     if (found) return found;
     const names = nodes.map((node) => this.nameOf(node)).sort();
     throw new Error(withFix(`the swarm has no node '${name}'`, `use one of: ${names.join(', ')}`));

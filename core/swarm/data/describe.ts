@@ -2,7 +2,7 @@
 import { page } from '../../command-line';
 import type { Cause } from '../causes/cause';
 import { nameOf } from '../membership/nodes';
-import { moveCommand, namingLine, restoreCommand } from '../volumes/advice';
+import { moveCommand, namingLine, restoreCommand, useCopyCommand } from '../volumes/advice';
 import { nodesNeeded, replicasOf } from '../volumes/choose-nodes';
 import { nodesText } from '../volumes/location';
 import { isDatabaseAt, type Workload } from './image-volumes';
@@ -68,7 +68,11 @@ export function describeMissing(
   if (kind === 'folder' || (device !== undefined && !entry.isMarked))
     return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
   const target = inventory.nodes.some((one) => nameOf(one) === name) ? name : undefined;
-  return { cause, fix: `restore its backup: ${restoreCommand(environment, source, target)}` };
+  const copy =
+    inventory.nodes.length > 1
+      ? `use an old copy, if \`volumes\` lists one (${useCopyCommand(environment, source)}), or `
+      : '';
+  return { cause, fix: `${copy}restore a backup: ${restoreCommand(environment, source, target)}` };
 }
 
 function describeLeft(

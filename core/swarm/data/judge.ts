@@ -2,9 +2,12 @@
 import { repositoryOf } from '../../compose/image';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { imageOf } from '../releases/undo';
+import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
 import { canonical } from '../services/tasks';
-import { mountsIn } from '../volumes/local';
+import { isFolder, mountsIn } from '../volumes/local';
+import { dataVolumes, liveNodes } from '../volumes/location';
+import { ownConstraints } from '../volumes/marks';
 import { dataPaths, placeAt, useOf, unnamedAbove, type Workload } from './image-volumes';
 import {
   dataOf,
@@ -88,7 +91,7 @@ function missedBy(next: Workload, loss: MissingData, inventory: Inventory): Miss
   const place = serviceNamed(entry.service, inventory) ? undefined : placeAt(next, entry.path);
   if (!place) return loss;
   // The state's copy of the record doesn't know that a command has moved the files since.
-  return isFilled(place, inventory) ? undefined : { ...loss, entry: { ...entry, ...place } };
+  return isFilled(place, next.spec, inventory) ? undefined : { ...loss, entry: { ...entry, ...place } };
 }
 
 function leftBy(
@@ -111,7 +114,7 @@ function leftBy(
     if (isSamePlace(old, place)) return path === entry.path || !areNested(path, entry.path);
     if (!place || isWithin(nameOfPlace(old), nameOfPlace(place))) return false;
     // Nobody can look into another folder of the same share.
-    return !(place.isRemote && place.source === old.source) && isFilled(place, inventory);
+    return !(place.isRemote && place.source === old.source) && isFilled(place, next.spec, inventory);
   };
   const known = before?.image
     ? dataPaths(before)
@@ -177,9 +180,17 @@ function isGivenUp({ path }: DataEntry, next: Workload, { record: { policies } }
   return unnamed !== undefined && !isAnyJob(next.spec) && useOf(next, unnamed, policies) === 'disposable';
 }
 
-/** True if a place has data of its own. A volume with a device, as for NFS, finds its data by its options. */
-function isFilled(place: Place, { disks }: Pick<Inventory, 'disks'>): boolean {
-  return place.isRemote ?? [...disks.values()].some((disk) => mayHaveFiles(place, disk));
+/** True if a service finds data in a place that is new to it. A volume on other storage finds its data by its options. */
+function isFilled(place: Place, spec: ServiceSpec, inventory: Inventory): boolean {
+  const disks = nodesFor(place, spec, inventory).flatMap(({ ID }) => inventory.disks.get(ID) ?? []);
+  return place.isRemote ?? disks.some((disk) => mayHaveFiles(place, disk));
+}
+
+/** Returns the nodes on which a service may get a place. Files on other nodes, such as an old copy, are of no use to it. */
+function nodesFor({ kind, source }: Place, spec: ServiceSpec, inventory: Inventory): readonly ApiNode[] {
+  const volumes = kind === 'volume' ? [source] : dataVolumes(spec, [spec]).filter((name) => !isFolder(name));
+  const live = volumes.flatMap((volume) => liveNodes(volume, inventory));
+  return live.length > 0 ? live : inventory.nodes.filter((node) => matchesConstraints(node, ownConstraints(spec)));
 }
 
 function areNested(one: string, other: string): boolean {

@@ -192,10 +192,11 @@ export class RenameGuard {
   private async assertFilled(
     switches: readonly VolumeSwitch[],
     { inputs, records, step }: { inputs: StackInputs; records: readonly DataRecord[]; step: string },
-    { nodes }: SwarmSnapshot,
+    snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<LabelledNodes> {
     if (switches.length === 0) return new Map();
+    const { nodes } = snapshot;
     const { environment, machineOf } = dataAccess(this.run, inputs, context);
     const reader = new NodeReader(machineOf, context.signal);
     const placeOf = ({ volume }: Use): Place => ({ kind: 'volume', source: volume });
@@ -210,9 +211,12 @@ export class RenameGuard {
     const mayHaveData = (use: Use): boolean =>
       filledOn(use).length + unknown.length > 0 ||
       unnamed.some(({ service, path }) => service === serviceNameOf(use) && isWithin(path, use.target));
-    const losses = switches.filter(
-      ({ from, to }) => !isSameService(from, to) && mayHaveData(from) && filledOn(to).length === 0,
-    );
+    // The service follows the live copy, even if only an old copy is left.
+    const isFilled = (use: Use): boolean => {
+      const live = liveNodes(use.volume, snapshot);
+      return filledOn(use).some((node) => live.length === 0 || live.includes(node));
+    };
+    const losses = switches.filter(({ from, to }) => !isSameService(from, to) && mayHaveData(from) && !isFilled(to));
     if (losses.length > 0) {
       revealNames(losses, context);
       const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];

@@ -80,6 +80,15 @@ describe('a service with rows in a volume', () => {
     ]);
   });
 
+  it('does not return to an earlier volume of which only an old copy is left', async () => {
+    await data.agreeing(() => data.up({ volumes: ['logs:/data'] }));
+    data.write('/data');
+    data.machine('n4').volumes.delete('app_data');
+    data.machine('n5').volumes.set('app_data', volumeNamed('app_data'));
+    data.machine('n5').files.write('/var/lib/docker/volumes/app_data/_data/table', 'old');
+    expect(await data.refusal(() => data.up({ volumes: ['data:/data'] }))).toContain('an empty volume, app_data');
+  });
+
   it('is refused a new name without its mount', async () => {
     data.app.services = { renamed: { image: 'store:1' } };
     expect(await data.refusal(() => data.app.up())).toContain('app_renamed would start empty at /data');
