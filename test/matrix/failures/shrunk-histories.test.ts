@@ -32,6 +32,14 @@ it.each([
   ['a mount with another target is refused', '1+0: change-mount target, up'],
   ['a database doesn’t start after its volume was pruned', '1+0: prune-volumes db-stopped, up-refresh'],
   ['a volume that swarm has created again is unhealthy', '1+0: prune-volumes db-restarted'],
+  ['a renamed stack doesn’t start on a pruned volume', '1+0: prune-volumes db-stopped, rename-stack shop, up'],
+  ['a renamed stack doesn’t hide a new VOLUME', '1+0 exact: rename-stack shop, change-image, up'],
+  ['a renamed stack doesn’t hide a changed mount', '1+0 above: rename-stack shop, change-mount folder, up'],
+  ['a renamed service doesn’t hide a removed mount', '1+0: rename-service db, change-mount removed, up'],
+  [
+    'the fix for a pruned volume works on a drained node',
+    '1+1 above: drain node1, up, prune-volumes, activate node1, drain node2, up',
+  ],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });
