@@ -40,6 +40,7 @@ it.each([
     'the fix for a pruned volume works on a drained node',
     '1+1 above: drain node1, up, prune-volumes, activate node1, drain node2, up',
   ],
+  ['an agreed empty start creates the folder of an image’s VOLUME', '1+0 above: prune-volumes db-restarted'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });
