@@ -237,7 +237,10 @@ export async function guardServices(
   let hasChanged = false;
   for (const guard of await checkServices(isTouched, access, context, occasion)) {
     const isSecured = await guard.secure();
-    if (isSecured || (occasion && guard.plan.losses.length > 0)) await guard.record();
+    const isAgreed = occasion !== undefined && guard.plan.losses.length > 0;
+    for (const service of isAgreed ? guard.inventory.services : [])
+      await guard.prepare(service.Spec.Name, homesOf(service, guard.inventory));
+    if (isSecured || isAgreed) await guard.record();
     hasChanged ||= isSecured;
   }
   return hasChanged;

@@ -8,6 +8,7 @@ import { serviceSpecs } from '../../compose/swarm-spec';
 import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
+import { recordIn } from '../data/record';
 import { handedOverIn } from '../releases/data-images';
 import { isOfHistory } from '../releases/history';
 import { isUnfinishedConfig } from '../releases/unfinished';
@@ -223,7 +224,8 @@ export function foreignContents(
     ...loose(
       'config',
       configs.filter(
-        (config) => !isOfHistory(config) && !isUnfinishedConfig(config) && handedOverIn(config).length === 0,
+        (config) =>
+          !isOfHistory(config) && !isUnfinishedConfig(config) && !recordIn(config) && handedOverIn(config).length === 0,
       ),
     ).sort(),
   ];

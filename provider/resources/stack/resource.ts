@@ -185,7 +185,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     return this.run.handOver.track(inputs.name, async () => {
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
       // A deployment would also end a rollback, and undo changes made by hand.
-      const { entries } = await surveyData(storedRecord(inputs, old), dataAccess(this.run, inputs, context), context);
+      const access = dataAccess(this.run, inputs, context);
+      const { entries } = await surveyData(storedRecord(inputs, old), access, inputs.registries ?? {}, context);
       return { ...old.outputs, data: JSON.stringify(entries) };
     });
   }

@@ -49,7 +49,8 @@ describe('a database on the only server', () => {
     const agreement = jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_EMPTY_VOLUMES: 'e2e-lost' });
     succeed(await environment.up());
     agreement.restore();
-    expect([services(), succeed(await environment.up({ refresh: true })).done]).toEqual([1, []]);
+    const { done } = succeed(await environment.up({ refresh: true }));
+    expect([services(), done.filter((step) => !step.startsWith('refresh '))]).toEqual([1, []]);
   });
 
   it('is no obstacle to a destroy after its swarm is gone', async () => {

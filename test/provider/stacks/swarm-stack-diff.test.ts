@@ -46,7 +46,10 @@ describe('the diff of a stack names', () => {
     const { inputs } = await plugin.check('swarm:index:Stack', stack);
     const deployed = { web: { replicas: 3, user: 'a' }, gone: {} };
     const observed = { web: { replicas: 5, tty: 'true' }, extra: {} };
-    const old = { inputs: inputs.value, outputs: { clusterId: 'cluster', name: 'home', deployed, observed } };
+    const old = {
+      inputs: inputs.value,
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed, observed },
+    };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({
       ...{ 'observed.web.replicas': 'UPDATE', 'observed.web.user': 'ADD', 'observed.web.tty': 'DELETE' },
       ...{ 'observed.gone': 'ADD', 'observed.extra': 'DELETE' },

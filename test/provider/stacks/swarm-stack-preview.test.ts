@@ -194,7 +194,7 @@ describe('the check of a stack in a preview', () => {
         preview: true,
         secretPaths: inputs.secretPaths,
       });
-      expect([...secretPaths]).toEqual(['nameKey']);
+      expect([...secretPaths]).toEqual(['data', 'nameKey']);
     });
 
     it('the outputs that contain a secret', async () => {
@@ -203,7 +203,7 @@ describe('the check of a stack in a preview', () => {
         preview: true,
         secretPaths: inputs.secretPaths,
       });
-      expect([...secretPaths].sort()).toEqual(['nameKey', 'services.web.image']);
+      expect([...secretPaths].sort()).toEqual(['data', 'nameKey', 'services.web.image']);
       expect(value.services).toMatchObject({ web: { replicas: 3 } });
     });
 

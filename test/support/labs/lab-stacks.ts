@@ -56,5 +56,6 @@ export const pushImage = (tag: string, from: string, line: string): string => `
 export const redis = (tag: string, replicas: number): object => ({
   compose: 'stacks/redis',
   variables: { REDIS_IMAGE: image(`redis:${tag}`), UPDATE_DELAY: '1s' },
+  mounts: { 'redis:/data': 'source' },
   services: { redis: { replicas } },
 });

@@ -9,10 +9,12 @@ import { type DataRecord } from '../../../../core/swarm/data/record';
 import { isFolder, nodeStorageOf, policyOf, volumesText } from '../../../../core/swarm/volumes/local';
 import { mayBeRescheduled, nodesText } from '../../../../core/swarm/volumes/location';
 import { withNodeStorage } from '../../../../core/swarm/volumes/marks';
+import { type Logins } from '../../../../operations/access/registry-logins';
 import { viewStack } from '../../../../operations/access/services';
 import { readNextPlaces, takeInventory } from '../../../../operations/data/inventory';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { recordData } from '../../../../operations/data/record';
+import { createSubfolders } from '../../../../operations/data/secure';
 import { pin } from '../../../../operations/volumes/holds';
 import { type OperationContext } from '../../../protocol/resource';
 import { currentRecord, reportData } from './guard';
@@ -21,6 +23,7 @@ import { currentRecord, reportData } from './guard';
 export async function surveyData(
   stored: DataRecord,
   access: DataAccess,
+  logins: Logins,
   context: OperationContext,
 ): Promise<DataRecord> {
   const { environment, onManager, machineOf } = access;
@@ -37,6 +40,9 @@ export async function surveyData(
   const accepted = allowsEmptyVolumes(environment) ? specs.map(({ Name }) => Name) : [];
   for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
     context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
+  // A volume that was created again may lack the subfolder for an image's `VOLUME`.
+  for (const service of inventory.services.filter(({ Spec }) => accepted.includes(Spec.Name)))
+    await createSubfolders(service.Spec, homesOf(service, inventory), reader, logins, context);
   const recorded = await recordData(record, { accepted: new Set(accepted) }, onManager, reader);
   reportData(recorded, context);
   return recorded.record;
