@@ -137,7 +137,7 @@ describe('a secret variable of a stack', () => {
     expect([...resource.secretOutputs(new Set(), outputs)]).toEqual(['nameKey', 'data', 'deployed', 'observed']);
     const ended = { deployed: { web: {} }, observed: {} };
     expect([...resource.secretOutputs(new Set(['model.services.web.user']), ended as never)]).toEqual([
-      ...['nameKey', 'deployed.web', 'observed.web'],
+      ...['nameKey', 'data', 'deployed.web', 'observed.web'],
     ]);
     expect([...resource.secretOutputs(new Set(['model.services["2048"].user']), ended as never)]).toEqual([
       ...['nameKey', 'deployed["2048"]', 'observed["2048"]'],
