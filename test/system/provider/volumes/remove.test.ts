@@ -9,7 +9,7 @@ import { listVolumes } from '../../../../operations/volumes/list';
 import { planRemoval, removeCopies, type RemovalRequest } from '../../../../operations/volumes/remove';
 import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { database, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -83,7 +83,7 @@ it('the kept files of a volume in use are named with their size, and go alone', 
 });
 
 it('an unused volume goes with its labels and ended tasks, once no other container has it', async () => {
-  app.services = { db: database({}, { volumes: [] }) };
+  app.services = { web: { image: 'web:1' } };
   await app.up(PINNED);
   const labels = async (): Promise<string> => JSON.stringify((await app.look()).nodes.map(({ Spec }) => Spec.Labels));
   expect(await labels()).toContain(volume);

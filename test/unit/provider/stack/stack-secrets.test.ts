@@ -140,7 +140,7 @@ describe('a secret variable of a stack', () => {
       ...['nameKey', 'data', 'deployed.web', 'observed.web'],
     ]);
     expect([...resource.secretOutputs(new Set(['model.services["2048"].user']), ended as never)]).toEqual([
-      ...['nameKey', 'deployed["2048"]', 'observed["2048"]'],
+      ...['nameKey', 'data', 'deployed["2048"]', 'observed["2048"]'],
     ]);
   });
 });
