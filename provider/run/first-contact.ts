@@ -4,6 +4,8 @@
  */
 import { type ApiSwarm } from '../../core/docker/types';
 import { CONTINUED } from '../../core/failure-notes';
+import { type LabelledRoute, routesIn } from '../../core/https/route-labels';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { environmentOf, ownerOf } from '../../core/state/urn';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { markOf, ownerName } from '../../core/swarm/owner';
@@ -23,6 +25,11 @@ export class FirstContact {
   /** True if the swarm is replaced without the user having asked for it. */
   isRepairingSwarm = false;
   private wasUnmarked = false;
+
+  /** The routes of all sites that the program declares. The running proxies get them only after the stacks behind them. */
+  get declaredRoutes(): LabelledRoute[] {
+    return routesIn(this.intent?.stacks[HTTPS_STACK]?.services[PROXY_SERVICE]?.labels ?? {});
+  }
 
   /** Records the swarm as it was before this run marked it. */
   noteSwarm({ Spec }: Pick<ApiSwarm, 'Spec'>, urn: string): void {

@@ -3,6 +3,8 @@ import { writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import type { Environment } from '../../../../config';
 import { routesIn, servedNames } from '../../../../core/https/route-labels';
+import type { Intent } from '../../../../core/swarm/takeover/intent';
+import { FirstContact } from '../../../../provider/run/first-contact';
 import {
   home,
   modelOf,
@@ -28,6 +30,16 @@ describe('the proxies', () => {
     expect([blog, shop].map((stack) => ({ ...stack, sites: undefined }))).toEqual(read({ sites: {} }).stacks);
     expect(shop?.sites).toEqual({ web: ['https://shop.example.org/'] });
     expect(environment.warnings).toEqual([]);
+  });
+
+  it('tell the provider their routes through the intent, before any stack is deployed', () => {
+    const contact = new FirstContact();
+    expect(contact.declaredRoutes).toEqual([]);
+    const { models: stacks } = read({ sites: { 'blog.example.org': 'blog_web:80' } });
+    contact.intent = JSON.parse(JSON.stringify({ stacks })) as Intent;
+    expect(contact.declaredRoutes).toMatchObject([
+      { name: 'blog.example.org', path: '/', service: 'blog_web', port: 80 },
+    ]);
   });
 
   it('run on the first three nodes by name, but not on managers that are always drained', () => {
