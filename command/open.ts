@@ -7,6 +7,7 @@ import { type StoredResource } from '../core/state/exported';
 import { type ManagerEndpoint, type MachineEndpoint } from '../core/swarm/endpoints';
 import { isAt } from '../core/swarm/membership/nodes';
 import { type Owner } from '../core/swarm/owner';
+import { whenAborted } from '../core/time-limit';
 import {
   type SwarmAccess,
   Access,
@@ -16,12 +17,14 @@ import {
   type ConnectedMachine,
 } from '../operations/access/access';
 import { type Logins } from '../operations/access/registry-logins';
+import { type WithLock } from '../operations/lock';
 import { type Investigation } from '../operations/services/diagnose';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
 import { resourcesOf } from './project/pulumi/state';
 import { type StoredNode, nodesAmong, stacksAmong } from './stored';
 import { type NamedEnvironment } from './target';
+import { printError } from './terminal/print';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */
 const QUORUM_SECONDS = 15;
@@ -56,18 +59,22 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   readonly storedNodes: readonly StoredNode[];
   /** For calls that have nothing to say while they wait. */
   readonly quietly: AccessContext;
+  private readonly stop = new AbortController();
+  /** Aborted by the caller's signal, and when the swarm's lock is lost. */
+  readonly signal = this.stop.signal;
   private ownerCheck?: Promise<LiveManager | undefined>;
 
   constructor(
     target: NamedEnvironment,
     readonly resources: readonly StoredResource[],
-    readonly signal: AbortSignal,
+    signal: AbortSignal,
   ) {
     this.project = target.project;
     this.environment = target.environment;
     this.access = new Access(ownerNamed(target));
     this.storedNodes = nodesAmong(resources);
-    this.quietly = { signal, status: () => undefined };
+    this.quietly = { signal: this.signal, status: () => undefined };
+    this.stopWith(signal);
   }
 
   /** @throws Error if there are none */
@@ -89,6 +96,14 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     const swarm = { managers: this.managers, limits: { quorumSeconds: QUORUM_SECONDS } };
     return (work) => this.access.onManager(swarm, { ...this.quietly, signal, waitsForElectionsOnly: true }, work);
   }
+
+  readonly withLock: WithLock = async (what, work) => {
+    if (this.storedNodes.length > 0) await this.requireOwnSwarm();
+    return this.access.lock.during(what, { signal: this.signal, status: printError }, (failure) => {
+      this.stopWith(failure);
+      return work();
+    });
+  };
 
   /** Doesn't ask whose swarm the machine is in. */
   readonly logIn = (machine: MachineEndpoint): Promise<SshConnection> =>
@@ -120,6 +135,12 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
    */
   requireOwnSwarm(): Promise<LiveManager | undefined> {
     return (this.ownerCheck ??= this.access.checkOwner(this.managers, this.quietly));
+  }
+
+  private stopWith(signal: AbortSignal): void {
+    whenAborted(signal, (reason) => {
+      this.stop.abort(reason);
+    });
   }
 }
 

@@ -13,6 +13,8 @@ export interface ApiInfo {
   OperatingSystem: string;
   KernelVersion: string;
   CgroupVersion?: string;
+  /** The machine's clock, in the format of RFC 3339. */
+  SystemTime?: string;
   NCPU: number;
   /** Bytes. */
   MemTotal: number;

@@ -232,6 +232,7 @@ export interface ApiSwarmFile {
   ID: string;
   Version: ObjectVersion;
   CreatedAt: string;
+  UpdatedAt?: string;
   Spec: { Name: string; Labels?: Record<string, string>; /** Base64. */ Data?: string; Templating?: { Name?: string } };
 }
 

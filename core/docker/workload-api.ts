@@ -112,6 +112,13 @@ export class WorkloadApi {
     return this.createFile('configs', name, data, labels, options);
   }
 
+  /** @param config from the last read: the engine refuses if it has changed since */
+  async configRelabel(config: ApiSwarmFile, labels: Record<string, string>, options?: CallOptions): Promise<void> {
+    const { ID, Version, Spec } = config;
+    const call = { step: `changing ${Spec.Name}`, method: 'POST', path: `/configs/${ID}/update` } as const;
+    await this.client.bytes({ ...call, query: { version: Version.Index }, body: { ...Spec, Labels: labels } }, options);
+  }
+
   async configRemove(id: string, options?: CallOptions): Promise<void> {
     await this.client.bytes({ step: 'removing a config', method: 'DELETE', path: `/configs/${id}` }, options);
   }

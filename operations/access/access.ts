@@ -10,6 +10,7 @@ import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/end
 import { type Owner } from '../../core/swarm/owner';
 import { within } from '../../core/time-limit';
 import { type StepContext } from '../context';
+import { SwarmLock } from '../lock';
 import { KnownManagers } from './known-managers';
 import { withDefaultLimits, type Limits } from './limits';
 import { Mutexes } from './mutex';
@@ -76,6 +77,13 @@ export class Access {
   /** For changes of which a swarm allows only one at a time. */
   readonly mutexes = new Mutexes();
   readonly knownManagers = new KnownManagers();
+  readonly lock = new SwarmLock((managers, clusterId, signal) =>
+    this.firstToAnswer(this.allManagersOf({ managers, clusterId }), clusterId, {
+      signal,
+      status: () => undefined,
+      mayBeDown: true,
+    }),
+  );
   private readonly pool = new ConnectionPool();
   /** The manager that answered last, and when. */
   private last: { manager: LiveManager; at: number } | undefined;
@@ -127,7 +135,9 @@ export class Access {
     for (;;) {
       const cached = hasFailed ? undefined : this.cachedManager(swarm, avoid);
       try {
-        return await work(cached ?? (await this.findManager(swarm, context, avoid)));
+        const manager = cached ?? (await this.findManager(swarm, context, avoid));
+        await this.lock.confirm(manager, context);
+        return await work(manager);
       } catch (error) {
         context.signal.throwIfAborted();
         const mayRetry = mayComeBack(error, context.waitsForElectionsOnly);
@@ -201,6 +211,7 @@ export class Access {
     const live = await this.firstToAnswer(managers, clusterId, context);
     if (this.owner) assertOwnedBy(this.owner, live.name, live.swarm);
     this.last = { manager: live, at: Date.now() };
+    this.lock.noteAnswer(live.swarm.ID, managers);
     return live;
   }
 
@@ -265,6 +276,7 @@ export class Access {
   }
 
   async close(): Promise<void> {
+    await this.lock.release();
     await this.pool.close();
   }
 }

@@ -4,6 +4,7 @@ import {
   unfinishedAmong,
   unfinishedConfig,
   type UnfinishedDeployment,
+  withoutStep,
 } from '../../core/swarm/releases/unfinished';
 import { type SwarmAccess } from '../access/access';
 import { ignoreNotFound } from '../access/services';
@@ -33,4 +34,9 @@ export function changeUnfinishedDeployment(
     }
     await Promise.all(configs.map(({ ID }) => api.configRemove(ID, { signal }).catch(ignoreNotFound)));
   });
+}
+
+/** Removes a resource from the record, after its repair or rollback. */
+export function forgetFailure(access: Access, urn: string): Promise<void> {
+  return changeUnfinishedDeployment(access, (stored) => withoutStep(stored, urn));
 }

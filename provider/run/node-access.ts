@@ -6,6 +6,7 @@ import { addressOf, isAt } from '../../core/swarm/membership/nodes';
 import { type Access, type ConnectedMachine, type SwarmTarget } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type DataAccess } from '../../operations/data/reader';
+import { type WithLock } from '../../operations/lock';
 import { type OperationContext } from '../protocol/resource';
 import { type RunParts } from './run';
 
@@ -23,7 +24,7 @@ export function dataAccess(
   { access, checked, environment }: RunParts<'access' | 'checked' | 'environment'>,
   swarm: SwarmTarget,
   context: OperationContext,
-): DataAccess {
+): DataAccess & { withLock: WithLock } {
   const endpointOf = (node: ApiNode): MachineEndpoint | undefined =>
     checked.nodesSoFar.get(addressOf(node)) ??
     environment.declaration?.machines.find(({ name }) => name === environment.machineAt(addressOf(node))) ??
@@ -32,6 +33,7 @@ export function dataAccess(
     environment: environmentOf(context.urn),
     onManager: (work) => access.onManager(swarm, context, work),
     machineOf: (node) => connect(access, endpointOf(node), context),
+    withLock: (what, work) => access.lock.during(what, context, work),
   };
 }
 

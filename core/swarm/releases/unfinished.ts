@@ -46,3 +46,10 @@ export function unfinishedAmong(configs: readonly ApiSwarmFile[]): UnfinishedDep
     .sort((one, other) => other.Version.Index - one.Version.Index);
   return newest && (JSON.parse(Buffer.from(newest.Spec.Data ?? '', 'base64').toString()) as UnfinishedDeployment);
 }
+
+/** Returns the record without the step of a resource that is as declared again. */
+export function withoutStep(stored: UnfinishedDeployment | undefined, urn: string): UnfinishedDeployment | undefined {
+  if (!stored?.steps.some((step) => step.urn === urn)) return stored;
+  const steps = stored.steps.filter((step) => step.urn !== urn);
+  return steps.length > 0 ? { ...stored, steps } : undefined;
+}

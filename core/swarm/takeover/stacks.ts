@@ -8,10 +8,7 @@ import { serviceSpecs } from '../../compose/swarm-spec';
 import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
-import { recordIn } from '../data/record';
-import { handedOverIn } from '../releases/data-images';
-import { isOfHistory } from '../releases/history';
-import { isUnfinishedConfig } from '../releases/unfinished';
+import { isOwnConfig } from '../own-configs';
 import { changeOf } from '../services/change';
 import { matchesConstraints } from '../services/constraints';
 import { fingerprintService } from '../services/fingerprint';
@@ -223,10 +220,7 @@ export function foreignContents(
     ...loose('secret', secrets).sort(),
     ...loose(
       'config',
-      configs.filter(
-        (config) =>
-          !isOfHistory(config) && !isUnfinishedConfig(config) && !recordIn(config) && handedOverIn(config).length === 0,
-      ),
+      configs.filter((config) => !isOwnConfig(config)),
     ).sort(),
   ];
 }

@@ -3,11 +3,10 @@ import { page, subcommandLine } from '../../../../core/command-line';
 import { looksSecret } from '../../../../core/compose/from-swarm/variables';
 import { isUserDefined } from '../../../../core/compose/swarm-spec';
 import type { ApiSwarmFile } from '../../../../core/docker/types';
+import { isOwnConfig } from '../../../../core/swarm/own-configs';
 import { printable } from '../../../../core/text/printable';
 import { blobOf, fingerprint } from '../../../../core/ssh/keys/host-key';
 import { markOf, type Owner, ownerName } from '../../../../core/swarm/owner';
-import { handedOverIn } from '../../../../core/swarm/releases/data-images';
-import { isOfHistory } from '../../../../core/swarm/releases/history';
 import { checkNodes } from '../../../../core/swarm/rules';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { takeFromHint } from '../../../../operations/access/ownership';
@@ -71,9 +70,7 @@ function unwritten({ found, plan }: Findings): string[] {
     ...listed(plan.otherStacks, 'stacks whose names have characters other than lower-case letters, digits, - and _'),
     ...listed(namesOf(secrets), 'contents of secrets, which a swarm doesn’t reveal'),
     ...listed(
-      namesOf(configs.filter((config) => !isOfHistory(config) && handedOverIn(config).length === 0)).filter(
-        (name) => !usedConfigs.includes(name),
-      ),
+      namesOf(configs.filter((config) => !isOwnConfig(config))).filter((name) => !usedConfigs.includes(name)),
       'configs that no stack uses',
     ),
     ...listed(

@@ -20,7 +20,7 @@ export class StackObjects {
   readonly configs = new Map<string, ApiSwarmFile>();
   readonly secrets = new Map<string, ApiSwarmFile>();
 
-  private filesCreated = 0;
+  private fileVersion = 0;
 
   constructor(private readonly workload: Workload) {}
 
@@ -47,8 +47,22 @@ export class StackObjects {
       throw new Refusal(409, `rpc error: code = AlreadyExists desc = ${kind.slice(0, -1)} ${Spec.Name} already exists`);
     }
     const ID = randomId();
-    this[kind].set(ID, { ID, Version: { Index: ++this.filesCreated }, CreatedAt: new Date().toISOString(), Spec });
+    this[kind].set(ID, { ID, Version: { Index: ++this.fileVersion }, CreatedAt: new Date().toISOString(), Spec });
     return { ID };
+  }
+
+  relabelConfig(id: string, version: number, { Labels }: FileSpec): void {
+    const config = this.configs.get(id);
+    if (!config) throw new Refusal(404, `config ${id} not found`);
+    if (version !== config.Version.Index)
+      throw new Refusal(500, 'rpc error: code = Unknown desc = update out of sequence');
+    const UpdatedAt = new Date().toISOString();
+    this.configs.set(id, {
+      ...config,
+      Version: { Index: ++this.fileVersion },
+      UpdatedAt,
+      Spec: { ...config.Spec, Labels },
+    });
   }
 
   removeFile(kind: 'configs' | 'secrets', id: string): void {

@@ -54,14 +54,18 @@ export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>>
     if (user) throw precondition(`network ${id} is in use by service ${user.ID}`);
     swarm.objects.removeNetwork(id);
   },
+  'POST /configs/*/update': ({ swarm, id, query, body }) => {
+    swarm.objects.relabelConfig(id, Number(query.get('version')), body as ApiSwarmFile['Spec']);
+  },
   ...fileRoutes('configs'),
   ...fileRoutes('secrets'),
 };
 
 function fileRoutes(kind: 'configs' | 'secrets'): typeof STACK_ROUTES {
   return {
-    [`GET /${kind}`]: ({ swarm, filters: { label } }) =>
+    [`GET /${kind}`]: ({ swarm, filters: { label, name = [''] } }) =>
       [...swarm.objects[kind].values()]
+        .filter(({ Spec }) => name.some((prefix) => Spec.Name.startsWith(prefix)))
         .filter(({ Spec }) => isLabelled(Spec.Labels, label))
         .map(({ Spec: { Data, ...spec }, ...file }) => ({
           ...file,

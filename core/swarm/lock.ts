@@ -1,0 +1,110 @@
+/**
+ * The format of the lock that lets one run at a time change a swarm. It is a config: the managers refuse a second config of
+ * the same name, and keep it through restarts.
+ */
+import type { ApiSwarmFile } from '../docker/types';
+import { withFix } from '../errors';
+import { printable } from '../text/printable';
+
+/** Name of the config, and of its label. A renewal changes the label's value, as a config's content can't change. */
+export const LOCK_NAME = 'pulumi-swarm.lock';
+
+export const RENEWAL_SECONDS = 10;
+
+/** A lock is free after this time without a renewal. An election of a leader, which delays renewals, takes up to 20 s. */
+export const LEASE_SECONDS = 60;
+
+/** The process whose end frees the lock: a command, or Pulumi. */
+export interface Holder {
+  /** The same in all processes that share the lock. */
+  run: string;
+  user: string;
+  host: string;
+  pid: number;
+  /** Equal for two processes only if they see the same process numbers. Host names aren't unique. */
+  computer: string;
+  /** Tells the process from a later process with the same number. Only on Linux. */
+  start?: string;
+}
+
+/** The content of the config. */
+export interface LockContent {
+  holder: Holder;
+  /** The work, such as `a rollback of shop`. */
+  what: string;
+  /** Random. By this, a process recognises the lock that it has created, even if the manager's answer was lost. */
+  token: string;
+}
+
+export interface Lock extends LockContent {
+  config: ApiSwarmFile;
+}
+
+export function isLockConfig({ Spec }: Pick<ApiSwarmFile, 'Spec'>): boolean {
+  return Spec.Name === LOCK_NAME;
+}
+
+const UNREADABLE: LockContent = {
+  holder: { run: '', user: 'somebody', host: 'another computer', pid: 0, computer: '' },
+  what: 'unknown work',
+  token: '',
+};
+
+/** A lock in an unknown format counts too, and expires like any other. */
+export function lockAmong(configs: readonly ApiSwarmFile[]): Lock | undefined {
+  const config = configs.find(isLockConfig);
+  if (!config) return undefined;
+  try {
+    const content = JSON.parse(Buffer.from(config.Spec.Data ?? '', 'base64').toString()) as Partial<LockContent>;
+    return { ...UNREADABLE, ...content, holder: { ...UNREADABLE.holder, ...content.holder }, config };
+  } catch {
+    return { ...UNREADABLE, config };
+  }
+}
+
+/** Returns `ann on laptop (process 17781)`. */
+export function describeHolder({ user, host, pid }: Holder): string {
+  return printable(`${user} on ${host} (process ${pid})`);
+}
+
+/** Returns `2026-12-30 13:21 UTC`. @param time in the format of RFC 3339 */
+export function describeTime(time: string): string {
+  return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}
+
+/** Returns `a rollback of shop, by ann on laptop (process 17781) since 2026-12-30 13:21 UTC`. */
+export function describeWork({ what, holder, config }: Lock): string {
+  return `${printable(what)}, by ${describeHolder(holder)} since ${describeTime(config.CreatedAt)}`;
+}
+
+const REFUSAL = 'the swarm is being changed by another run: ';
+
+/** Another run has the lock, so this run has changed nothing in the swarm. */
+export class LockRefusal extends Error {
+  constructor(lock: Lock) {
+    super(withFix(REFUSAL + describeWork(lock), 'wait until that run has ended, then run this again'));
+    this.name = 'LockRefusal';
+  }
+}
+
+/** Recognises a {@link LockRefusal} of the provider among Pulumi's messages. */
+export function isLockRefusal(message: string): boolean {
+  return message.includes(REFUSAL);
+}
+
+/** This run has had the lock, and may have done a part of its work. */
+export class LockLost extends Error {
+  /** @param successor the lock that the swarm has now */
+  constructor(successor: Lock | undefined) {
+    super(
+      withFix(
+        [
+          `this run has stopped, as it has lost the swarm’s lock: the lock was removed, or not renewed for ${LEASE_SECONDS} s`,
+          ...(successor ? [`running now: ${describeWork(successor)}`] : []),
+        ],
+        'when no other run changes the swarm, run this again',
+      ),
+    );
+    this.name = 'LockLost';
+  }
+}
