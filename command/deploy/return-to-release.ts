@@ -3,35 +3,32 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
+import type { ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { readText } from '../../core/read-text';
-import { type History, type Release } from '../../core/swarm/releases/history';
-import { type RollbackPlan } from '../../core/swarm/releases/rollback';
-import { DEFAULT_CONVERGE_SECONDS, withDefaultLimits } from '../../operations/access/limits';
+import { isAt } from '../../core/swarm/membership/nodes';
 import { loggingContext } from '../../operations/context';
-import { provideBuiltImages, rollBackStack } from '../../operations/stacks/rollback';
-import { type RunningEnvironment } from '../open';
+import { type Rollback, rollBackStack } from '../../operations/release/rollback';
+import type { RunningEnvironment } from '../open';
 import { environmentFile } from '../project/environment-file';
 import { builtImagesAmong, type StoredStack } from '../stored';
-import { type NamedEnvironment } from '../target';
+import type { NamedEnvironment } from '../target';
 
 /** @throws StepError if a service fails; the stack then runs what it ran before */
 export async function returnToRelease(
   running: RunningEnvironment,
   stored: StoredStack,
-  { history, to, plan }: { history: History; to: Release; plan: RollbackPlan },
+  choice: Pick<Rollback, 'history' | 'to' | 'staying'>,
 ): Promise<void> {
-  const { environment, onManager, machineOf, signal } = running;
-  const { name: stack, registries = {}, convergeTimeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = stored;
-  const context = loggingContext(stack, signal, (_, message) => {
+  const { name: stack, registries = {}, convergeTimeoutSeconds: timeoutSeconds } = stored;
+  const context = loggingContext(stack, running.signal, (_, message) => {
     console.log(`${stack}  ${message}`);
   });
-  const { installSeconds } = withDefaultLimits(running.nodes[0]?.limits);
   const images = builtImagesAmong(running.resources);
-  const machines = running.nodes.map((node) => ({ ...node, images: images.get(node.name) }));
-  await provideBuiltImages({ ...plan, time: to.time }, machines, running, installSeconds, context);
+  const hasGot = (node: ApiNode, image: string): boolean =>
+    running.nodes.some((one) => isAt(node, one) && images.get(one.name)?.includes(image));
   await refreshingAfter(running, stored, () =>
-    rollBackStack({ environment, stack, history, to, registries, limitSeconds, machineOf }, onManager, context),
+    rollBackStack({ ...choice, stack, registries, timeoutSeconds, hasGot }, running, context),
   );
 }
 

@@ -6,19 +6,20 @@ import { withFix } from '../../core/errors';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
+import { withHeading } from '../../operations/release/rollout';
 import { readHistory } from '../../operations/stacks/history';
-import { readRunningStack } from '../../operations/stacks/rollback';
+import { limitDowngrades, readRunningStack } from '../../operations/release/rollback';
+import { forgetFailure } from '../../operations/stacks/unfinished';
+import { readStack } from '../../operations/stacks/view';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { readEnvironment, settingsIn } from '../project/environment-file';
 import { UsageError } from '../project/project';
-import { exclusively } from '../project/state/exclusive';
-import { stacksAmong, type StoredStack } from '../stored';
+import { recover } from '../project/state/recover';
+import { exposuresOf, stacksAmong, type StoredStack } from '../stored';
 import { ENVIRONMENT_HELP, type NamedEnvironment, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
 import { requireServices } from '../verdict';
 import { returnToRelease } from './return-to-release';
-import { recordStep } from './undone';
 
 interface Options {
   to?: number;
@@ -43,7 +44,8 @@ export function addRollback(program: Command): void {
           console.log(releasesText(name, await historyOf(running, name)));
           return;
         }
-        await exclusively(target, async () => {
+        recover(target);
+        await running.withLock(`a rollback of ${name}`, async () => {
           await rollBack(running, stack, options);
           await requireServices(running, (_, other) => other === name);
         });
@@ -72,10 +74,10 @@ function historyOf(running: RunningEnvironment, stack: string): Promise<History>
 async function rollBack(running: RunningEnvironment, stored: StoredStack, options: Options): Promise<void> {
   const { environment, onManager, signal } = running;
   const { name: stack } = stored;
-  const [history, now, nodes] = await Promise.all([
+  const [history, now, view] = await Promise.all([
     historyOf(running, stack),
     onManager((manager) => readRunningStack(manager, stack, signal)),
-    onManager(({ api }) => api.nodes({}, { signal })),
+    readStack(stack, onManager, running),
   ]);
   console.log(`${releasesText(stack, history)}\n`);
   const to =
@@ -83,24 +85,25 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
       ? releaseBefore(history, now.services, stored.hasFailed)
       : history.releases.find(({ number }) => number === options.to);
   if (!to) throw noSuchRelease(environment, stack, options.to);
-  const plan = planRollback(to, now);
+  const { staying, downgraded } = await limitDowngrades(planRollback(to, now), view, running);
+  const plan = planRollback(to, now, { staying, exposure: exposuresOf([stored])[0] });
   if (plan.changes.length === 0 && to === currentRelease(history)) {
     const reason = stored.hasFailed ? ', as its failed deployment was taken back' : '';
     console.log(`${stack} runs release ${to.number} already${reason}; name another one with ${optionName('to')}`);
     return;
   }
-  await approve(running, stack, to, plan, options);
-  const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
+  await approve(running, stack, to, { ...plan, downgraded }, options);
+  const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) console.error(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
-  await returnToRelease(running, stored, { history, to, plan }).catch((error: unknown) => {
-    if (!signal.aborted) throw error;
+  await returnToRelease(running, stored, { history, to, staying }).catch((error: unknown) => {
+    if (!signal.aborted) throw withHeading(`the rollback of ${stack} has failed`, error);
     const fix = `run it again, and name release ${to.number} with ${optionName('to')}`;
     throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
       cause: error,
     });
   });
   console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
-  await recordStep(running, stored.urn, undefined);
+  await forgetFailure(running, stored.urn);
 }
 
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {
@@ -111,10 +114,10 @@ function noSuchRelease(environment: string, stack: string, number: number | unde
 
 /** Shows the changes. @throws Error if they are impossible, or put data or a private port at risk and the user doesn't agree */
 async function approve(
-  { project, environment }: NamedEnvironment,
+  { environment }: NamedEnvironment,
   stack: string,
   { number }: Release,
-  { changes, warnings, refusals, downgraded, exposed }: RollbackPlan,
+  { changes, warnings, refusals, downgraded, exposed }: RollbackPlan & { downgraded: readonly string[] },
   { yes }: Options,
 ): Promise<void> {
   if (refusals.length > 0) {
@@ -128,8 +131,8 @@ async function approve(
   const ofData = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
   const risk = [...(downgraded.length > 0 ? [ofData] : []), ...exposed.map((line) => `The ${line}.`)].join('\n');
   if (risk === '') return;
-  if (!yes && readEnvironment(project, environment, settingsIn).confirm) await confirm(environment, risk);
-  else console.error(`warning: ${risk}`);
+  if (yes) console.error(`warning: ${risk}`);
+  else await confirm(environment, risk, 'this rollback needs your agreement');
 }
 
 function releasesText(stack: string, history: History): string {

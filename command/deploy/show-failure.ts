@@ -9,7 +9,7 @@ import { within } from '../../core/time-limit';
 import { readHealth } from '../../operations/health';
 import { type Health } from '../../operations/health/verdict';
 import { readHistory } from '../../operations/stacks/history';
-import { readRunningStack } from '../../operations/stacks/rollback';
+import { readRunningStack } from '../../operations/release/rollback';
 import { declaredIn } from '../declared';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { type Screen } from '../screen/screen';

@@ -60,13 +60,3 @@ export async function recordFailure(access: SwarmAccess, options: readonly strin
   if (outcome.undone.length === 0 && !(outcome.isInterrupted && outcome.hasBegun)) return;
   await changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options, outcome));
 }
-
-/** Adds a failure that has shown after Pulumi's run, or with `error` undefined, forgets the failure of a resource. */
-export function recordStep(access: SwarmAccess, urn: string, error: string | undefined): Promise<void> {
-  return changeUnfinishedDeployment(access, (stored) => {
-    const others = stored?.steps.filter((step) => step.urn !== urn) ?? [];
-    if (error !== undefined) return { time: new Date().toISOString(), steps: [{ urn, error }, ...others] };
-    if (!stored || others.length === stored.steps.length) return stored;
-    return others.length > 0 ? { ...stored, steps: others } : undefined;
-  });
-}

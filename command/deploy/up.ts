@@ -61,7 +61,6 @@ export function addUp(program: Command): void {
  * @param only names of the stacks to change. Default: everything
  */
 export async function up(target: Target, screen: Screen, only?: readonly string[]): Promise<Run> {
-  const begin = Date.now();
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
   requireUnclaimed(target);
@@ -107,7 +106,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;
     if (status !== 0 && last) await showFailure({ ...target, options }, screen, last);
-    return { status, begin, options };
+    return { status, options };
   }).finally(() => {
     // An exception must not swallow the errors before it.
     screen.printFailure();

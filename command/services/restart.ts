@@ -1,18 +1,16 @@
 /** Restarts a service, and waits until its new tasks run. */
 import type { Command } from 'commander';
 import { dockerCommand, inspectCommand, jobCommand } from '../../core/command-line';
-import { STACK_LABEL } from '../../core/compose/objects';
 import type { ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isHalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
-import { DEFAULT_CONVERGE_SECONDS } from '../../operations/access/limits';
+import { stackOf } from '../../core/swarm/services/refusals';
 import { loggingContext } from '../../operations/context';
-import { diagnose, diagnosisLines } from '../../operations/services/diagnose';
-import { restartService } from '../../operations/services/restart';
+import { restartServices } from '../../operations/release/restart';
+import { withHeading } from '../../operations/release/rollout';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { exclusively } from '../project/state/exclusive';
 import { stacksAmong } from '../stored';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
@@ -27,34 +25,34 @@ export function addRestart(program: Command): void {
   ).action(async (environment: string, name: string) => {
     const target = targetOf(environment);
     const signal = interruption();
-    const context = loggingContext(name, signal, (_, message) => {
-      console.log(`${name}  ${message}`);
-    });
     const restart = async (running: RunningEnvironment): Promise<void> => {
       const { onManager, resources } = running;
+      const context = loggingContext(name, running.signal, (_, message) => {
+        console.log(`${name}  ${message}`);
+      });
       const service = await onManager((manager) => serviceNamed(manager, name));
       assertRestartable(environment, service);
-      const stack = stacksAmong(resources).find((one) => one.name === service.Spec.Labels?.[STACK_LABEL]);
-      const limitSeconds = stack?.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
-      const outcome = await restartService(service, limitSeconds, onManager, context, running);
+      const stack = stackOf(service.Spec);
+      const { convergeTimeoutSeconds: timeoutSeconds, registries } =
+        stacksAmong(resources).find((one) => one.name === stack) ?? {};
+      const [outcome] = await restartServices(
+        { stack, names: [service.Spec.Name], timeoutSeconds, registries },
+        running,
+        context,
+      ).catch((error: unknown) => {
+        throw withHeading('the restart has failed', error);
+      });
       if (!outcome) throw new Error(`${name} was removed during its restart`);
-      if (outcome.failed) {
-        const diagnosis = await diagnose(outcome, running);
-        const lines = [`the restart has failed: ${outcome.line}`, ...outcome.errors, ...diagnosisLines(diagnosis)];
-        throw new Error(withFix(lines, diagnosis.fix));
-      }
       console.log(`${name}  restarted: ${outcome.running}/${outcome.desired} running on ${outcome.nodes.join(', ')}`);
       await requireServices(running, (other) => other === service.Spec.Name);
     };
-    await withEnvironment(target, { signal }, (running) => exclusively(target, () => restart(running))).catch(
-      (error: unknown) => {
-        if (!signal.aborted) throw error;
-        const fix = `to see the progress: ${inspectCommand('tasks', environment, name)}`;
-        throw new Error(withFix('interrupted; if the rolling update has begun, swarm continues it', fix), {
-          cause: error,
-        });
-      },
-    );
+    await withEnvironment(target, { signal }, restart).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+      const fix = `to see the progress: ${inspectCommand('tasks', environment, name)}`;
+      throw new Error(withFix('interrupted; if the rolling update has begun, swarm continues it', fix), {
+        cause: error,
+      });
+    });
   });
 }
 

@@ -91,7 +91,12 @@ export interface ApiListedContainer {
 export interface ApiImage {
   Id: string;
   RootFS?: { Layers?: string[] };
-  Config?: { Entrypoint?: string[] | null; Env?: string[] | null; Volumes?: Record<string, object> | null };
+  Config?: {
+    Entrypoint?: string[] | null;
+    Env?: string[] | null;
+    Volumes?: Record<string, object> | null;
+    Labels?: Record<string, string> | null;
+  };
 }
 
 /** An image in the list of a machine. */

@@ -157,7 +157,7 @@ export function describePorts(ports: readonly ServicePort[]): string[] {
 }
 
 /** Lists the ports of all services, with the numbers that swarm has chosen. */
-export function runningPorts(services: readonly ApiService[]): ServicePort[] {
+export function runningPorts(services: readonly Pick<ApiService, 'Spec' | 'Endpoint'>[]): ServicePort[] {
   return services.flatMap(({ Spec, Endpoint }) =>
     (Endpoint?.Ports ?? Spec.EndpointSpec?.Ports ?? []).map((port) => ({
       service: Spec.Name,

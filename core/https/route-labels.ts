@@ -91,7 +91,7 @@ export function routesIn(labels: Readonly<Record<string, string>>): LabelledRout
 }
 
 /** Returns the routes of the proxies among a swarm's services. */
-export function routesAmong(services: readonly ApiService[]): LabelledRoute[] {
+export function routesAmong(services: readonly Pick<ApiService, 'Spec'>[]): LabelledRoute[] {
   const proxy = services.find(({ Spec }) => Spec.Name === `${HTTPS_STACK}_${PROXY_SERVICE}`);
   return routesIn(proxy?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {});
 }

@@ -1,13 +1,7 @@
 /** Reads and changes the services of a whole swarm, whichever stack they belong to. */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { isNotFound, ApiError, type EngineApi } from '../../core/docker/engine-api';
-import {
-  type ServiceSpec,
-  type ApiNetwork,
-  type ApiNode,
-  type ApiService,
-  type ApiTask,
-} from '../../core/docker/types';
+import { type ServiceSpec, type ApiNetwork } from '../../core/docker/types';
 import { isFresh } from '../../core/swarm/services/fresh';
 import { type SwarmContents } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -130,11 +124,7 @@ export function ignoreNotFound(error: unknown): void {
 export const stackFilter = (stack: string) => ({ label: [`${STACK_LABEL}=${stack}`] });
 
 /** The services and tasks of the stack, and all nodes. */
-export interface StackView {
-  services: ApiService[];
-  tasks: ApiTask[];
-  nodes: ApiNode[];
-}
+export type StackView = SwarmSnapshot;
 
 export async function viewStack(api: EngineApi, stack: string, signal: AbortSignal): Promise<StackView> {
   const [services, tasks, nodes] = await Promise.all([

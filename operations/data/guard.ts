@@ -80,7 +80,7 @@ export interface GuardedChange extends StackChange {
 
 export class DataGuard {
   private constructor(
-    private readonly change: GuardedChange,
+    readonly change: GuardedChange,
     /** As it was read for the check. */
     readonly inventory: Inventory,
     readonly plan: DataPlan,

@@ -2,14 +2,15 @@
  * The environment as it was last deployed, according to the state. The swarm doesn't store this declaration, and the
  * files may have changed since.
  */
-import { type PortModel, type StackModel } from '../../core/compose/model';
-import { type ServiceSpec } from '../../core/docker/types';
-import { type Exposure } from '../../core/hosts/published-ports';
-import { type MachineEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
+import type { PortModel, StackModel } from '../../core/compose/model';
+import type { ServiceSpec } from '../../core/docker/types';
+import type { Exposure } from '../../core/hosts/published-ports';
+import type { MachineEndpoint, NodeEndpoint } from '../../core/swarm/endpoints';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
+import { mayHaveStayed } from '../../core/swarm/releases/rollback';
 import { isJob } from '../../core/swarm/services/mode';
-import { type PendingChange } from './workloads/pending';
-import { type DeployedHttps } from './network/read-certificates';
+import type { PendingChange } from './workloads/pending';
+import type { DeployedHttps } from './network/read-certificates';
 
 export interface DeclaredNode extends NodeEndpoint {
   role: string;
@@ -71,7 +72,7 @@ export function declaredServices(
   const specs = currentRelease(history)?.services.filter(({ Mode }) => !isJob(Mode));
   // After a failure, some services may have kept their new version.
   const releasedAs = (name: string): ServiceSpec | undefined =>
-    hasFailed ? undefined : specs?.find(({ Name }) => Name === name);
+    hasFailed ? undefined : specs?.find((spec) => spec.Name === name && !mayHaveStayed(spec, history));
   if (specs && (hasFailed || history.rolledBackTo !== undefined)) {
     return specs.map(({ Name: name, Mode }) => {
       return { name, stack, replicas: Mode.Replicated?.Replicas, released: releasedAs(name) };

@@ -1,14 +1,15 @@
 /** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { historiesAmong, type History } from '../../core/swarm/releases/history';
-import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { type SwarmAccess } from '../access/access';
-import { type Investigation } from '../services/diagnose';
+import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { SwarmAccess } from '../access/access';
+import type { Investigation } from '../services/diagnose';
 import { readUnfinishedDeployment } from '../stacks/unfinished';
 import { adviceOn } from './advice';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
+import { readSiteErrors } from './network/site-errors';
 import { readDataFindings } from './workloads/data';
 import { readMissingImages } from './workloads/images';
 import { withMachines } from './machines';
@@ -78,7 +79,7 @@ export function judgeSnapshot(
 /** Asks all machines at the same time for what a snapshot of the swarm doesn't show, and returns the verdict. */
 export async function examine(
   declared: DeclaredEnvironment,
-  { services: wanted, releases, unfinished }: Deployments,
+  { services: wanted, histories, releases, unfinished }: Deployments,
   snapshot: SwarmSnapshot,
   access: HealthAccess,
 ): Promise<Health> {
@@ -92,24 +93,37 @@ export async function examine(
     logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
   };
   const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
-  const [nodes, services, missingImages, paused, reachability, filters, jobs, backups, certificates, routes, data] =
-    await Promise.all([
-      withMachines(swarm.nodes, declared.nodes, access),
-      withDiagnoses(swarm.services, snapshot, access),
-      readMissingImages(snapshot, access, (name) => names.has(name)),
-      readPausedTasks(snapshot, access),
-      readReachability(snapshot, declared.exposures, access),
-      Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
-      readJobHealth(snapshot, access),
-      Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
-      readCertificates(declared.https, quick),
-      readRoutes(snapshot, access),
-      readDataFindings(
-        declared.stacks.map(({ name }) => name),
-        snapshot,
-        access,
-      ),
-    ]);
+  const [
+    nodes,
+    services,
+    missingImages,
+    paused,
+    reachability,
+    filters,
+    jobs,
+    backups,
+    certificates,
+    routes,
+    siteErrors,
+    data,
+  ] = await Promise.all([
+    withMachines(swarm.nodes, declared.nodes, access),
+    withDiagnoses(swarm.services, snapshot, access),
+    readMissingImages(snapshot, access, (name) => names.has(name)),
+    readPausedTasks(snapshot, access),
+    readReachability(snapshot, declared.exposures, access),
+    Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
+    readJobHealth(snapshot, access),
+    Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
+    readCertificates(declared.https, quick),
+    readRoutes(snapshot, access),
+    readSiteErrors(snapshot, histories, access),
+    readDataFindings(
+      declared.stacks.map(({ name }) => name),
+      snapshot,
+      access,
+    ),
+  ]);
   const parts = {
     releases,
     pending: pendingChanges(snapshot, declared.nodes, declared.pending),
@@ -122,6 +136,7 @@ export async function examine(
     backups,
     certificates,
     routes,
+    siteErrors,
   } satisfies Partial<Observations>;
   const present = Object.fromEntries(Object.entries(parts).filter(([, list]) => list.length > 0));
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));

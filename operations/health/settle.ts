@@ -52,8 +52,6 @@ export interface Settled extends Pick<Deployments, 'histories'> {
   health: Health;
   /** The problems within the scope. */
   failures: Finding[];
-  /** The stacks with a service that has crashed again during the wait, with the finding. */
-  crashing: Map<string, Finding>;
 }
 
 /** @throws NoManager */
@@ -92,7 +90,12 @@ export async function awaitHealth(
     return node && scope.nodes === 'ready' && isWithin(nodeSeconds) ? `${node.name}: ${node.problem}` : undefined;
   };
 
-  const awaitedOnMachines = ({ routes = [], reachability = [], certificates = [] }: Health): string | undefined => {
+  const awaitedOnMachines = ({
+    routes = [],
+    reachability = [],
+    certificates = [],
+    siteErrors = [],
+  }: Health): string | undefined => {
     const connections = [
       ...routes.map((route) => ({ ...route, service: serviceOf(route.target) })),
       ...reachability.map((port) => ({ ...port, target: `port ${port.port} of ${port.service}` })),
@@ -102,6 +105,8 @@ export async function awaitHealth(
         state === 'broken' && mayWaitFor(service, mayBeStarting ? RECOVERY_SECONDS : CONNECTION_SECONDS),
     );
     if (broken) return `${broken.target}: ${broken.cause ?? ''}`;
+    const error = siteErrors.find(({ service }) => mayWaitFor(service, RECOVERY_SECONDS));
+    if (error) return error.cause;
     const certificate = isComing && isWithin(CERTIFICATE_SECONDS) ? certificates.find(isComing) : undefined;
     return certificate && `the certificate of ${certificate.name}`;
   };
@@ -121,8 +126,7 @@ export async function awaitHealth(
     const found = await Promise.all(repeated.map((one) => crashFinding(one, access)));
     const health = withCrashes(examined, found);
     const failures = health.findings.filter((finding) => isInScope(finding, scope, (name) => stackOf.has(name)));
-    const crashing = new Map(found.map((finding) => [stackOf.get(finding.services?.[0] ?? '') ?? '', finding]));
-    return { done: { health, failures, crashing, histories: deployments.histories } };
+    return { done: { health, failures, histories: deployments.histories } };
   });
 }
 

@@ -1,21 +1,22 @@
 /** The one verdict on an environment: compares what was read from its swarm and machines with what was declared. */
 import { commandLine } from '../../core/command-line';
-import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
 import { certificateFindings, type CertificateHealth } from './network/certificates';
-import { type DeclaredEnvironment } from './declared';
+import type { DeclaredEnvironment } from './declared';
 import { deploymentFindings, type ReleaseNotice } from './deployments';
 import { bySeverity, type Finding, isProblem } from './findings';
+import { type SiteError, siteErrorFinding } from './network/site-errors';
 import { imageFindings, type MissingImage } from './workloads/images';
 import { jobFindings, type JobHealth } from './workloads/jobs';
 import { nodeFindings, type NodeHealth, type Quorum } from './nodes';
 import { pausedFindings, type PausedTask } from './workloads/paused';
 import { type PendingChange, pendingFindings } from './workloads/pending';
 import { filterFindings, type FilterProblem, type PortStatus, reachabilityFindings } from './network/ports';
-import { type PortReach } from './network/reachability';
+import type { PortReach } from './network/reachability';
 import { deadEndFindings, routeFindings, type RouteHealth } from './network/routes';
 import { serviceFindings } from './workloads/service-findings';
-import { type ServiceHealth } from './workloads/services';
+import type { ServiceHealth } from './workloads/services';
 
 /** Parts that an environment doesn't have are left out. */
 export interface Observations {
@@ -35,6 +36,7 @@ export interface Observations {
   backups?: BackupHealth[];
   certificates?: CertificateHealth[];
   routes?: RouteHealth[];
+  siteErrors?: SiteError[];
 }
 
 /** As `status --json` prints it. */
@@ -70,6 +72,7 @@ export function verdictOn(
     ...reachabilityFindings(reachability),
     ...filterFindings(name, filterProblems),
     ...routeFindings(routes),
+    ...(observed.siteErrors ?? []).map(siteErrorFinding),
     ...deadEndFindings(
       name,
       routes,

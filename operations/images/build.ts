@@ -12,11 +12,12 @@ import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { requireBytes } from '../../core/read-text';
 import { isBuiltOnNodes, READ_CLIENT_CONFIGURATION, type RegistryLogin, withLogins } from '../../core/registries';
-import { type ExecResult } from '../../core/ssh/channel';
+import type { ExecResult } from '../../core/ssh/channel';
 import { lastLines } from '../../core/ssh/output';
 import { scriptCall } from '../../core/ssh/script';
-import { type SshConnection } from '../../core/ssh/session';
-import { type StepContext } from '../context';
+import type { SshConnection } from '../../core/ssh/session';
+import { BASES_LABEL } from '../../core/swarm/releases/downgrades';
+import type { StepContext } from '../context';
 import { explainBuildFailure, stepIn } from './build-output';
 import buildScript from './build.sh';
 import buildKitScript from './buildkit.sh';
@@ -99,7 +100,7 @@ export async function buildImage(
     if (begun !== undefined) operation.status(`building on ${machine}: ${begun}`);
   };
   const run = (BUILDKIT: '0' | '1'): Promise<ExecResult> => {
-    const parameters = [...optionsOf(build), ...pulls.options];
+    const parameters = [...optionsOf(build), ...basesLabel(build, text), ...pulls.options];
     const call = scriptCall({ shell: 'bash', text: buildScript, variables: { ...variables, BUILDKIT }, parameters });
     return ssh.exec(call.command, { stdin: call.stdin, step, signal, timeoutSeconds: seconds, onStdout });
   };
@@ -140,6 +141,13 @@ function pullsOf(
     variables: { BASES: pulled.join(' '), PULL: wantsNewest ? 'yes' : '' },
     options: wantsNewest && !byEngine ? ['--pull'] : [],
   };
+}
+
+/** An image that only builds on other built images inherits their label. */
+function basesLabel({ args, target = '', bases = {} }: Build, dockerfile: string): string[] {
+  const all = basesOf(dockerfile, args, target);
+  const pulled = all.filter((base) => !Object.hasOwn(bases, base));
+  return pulled.length === 0 && all.length > 0 ? [] : [`--label=${BASES_LABEL}=${pulled.sort().join()}`];
 }
 
 function optionsOf(build: Build): string[] {

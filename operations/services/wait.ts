@@ -1,5 +1,5 @@
 /** Waits until services have converged. */
-import { type ApiTask } from '../../core/docker/types';
+import type { ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import {
@@ -9,14 +9,16 @@ import {
 } from '../../core/swarm/services/rollout/convergence';
 import { isCrash } from '../../core/swarm/services/rollout/crashes';
 import { Progress, type ProgressOptions } from '../../core/swarm/services/rollout/progress';
-import { type ReplicaVerdict, type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { ReplicaVerdict, SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { lastOf, reasonOf } from '../../core/swarm/services/tasks';
-import { type RunOnManager } from '../access/access';
-import { readSwarm, viewStack } from '../access/services';
+import type { RunOnManager } from '../access/access';
+import { readSwarm } from '../access/services';
 import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
-import { type StepContext } from '../context';
+import type { StepContext } from '../context';
+import { readStack } from '../stacks/view';
 import { diagnose, type Investigation } from './diagnose';
+import { ServerWatch } from './server-watch';
 import { markUnhealthy } from './unhealthy';
 
 export interface ServicesToWaitFor extends ProgressOptions {
@@ -30,6 +32,8 @@ export interface ServicesToWaitFor extends ProgressOptions {
   history?: TaskHistory;
   /** The means to diagnose a crash. Default: only swarm's own errors are known. */
   investigation?: Investigation;
+  /** Default: ports and sites aren't tried. */
+  servers?: ServerWatch;
   /** Gets the state of the services after each read. */
   onRead?: (convergence: Convergence) => void;
 }
@@ -42,7 +46,16 @@ const POLL_INTERVAL_MS = 400;
  * @returns the final state: all services have converged, or some have failed
  */
 export async function waitForServices(
-  { stack, services, touched, history = new TaskHistory(), investigation, onRead, ...terms }: ServicesToWaitFor,
+  {
+    stack,
+    services,
+    touched,
+    history = new TaskHistory(),
+    investigation,
+    servers,
+    onRead,
+    ...terms
+  }: ServicesToWaitFor,
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<Convergence> {
@@ -52,9 +65,7 @@ export async function waitForServices(
   let hasCrashed = false;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.
-    const view = await (stack === undefined || hasCrashed
-      ? readSwarm(onManager, context)
-      : onManager(({ api }) => viewStack(api, stack, context.signal)));
+    const view = await readStack(hasCrashed ? undefined : stack, onManager, context);
     const wanted = view.services.filter(({ Spec }) => services.has(Spec.Name));
     const ids = new Set(wanted.filter(({ Spec }) => !isScheduled(Spec)).map(({ ID }) => ID));
     const own = history.add(view.tasks).filter(({ ServiceID }) => ids.has(ServiceID));
@@ -67,7 +78,9 @@ export async function waitForServices(
     const tasks = [...own.filter(({ ID }) => before.has(ID)), ...marked];
     const convergence = judgeConvergence(wanted, tasks, view.nodes, { before, touched });
     onRead?.(convergence);
-    return progress.judge(convergence, Date.now(), view.tasks);
+    const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
+    servers?.follow(convergence, { ...view, services: wanted });
+    return servers && 'done' in ofTasks && !ofTasks.done.failed ? servers.judge(ofTasks.done) : ofTasks;
   });
   if (terms.lasting && !outcome.failed)
     await Promise.all(outcome.services.map((service) => warnOfCrashes(service, investigation, context)));

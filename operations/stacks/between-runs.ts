@@ -1,13 +1,13 @@
 /** Changes a scheduled job between two of its runs: an update would end the current one. */
 import { jobCommand } from '../../core/command-line';
-import { type EngineApi } from '../../core/docker/engine-api';
-import { type ServiceSpec } from '../../core/docker/types';
+import type { EngineApi } from '../../core/docker/engine-api';
+import type { ServiceSpec } from '../../core/docker/types';
 import { jobStateOf } from '../../core/swarm/schedules/marks';
 import { changeOf } from '../../core/swarm/services/change';
 import { isRace } from '../access/services';
 import { waitUntil, type Observation } from '../access/wait';
-import { type StepContext } from '../context';
-import { type ServicesView, viewServices } from './view';
+import type { StepContext } from '../context';
+import { type ServicesView, subjectName, viewServices } from './view';
 
 /**
  * @param change applies the spec, based on the view
@@ -16,13 +16,13 @@ import { type ServicesView, viewServices } from './view';
 export async function changeBetweenRuns(
   api: EngineApi,
   spec: ServiceSpec,
-  { environment, stack, limitSeconds }: { environment: string; stack: string; limitSeconds: number },
+  { environment, stack, limitSeconds }: { environment: string; stack: string | undefined; limitSeconds: number },
   context: StepContext,
   change: (view: ServicesView) => Promise<void>,
 ): Promise<void> {
   const stop = jobCommand(environment, spec.Name, { stop: true });
   const wait = {
-    machine: `stack ${stack}`,
+    machine: subjectName(stack),
     step: `the run of ${spec.Name} to end`,
     limitSeconds,
     fix: `run it again later, or end the run first: ${stop}`,

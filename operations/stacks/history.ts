@@ -51,7 +51,7 @@ export async function beginHistory(
 export async function recordRelease(
   manager: ConnectedMachine,
   stack: string,
-  deployed: Pick<Release, 'commit' | 'waves' | 'services'>,
+  deployed: Omit<Release, 'number' | 'previous' | 'time'>,
   context: StepContext,
 ): Promise<{ kept: Release[]; dropped: Release[] }> {
   const configs = await historyConfigs(manager, stack, context);

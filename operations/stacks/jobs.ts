@@ -5,11 +5,11 @@ import { messageOf } from '../../core/errors';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { hasFailedTask, isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
 import { isJob } from '../../core/swarm/services/mode';
-import { type RunOnManager } from '../access/access';
-import { changeService, viewStack } from '../access/services';
-import { type StepContext } from '../context';
-import { nameInStack } from './view';
-import { type Wave } from './services';
+import type { RunOnManager } from '../access/access';
+import { changeService, type StackView } from '../access/services';
+import type { StepContext } from '../context';
+import type { Wave } from './services';
+import { readStack } from './view';
 
 type Jobs = Pick<Wave, 'environment' | 'stack' | 'specs' | 'waiting'>;
 
@@ -27,9 +27,7 @@ export async function watchingJobs(
   context: StepContext,
   work: () => Promise<void>,
 ): Promise<void> {
-  const names = wave.specs
-    .filter((spec) => isJob(spec.Mode) && !wave.waiting.has(nameInStack(wave.stack, spec)))
-    .map(({ Name }) => Name);
+  const names = wave.specs.filter((spec) => isJob(spec.Mode) && !wave.waiting.has(spec.Name)).map(({ Name }) => Name);
   if (names.length === 0) return work();
   const warnOfAll = (reason = ''): void => {
     context.warn(`jobs may still be running${reason}: ${names.join(', ')}; ${followUp(wave)}`);
@@ -78,9 +76,9 @@ async function awaitOtherTasks(
   names: readonly string[],
   onManager: RunOnManager,
   { signal }: StepContext,
-): ReturnType<typeof viewStack> {
+): Promise<StackView> {
   for (let second = 0; ; second++) {
-    const view = await onManager(({ api }) => viewStack(api, stack, signal));
+    const view = await readStack(stack, onManager, { signal });
     const failed = view.services.filter((job) => names.includes(job.Spec.Name) && hasFailedTask(job, view.tasks));
     if (second === OTHER_TASKS_SECONDS || !failed.some((job) => isInFirstAttempt(job, view.tasks))) return view;
     await sleep(1000, undefined, { signal });

@@ -1,6 +1,5 @@
 /** Places the services of a deployment or a rollback while nodes are down. */
-import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
-import { StepError } from '../../core/errors';
+import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { avoidingMissingImage, shortImage } from '../../core/swarm/missing-images';
 import { isOutage, type Shortage, shortagesOf } from '../../core/swarm/outage';
@@ -8,8 +7,9 @@ import { imageOf } from '../../core/swarm/releases/undo';
 import { lostVolumeFix } from '../../core/swarm/volumes/advice';
 import { dataVolumes, nodesText } from '../../core/swarm/volumes/location';
 import { pinOf } from '../../core/swarm/volumes/marks';
-import { type RunOnManager } from '../access/access';
-import { type StepContext } from '../context';
+import type { RunOnManager } from '../access/access';
+import type { StepContext } from '../context';
+import { ReleaseRefusal } from '../release/refusals';
 import { nameInStack, viewServices } from './view';
 
 interface ToPlace {
@@ -31,10 +31,7 @@ interface Placed {
   waiting: [string, string][];
 }
 
-/** A service needs a node that is down, so it can't be deployed. No service has been changed. */
-export class OutageRefusal extends StepError {}
-
-/** @throws OutageRefusal */
+/** @throws ReleaseRefusal if a service needs a node that is down */
 export async function placeDuringOutage(
   { environment, stack, specs, nodes: earlier, leaving = [] }: ToPlace,
   onManager: RunOnManager,
@@ -47,7 +44,7 @@ export async function placeDuringOutage(
   const shortages = shortagesOf(specs, { ...view, nodes: nodes.filter(({ ID }) => !leaving.includes(ID)) });
   const refused = shortages.filter(({ isRefused }) => isRefused);
   if (refused.length > 0) {
-    throw new OutageRefusal({
+    throw new ReleaseRefusal({
       machine: `stack ${stack}`,
       step: 'deploying it (nothing was released)',
       cause: refused.map((shortage) => `${shortage.spec.Name} ${describe(shortage)}`).join('\n'),

@@ -1,7 +1,7 @@
 /** Creates, updates and removes the services of a stack. Each update is based on the version that was just read. */
 import { setTimeout } from 'node:timers/promises';
 import { ApiError } from '../../core/docker/engine-api';
-import { type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
+import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
 import { changeOf, excludes, storageOf, updateFor } from '../../core/swarm/services/change';
@@ -10,24 +10,25 @@ import { isJob } from '../../core/swarm/services/mode';
 import { graceSecondsOf } from '../../core/swarm/services/slow-stop';
 import { canonical, unfinished } from '../../core/swarm/services/tasks';
 import { assertNotStopped } from '../../core/swarm/volumes/handover';
-import { type ConnectedMachine } from '../access/access';
+import type { ConnectedMachine } from '../access/access';
 import { authenticationFor, type Logins } from '../access/registry-logins';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { ignoreNotFound, readSwarm, isRace, stackFilter } from '../access/services';
 import { waitUntil, type Observation } from '../access/wait';
-import { type StepContext } from '../context';
+import type { StepContext } from '../context';
 import { haltBeforeUpdate } from '../services/halt';
 import { changeBetweenRuns } from './between-runs';
-import { viewServices, type ServicesView } from './view';
+import { type ServicesView, subjectName, viewServices } from './view';
 
 /** Services that are deployed together. */
 export interface Wave {
   /** For commands in messages. */
   environment: string;
-  stack: string;
+  /** Undefined for a service that belongs to no stack. */
+  stack: string | undefined;
   specs: readonly ServiceSpec[];
   logins: Logins;
-  /** Services that can't run until a node is back, by their names in the compose file. */
+  /** Names of the services that can't run until a node is back. */
   waiting: ReadonlySet<string>;
   /** Time for the run of a scheduled job to end before the job is changed. */
   limitSeconds: number;
@@ -151,7 +152,7 @@ async function change(
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
   // A move or restore may have begun since the deployment has.
   if (running)
-    assertNotStopped(running.Spec, environment, { machine: `stack ${stack}`, step: 'changing its services' });
+    assertNotStopped(running.Spec, environment, { machine: subjectName(stack), step: 'changing its services' });
   const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
   const times = forced.get(spec.Name);
   const kind = changeOf(running, spec, networkNames, times);
@@ -240,11 +241,11 @@ export async function removeService(
 /** Another run is changing the same stack, so this one must not undo anything. */
 export class ConcurrentChangeError extends StepError {}
 
-function concurrentChangeError(stack: string, service: string): StepError {
+function concurrentChangeError(stack: string | undefined, service: string): StepError {
   return new ConcurrentChangeError({
-    machine: `stack ${stack}`,
+    machine: subjectName(stack),
     step: `changing the service ${service}`,
-    cause: `somebody else is changing stack ${stack}`,
+    cause: `somebody else is changing ${subjectName(stack)}`,
     fix: 'run it again when they are done',
   });
 }

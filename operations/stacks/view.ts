@@ -1,7 +1,9 @@
 /** Reads the services of a stack, with the names of their networks. */
-import { type EngineApi } from '../../core/docker/engine-api';
-import { type ApiNetwork, type ApiService, type ServiceSpec } from '../../core/docker/types';
-import { stackFilter, withHostNetworks } from '../access/services';
+import type { EngineApi } from '../../core/docker/engine-api';
+import type { ApiNetwork, ApiService, ServiceSpec } from '../../core/docker/types';
+import type { RunOnManager } from '../access/access';
+import { readSwarm, stackFilter, type StackView, viewStack, withHostNetworks } from '../access/services';
+import type { StepContext } from '../context';
 
 const FOREIGN = 'service ';
 
@@ -11,6 +13,22 @@ const FOREIGN = 'service ';
  */
 export function nameInStack(stack: string, { Name }: Pick<ServiceSpec, 'Name'>): string {
   return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN}${Name}`;
+}
+
+/** Names a stack in an error. @param stack undefined for a service that belongs to none */
+export function subjectName(stack: string | undefined): string {
+  return stack === undefined ? 'the swarm' : `stack ${stack}`;
+}
+
+/** Reads the services and tasks of a stack; without one, of the whole swarm. */
+export function readStack(
+  stack: string | undefined,
+  onManager: RunOnManager,
+  context: Pick<StepContext, 'signal'>,
+): Promise<StackView> {
+  return stack === undefined
+    ? readSwarm(onManager, context)
+    : onManager(({ api }) => viewStack(api, stack, context.signal));
 }
 
 /** Returns true for the key of a service that has the label of the stack but not its name. */
@@ -25,15 +43,24 @@ export interface ServicesView {
   networkNames: Readonly<Record<string, string>>;
 }
 
-export async function viewServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
+/** @param stack undefined for the services of the whole swarm */
+export async function viewServices(
+  api: EngineApi,
+  stack: string | undefined,
+  signal: AbortSignal,
+): Promise<ServicesView> {
   const view = await listServices(api, stack, signal);
   return { ...view, networkNames: namesOf(await withHostNetworks(api, view, signal)) };
 }
 
 /** Reads the services of a stack. `networkNames` omits the network `host`, because stored fingerprints contain its id. */
-export async function listServices(api: EngineApi, stack: string, signal: AbortSignal): Promise<ServicesView> {
+export async function listServices(
+  api: EngineApi,
+  stack: string | undefined,
+  signal: AbortSignal,
+): Promise<ServicesView> {
   const [services, networks] = await Promise.all([
-    api.services(stackFilter(stack), { signal }),
+    api.services(stack === undefined ? {} : stackFilter(stack), { signal }),
     api.networks({}, { signal }),
   ]);
   return { services, networks, networkNames: namesOf(networks) };

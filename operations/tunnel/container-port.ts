@@ -19,6 +19,8 @@ export interface ContainerNetwork {
   addresses: string[];
 }
 
+export const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
+
 /** Returns undefined if the container has ended. */
 export async function networkOf(
   machine: ConnectedMachine,
@@ -31,7 +33,7 @@ export async function networkOf(
     const { ingress: _, ...networks } = NetworkSettings.Networks ?? {};
     const own = Object.values(networks).map(({ IPAddress }) => IPAddress);
     return State.Running
-      ? { machine, pid: State.Pid, addresses: ['127.0.0.1', '::1', ...own.filter(Boolean)] }
+      ? { machine, pid: State.Pid, addresses: [...LOOPBACK_ADDRESSES, ...own.filter(Boolean)] }
       : undefined;
   } catch (error) {
     if (isNotFound(error)) return undefined;
@@ -64,9 +66,15 @@ export function parseListeners(table: string): Listener[] {
     .map(([, address = '', port = '', waiting = '0']): Listener => ({
       port: parseInt(port, 16),
       isLoopback: LOOPBACK.test(address),
+      ...boundAddress(address),
       ...(parseInt(waiting, 16) > 0 && { isBusy: true }),
     }))
     .sort((one, other) => one.port - other.port);
+}
+
+function boundAddress(hex: string): Pick<Listener, 'address'> {
+  const [, ipv4] = /^(?:0{16}FFFF0000)?(?!0{8})(\w{8})$/.exec(hex) ?? [];
+  return ipv4 === undefined || LOOPBACK.test(hex) ? {} : { address: Buffer.from(ipv4, 'hex').reverse().join('.') };
 }
 
 /** Carries a connection to the port until one side closes it. @throws Error if the port or the node doesn't answer */

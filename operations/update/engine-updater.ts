@@ -1,21 +1,23 @@
 /** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
 import { commandLine } from '../../core/command-line';
-import { type ApiInfo, type ApiNode } from '../../core/docker/types';
+import type { ApiInfo, ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import type { MachineEndpoint, ManagerEndpoint } from '../../core/swarm/endpoints';
 import { hostnameOf, isManager, nameOf } from '../../core/swarm/membership/nodes';
 import { nodesToPromote } from '../../core/swarm/membership/plan';
-import { type UpdateRank } from '../../core/swarm/membership/rolling-update';
-import { type Access, type LiveManager, type RunOnManager } from '../access/access';
-import { type Limits } from '../access/limits';
+import type { UpdateRank } from '../../core/swarm/membership/rolling-update';
+import type { Access, LiveManager, RunOnManager } from '../access/access';
+import type { Limits } from '../access/limits';
 import { isServerError, NoManager } from '../access/no-manager';
 import { waitReady, changeManagersAlone } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
-import { type StepContext } from '../context';
+import type { StepContext } from '../context';
 import { guardNode } from '../data/guard';
+import type { ReleaseAccess } from '../release';
+import { restartServices } from '../release/restart';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
-import { type RollingUpdate } from './rolling-update';
+import type { RollingUpdate } from './rolling-update';
 import { isSplit, restartAfterSplit } from './split-encryption';
 import { isStuck, restartStuckEngine } from './stuck';
 import { waitForEngine } from './wait-for-engine';
@@ -148,7 +150,19 @@ export class EngineUpdater {
       await this.guardData(change, nodeId, RETURNING, context);
       await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
     }
-    if (wasSplit && !(await isSplit(onManager, context))) await restartAfterSplit(onManager, this.environment, context);
+    if (!wasSplit || (await isSplit(onManager, context))) return;
+    const access: ReleaseAccess = {
+      environment: this.environment,
+      onManager,
+      machineOf: () => Promise.resolve(undefined),
+      withLock: (what, work) => this.access.lock.during(what, context, work),
+    };
+    await restartAfterSplit(
+      onManager,
+      this.environment,
+      (restart) => restartServices(restart, access, context),
+      context,
+    );
   }
 
   private get environment(): string {

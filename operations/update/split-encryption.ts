@@ -4,18 +4,21 @@
  */
 import { subcommandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
-import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import type { ServiceSpec } from '../../core/docker/types';
+import { messageOf } from '../../core/errors';
+import { grouped } from '../../core/records';
 import { currentRelease, historiesAmong, type History } from '../../core/swarm/releases/history';
 import { storageOf } from '../../core/swarm/services/change';
 import { isAnyJob } from '../../core/swarm/services/mode';
-import { forceUpdateOf } from '../../core/swarm/services/rebalance';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { stackOf } from '../../core/swarm/services/refusals';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { isEnded } from '../../core/swarm/services/tasks';
 import { encryptedServices, splitAmong } from '../../core/swarm/split-encryption';
-import { type RunOnManager } from '../access/access';
-import { changeService, readSwarm } from '../access/services';
-import { type StepContext } from '../context';
+import type { RunOnManager } from '../access/access';
+import { readSwarm } from '../access/services';
+import type { StepContext } from '../context';
 import { readRecords } from '../data/record';
+import type { Restart } from '../release/restart';
 
 export async function isSplit(onManager: RunOnManager, { signal }: StepContext): Promise<boolean> {
   return splitAmong(await onManager(({ api }) => api.nodes({}, { signal }))) !== undefined;
@@ -48,6 +51,7 @@ const STORES_DATA = 'stores data';
 export async function restartAfterSplit(
   onManager: RunOnManager,
   environment: string,
+  restart: (services: Restart) => Promise<unknown>,
   context: StepContext,
 ): Promise<void> {
   const { signal } = context;
@@ -59,14 +63,26 @@ export async function restartAfterSplit(
   const records = [...(await readRecords(onManager, signal)).values()];
   const withData = records.flatMap(({ entries }) => entries.map(({ service }) => service));
   const skipped: string[] = [];
+  const due: ServiceSpec[] = [];
   for (const service of encryptedServices(services, networks)) {
     const { ID, Spec } = service;
     if (isAnyJob(Spec)) continue;
     const reason = withData.includes(Spec.Name) ? STORES_DATA : reasonNotToRestart(Spec, histories);
-    if (reason === undefined) await restart(onManager, service, context);
+    if (reason === undefined) due.push(Spec);
     else if (tasks.some((task) => task.ServiceID === ID && !isEnded(task)))
       skipped.push(`${Spec.Name} (${reason}): ${subcommandLine('restart', environment, Spec.Name)}`);
   }
+  // All at once, as the health check of one service may need the name of another.
+  const restarts = [...grouped(due, (spec) => stackOf(spec) ?? '')].map(async ([stack, specs]) => {
+    const names = specs.map(({ Name }) => Name);
+    for (const name of names) context.info(`restarting ${name}, as the encrypted networks connect all nodes again`);
+    // The engine's change has succeeded in any case.
+    await restart({ stack, names }).catch((error: unknown) => {
+      signal.throwIfAborted();
+      context.warn(messageOf(error));
+    });
+  });
+  await Promise.all(restarts);
   if (skipped.length === 0) return;
   const heading =
     'these services were not restarted after the upgrade, and may be missing from swarm’s DNS; restart any that can’t be reached by name:';
@@ -86,13 +102,4 @@ function reasonNotToRestart(
   if ((TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any') return 'may be a one-time service';
   // A new task could start on another node, without the data. The command `restart` keeps it with its volumes.
   return storageOf(TaskTemplate).length > 0 ? STORES_DATA : undefined;
-}
-
-async function restart(onManager: RunOnManager, service: ApiService, context: StepContext): Promise<void> {
-  context.info(`restarting ${service.Spec.Name}, as the encrypted networks connect all nodes again`);
-  const ForceUpdate = forceUpdateOf(service) + 1;
-  await changeService(onManager, service.ID, context, (spec) => ({
-    ...spec,
-    TaskTemplate: { ...spec.TaskTemplate, ForceUpdate },
-  }));
 }

@@ -1,4 +1,3 @@
-import { messageOf } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { usesOpenSsh } from '../../../core/ssh/connection';
 import { outputsIn, resourcesIn } from '../../../core/state/exported';
@@ -18,7 +17,6 @@ import { exportForVerdict } from '../../verdict-state';
 import { changedStacks, printChangedTables, siteUrls } from './changed-tables';
 import { withoutAliases, askEndpoints, askManagers, type Outputs, urlsToOpen } from './endpoints';
 import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
-import { undoLateFailures } from '../late-failure';
 import { takeNewAdvice } from './new-advice';
 import { renderSummary, type ServiceRow } from './summary';
 import { describeStackNow } from './what-runs';
@@ -30,8 +28,6 @@ const EARLY_LOGINS = 8;
 export interface Run {
   /** Pulumi's exit status. */
   status: number;
-  /** Milliseconds since 1970. */
-  begin: number;
   /** The options that Pulumi has got. */
   options: readonly string[];
 }
@@ -94,22 +90,14 @@ async function summarize(
       throw error;
     });
   screen.endSteps(settled.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
-  const undone = await undoLateFailures(running, settled, run.begin);
-  // The tables would show the release that was taken back.
-  if (undone.length === 0) {
-    if (screen.isVerbose) await printTables(running, outputs, settled.health, sites, only);
-    else printChangedTables(running, screen, settled.health, sites);
-  }
+  if (screen.isVerbose) await printTables(running, outputs, settled.health, sites, only);
+  else printChangedTables(running, screen, settled.health, sites);
   const ending = {
     advice: takeNewAdvice(running, settled.health.findings),
     results: await releaseLines(running, screen, outputs, settled, sites),
     remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
   };
-  try {
-    reportVerdict(environment, settled, ending);
-  } catch (error) {
-    throw new Error([messageOf(error), ...undone].join('\n'), { cause: error });
-  }
+  reportVerdict(environment, settled, ending);
 }
 
 /** Returns a line for each stack that the run has released, unless the verdict has an error for the stack. */

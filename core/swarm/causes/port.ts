@@ -1,5 +1,6 @@
 /** Explains why a published port doesn't take connections on a node. */
 import { subcommandLine } from '../../command-line';
+import type { Cause } from './cause';
 import { type Listener, OVERLAY_FIX } from './route';
 
 /**
@@ -73,6 +74,13 @@ export function unusedPort({ target, all }: PortTarget, listeners: readonly List
   );
 }
 
+export function onOneAddress(port: number): Cause {
+  return {
+    cause: `the service listens on port ${port}, but not on all of its addresses`,
+    fix: `let its server listen on 0.0.0.0:${port}`,
+  };
+}
+
 /** Judges the way from a node's routing mesh to the tasks. Returns undefined if all tasks took their connection. */
 function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdict | undefined {
   const failed = tasks.filter(({ result }) => result !== 'ok');
@@ -88,14 +96,7 @@ function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdi
     const cause = `the overlay network doesn’t carry traffic to the tasks on ${nodesWith('silent')}`;
     return { state: 'broken', cause, fix: OVERLAY_FIX };
   }
-  if (nodesWith('refused')) {
-    return {
-      state: 'broken',
-      cause: `the service listens on port ${target}, but not on all of its addresses`,
-      fix: `let its server listen on 0.0.0.0:${target}`,
-      mayBeStarting: true,
-    };
-  }
+  if (nodesWith('refused')) return { state: 'broken', ...onOneAddress(target), mayBeStarting: true };
   return { state: 'unknown', cause: 'a task is busy, has just ended, or can’t be inspected' };
 }
 

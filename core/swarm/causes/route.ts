@@ -13,6 +13,8 @@ export const ANSWER_SECONDS = 30;
 export interface Listener {
   port: number;
   isLoopback: boolean;
+  /** The one IPv4 address that it is bound to, other than loopback. Default: any. */
+  address?: string;
   /** True if connections wait for the server to accept them. */
   isBusy?: true;
 }

@@ -1,8 +1,11 @@
 /** What to do about the errors that swarm itself reports for a task. */
 
+export const MISSING_PATH_FIX = 'create that path on the node, or keep the service off it by a constraint';
+export const RESERVATION_FIX = 'lower deploy.resources.reservations, or add a node';
+
 const FIXES: readonly [RegExp, string][] = [
-  [/bind source path does not exist/, 'create that path on the node, or keep the service off it by a constraint'],
-  [/insufficient resources/, 'lower deploy.resources.reservations, or add a node'],
+  [/bind source path does not exist/, MISSING_PATH_FIX],
+  [/insufficient resources/, RESERVATION_FIX],
   [/max replicas per node/, 'lower the replicas, raise max_replicas_per_node, or add a node'],
   [/host-mode port already in use/, 'run at most one task with this port on each node, and update it with stop-first'],
   [/when swarm is not active/, 'restart Docker on that node, which has lost its overlay networks'],

@@ -35,6 +35,10 @@ export interface Release {
   waves: string[][];
   /** With the names of networks, as their ids can change. */
   services: ServiceSpec[];
+  /** The URLs of its sites that have answered without a server error, then or at an earlier release. Absent up to 0.3.0. */
+  workingUrls?: string[];
+  /** The ports that weren't open to all, such as `8080/tcp`. Absent up to 0.3.0. */
+  privatePorts?: string[];
 }
 
 export interface History {

@@ -3,7 +3,8 @@ import { diffTrees } from '../../compose/diff';
 import { isUserDefined } from '../../compose/swarm-spec';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiMount, ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
-import { type LabelledRoute } from '../../https/route-labels';
+import { type Exposure, isOpenToAll, portName, runningPorts, type ServicePort } from '../../hosts/published-ports';
+import type { LabelledRoute } from '../../https/route-labels';
 import { ownVolume } from '../data/image-volumes';
 import { changeOf, storageOf } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
@@ -21,8 +22,9 @@ import {
   withNodeStorage,
   withoutMarks,
 } from '../volumes/marks';
+import { changesImageOnData, keepsImageNotice } from './downgrades';
 import { currentRelease, filesOf, type History, type Release } from './history';
-import { imageOf, isUpgradeOfData } from './undo';
+import { imageOf } from './undo';
 
 /**
  * Returns the default target of a rollback: normally the release that the current release replaced. If a deployment has
@@ -36,9 +38,16 @@ export function releaseBefore(
 ): Release | undefined {
   const current = currentRelease(history);
   const runsOtherImage = (spec: ServiceSpec): boolean =>
+    !mayHaveStayed(spec, history) &&
     services.some(({ Spec }) => Spec.Name === spec.Name && !isJob(Spec.Mode) && imageOf(Spec) !== imageOf(spec));
   const isLeft = (hasFailed && history.rolledBackTo === undefined) || current?.services.some(runsOtherImage);
   return isLeft ? current : history.releases.find(({ number }) => number === current?.previous);
+}
+
+/** True if a rollback may have left a service of the current release with the image of a later one. */
+export function mayHaveStayed(spec: ServiceSpec, { releases, rolledBackTo = Infinity }: History): boolean {
+  const later = releases.flatMap(({ number, services }) => (number > rolledBackTo ? services : []));
+  return later.some((other) => other.Name === spec.Name && changesImageOnData(other, spec));
 }
 
 /** A stack as it runs, and the objects of its swarm. */
@@ -63,19 +72,25 @@ export interface RollbackPlan {
   changes: string[];
   /** What stays as it is, although the release differs. */
   warnings: string[];
-  /** Names of the services that would run an older image on data that a newer image has used. */
-  downgraded: string[];
-  /**
-   * A line for each container port that would take over the published port of another, and with it that port's firewall
-   * rule.
-   */
+  /** A line for each port that was private in the release, or may have been, and would be open to all. */
   exposed: string[];
   /** Why the release can't be deployed. */
   refusals: string[];
 }
 
+export interface RollbackLimits {
+  /** Names of the services that keep their present version (downgrades.ts). Default: none. */
+  staying?: readonly string[];
+  /** The declared ports, with their rules. Default: all are open to all. */
+  exposure?: Exposure;
+}
+
 /** Plans the return to a release. Jobs are left alone, as updating a job would run it. */
-export function planRollback(release: Release, stack: RunningStack): RollbackPlan {
+export function planRollback(
+  release: Release,
+  stack: RunningStack,
+  { staying = [], exposure }: RollbackLimits = {},
+): RollbackPlan {
   const { services, networkNames } = stack;
   const running = new Map(services.map((service) => [service.Spec.Name, service]));
   const all = services.map(({ Spec }) => Spec);
@@ -101,7 +116,9 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     const kept = withKeptMounts(now ? inOrderOf(now, placed) : placed, now ? lastingMounts(now) : keptMounts(spec));
     return withDisposable(now ? kept : withNodeStorage(kept, nodeStorageOf(spec)), disposableOf(now ?? spec));
   });
-  const specs = wanted.filter((spec) => changeOf(running.get(spec.Name), spec, networkNames) !== 'keep');
+  const specs = wanted.filter(
+    (spec) => !staying.includes(spec.Name) && changeOf(running.get(spec.Name), spec, networkNames) !== 'keep',
+  );
   const later = all.filter(({ Name, Mode }) => !isJob(Mode) && !recorded.some((spec) => spec.Name === Name));
   // A newer service with data stays, as only the service records which node has the data.
   const withData = later.filter((spec) => dataVolumes(spec, all).length > 0);
@@ -129,13 +146,11 @@ export function planRollback(release: Release, stack: RunningStack): RollbackPla
     ].sort(),
     warnings: [
       ...withData.map(({ Name }) => `${Name} was added after that release, but keeps running because it has data`),
+      ...staying.map(keepsImageNotice),
       ...closed,
       ...orphaned,
     ],
-    downgraded: specs
-      .filter((spec) => isUpgradeOfData(running.get(spec.Name)?.Spec ?? spec, spec))
-      .map(({ Name }) => Name),
-    exposed: specs.flatMap((spec) => exposedPorts(spec, [...ruled, ...release.services])),
+    exposed: specs.flatMap((spec) => exposedPorts(spec, release, ruled, exposure)),
     refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...(isRenamed ? orphaned : [])],
   };
 }
@@ -214,18 +229,28 @@ function withMovedPorts(
   return ports ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: ports } } : spec;
 }
 
-/** Lists the pairs of ports that {@link withMovedPorts} has made up. @param declared the services now and in the release */
-function exposedPorts({ Name, EndpointSpec }: ServiceSpec, declared: readonly ServiceSpec[]): string[] {
-  const known = declared.flatMap((spec) => (spec.Name === Name ? (spec.EndpointSpec?.Ports ?? []) : []));
-  return (EndpointSpec?.Ports ?? [])
-    .filter(
-      (port) =>
-        !known.some((other) => other.PublishedPort === port.PublishedPort && other.TargetPort === port.TargetPort),
-    )
-    .map(
-      ({ PublishedPort, TargetPort }) =>
-        `port ${TargetPort} of ${Name} would be open to all who may reach ${PublishedPort ? `port ${PublishedPort}` : 'its current port'}`,
-    );
+/** @param running the services as they are now */
+function exposedPorts(
+  spec: ServiceSpec,
+  release: Release,
+  running: readonly ServiceSpec[],
+  { ports, rules }: Exposure = { ports: [] },
+): string[] {
+  const portsAmong = (specs: readonly ServiceSpec[]): ServicePort[] =>
+    runningPorts(specs.flatMap((Spec) => (Spec.Name === spec.Name ? { Spec } : [])));
+  const [then, now] = [portsAmong(release.services), portsAmong(running)];
+  return portsAmong([spec]).flatMap((port) => {
+    const hasNumber = (other: ServicePort): boolean => portName(other) === portName(port);
+    const hasTarget = ({ target, protocol }: ServicePort): boolean =>
+      target === port.target && protocol === port.protocol;
+    const isAsToday = now.some((other) => hasNumber(other) && hasTarget(other));
+    const mayHaveBeenPrivate = (earlier: ServicePort): boolean =>
+      release.privatePorts?.includes(portName(earlier)) ?? !(hasNumber(earlier) && isAsToday);
+    if (!isOpenToAll(ports.find(hasNumber) ?? port, rules) || !then.filter(hasTarget).every(mayHaveBeenPrivate))
+      return [];
+    const was = release.privatePorts ? 'was' : 'may have been';
+    return `port ${port.target} of ${spec.Name} ${was} private in release ${release.number}, and would be open to all at ${port.published ? `port ${port.published}` : 'its current port'}`;
+  });
 }
 
 function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {

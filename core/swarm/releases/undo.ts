@@ -1,7 +1,5 @@
 /** Decides which services go back after a failed deployment, so that the stack is left with one version. */
-import { repositoryOf } from '../../compose/image';
 import type { ApiService, ServiceSpec } from '../../docker/types';
-import { isBuiltOnNodes } from '../../registries';
 import { excludes, storageOf } from '../services/change';
 import { fingerprintService, isSame } from '../services/fingerprint';
 import { isAnyJob, isJob } from '../services/mode';
@@ -19,6 +17,8 @@ export interface FailedDeployment {
   removed: readonly ServiceSpec[];
   /** Ids of the services that have failed. */
   failed: ReadonlySet<string>;
+  /** Names of the services to which their previous spec would give an older base image (downgrades.ts). */
+  downgrades: readonly string[];
 }
 
 export interface UndoPlan {
@@ -44,7 +44,7 @@ export interface UndoPlan {
  * @param services the current services of the stack
  */
 export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
-  const { specs, updated, created, removed, failed } = deployment;
+  const { specs, updated, created, removed, failed, downgrades } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   const wantsToStay = ({ Spec }: ApiService): boolean =>
     (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
@@ -52,16 +52,13 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   if (failing.length > 0 && failing.every(wantsToStay))
     return { reverted: [], discarded: [], restored: [], upgraded: [] };
 
-  const failedImages = new Set(failing.map(({ Spec }) => repositoryOf(imageOf(Spec))));
   const changed = services.filter((service) => {
     const previous = updated.get(service.ID);
     if (!previous || created.has(service.Spec.Name) || isJob(service.Spec.Mode)) return false;
     if (service.UpdateStatus?.State.startsWith('rollback')) return false;
     return failed.has(service.ID) ? !wantsToStay(service) : !isSameVersion(previous, service.Spec);
   });
-  const upgraded = changed.filter(
-    ({ ID, Spec }) => isUpgradeOfData(updated.get(ID) ?? Spec, Spec) && !failedImages.has(repositoryOf(imageOf(Spec))),
-  );
+  const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
   const reverted = changed.filter((service) => !upgraded.includes(service));
 
   const fresh = services.filter(
@@ -81,17 +78,11 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   return { reverted, discarded, restored, upgraded };
 }
 
-/** True if a service that stores data gets another image. Images that are built on the nodes don't count. */
-export function isUpgradeOfData(old: ServiceSpec, next: ServiceSpec): boolean {
-  const image = imageOf(next);
-  return image !== imageOf(old) && !isBuiltOnNodes(image) && storageOf(next.TaskTemplate).length > 0;
-}
-
 export function imageOf({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): string {
   return TaskTemplate.ContainerSpec?.Image ?? '';
 }
 
 /** True if the specs differ at most by a restart or a pin. */
-function isSameVersion(one: ServiceSpec, other: ServiceSpec): boolean {
+export function isSameVersion(one: ServiceSpec, other: ServiceSpec): boolean {
   return isSame(fingerprintService(withoutMarks(one), {}), fingerprintService(withoutMarks(other), {}));
 }

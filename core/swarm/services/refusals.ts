@@ -12,11 +12,11 @@ import { idleNodesMessage, matchesConstraints } from './constraints';
 
 /** Everything in a swarm, whether or not it belongs to a stack. */
 export interface SwarmContents {
-  nodes: ApiNode[];
-  services: ApiService[];
-  networks: ApiNetwork[];
-  configs: ApiSwarmFile[];
-  secrets: ApiSwarmFile[];
+  nodes: readonly ApiNode[];
+  services: readonly ApiService[];
+  networks: readonly ApiNetwork[];
+  configs: readonly ApiSwarmFile[];
+  secrets: readonly ApiSwarmFile[];
 }
 
 /** A conflict, and its place in the compose file. */

@@ -89,7 +89,7 @@ export function servicesToHaltForDrain({ services, tasks, nodes }: SwarmSnapshot
   });
 }
 
-function stopsFirst({ UpdateConfig }: ServiceSpec): boolean {
+export function stopsFirst({ UpdateConfig }: ServiceSpec): boolean {
   return UpdateConfig?.Order !== 'start-first';
 }
 

@@ -1,6 +1,6 @@
 /** Chooses the connections that show whether the published ports can be reached. */
 import { isIPv4 } from 'node:net';
-import { type ApiNode, type ApiService } from '../../../core/docker/types';
+import type { ApiNode, ApiService, ApiTask } from '../../../core/docker/types';
 import {
   type Exposure,
   inRanges,
@@ -9,10 +9,10 @@ import {
   type ServicePort,
   sourcesOf,
 } from '../../../core/hosts/published-ports';
-import { type PortTarget } from '../../../core/swarm/causes/port';
+import type { PortTarget } from '../../../core/swarm/causes/port';
 import { compareNames, isReady, nameOf } from '../../../core/swarm/membership/nodes';
 import { isJob } from '../../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
 
 /** Limits for one node, as each test connection starts a process there. */
@@ -76,8 +76,7 @@ function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonl
   if (own.length === 0 || isJob(service.Spec.Mode)) return [];
   const tasks = snapshot.tasks.flatMap((task): PortTask[] => {
     if (task.ServiceID !== service.ID || task.Status.State !== 'running' || task.DesiredState !== 'running') return [];
-    const ingress = task.NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress);
-    const address = ingress?.Addresses?.[0]?.replace(/\/.*/, '');
+    const address = meshAddressOf(task);
     return runningTasks([task], snapshot.nodes).map((running) => ({ ...running, address }));
   });
   if (tasks.length === 0) return [];
@@ -103,6 +102,11 @@ function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonl
       canBeTried: port.protocol === 'tcp' && sampled.includes(port.published ?? 0),
     };
   });
+}
+
+/** Returns a task's address in the ingress network. */
+export function meshAddressOf({ NetworksAttachments }: ApiTask): string | undefined {
+  return NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress)?.Addresses?.[0]?.replace(/\/.*/, '');
 }
 
 /** Gives each node another part of a long list. */

@@ -1,35 +1,38 @@
 /** Deploys a stack and waits until its services run. */
 import { diffStacks, isKept } from '../../../core/compose/diff';
-import { swarmObjects } from '../../../core/compose/objects';
+import { type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
-import { type ApiService } from '../../../core/docker/types';
-import { type Inventory } from '../../../core/swarm/data/inventory';
-import { filesOf } from '../../../core/swarm/releases/history';
+import type { ApiService } from '../../../core/docker/types';
+import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/published-ports';
+import { currentRelease, filesOf } from '../../../core/swarm/releases/history';
 import { storageOf } from '../../../core/swarm/services/change';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
-import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
+import type { Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
 import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../../core/swarm/services/rebalance';
 import { waitingServices } from '../../../core/swarm/services/refusals';
 import { pinOf } from '../../../core/swarm/volumes/marks';
-import { type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
+import type { Placement } from '../../../core/swarm/volumes/plan';
+import type { RunOnManager, SwarmTarget } from '../../../operations/access/access';
 import { type Logins, loginsFor } from '../../../operations/access/registry-logins';
-import { type StackView, viewStack } from '../../../operations/access/services';
+import type { StackView } from '../../../operations/access/services';
+import { DataGuard } from '../../../operations/data/guard';
+import type { DataAccess } from '../../../operations/data/reader';
+import { release } from '../../../operations/release';
+import type { Passed, Placed, ReleasePlan } from '../../../operations/release/plan';
 import { endHandovers } from '../../../operations/stacks/data-images';
-import { beginHistory, recordRelease } from '../../../operations/stacks/history';
+import { beginHistory, readHistory, recordRelease } from '../../../operations/stacks/history';
 import { placeDuringOutage } from '../../../operations/stacks/outage';
-import { pruneServices } from '../../../operations/stacks/services';
-import { nameInStack } from '../../../operations/stacks/view';
-import { deployWaves, ServicesFailed } from '../../../operations/stacks/waves';
-import { type OperationContext } from '../../protocol/resource';
-import { dataAccess, machineOf } from '../../run/node-access';
-import { type RunParts } from '../../run/run';
+import { nameInStack, readStack } from '../../../operations/stacks/view';
+import type { OperationContext } from '../../protocol/resource';
+import { dataAccess } from '../../run/node-access';
+import type { RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
-import { checkDeployment, reportData } from './data/guard';
-import { type Deployment } from './deployment';
+import { checkDeployment, occasionOf, reportData } from './data/guard';
+import type { Deployment } from './deployment';
 import { findImages, type ServiceImage, withImage } from './images';
 import { labelLeavingNodes } from './data/leaving-nodes';
 import { logLimiter } from './log-limit';
@@ -39,35 +42,40 @@ import { observeStack } from './state/observe';
 import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './data/pins';
 import { removeAbandonedNetworks } from './remove';
 
+type DeployingRun = RunParts<
+  'access' | 'checked' | 'engineLogs' | 'environment' | 'firstContact' | 'handOver' | 'images' | 'stacks'
+>;
+
 /**
- * Deploys a stack in waves and waits until each has converged; then records the release and removes what is no longer
- * wanted. Every step can be repeated on another manager if one fails.
+ * Releases a stack, and removes what is no longer wanted. Every step can be repeated on another manager if one fails.
  * @returns the services as they run now
  * @throws StepError with the errors of the tasks and their last log lines if a service fails
  */
-export async function deploy(
+export function deploy(
   deployment: Deployment,
-  {
-    run,
-    swarm,
-  }: {
-    run: RunParts<'access' | 'checked' | 'engineLogs' | 'environment' | 'handOver' | 'images' | 'stacks'>;
-    swarm: SwarmTarget;
-  },
+  { run, swarm }: { run: DeployingRun; swarm: SwarmTarget },
   context: OperationContext,
 ): Promise<Record<string, Fingerprint>> {
-  const { name, model, contents, nameKey } = deployment;
-  const { signal } = context;
   const access = dataAccess(run, swarm, context);
-  const { environment, onManager } = access;
-  const view = (): Promise<StackView> => onManager(({ api }) => viewStack(api, name, signal));
   warnAboutUnchangeable(deployment, context);
+  return release(`a release of ${deployment.name}`, () => planOf(deployment, run, access, context), access, context);
+}
+
+async function planOf(
+  deployment: Deployment,
+  run: DeployingRun,
+  access: DataAccess,
+  context: OperationContext,
+): Promise<ReleasePlan<Record<string, Fingerprint>, DataGuard>> {
+  const { name, model, contents, nameKey, root, predecessors, timeoutSeconds } = deployment;
+  const { environment, onManager } = access;
   const objects = swarmObjects(model, name, contents, nameKey);
-  const [{ logins, images }, found, ids, limitLogs] = await Promise.all([
+  const [{ logins, images }, found, ids, limitLogs, history] = await Promise.all([
     imagesFor(deployment, onManager, context),
-    view(),
+    readStack(name, onManager, context),
     onManager((manager) => provideObjects(manager, deployment, objects, context)),
     logLimiter(model, run, onManager, context),
+    onManager((manager) => readHistory(manager, name, context)),
   ]);
   const declared = Object.entries(serviceSpecs(model, name, ids));
   const resolved = declared.map(([service, spec]) =>
@@ -77,14 +85,46 @@ export async function deploy(
     ),
   );
   const forced = [...forceUpdateValues(found, deployment).keys()];
-  const guard = await checkDeployment(
-    deployment,
-    { specs: resolved, before: found, logins, forced },
-    run,
-    access,
-    context,
-  );
-  const before = (await guard.secure()) ? await view() : found;
+  const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
+  let placements: Placement[] = [];
+  return {
+    stack: name,
+    occasion: occasionOf(name, 'deploying it (no service was changed)', environment),
+    specs: resolved,
+    waves,
+    logins,
+    root,
+    predecessors,
+    timeoutSeconds,
+    routes: run.firstContact.intent && run.firstContact.declaredRoutes,
+    current: currentRelease(history),
+    isUnwanted: isUnwantedIn(deployment),
+    forcedIn: (now) => forceUpdateValues(now, deployment),
+    checkData: () =>
+      checkDeployment(deployment, { specs: resolved, before: found, logins, forced }, run, access, context),
+    onDataRecord: (inventory) => {
+      deployment.onRecord(inventory.record);
+    },
+    place: async (guard) => {
+      const before = (await guard.secure()) ? await readStack(name, onManager, context) : found;
+      const placed = await place(deployment, { guard, before }, run, access, context);
+      placements = placed.placements;
+      return placed;
+    },
+    record: (passed) =>
+      record(deployment, { ...passed, waves, placements, objects: [...objects.values()] }, run, onManager, context),
+  };
+}
+
+/** Gives the services their nodes and networks. */
+async function place(
+  deployment: Deployment,
+  { guard, before }: { guard: DataGuard; before: StackView },
+  run: DeployingRun,
+  { environment, onManager }: DataAccess,
+  context: OperationContext,
+): Promise<Placed & { placements: Placement[] }> {
+  const { name, model } = deployment;
   const toPin = { name, ...guard.placement, policies: deployment.volumes, predecessors: deployment.predecessors };
   const { specs: pinned, placements } = await pinServices(toPin, run, onManager, context);
   for (const { Name } of pinned)
@@ -97,46 +137,37 @@ export async function deploy(
   await onManager((manager) => beginHistory(manager, name, before, context));
   await removeChangedNetworks(deployment, onManager, context);
   await onManager((manager) => createNetworks(manager, networksOf(model, name), context));
-  const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
-  const isUnwanted = isUnwantedIn(deployment);
-  const record = async (): Promise<Inventory | undefined> => {
-    const inventory = await guard.record();
-    if (inventory) deployment.onRecord(inventory.record);
-    return inventory;
+  return {
+    specs,
+    placements,
+    found: before,
+    waiting: new Set([...waiting.keys()].map((service) => `${name}_${service}`)),
   };
-  await deployWaves(
-    {
-      environment,
-      stack: name,
-      specs,
-      logins,
-      waiting: new Set(waiting.keys()),
-      limitSeconds: deployment.limitSeconds,
-      root: deployment.root,
-      predecessors: deployment.predecessors,
-      waves,
-      isUnwanted,
-      machineOf: (node) => machineOf(run, node, context),
-      forcedIn: (now) => forceUpdateValues(now, deployment),
-    },
-    before,
-    onManager,
-    context,
-  ).catch(async (error: unknown) => {
-    // A database may run although the release has failed.
-    if (error instanceof ServicesFailed) await record();
-    throw error;
-  });
+}
+
+/** Records the release, and cleans up after it. */
+async function record(
+  deployment: Deployment,
+  passed: Passed & { waves: string[][]; placements: Placement[]; objects: SwarmObject[] },
+  run: DeployingRun,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<Record<string, Fingerprint>> {
+  const { name, model, portRules } = deployment;
+  const { found: before, waves, placements, objects, inventory, workingUrls } = passed;
+  const { signal } = context;
+  const specs = [...passed.specs];
+  const privatePorts = servicePorts(name, model)
+    .filter((port) => !isOpenToAll(port, portRules))
+    .map(portName);
   const storage = specs.flatMap(({ TaskTemplate }) => storageOf(TaskTemplate));
-  const release = { commit: await deployment.commit, waves, services: specs };
+  const released = { commit: await deployment.commit, waves, services: specs, workingUrls, privatePorts };
   const { deployed, kept, dropped } = await onManager(async (manager) => {
-    await pruneServices(manager, name, isUnwanted, context);
-    const history = await recordRelease(manager, name, release, context);
+    const history = await recordRelease(manager, name, released, context);
     await endHandovers(manager.api, storage, signal);
-    await removeUnused(manager, deployment, [...objects.values(), ...history.kept.flatMap(filesOf)], context);
+    await removeUnused(manager, deployment, [...objects, ...history.kept.flatMap(filesOf)], context);
     return { ...history, deployed: await observeStack(manager.api, deployment, signal) };
   });
-  const inventory = await record();
   if (inventory) reportData(inventory, context);
   await releaseServices(name, { specs, placements }, onManager, context);
   await removeAbandonedNetworks(name, before.services, run, onManager, context);

@@ -1,10 +1,11 @@
-import { type StackModel } from '../../../core/compose/model';
-import { type Contents } from '../../../core/compose/objects';
-import { type Cursor } from '../../../core/compose/yaml/cursor';
-import { type RegistryLogin } from '../../../core/registries';
-import { type DataRecord } from '../../../core/swarm/data/record';
-import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
-import { type VolumePolicies } from '../../../core/swarm/volumes/local';
+import type { StackModel } from '../../../core/compose/model';
+import type { Contents } from '../../../core/compose/objects';
+import type { Cursor } from '../../../core/compose/yaml/cursor';
+import type { PortRules } from '../../../core/hosts/published-ports';
+import type { RegistryLogin } from '../../../core/registries';
+import type { DataRecord } from '../../../core/swarm/data/record';
+import type { Fingerprint } from '../../../core/swarm/services/fingerprint';
+import type { VolumePolicies } from '../../../core/swarm/volumes/local';
 
 /** A stack and everything that its deployment needs. */
 export interface Deployment {
@@ -39,4 +40,8 @@ export interface Deployment {
   nameKey: string;
   /** Timeout in seconds; starts again with each task that begins to run. */
   limitSeconds: number;
+  /** `convergeTimeoutSeconds`, if the stack sets it. */
+  timeoutSeconds?: number;
+  /** Default: all ports are open to all. */
+  portRules?: PortRules;
 }

@@ -12,10 +12,10 @@ import { changedTriggers } from '../../../core/swarm/services/rebalance';
 import { outlineOf } from '../../../core/swarm/volumes/outline';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { DataRefusal } from '../../../operations/data/guard';
+import { ReleaseRefusal } from '../../../operations/release/refusals';
 import { readHistory } from '../../../operations/stacks/history';
-import { OutageRefusal } from '../../../operations/stacks/outage';
 import { nameInStack } from '../../../operations/stacks/view';
-import { ServicesFailed } from '../../../operations/stacks/waves';
+import { ServicesFailed } from '../../../operations/release/rollout';
 import {
   IncompleteError,
   type CheckContext,
@@ -30,7 +30,7 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../../protocol/resource';
-import { type Importer } from '../../run/importer';
+import type { Importer } from '../../run/importer';
 import {
   getResolved,
   isComplete,
@@ -41,7 +41,7 @@ import {
   limitFailures,
 } from '../../run/inputs';
 import { dataAccess } from '../../run/node-access';
-import { type RunParts } from '../../run/run';
+import type { RunParts } from '../../run/run';
 import { uncheckedDiff } from '../../run/outages/unchecked';
 import { describeStack, stackChanges, volumeChanges } from './changes';
 import { commitOf } from './commit';
@@ -50,11 +50,12 @@ import { RenameGuard } from './data/renames';
 import { recordChanges, storedEntries, storedRecord } from './data/stored-record';
 import { surveyData } from './data/survey';
 import { deploy } from './deploy';
+import { warnOfCrashLoops } from './state/crash-loops';
 import { asFound, importStack } from './state/import';
 import { observeStack, withoutNewPins } from './state/observe';
 import { parseDeclared, parseResolved } from './state/parse';
 import { assertFilterDeclared, exposureLines, newLoopbackPorts } from './ports';
-import { type StackInputs, type StackOutputs } from './state/properties';
+import type { StackInputs, StackOutputs } from './state/properties';
 import { appliedTriggers, rebalanceChanges } from './rebalance';
 import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
@@ -207,6 +208,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const [running, { rolledBackTo }] = await Promise.all([
       observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
       readHistory(manager, id, context),
+      warnOfCrashLoops(manager, id, context),
     ]);
     if (Object.keys(running).length === 0) return withoutServices();
     const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
@@ -305,6 +307,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           commit: commitOf(file),
           nameKey,
           limitSeconds,
+          timeoutSeconds: inputs.convergeTimeoutSeconds,
+          portRules: inputs.portRules,
           tagsToLookUp: old && tagsToLookUp(old, { model, pull: inputs.pull }),
           isPull: old && isPullAsked(old, inputs),
           rebalance: old !== undefined && changedTriggers(appliedTriggers(old), reasons).length > 0,
@@ -315,7 +319,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       return { ...outputs, deployed, rebalanced: reasons, data: JSON.stringify(data.entries) };
     } catch (error) {
       this.run.failures.recordContained(context.urn, error);
-      if (old && (error instanceof OutageRefusal || error instanceof DataRefusal)) throw error;
+      if (old && (error instanceof ReleaseRefusal || error instanceof DataRefusal)) throw error;
       const failing = error instanceof ServicesFailed ? error.services : [];
       // The image that was to fix an earlier failure has been taken back too.
       const earlier = old?.outputs.failedServices ?? [];

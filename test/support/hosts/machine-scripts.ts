@@ -10,11 +10,13 @@ import backupState from '../../../operations/health/backup-state.sh';
 import portCounters from '../../../operations/health/network/port-counters.sh';
 import reachability from '../../../operations/health/network/reachability.sh';
 import routes from '../../../operations/health/network/routes.sh';
+import servers from '../../../operations/health/network/servers.sh';
 import usage from '../../../operations/health/usage.sh';
 import { provideBuildKit } from '../../../operations/images/build';
 import buildImage from '../../../operations/images/build.sh';
 import listContext from '../../../operations/images/list-context.sh';
 import removeImages from '../../../operations/images/remove.sh';
+import missingPaths from '../../../operations/release/missing-paths.sh';
 import { PROGRAM_TEXT as scheduler } from '../../../operations/schedules/program';
 import relay from '../../../operations/tunnel/relay.sh';
 import { validateDaemonFile } from '../../../operations/update/daemon';
@@ -110,6 +112,8 @@ export async function machineScripts(): Promise<Record<string, string>> {
     reachability: withVariables(empty('WAIT_SECONDS'), reachability),
     'port counters': portCounters,
     routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF', 'ANSWER_SECONDS'), routes),
+    servers: withVariables(empty('ANSWER_SECONDS'), servers),
+    'missing paths': missingPaths,
     usage,
   };
 }

@@ -2,17 +2,25 @@
  * Deploys stacks on a simulated swarm of three managers and two workers. Its time is simulated too, see
  * simulated-time.ts.
  */
-import { type Overrides } from '../../../core/compose/merge/overrides';
+import type { Overrides } from '../../../core/compose/merge/overrides';
 import { parseCompose } from '../../../core/compose/parse';
-import { type ApiService } from '../../../core/docker/types';
+import type { ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
-import { type RegistryLogin } from '../../../core/registries';
-import { isOfHistory } from '../../../core/swarm/releases/history';
-import { type VolumePolicies } from '../../../core/swarm/volumes/local';
-import { type OperationContext } from '../../../provider/protocol/resource';
+import type { RegistryLogin } from '../../../core/registries';
+import { type History, isOfHistory } from '../../../core/swarm/releases/history';
+import { releaseBefore, type RollbackLimits } from '../../../core/swarm/releases/rollback';
+import { stackOf } from '../../../core/swarm/services/refusals';
+import type { ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
+import type { VolumePolicies } from '../../../core/swarm/volumes/local';
+import type { ReleaseAccess } from '../../../operations/release';
+import { restartServices } from '../../../operations/release/restart';
+import { rollBackStack } from '../../../operations/release/rollback';
+import { readHistory } from '../../../operations/stacks/history';
+import type { OperationContext } from '../../../provider/protocol/resource';
 import { deploy } from '../../../provider/resources/stack/deploy';
 import { removeStack } from '../../../provider/resources/stack/remove';
 import { assertDeployable } from '../../../provider/resources/stack/survey';
+import { dataAccess } from '../../../provider/run/node-access';
 import { Run } from '../../../provider/run/run';
 import { modelOf } from '../../unit/core/compose/fixtures/read';
 import { Deployment, MemoryAccess } from './in-process';
@@ -72,6 +80,7 @@ export class Scene {
         volumes,
         nameKey: 'key',
         limitSeconds,
+        timeoutSeconds: limitSeconds,
         registries: logins,
       },
       ...(previous !== '' && { previous: modelOf(previous) }),
@@ -83,6 +92,35 @@ export class Scene {
     const target = { run: this.run, swarm: this.swarm };
     await assertDeployable(deployment, target, this.context);
     return deploy(deployment, target, this.context);
+  }
+
+  get access(): ReleaseAccess {
+    return dataAccess(this.run, this.swarm, this.context);
+  }
+
+  async restart(name: string, timeoutSeconds = 60): Promise<ServiceConvergence | undefined> {
+    const restart = { stack: stackOf(this.service(name).Spec), names: [name], timeoutSeconds };
+    return (await restartServices(restart, this.access, this.context))[0];
+  }
+
+  history(): Promise<History> {
+    return this.access.onManager((manager) => readHistory(manager, 'app', this.context));
+  }
+
+  /** @param number Default: the release before @returns the number of the release */
+  async rollBack(number?: number, limits: RollbackLimits = {}): Promise<number> {
+    const history = await this.history();
+    const to =
+      number === undefined
+        ? releaseBefore(history, this.services, false)
+        : history.releases.find((one) => one.number === number);
+    if (!to) throw new RangeError('no release');
+    await rollBackStack(
+      { stack: 'app', history, to, registries: {}, timeoutSeconds: 20, ...limits },
+      this.access,
+      this.context,
+    );
+    return to.number;
   }
 
   remove(name = 'app'): Promise<void> {

@@ -4,6 +4,9 @@ import { once } from 'node:events';
 import { scriptCall } from '../../../core/ssh/script';
 import reachability from '../../../operations/health/network/reachability.sh';
 import routes from '../../../operations/health/network/routes.sh';
+import serversScript from '../../../operations/health/network/servers.sh';
+import missingPaths from '../../../operations/release/missing-paths.sh';
+import { parseListeners, portsOf } from '../../../operations/tunnel/container-port';
 import { needs } from '../../support/needs';
 
 needs('namespaces', 'ip', 'ss', 'nsenter', 'perl');
@@ -63,6 +66,24 @@ it('a socket that never accepts is told from a server that says nothing, and fro
     'own/4 ok',
     'own/9 refused',
   ]);
+});
+
+it('a task’s own network shows its listeners, and the status of each site', () => {
+  const results = { 1: 'hangs', 2: '500', 3: 'ok', 4: 'hangs', 5: '200', 9: 'refused' };
+  const targetOf = (port: string) => `${servers.pid}/192.0.2.1,127.0.0.1/${port}/shop.example/api`;
+  const lines = run(serversScript, { ANSWER_SECONDS: '2' }, [
+    String(servers.pid),
+    '0',
+    ...Object.keys(results).map(targetOf),
+  ]);
+  expect(lines.filter((line) => !line.startsWith(`${servers.pid} sockets`))).toEqual(
+    Object.entries(results).map(([port, result]) => `${targetOf(port)} answer ${result}`),
+  );
+  expect(portsOf(parseListeners(lines.join('\n').replaceAll(/^\d+ sockets/gm, '')))).toEqual([1, 2, 3, 4, 5, 6]);
+}, 30_000);
+
+it('only a path that doesn’t exist is missing, whatever its name', () => {
+  expect(run(missingPaths, {}, ['/', '/dev/null', '/no such $(folder)'])).toEqual(['/no such $(folder)']);
 });
 
 it('any answer of a site counts, also a slow one, and only silence doesn’t', () => {

@@ -1,8 +1,6 @@
 /** Restarts on a simulated swarm. Real ones: test/matrix/command/daily.test.ts. */
-import { type ApiNode } from '../../../core/docker/types';
 import { assertRestartable } from '../../../command/services/restart';
 import { withSchedule } from '../../../core/swarm/schedules/marks';
-import { restartService } from '../../../operations/services/restart';
 import type * as simulatedTime from '../../support/simulated-time';
 import { database, on, VolumeScene } from '../../support/simulation/volume-scene';
 import { aService } from '../core/swarm/builders';
@@ -13,7 +11,7 @@ jest.mock('node:timers/promises', () =>
 
 describe('a restart', () => {
   let app: VolumeScene;
-  const restart = (name: string) => restartService(app.scene.service(name), 60, app.onManager, app.scene.context);
+  const restart = (name: string) => app.scene.restart(name);
 
   beforeEach(async () => {
     app = await VolumeScene.start();
@@ -29,20 +27,27 @@ describe('a restart', () => {
     expect(await app.up()).toEqual([]);
   });
 
-  it('is refused before any change if no node has the built image', async () => {
-    const { scene, onManager } = app;
-    app.services = { web: { image: 'localhost:0/app-web:1' } };
+  it('also works for a service that belongs to no stack, and leaves the others alone', async () => {
     await app.up();
-    const before = scene.everything;
-    const machineOf = ({ Description: { Hostname: name } }: ApiNode) =>
-      scene.run.access.connect(
-        { name, connection: { host: name, hostKey: 'a key', privateKey: 'a key' } },
-        scene.context,
-      );
-    const ways = { environment: 'test', onManager, machineOf, logins: {}, signal: scene.context.signal };
-    await expect(restartService(scene.service('app_web'), 60, onManager, scene.context, ways)).rejects.toThrow(
-      /no node has the built image app-web:1\n.*--refresh/,
+    const { swarm } = app.scene.simulation;
+    swarm.workload.deploy(
+      { Name: 'loose', Mode: { Replicated: { Replicas: 1 } }, TaskTemplate: { ContainerSpec: { Image: 'web:1' } } },
+      swarm.nextVersion(),
     );
+    const db = structuredClone(app.scene.service('app_db'));
+    expect(await restart('loose')).toMatchObject({ converged: true, running: 1 });
+    expect(app.scene.service('loose').Spec.TaskTemplate.ForceUpdate).toBe(1);
+    expect(app.scene.service('app_db')).toEqual(db);
+  });
+
+  it('is refused before any change if no node has the built image', async () => {
+    const { scene } = app;
+    app.services = { web: { image: 'localhost:0/app-web:1' } };
+    for (const { images } of scene.simulation.machines) images.add('localhost:0/app-web:1');
+    await app.up();
+    for (const { images } of scene.simulation.machines) images.clear();
+    const before = scene.everything;
+    await expect(restart('app_web')).rejects.toThrow(/no node has the built image app-web:1\n.*--refresh/);
     expect(scene.everything).toEqual(before);
   });
 

@@ -4,9 +4,6 @@ import { type ServiceSpec } from '../../../core/docker/types';
 import { isHalted } from '../../../core/swarm/services/halt';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeService } from '../../../operations/access/services';
-import { restartService } from '../../../operations/services/restart';
-import { readHistory } from '../../../operations/stacks/history';
-import { rollBackStack } from '../../../operations/stacks/rollback';
 import { drain, fullyReplicatedServices } from '../../../operations/update/drain';
 import type * as simulatedTime from '../../support/simulated-time';
 import { on, PINNED, VolumeScene } from '../../support/simulation/volume-scene';
@@ -39,16 +36,9 @@ function up(service: object, others: object = {}, more = {}): Promise<string[]> 
 
 const spec = (): ServiceSpec => app.scene.service('app_worker').Spec;
 const images = (): unknown[] => app.tasks('worker').map(({ Spec }) => Spec.ContainerSpec?.Image);
-const history = () => app.onManager((manager) => readHistory(manager, 'app', app.scene.context));
-const restart = () => restartService(app.scene.service('app_worker'), 20, app.onManager, app.scene.context);
-
-async function rollBackTo(number: number): Promise<void> {
-  const known = await history();
-  const to = known.releases.find((release) => release.number === number);
-  if (!to) throw new RangeError(`no release ${number}`);
-  const rollback = { environment: 'e', stack: 'app', history: known, to, registries: {}, limitSeconds: 20 };
-  await rollBackStack({ ...rollback, machineOf: () => Promise.resolve(undefined) }, app.onManager, app.scene.context);
-}
+const history = () => app.scene.history();
+const restart = () => app.scene.restart('app_worker', 20);
+const rollBackTo = (number: number) => app.scene.rollBack(number);
 
 /** Runs a command, and interrupts it while it waits for the old tasks. */
 async function interrupt(command: () => Promise<unknown>): Promise<void> {

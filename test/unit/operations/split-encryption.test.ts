@@ -1,10 +1,11 @@
 import { STACK_LABEL } from '../../../core/compose/objects';
 import type { ApiService, ServiceSpec } from '../../../core/docker/types';
 import { releaseConfig } from '../../../core/swarm/releases/history';
-import { type ConnectedMachine } from '../../../operations/access/access';
-import { type Finding } from '../../../operations/health/findings';
+import type { ConnectedMachine } from '../../../operations/access/access';
+import type { Finding } from '../../../operations/health/findings';
 import { withSplit } from '../../../operations/health/network/split-encryption';
-import { type Health } from '../../../operations/health/verdict';
+import type { Health } from '../../../operations/health/verdict';
+import type { Restart } from '../../../operations/release/restart';
 import { restartAfterSplit } from '../../../operations/update/split-encryption';
 import { aService, aTask } from '../core/swarm/builders';
 
@@ -47,13 +48,12 @@ describe('the end of a split', () => {
     const api = {
       nodes: () => [],
       services: () => all,
-      service: (id: string) => all.find(({ ID }) => ID === id),
       tasks: () => all.map((one) => aTask(one, { node: 'node1', state })),
       networks: () => [{ Id: 'encrypted', Driver: 'overlay', Options: { encrypted: '' } }],
       configs: () => [{ Spec: { Labels: labels, Data: data.toString('base64') } }],
-      serviceUpdate: (_id: string, _version: number, { spec }: { spec: ServiceSpec }) => restarted.push(spec.Name),
     };
-    await restartAfterSplit((work) => work({ api } as unknown as ConnectedMachine), 'home', {
+    const restart = ({ names }: Restart) => Promise.resolve(restarted.push(...names));
+    await restartAfterSplit((work) => work({ api } as unknown as ConnectedMachine), 'home', restart, {
       signal: new AbortController().signal,
       status: () => undefined,
       info: () => undefined,

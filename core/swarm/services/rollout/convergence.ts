@@ -78,6 +78,8 @@ export interface ServiceConvergence {
   ended: boolean;
   /** True if all failures have the same cause: the task started on a node before its network or its files were ready there. */
   early: boolean;
+  /** True if its tasks run, but don't listen or answer. */
+  isServerFault?: true;
 }
 
 export interface Convergence {

@@ -1,9 +1,10 @@
 /** Simulates the Engine API for containers, volumes and pulls. */
-import { type ApiMount, type ApiVolume } from '../../../../core/docker/types';
+import type { ApiMount, ApiVolume } from '../../../../core/docker/types';
 import { isBuiltOnNodes } from '../../../../core/registries';
 import { Refusal } from '../docker/refusal';
 import { isLabelled, type SwarmCall } from '../docker/stack-routes';
-import { type SimulatedMachine } from '../machines/machine';
+import type { SimulatedMachine } from '../machines/machine';
+import { processOf } from '../machines/servers';
 import { SimulatedContainer } from './container';
 import { volumeNamed } from './volumes';
 
@@ -36,7 +37,8 @@ export const DATA_ROUTES: Record<string, (call: Call) => unknown> = {
   },
   'GET /containers/*/json': (call) => {
     const { Id, ImageID, State, Mounts } = containerOf(call).entry();
-    if (State !== 'created') throw new Refusal(404, 'the processes and networks of containers are not simulated');
+    if (State === 'running') return { Id, Image: ImageID, Mounts, ...processOf(Id) };
+    if (State === 'exited') throw new Refusal(404, 'the ends of processes are not simulated');
     return { Id, Image: ImageID, State: { Running: false, Pid: 0 }, NetworkSettings: { Networks: null }, Mounts };
   },
   'DELETE /containers/*': (call) => {

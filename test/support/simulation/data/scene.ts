@@ -5,9 +5,6 @@ import { type VolumePolicies } from '../../../../core/swarm/volumes/local';
 import { findingText } from '../../../../operations/health/findings';
 import { readDataFindings } from '../../../../operations/health/workloads/data';
 import { type Investigation } from '../../../../operations/services/diagnose';
-import { restartService } from '../../../../operations/services/restart';
-import { readHistory } from '../../../../operations/stacks/history';
-import { rollBackStack } from '../../../../operations/stacks/rollback';
 import { dataAccess } from '../../../../provider/run/node-access';
 import { POPULAR_IMAGES } from '../../stacks/popular-images';
 import { type SimulatedMachine } from '../machines/machine';
@@ -105,20 +102,11 @@ export class DataScene {
   }
 
   restart(): Promise<unknown> {
-    const { scene, onManager } = this.app;
-    return restartService(scene.service('app_db'), 60, onManager, scene.context, this.access);
+    return this.app.scene.restart('app_db');
   }
 
-  async rollBack(number: number): Promise<void> {
-    const { scene, onManager } = this.app;
-    const history = await onManager((manager) => readHistory(manager, 'app', scene.context));
-    const to = history.releases.find((release) => release.number === number);
-    if (!to) throw new RangeError(`no release ${number}`);
-    await rollBackStack(
-      { ...this.access, stack: 'app', history, to, registries: {}, limitSeconds: 60 },
-      onManager,
-      scene.context,
-    );
+  rollBack(number: number): Promise<number> {
+    return this.app.scene.rollBack(number);
   }
 
   /** Returns what `status` says about data. */

@@ -44,7 +44,7 @@ export const FILE_SCRIPTS = Object.entries(FUNCTIONS).map(([name, run]) => ({
       .join(''),
 }));
 
-function parametersIn(script: string): string[] {
+export function parametersIn(script: string): string[] {
   const words = /^set -- (.*)/m.exec(script)?.[1]?.match(/(?:'[^']*'|\\.)+/g) ?? [];
   return words.map((word) => word.replaceAll(/'([^']*)'|\\(.)/g, '$1$2'));
 }

@@ -16,6 +16,9 @@ export interface Ending {
   status?: number;
 }
 
+/** The HTTP status with which a process answers. `deaf`: it listens on no port. `hangs`: it listens, but never answers. */
+export type ServerBehaviour = number | 'deaf' | 'hangs';
+
 /** The exit status that Docker records for a container that ran when the power went. */
 const POWER_CUT_STATUS = 255;
 
@@ -42,6 +45,7 @@ export class Task {
   obstacle = '';
   /** How its process ends, if the test has planned that. */
   ending: Ending | undefined;
+  server: ServerBehaviour = 200;
   /** The task template from which it was created. */
   readonly spec: TaskSpec;
   private readonly iteration: number | undefined;

@@ -1,13 +1,13 @@
 /** The services of a simulated swarm and their tasks. */
-import { type ApiPort, type ApiService, type ApiTask, type ServiceSpec } from '../../../../core/docker/types';
+import type { ApiPort, ApiService, ApiTask, ServiceSpec } from '../../../../core/docker/types';
 import { matchesConstraints } from '../../../../core/swarm/services/constraints';
 import { isJob } from '../../../../core/swarm/services/mode';
 import { graceSecondsOf } from '../../../../core/swarm/services/slow-stop';
 import { type Member, randomId } from './member';
-import { type Pace } from '../pace';
+import type { Pace } from '../pace';
 import { precondition, Refusal } from './refusal';
 import { RollingUpdate } from './rolling-update';
-import { type Ending, type Place, Task } from './task';
+import { type Ending, type Place, type ServerBehaviour, Task } from './task';
 
 /** Memory in bytes that tasks can reserve on a node. */
 const MEMORY = 1e9;
@@ -23,7 +23,7 @@ export interface Programs {
   /** Milliseconds from the failure of a task until its successor starts. Real: 5,000. */
   restartDelay: number;
   /** Returns why the node rejects a task, or how its process ends. */
-  start: (task: Task, member: Member) => { refusal?: string; ending?: Ending };
+  start: (task: Task, member: Member) => { refusal?: string; ending?: Ending; server?: ServerBehaviour };
   /** Returns false if the registry doesn't deliver an image. Default: it does. */
   pull?: (image: string, machine: Member['machine']) => boolean;
   /** Is called once a task has its container. */
@@ -38,6 +38,10 @@ export class Workload {
   readonly services = new Map<string, ApiService>();
   /** Images that no node can start. */
   readonly brokenImages = new Set<string>();
+  /** How the new tasks of an image answer. Default: with status 200. */
+  readonly servers = new Map<string, ServerBehaviour>();
+  /** Images whose tasks find no room, as when another stack has taken it since the release was checked. */
+  readonly crowdedOut = new Set<string>();
   /** Images that no registry has. */
   readonly missingImages = new Set<string>();
   /** Number of tasks of an image that will start on a node before their network is ready there. */
@@ -235,7 +239,10 @@ export class Workload {
       MOST_FAILURES;
     const [member] = fitting
       .filter((one) => limit === 0 || replicasOn(one) < limit)
-      .filter((one) => (typeof place === 'number' || one.id === place) && canTake(one, service))
+      .filter(
+        (one) =>
+          (typeof place === 'number' || one.id === place) && canTake(one, service) && !this.crowdedOut.has(task.image),
+      )
       .sort(
         (one, other) => Number(isFaulty(one)) - Number(isFaulty(other)) || this.runningOn(one) - this.runningOn(other),
       );
@@ -244,8 +251,9 @@ export class Workload {
     const old = this.tasks.find(
       (other) => other.isRunning && other.service.Spec.Name === Name && other.place === place,
     );
-    const { refusal = this.refusalOf(task), ending } = this.programs?.start(task, member) ?? {};
+    const { refusal = this.refusalOf(task), ending, server } = this.programs?.start(task, member) ?? {};
     task.ending = ending ?? this.endings.get(task.image)?.shift();
+    task.server = server ?? this.servers.get(task.image) ?? task.server;
     task.start(member, refusal);
     if (task.isRunning) this.programs?.started?.(task, member);
     if (old && task.isRunning) this.overlaps.push(`${Name}: ${task.image} beside ${old.image}`);

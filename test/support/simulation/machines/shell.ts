@@ -6,6 +6,7 @@ import { certificateOf } from '../docker/certificate';
 import { isHostLook, lookAtHost, setUpHost } from './host';
 import { IMAGE_SCRIPTS } from '../docker/images';
 import { DOCKER, KERNEL, type SimulatedMachine } from './machine';
+import { SERVER_SCRIPTS } from './servers';
 
 export interface Script {
   /** Name for faults, such as `facts` in `exec facts`. */
@@ -162,14 +163,7 @@ const SCRIPTS: Script[] = [
       return '';
     },
   },
-  {
-    name: 'published ports',
-    matches: (_, stdin) => stdin.includes('ss -Htne state close-wait'),
-    run: ({ hasLostMesh }, stdin) =>
-      [...stdin.matchAll(/'((own|node|task)\/[\d./]+)'/g)]
-        .map(([, target, way]) => `${target} ${hasLostMesh && way === 'own' ? 'held' : 'ok'}\n`)
-        .join(''),
-  },
+  ...SERVER_SCRIPTS,
   { name: 'port counters', matches: (_, stdin) => stdin.includes('iptables-save -c -t nat'), run: () => '' },
   {
     name: 'next time of a job',

@@ -120,8 +120,8 @@ describe('jobs', () => {
     });
 
     it('don’t start later if they have found no node in time', async () => {
-      const tooLarge = migration('deploy: {resources: {reservations: {memory: 2G}}}');
-      expect(await refusalOf(scene.deploy(tooLarge, { limitSeconds: 5 }))).toContain('no progress');
+      scene.simulation.swarm.workload.crowdedOut.add('migrate:1');
+      expect(await refusalOf(scene.deploy(migration(), { limitSeconds: 5 }))).toContain('no progress');
       expect(await problems()).toEqual([expect.stringContaining('stopped after')]);
     });
 

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogDriver } from '../../../../core/docker/types';
 import { planRollback } from '../../../../core/swarm/releases/rollback';
 import { readHistory } from '../../../../operations/stacks/history';
-import { readRunningStack } from '../../../../operations/stacks/rollback';
+import { readRunningStack } from '../../../../operations/release/rollback';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { Scene } from '../../../support/simulation/scene';
 import { changeByHand, StackRun } from '../../../support/simulation/stack-run';

@@ -1,9 +1,9 @@
 /** Releases of a stack on a simulated swarm: failed ones, the history, rollbacks, and what stays on the nodes. */
 import { type History } from '../../../../core/swarm/releases/history';
-import { planRollback, releaseBefore, type RollbackPlan } from '../../../../core/swarm/releases/rollback';
+import { planRollback, type RollbackPlan } from '../../../../core/swarm/releases/rollback';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { readHistory } from '../../../../operations/stacks/history';
-import { readRunningStack, rollBackStack } from '../../../../operations/stacks/rollback';
+import { readRunningStack } from '../../../../operations/release/rollback';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { refusalOf, Scene, type Traits } from '../../../support/simulation/scene';
 import { changeByHand, StackRun } from '../../../support/simulation/stack-run';
@@ -33,14 +33,7 @@ async function planFor(number: number): Promise<RollbackPlan> {
 }
 
 /** @returns the number of the release */
-async function rollBack(number?: number): Promise<number> {
-  const known = await history();
-  const to = known.releases.find((one) => one.number === number) ?? releaseBefore(known, scene.services, false);
-  if (!to) throw new RangeError('no release');
-  const rollback = { environment: 'e', stack: 'app', history: known, to, registries: {}, limitSeconds: 20 };
-  await rollBackStack({ ...rollback, machineOf: () => Promise.resolve(undefined) }, onManager, scene.context);
-  return to.number;
-}
+const rollBack = (number?: number) => scene.rollBack(number);
 
 const MIGRATED = { depends_on: { migrate: { condition: 'service_completed_successfully' } } };
 const shop = (version: number, web = `app:${version}`): object => ({
@@ -97,11 +90,11 @@ describe('a failed release', () => {
     expect(images()).toMatchObject({ db: 'db:2', worker: 'app:1' });
   });
 
-  it('takes back a service with a volume if its own image has failed', async () => {
+  it('leaves its new image to a service with a volume, also if another tag of that image has failed', async () => {
     scene.simulation.swarm.workload.brokenImages.add('app:3');
     await deploy({ files: database('app:1'), web: { image: 'app:1', depends_on: ['files'] } }, {}, DATA);
     await refusalOf(deploy({ files: database('app:2'), web: { image: 'app:3', depends_on: ['files'] } }, {}, DATA));
-    expect(images()).toEqual({ files: 'app:1', web: 'app:1' });
+    expect(images()).toEqual({ files: 'app:2', web: 'app:1' });
   });
 
   it('stays whole if the failed service has failure_action pause', async () => {
@@ -216,7 +209,6 @@ describe('a rollback', () => {
   it('keeps the number of a service’s only port, also if the container’s port has changed', async () => {
     await deploy({ web: { image: 'app:1', ports: ['8002:80'] } });
     await deploy({ web: { image: 'app:2', ports: ['8000:8080'] } });
-    expect((await planFor(1)).exposed).toEqual(['port 80 of app_web would be open to all who may reach port 8000']);
     await rollBack();
     expect(scene.service('app_web').Spec.EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 8000, TargetPort: 80 }]);
   });
@@ -246,7 +238,6 @@ describe('a rollback', () => {
       await deploy({ db: database('db:1') }, { volumes }, DATA);
       await deploy({ db: database('db:2') }, { volumes }, DATA);
       const node = nodeOfDb();
-      expect((await planFor(1)).downgraded).toEqual(['app_db']);
       await rollBack();
       expect([images(), nodeOfDb()]).toEqual([{ db: 'db:1' }, node]);
     },

@@ -252,7 +252,8 @@ describe('the VOLUMEs of a web service', () => {
 
 it('releases a service without data without a pull, a list of volumes or a script', async () => {
   data.addImage('shop', ['/tmp']);
-  await data.up({ image: 'shop:1' });
+  data.app.scene.simulation.digests.set('shop:2', `sha256:${'2'.repeat(64)}`);
+  await data.up({ image: 'shop:1', deploy: { update_config: { order: 'start-first' } } });
   const requests = jest.spyOn(data.app.scene.simulation.faults, 'before');
   await data.up({ image: 'shop:2' });
   const made = requests.mock.calls.map(([, request]) => request);

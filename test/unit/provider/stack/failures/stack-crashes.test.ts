@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineApi } from '../../../../../core/docker/engine-api';
 import { type ApiContainer } from '../../../../../core/docker/types';
 import { readHistory } from '../../../../../operations/stacks/history';
-import { restartService } from '../../../../../operations/services/restart';
 import type * as simulatedTime from '../../../../support/simulated-time';
 import { type Ending } from '../../../../support/simulation/docker/task';
 import { VolumeScene } from '../../../../support/simulation/volume-scene';
@@ -47,8 +46,8 @@ it('a good release takes the five seconds of monitoring, and reads nothing more 
   const tasks = jest.spyOn(EngineApi.prototype, 'tasks');
   const container = jest.spyOn(EngineApi.prototype, 'container');
   expect(await secondsOf(app.up())).toBe(5);
-  // One read every 400 ms, and those before the wait.
-  expect(tasks).toHaveBeenCalledTimes(16);
+  // One read every 400 ms, and those before the wait: of the stack, and of the swarm for its reservations.
+  expect(tasks).toHaveBeenCalledTimes(17);
   expect(container).not.toHaveBeenCalled();
   expect(app.scene.warnings).toEqual([]);
 });
@@ -132,10 +131,12 @@ describe('tasks that exit with 0', () => {
 
 it('a restart warns of one crash, and fails after two', async () => {
   await app.up();
-  const restart = () => restartService(app.scene.service('app_web'), 60, app.onManager, app.scene.context);
+  const restart = () => app.scene.restart('app_web');
   plan({ after: 4000 });
   expect(await restart()).toMatchObject({ failed: false });
-  expect(app.scene.warnings).toEqual(['app_web crashed once, and runs now: task: non-zero exit (1)']);
+  expect(app.scene.warnings).toEqual([
+    expect.stringContaining('app_web crashed once, and runs now: task: non-zero exit (1)'),
+  ]);
   plan({ after: 4000 }, { after: 8000 });
-  expect(await restart()).toMatchObject({ failed: true });
+  await expect(restart()).rejects.toThrow('replica 1 failed 2 times');
 });

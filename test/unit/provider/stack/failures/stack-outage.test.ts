@@ -4,8 +4,6 @@ import { type ApiNode } from '../../../../../core/docker/types';
 import { type RunOnManager } from '../../../../../operations/access/access';
 import { pendingChanges } from '../../../../../operations/health/workloads/pending';
 import { markImageMissing, markImagePresent } from '../../../../../operations/images/labels';
-import { readHistory } from '../../../../../operations/stacks/history';
-import { provideBuiltImages, rollBackStack } from '../../../../../operations/stacks/rollback';
 import type * as simulatedTime from '../../../../support/simulated-time';
 import { refusalOf, Scene } from '../../../../support/simulation/scene';
 import { StackRun } from '../../../../support/simulation/stack-run';
@@ -113,24 +111,9 @@ describe('a node that has missed an image', () => {
   it('takes the tasks of the release before, and none after a rollback to the release that it has missed', async () => {
     await run.up(shop(3));
     await setPower('n5', 'off');
-    const machines = scene.simulation.machines.map(({ name, address, images }) => {
+    for (const { name, images } of scene.simulation.machines)
       for (const version of name === 'n5' ? [1, 3] : [1, 2, 3]) images.add(built(version));
-      return { name, address, connection: { host: name, hostKey: 'a key', privateKey: 'a key' } };
-    });
-    const rollBack = async (number: number): Promise<void> => {
-      const history = await onManager((manager) => readHistory(manager, 'app', scene.context));
-      const to = history.releases.find((release) => release.number === number);
-      if (!to) throw new RangeError(`no release ${number}`);
-      const { signal } = scene.context;
-      const access = {
-        onManager,
-        signal,
-        logIn: (machine: (typeof machines)[0]) => scene.run.access.ssh(machine, scene.context),
-      };
-      await provideBuiltImages({ specs: to.services, time: to.time }, machines, access as never, 10, scene.context);
-      const rollback = { environment: 'e', stack: 'app', history, to, registries: {}, limitSeconds: 20 };
-      await rollBackStack({ ...rollback, machineOf: () => Promise.resolve(undefined) }, onManager, scene.context);
-    };
+    const rollBack = (number: number) => scene.rollBack(number);
     await rollBack(2);
     expect(scene.warnings).toContainEqual(expect.stringMatching(/^n5 doesn’t answer, and lacks app:2/));
     await setPower('n5', 'on');

@@ -25,7 +25,8 @@ describe('a running stack', () => {
       .map(({ Spec }) => Spec.ContainerSpec?.Image);
 
   it('is reported on the screen with the reason why its task waits', async () => {
-    const text = 'services: {web: {image: "web:2", deploy: {resources: {reservations: {memory: 64G}}}}}';
+    scene.simulation.swarm.workload.crowdedOut.add('web:2');
+    const text = 'services: {web: {image: "web:2"}}';
     await expect(scene.deploy(text, { limitSeconds: 10 })).rejects.toHaveProperty(
       'parts.report',
       expect.arrayContaining([expect.stringContaining('no suitable node (insufficient resources on 5 nodes)')]),
@@ -33,7 +34,8 @@ describe('a running stack', () => {
   });
 
   it('is rolled back if an update has stopped tasks and the new ones find no node', async () => {
-    const text = 'services: {web: {image: "web:2", deploy: {resources: {reservations: {memory: 64G}}}}}';
+    scene.simulation.swarm.workload.crowdedOut.add('web:2');
+    const text = 'services: {web: {image: "web:2"}}';
     const refusal = await refusalOf(scene.deploy(text, { limitSeconds: 10 }));
     expect(refusal).toContain('app_web 0/1 running, 1 pending (no suitable node (insufficient resources on 5 nodes))');
     expect(refusal).toContain('no progress for 10 s (convergeTimeoutSeconds)');

@@ -1,6 +1,7 @@
 /** Takes a failed deployment back, unless the compose file sets another failure action. */
-import { type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
+import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
+import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
 import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -8,11 +9,12 @@ import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
 import { needsHalt } from '../../core/swarm/services/slow-stop';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
-import { type RunOnManager } from '../access/access';
-import { ignoreConflict, type StackView, viewStack } from '../access/services';
-import { type StepContext } from '../context';
+import type { RunOnManager } from '../access/access';
+import { ignoreConflict, type StackView } from '../access/services';
+import type { StepContext } from '../context';
+import type { DataAccess } from '../data/reader';
 import { forgetHalt, haltBeforeUpdate } from '../services/halt';
-import { waitForServices } from '../services/wait';
+import type { ServerDemands } from '../services/server-watch';
 import {
   applyServices,
   createService,
@@ -22,22 +24,33 @@ import {
   retryUntilPortsAreFree,
   rollBack,
   type Wave,
-} from './services';
+} from '../stacks/services';
+import { readStack } from '../stacks/view';
+import { findDowngrades } from './downgrades';
+import { judgeTasks } from './judge';
 
-/**
- * @param found the stack before the deployment
- * @param failed ids of services
- * @returns what has become of the services, as parts of the error; empty if nothing was changed
- */
+interface FailedRelease {
+  wave: Wave;
+  /** The stack before the release. */
+  found: StackView;
+  /** Ids of services. */
+  failed: ReadonlySet<string>;
+  /** For the previous version. */
+  demands: ServerDemands;
+}
+
+/** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  wave: Wave,
-  found: StackView,
-  failed: ReadonlySet<string>,
-  onManager: RunOnManager,
+  { wave, found, failed, demands }: FailedRelease,
+  access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
+  const { onManager, machineOf } = access;
   try {
-    const { services, tasks } = await onManager(({ api }) => viewStack(api, wave.stack, context.signal));
+    const now = await readStack(wave.stack, onManager, context);
+    const { tasks } = now;
+    // Without a stack, the view has the whole swarm.
+    const services = now.services.filter(({ ID }) => wave.stack !== undefined || wave.previousVersions.has(ID));
     const updated = new Map(
       services.flatMap(({ ID, PreviousSpec }) => {
         // The runs of a scheduled job overwrite its previous spec.
@@ -45,7 +58,8 @@ export async function undoDeployment(
         return previous && wave.previousVersions.has(ID) ? [[ID, unhalted(previous)] as const] : [];
       }),
     );
-    const plan = planUndo({ ...wave, updated, removed: [...wave.removed.values()], failed }, services);
+    const downgrades = await findDowngrades([...updated.values()], now, { machineOf, signal: context.signal });
+    const plan = planUndo({ ...wave, updated, removed: [...wave.removed.values()], failed, downgrades }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     await revert(plan, slow, wave, onManager, context);
@@ -61,7 +75,7 @@ export async function undoDeployment(
     const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
       .services.filter(({ converged, id, name }) => (converged || wasHalted(id)) && returning.has(name))
       .map(({ name }) => name);
-    const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), onManager, context);
+    const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), demands, access, context);
     // Skip failed services that aren't rolled back: any change would make swarm continue their paused update.
     const settled = services.filter(
       (service) => isAmong(slow, service) || (wave.halted.has(service.ID) && !failed.has(service.ID)),
@@ -144,7 +158,8 @@ async function waitForPrevious(
   { stack, limitSeconds }: Wave,
   names: readonly string[],
   before: ReadonlySet<string>,
-  onManager: RunOnManager,
+  demands: ServerDemands,
+  access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
   if (names.length === 0) return [];
@@ -156,10 +171,13 @@ async function waitForPrevious(
     limitSeconds,
     lasting: false,
   };
-  const { services } = await waitForServices(wanted, onManager, context);
+  const { services } = await judgeTasks(wanted, demands, access, context);
   return services
     .filter(({ failed }) => failed)
-    .map(({ line, errors }) => `the previous version doesn’t run either: ${[line, ...errors].join('; ')}`);
+    .map(
+      ({ line, errors, isServerFault }) =>
+        `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`,
+    );
 }
 
 function outcomeOf(back: readonly string[], { discarded, upgraded }: UndoPlan): string[] {
@@ -167,6 +185,6 @@ function outcomeOf(back: readonly string[], { discarded, upgraded }: UndoPlan): 
   return [
     ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
-    ...upgraded.map(({ Spec }) => `${Spec.Name} keeps its new image, as the old one may no longer read its data`),
+    ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
   ];
 }

@@ -1,0 +1,38 @@
+/**
+ * The one rule for going back, after a failure or by `rollback`: a service with data that hasn't failed doesn't get an
+ * older base image. The newer program may have converted the data, as Redis 8 does with the files of Redis 7.
+ */
+import type { ApiImage } from '../../docker/machine-types';
+import type { ServiceSpec } from '../../docker/types';
+import { isBuiltOnNodes } from '../../registries';
+import { factsOf, isDatabaseAt } from '../data/image-volumes';
+import { storageOf } from '../services/change';
+import { mountsIn } from '../volumes/local';
+import { imageOf } from './undo';
+
+/** Label of a built image, with the images that its Dockerfile takes from registries. Images up to 0.3.0 lack it. */
+export const BASES_LABEL = 'pulumi-swarm.bases';
+
+/** True if a service that stores data would get another image. */
+export function changesImageOnData(now: ServiceSpec, earlier: ServiceSpec): boolean {
+  return imageOf(now) !== imageOf(earlier) && storageOf(now.TaskTemplate).length > 0;
+}
+
+/**
+ * True if two images of a service differ only in the project's own code. An image that is pulled is its own base.
+ * @param now undefined if no node has the image, as for `earlier`
+ */
+export function hasSameBase(spec: ServiceSpec, now: ApiImage | undefined, earlier: ApiImage | undefined): boolean {
+  if (!now || !earlier) return false;
+  const [bases, earlierBases = bases] = [now, earlier].map(({ Config }) => Config?.Labels?.[BASES_LABEL]);
+  if ((bases === undefined && !isBuiltOnNodes(imageOf(spec))) || bases !== earlierBases) return false;
+  // A tag such as `redis:latest` keeps its name, and two versions of a database may share their first layer.
+  const image = factsOf(now);
+  const paths = [...image.volumes, ...mountsIn(spec).map(({ Target }) => Target)];
+  if (paths.some((path) => isDatabaseAt({ spec, image }, path))) return false;
+  return bases === '' || now.RootFS?.Layers?.[0] === earlier.RootFS?.Layers?.[0];
+}
+
+export function keepsImageNotice(service: string): string {
+  return `${service} keeps its new image, as the old one may no longer read its data`;
+}

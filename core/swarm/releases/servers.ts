@@ -1,0 +1,104 @@
+/** Decides whether the server in a running task works: it listens on a published port, and answers for its sites. */
+import type { ApiService, ServiceSpec } from '../../docker/types';
+import { portName, runningPorts } from '../../hosts/published-ports';
+import { type LabelledRoute, targetOf } from '../../https/route-labels';
+import { grouped } from '../../records';
+import type { Cause } from '../causes/cause';
+import { onOneAddress, unusedPort } from '../causes/port';
+import { brokenRoute, type ConnectionResult, type TaskSockets } from '../causes/route';
+import { compareNames } from '../membership/nodes';
+import { isAnyJob } from '../services/mode';
+
+/** A path of a site, and the port of the service behind it. */
+export type SiteRoute = Pick<LabelledRoute, 'name' | 'path' | 'service' | 'port'>;
+
+/** The HTTP status of a GET, or why there is none. `ok`: the server is there, but has sent no status. */
+export type Answer = number | ConnectionResult;
+
+/** What was seen in one task. */
+export interface ServerReading extends TaskSockets {
+  /** Id of the task. */
+  task: string;
+  /** Its address in the routing mesh. Default: none. */
+  meshAddress?: string;
+  /** By {@link urlOf}. A route is missing if the request couldn't be made. */
+  answers: ReadonlyMap<string, Answer>;
+}
+
+/** Each request starts processes on the node. */
+const MOST_ROUTES = 10;
+
+/** Returns the routes on which to try a service; one for each of its ports comes first. */
+export function routesTo(service: string, routes: readonly SiteRoute[]): SiteRoute[] {
+  const own = routes
+    .filter((route) => route.service === service)
+    .sort((one, other) => compareNames(urlOf(one), urlOf(other)));
+  const firstOfPorts = [...grouped(own, ({ port }) => String(port)).values()].map(([first]) => first);
+  return [...new Set([...firstOfPorts, ...own])].slice(0, MOST_ROUTES);
+}
+
+export function urlOf({ name, path }: SiteRoute): string {
+  return `https://${name}${path}`;
+}
+
+export function isServer(spec: ServiceSpec, routes: readonly SiteRoute[]): boolean {
+  const hasPort = spec.EndpointSpec?.Ports?.some(({ Protocol }) => Protocol === 'tcp') ?? false;
+  return !isAnyJob(spec) && (hasPort || routes.some(({ service }) => service === spec.Name));
+}
+
+/** Lists the URLs that have answered without a server error. 401 and 404 are answers of a working server. */
+export function workingUrls({ answers }: ServerReading): string[] {
+  return [...answers].flatMap(([url, answer]) => (typeof answer === 'number' && answer < 500 ? url : []));
+}
+
+/**
+ * Returns undefined if the server works.
+ * @param worked the URLs that have worked before. Only they have to work now
+ */
+export function serverFault(
+  service: ApiService,
+  routes: readonly SiteRoute[],
+  reading: ServerReading,
+  worked: ReadonlySet<string>,
+): Cause | undefined {
+  const ofSites = routesTo(service.Spec.Name, routes).flatMap(
+    (route) => routeFault(route, reading) ?? siteError(route, reading, worked) ?? [],
+  );
+  return portFault(service, reading) ?? ofSites[0];
+}
+
+function portFault(service: ApiService, { listeners, meshAddress }: ServerReading): Cause | undefined {
+  const all = runningPorts([service]);
+  const port = all.find(({ protocol }) => protocol === 'tcp');
+  if (!port) return undefined;
+  const isInMesh = meshAddress !== undefined && all.every(({ mode }) => mode !== 'host');
+  const reachable = listeners.filter(({ address = meshAddress }) => !isInMesh || address === meshAddress);
+  if (unusedPort({ ...port, all }, reachable)?.state !== 'broken') return undefined;
+  const { cause, fix = '' } = unusedPort({ ...port, all }, listeners) ?? {};
+  const fault = cause === undefined ? onOneAddress(port.target) : { cause, fix };
+  return { ...fault, cause: `nothing answers at port ${portName(port)}: ${fault.cause}` };
+}
+
+/** Returns undefined if the server answers on the route's port, with whatever status. */
+export function routeFault(route: SiteRoute, reading: ServerReading): Cause | undefined {
+  const isListening = reading.listeners.some(({ port, isLoopback }) => port === route.port && !isLoopback);
+  const answer = reading.answers.get(urlOf(route)) ?? (isListening ? 'ok' : 'refused');
+  if (answer === 'ok' || typeof answer === 'number') return undefined;
+  const { cause, fix } = brokenRoute(route, answer, reading);
+  return { cause: `${urlOf(route)} gets no answer from ${targetOf(route)}: ${cause}`, fix };
+}
+
+/** Returns undefined unless a site has worked before, and its server now answers with an error. */
+export function siteError(
+  route: SiteRoute,
+  { answers }: ServerReading,
+  worked: ReadonlySet<string>,
+): Cause | undefined {
+  const answer = answers.get(urlOf(route));
+  const isError = typeof answer === 'number' ? answer >= 500 : answer === 'ok';
+  if (!isError || !worked.has(urlOf(route))) return undefined;
+  return {
+    cause: `${urlOf(route)} has worked before, and now answers ${answer === 'ok' ? 'without a status' : `with status ${String(answer)}`}`,
+    fix: `look for the cause in the log of ${route.service}`,
+  };
+}

@@ -1,0 +1,161 @@
+/** Finds the services of a release whose tasks can't start: no node has room for them, or a path that they mount. */
+import type { ApiMount, ApiNode, ServiceSpec } from '../../docker/types';
+import { listFirst } from '../../text/list-first';
+import type { Cause } from '../causes/cause';
+import { MISSING_PATH_FIX, RESERVATION_FIX } from '../causes/task';
+import { serviceNamed } from '../data/inventory';
+import { isWithin } from '../data/paths';
+import { placeIn } from '../data/places';
+import { compareNames, nameOf, takesTasks } from '../membership/nodes';
+import { fittingNodes } from '../outage';
+import { isAnyJob, isGlobal } from '../services/mode';
+import type { SwarmSnapshot } from '../services/replicas';
+import { needsHalt, stopsFirst } from '../services/slow-stop';
+import { isEnded } from '../services/tasks';
+import { loadIn, nodesNeeded, replicasOf } from '../volumes/choose-nodes';
+import { withoutKeptMounts } from '../volumes/kept-mounts';
+import { mountsIn, nodeStorageOf } from '../volumes/local';
+import { nodesText, nodesWithDataOf } from '../volumes/location';
+
+/** A service that is about to start tasks. */
+export interface Start {
+  spec: ServiceSpec;
+  /** The nodes that may get a new task. */
+  nodes: readonly ApiNode[];
+  /** The nodes whose tasks stop before a new one runs; none for a new service, and in the order start-first. */
+  stopsOn: readonly ApiNode[];
+}
+
+/** Why a service can't start. */
+export interface Obstacle extends Cause {
+  service: string;
+  /** The image, if that is what the service lacks. */
+  image?: string;
+}
+
+/**
+ * Returns nothing for a service without replicas, and for one that waits for its nodes.
+ * @param staysWithData true if the service is pinned or held where it has run
+ */
+export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: boolean): Start[] {
+  const running = serviceNamed(spec.Name, swarm);
+  const fitting = fittingNodes(spec, swarm.nodes);
+  const homes =
+    running && staysWithData ? nodesWithDataOf(running, swarm).filter((node) => fitting.includes(node)) : [];
+  const nodes = (homes.length >= nodesNeeded(spec) ? homes : fitting).filter(takesTasks);
+  if (nodes.length === 0 || spec.Mode.Replicated?.Replicas === 0) return [];
+  const stops = running && !isAnyJob(spec) && (stopsFirst(spec) || needsHalt(running.Spec, spec));
+  const old = stops
+    ? swarm.tasks.filter(({ ServiceID, Status }) => ServiceID === running.ID && Status.State === 'running')
+    : [];
+  return [{ spec, nodes, stopsOn: swarm.nodes.filter(({ ID }) => old.some(({ NodeID }) => NodeID === ID)) }];
+}
+
+const RESOURCES = [
+  { key: 'MemoryBytes', text: (bytes: number): string => `${Math.round(bytes / 2 ** 20)}M of memory` },
+  { key: 'NanoCPUs', text: (nano: number): string => `${nano / 1e9} CPUs` },
+] as const;
+
+/**
+ * Only reports what is certain: a task that the release may move or shrink counts with its smallest size.
+ * @param leaving names of the services that the release removes
+ */
+export function unmetReservations(
+  starts: readonly Start[],
+  swarm: SwarmSnapshot,
+  leaving: readonly string[],
+): Obstacle[] {
+  const load = loadIn({ ...swarm, tasks: swarm.tasks.filter((task) => !isEnded(task)) });
+  const stays = (spec: ServiceSpec): boolean =>
+    !isAnyJob(spec) && !leaving.includes(spec.Name) && !starts.some((start) => start.spec.Name === spec.Name);
+  const certainOn = (node: ApiNode): ServiceSpec[] => [
+    ...load(node).filter(stays),
+    ...starts.flatMap(({ spec, nodes }) =>
+      !isAnyJob(spec) && nodes.includes(node) && (nodes.length === 1 || isGlobal(spec.Mode))
+        ? Array<ServiceSpec>(replicasOf(spec)).fill(spec)
+        : [],
+    ),
+  ];
+  return starts.flatMap(({ spec, nodes }) =>
+    RESOURCES.flatMap(({ key, text }): Obstacle[] => {
+      const reserved = ({ TaskTemplate }: ServiceSpec): number => TaskTemplate.Resources?.Reservations?.[key] ?? 0;
+      const size = reserved(spec);
+      if (size === 0) return [];
+      const rooms = nodes
+        .toSorted((one, other) => compareNames(nameOf(one), nameOf(other)))
+        .map((node) => {
+          // A job may run before the other services start.
+          const others = isAnyJob(spec) ? load(node).filter(stays) : certainOn(node).filter((other) => other !== spec);
+          const free = others.reduce(
+            (left, other) => left - reserved(other),
+            node.Description.Resources?.[key] ?? Infinity,
+          );
+          return { node, free: Math.max(free, 0) };
+        });
+      const places = rooms.map(({ free }) => Math.floor(free / size));
+      if (isGlobal(spec.Mode) ? !places.includes(0) : places.reduce((sum, one) => sum + one) >= replicasOf(spec))
+        return [];
+      const each = isGlobal(spec.Mode)
+        ? ' on each node'
+        : replicasOf(spec) > 1
+          ? ` for each of ${replicasOf(spec)} replicas`
+          : '';
+      const left = listFirst(
+        rooms.map(({ node, free }) => `${text(free)} on ${nameOf(node)}`),
+        MOST_NAMED,
+      );
+      return [
+        {
+          service: spec.Name,
+          cause: `it reserves ${text(size)}${each}, but there is only room for ${left}`,
+          fix: RESERVATION_FIX,
+        },
+      ];
+    }),
+  );
+}
+
+const MOST_NAMED = 5;
+
+/**
+ * Lists the paths that a node must have for a task.
+ * @param all the services of the stack. One that writes to a folder may create the paths below it
+ */
+export function requiredPaths(spec: ServiceSpec, all: readonly ServiceSpec[]): string[] {
+  const written = all.flatMap((other) =>
+    other.Name === spec.Name ? [] : pathsOf(mountsIn(other).filter(({ ReadOnly }) => !ReadOnly)),
+  );
+  return pathsOf(mountsIn(withoutKeptMounts(spec))).filter(
+    (path) => !written.some((folder) => folder !== path && isWithin(path, folder)),
+  );
+}
+
+function pathsOf(mounts: readonly ApiMount[]): string[] {
+  return mounts.flatMap((mount) => {
+    const place = placeIn(mount);
+    const path = place?.kind === 'folder' ? place.source : place?.device;
+    return path?.startsWith('/') && !path.includes('{{') ? path : [];
+  });
+}
+
+/**
+ * If only some nodes lack a path, swarm tries another node. That is too late for a service that has stopped by then.
+ * @param lacks false if it is unknown
+ */
+export function missingPaths(
+  { spec, nodes, stopsOn }: Start,
+  paths: readonly string[],
+  lacks: (node: ApiNode, path: string) => boolean,
+): Obstacle[] {
+  // A pin leads the service to the node with its folder.
+  const needsAll = isGlobal(spec.Mode) || (stopsOn.length > 0 && nodeStorageOf(spec).length === 0);
+  return paths.flatMap((path) => {
+    const lacking = nodes.filter((node) => lacks(node, path));
+    if (lacking.length < (needsAll ? 1 : nodes.length)) return [];
+    return {
+      service: spec.Name,
+      cause: `it mounts ${path}, which does not exist on ${nodesText(lacking)}`,
+      fix: MISSING_PATH_FIX,
+    };
+  });
+}

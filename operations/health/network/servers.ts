@@ -1,0 +1,116 @@
+/**
+ * Tries the servers of running tasks from within their own networks, with one script for each node. So the result is
+ * about the service alone: it depends neither on the proxies, nor on the network between the nodes.
+ */
+import type { ApiService, ApiTask } from '../../../core/docker/types';
+import { hostFor } from '../../../core/https/sites';
+import { grouped } from '../../../core/records';
+import { scriptCall } from '../../../core/ssh/script';
+import { ANSWER_SECONDS, type ConnectionResult } from '../../../core/swarm/causes/route';
+import { type Answer, routesTo, type ServerReading, type SiteRoute, urlOf } from '../../../core/swarm/releases/servers';
+import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
+import { isCurrent, isWanted } from '../../../core/swarm/services/tasks';
+import type { ConnectedMachine } from '../../access/access';
+import type { Investigation } from '../../services/diagnose';
+import { LOOPBACK_ADDRESSES, networkOf, parseListeners } from '../../tunnel/container-port';
+import { meshAddressOf } from './reachability-plan';
+import { firstLine, onNode } from './routes';
+import serversScript from './servers.sh';
+
+/** A task to try. */
+export interface Server extends RunningTask {
+  service: ApiService;
+  task: ApiTask;
+}
+
+/** Has neither `reading` nor `error` if the container has just ended. */
+export interface TriedServer extends Server {
+  reading?: ServerReading;
+  /** Why its node couldn't be asked. */
+  error?: string;
+}
+
+/** Tasks of one version on further nodes would show nothing new. */
+const MOST_NODES = 10;
+
+/** Time for a login and the script, besides the wait for answers. */
+const NODE_SECONDS = 20;
+
+/** Lists a running task of the service's current version for each node. */
+export function serversOf(service: ApiService, { tasks, nodes }: SwarmSnapshot): Server[] {
+  const servers = tasks
+    .filter(
+      (task) =>
+        task.ServiceID === service.ID && task.Status.State === 'running' && isWanted(task) && isCurrent(task, service),
+    )
+    .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt))
+    .flatMap((task) => runningTasks([task], nodes).map((running) => ({ ...running, service, task })));
+  return [...new Map(servers.map((server) => [server.node.ID, server])).values()].slice(0, MOST_NODES);
+}
+
+/** Never fails. @param seconds time for a server to begin its answer */
+export async function tryServers(
+  servers: readonly Server[],
+  routes: readonly SiteRoute[],
+  access: Pick<Investigation, 'machineOf' | 'signal'>,
+  seconds = ANSWER_SECONDS,
+): Promise<TriedServer[]> {
+  const byNode = [...grouped(servers, ({ node }) => node.ID).values()].map((own) =>
+    onNode(
+      own[0].node,
+      access,
+      (machine, signal) => tryOn(machine, own, routes, seconds, signal),
+      NODE_SECONDS + seconds,
+    ).catch((error: unknown) => own.map((server) => ({ ...server, error: firstLine(error) }))),
+  );
+  return (await Promise.all(byNode)).flat();
+}
+
+async function tryOn(
+  machine: ConnectedMachine,
+  servers: readonly Server[],
+  routes: readonly SiteRoute[],
+  seconds: number,
+  signal: AbortSignal,
+): Promise<TriedServer[]> {
+  const plans = await Promise.all(
+    servers.map(async (server) => {
+      const { pid = 0, addresses = [] } = (await networkOf(machine, server.container, signal)) ?? {};
+      const own = addresses.filter((address) => !LOOPBACK_ADDRESSES.includes(address)).join();
+      const requests = (own === '' ? [] : routesTo(server.service.Spec.Name, routes)).map((route) => ({
+        url: urlOf(route),
+        target: `${pid}/${own}/${route.port}/${hostFor(route.name)}${route.path}`,
+      }));
+      return { server, pid: String(pid), requests };
+    }),
+  );
+  const parameters = plans.flatMap(({ pid, requests }) => [pid, ...requests.map(({ target }) => target)]);
+  const { command, stdin } = scriptCall({
+    shell: 'bash',
+    text: serversScript,
+    variables: { ANSWER_SECONDS: String(seconds) },
+    parameters,
+  });
+  const lines = (await machine.ssh.run('trying the ports of its tasks', command, { stdin, signal })).split('\n');
+  const after = (start: string): string[] =>
+    lines.flatMap((line) => (line.startsWith(start) ? line.slice(start.length) : []));
+  return plans.map(({ server, pid, requests }) => {
+    const sockets = after(`${pid} sockets`);
+    if (sockets.length === 0) return server;
+    const answers = requests.flatMap(({ url, target }) =>
+      after(`${target} answer `).map((answer): [string, Answer] => [
+        url,
+        Number(answer) || (answer as ConnectionResult),
+      ]),
+    );
+    const reading = {
+      task: server.task.ID,
+      node: machine.name,
+      meshAddress: meshAddressOf(server.task),
+      listeners: parseListeners(sockets.join('\n')),
+      answers: new Map(answers),
+    };
+    return { ...server, reading };
+  });
+}

@@ -1,0 +1,47 @@
+/** Finds the sites that have worked at a release, and now answer with a server error. */
+import { inspectCommand } from '../../../core/command-line';
+import { routesAmong } from '../../../core/https/route-labels';
+import type { Cause } from '../../../core/swarm/causes/cause';
+import { currentRelease, type History } from '../../../core/swarm/releases/history';
+import { routesTo, siteError, urlOf } from '../../../core/swarm/releases/servers';
+import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { diagnosisLines, type Investigation, lastLogLines } from '../../services/diagnose';
+import type { Finding } from '../findings';
+import { serversOf, tryServers } from './servers';
+
+export interface SiteError extends Cause {
+  service: string;
+  /** The last lines of the task's log. */
+  log: string[];
+}
+
+/** @param histories the releases of each stack */
+export async function readSiteErrors(
+  snapshot: SwarmSnapshot,
+  histories: ReadonlyMap<string, History>,
+  access: Investigation,
+): Promise<SiteError[]> {
+  const worked = new Set([...histories.values()].flatMap((history) => currentRelease(history)?.workingUrls ?? []));
+  const routes = routesAmong(snapshot.services).filter((route) => worked.has(urlOf(route)));
+  const servers = snapshot.services.flatMap((service) =>
+    routesTo(service.Spec.Name, routes).length > 0 ? serversOf(service, snapshot).slice(0, 1) : [],
+  );
+  const errors = (await tryServers(servers, routes, access)).map(async ({ service: { Spec }, task, reading }) => {
+    const [error] = reading ? routes.flatMap((route) => siteError(route, reading, worked) ?? []) : [];
+    if (!error) return [];
+    const fix = `${error.fix}: ${inspectCommand('logs', access.environment, Spec.Name)}`;
+    return [{ service: Spec.Name, cause: error.cause, fix, log: await lastLogLines(task.ID, access) }];
+  });
+  return (await Promise.all(errors)).flat();
+}
+
+export function siteErrorFinding({ service, cause, fix, log }: SiteError): Finding {
+  return {
+    severity: 'problem',
+    kind: 'site',
+    services: [service],
+    message: cause,
+    details: diagnosisLines({ log }),
+    fix,
+  };
+}

@@ -1,0 +1,197 @@
+/** Brings images to the nodes before tasks stop or start: copies built ones, as after `docker system prune`, and pulls others. */
+import { commandLine } from '../../core/command-line';
+import type { ApiNode, ServiceSpec } from '../../core/docker/types';
+import { messageOf, StepError } from '../../core/errors';
+import { grouped } from '../../core/records';
+import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
+import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
+import { missingImageLabel, shortImage } from '../../core/swarm/missing-images';
+import type { Start } from '../../core/swarm/releases/starts';
+import { type Obstacle } from '../../core/swarm/releases/starts';
+import { imageOf } from '../../core/swarm/releases/undo';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { loadIn, rankNodes } from '../../core/swarm/volumes/choose-nodes';
+import { nodesText } from '../../core/swarm/volumes/location';
+import type { ConnectedMachine } from '../access/access';
+import { withDefaultLimits } from '../access/limits';
+import type { Logins } from '../access/registry-logins';
+import type { StepContext } from '../context';
+import { pullImage } from '../data/images';
+import type { DataAccess } from '../data/reader';
+import { onNode } from '../health/network/routes';
+import { markImageMissing, markImagePresent } from './labels';
+import type { Stock } from './plan';
+import { stockOf } from './stock';
+import { Original } from './transfer/copy';
+
+export interface ImageNeeds {
+  starts: readonly Start[];
+  /** Further services whose built images are copied if possible. Default: none. */
+  spare?: readonly ServiceSpec[];
+  /** Any of its Ready nodes may be the source of a copy. */
+  swarm: SwarmSnapshot;
+  logins: Logins;
+  /**
+   * For the images of an earlier release, which no resource looks after: returns true if a node that doesn't answer may
+   * lack an image. A label then keeps the image's tasks off it. Default: no label is changed.
+   */
+  mayLack?: (node: ApiNode, image: string) => boolean;
+}
+
+/** A node that the swarm reaches, but this computer doesn't, mustn't block a release. */
+const ANSWER_SECONDS = 10;
+
+/** In a large swarm, only the least busy nodes are likely to get a task. */
+const MOST_FURTHER_NODES = 8;
+
+/** How registries deny that they have an image. Docker Hub answers an unknown name by refusing the login. */
+const NOT_IN_REGISTRY = /(manifest|name) unknown|not found|does not exist|denied|unauthorized|no basic auth/i;
+
+/** A node that has answered. */
+interface NodeStock extends Stock {
+  node: ApiNode;
+  machine: ConnectedMachine;
+}
+
+/** @returns the services that can't get their images */
+export async function provideImages(needs: ImageNeeds, access: DataAccess, context: StepContext): Promise<Obstacle[]> {
+  const { starts, spare = [] } = needs;
+  const images = new Set([...starts.map(({ spec }) => imageOf(spec)), ...spare.map(imageOf).filter(isBuiltOnNodes)]);
+  const found = [...images].map((image) => {
+    const own = { ...needs, starts: starts.filter(({ spec }) => imageOf(spec) === image) };
+    return (isBuiltOnNodes(image) ? copyBuilt : pullEarly)(image, own, access, context);
+  });
+  const obstacles = (await Promise.all(found)).flat();
+  context.signal.throwIfAborted();
+  return obstacles;
+}
+
+async function copyBuilt(
+  image: string,
+  { starts, swarm, mayLack }: ImageNeeds,
+  access: DataAccess,
+  context: StepContext,
+): Promise<Obstacle[]> {
+  // A label keeps the image's tasks off a node that was down when the image was built.
+  const hasMissed = ({ Spec }: ApiNode): boolean => Spec.Labels?.[missingImageLabel(image)] !== undefined;
+  const setsLabels = mayLack !== undefined && starts.length > 0;
+  const stocks = await stocksOf(
+    image,
+    swarm.nodes.filter((node) => setsLabels || !hasMissed(node)),
+    access,
+    context,
+  );
+  await Promise.all(
+    [...grouped(stocks, ({ platform }) => platform).values()].map((alike) => copyAmong(alike, image, context)),
+  );
+  const isLost = !stocks.some(({ hasImage }) => hasImage);
+  const fix =
+    isLost && mayLack
+      ? 'choose another release, or check out its commit and run up, which builds it again'
+      : `${isLost ? 'build' : 'copy'} it again first: ${commandLine('up', access.environment, '--refresh')}`;
+  const obstacles = starts.flatMap((start): Obstacle[] => {
+    const lacking = blockingNodes(
+      { ...start, nodes: start.nodes.filter((node) => setsLabels || !hasMissed(node)) },
+      stocks,
+    );
+    const cause = isLost
+      ? `no node has the built image ${shortImage(image)}`
+      : `the built image ${shortImage(image)} is missing on ${nodesText(lacking)}`;
+    return lacking.length > 0 ? [{ service: start.spec.Name, cause, fix }] : [];
+  });
+  if (!setsLabels || obstacles.length > 0) return obstacles;
+  for (const node of swarm.nodes.filter((one) => !isStaleJoin(one))) {
+    const stock = stocks.find((one) => one.node.ID === node.ID);
+    if (stock?.hasImage) await markImagePresent(access.onManager, node, image, context);
+    if (stock ?? !(hasMissed(node) || mayLack(node, image))) continue;
+    await markImageMissing(access.onManager, node, image, context);
+    context.warn(`${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its tasks are kept off that node`);
+  }
+  return [];
+}
+
+/** Updates `stocks`. Only warns of a copy that fails, as the tasks may not need that node. */
+async function copyAmong(stocks: readonly NodeStock[], image: string, context: StepContext): Promise<void> {
+  const holder = stocks.find(({ hasImage }) => hasImage);
+  if (!holder) return;
+  const original = new Original(holder.machine.ssh, image, withDefaultLimits(undefined).installSeconds);
+  const copies = stocks
+    .filter(({ hasImage }) => !hasImage)
+    .map(async (stock) => {
+      context.info(`${stock.machine.name} lacks the image ${shortImage(image)}`);
+      try {
+        await original.copyTo(stock.machine.ssh, context);
+        stock.hasImage = true;
+      } catch (error) {
+        context.warn(messageOf(error));
+      }
+    });
+  await Promise.all(copies).finally(() => original.close());
+}
+
+/**
+ * Pulls for the services that stop first. For others, only makes sure that a tag without a digest exists: the manager's
+ * look-up has failed, but a mirror may have the image, or a node on which it was built by hand.
+ */
+async function pullEarly(
+  image: string,
+  { starts, swarm, logins }: ImageNeeds,
+  access: DataAccess,
+  context: StepContext,
+): Promise<Obstacle[]> {
+  const due = starts.filter(({ stopsOn }) => stopsOn.length > 0 || !image.includes('@'));
+  const stocks = await stocksOf(image, [...new Set(due.flatMap(({ nodes }) => nodes))], access, context);
+  const isAnywhere = stocks.some(({ hasImage }) => hasImage);
+  const targets = due.flatMap(({ spec, nodes, stopsOn }) => {
+    const ranked = rankNodes(nodes, spec, loadIn(swarm), [(node) => stopsOn.includes(node)]);
+    if (stopsOn.length > 0) return ranked.slice(0, stopsOn.length + MOST_FURTHER_NODES);
+    return isAnywhere ? [] : ranked.slice(0, 1);
+  });
+  let failure = '';
+  const pulls = stocks
+    .filter(({ node, hasImage }) => !hasImage && targets.includes(node))
+    .map(async (stock) => {
+      try {
+        await pullImage(stock.machine, image, logins, context);
+        stock.hasImage = true;
+      } catch (error) {
+        failure = `${stock.machine.name}: ${error instanceof StepError ? error.parts.cause : messageOf(error)}`;
+      }
+    });
+  await Promise.all(pulls);
+  // A registry that doesn't answer may be a service of the same run, and be there in time.
+  const isCertain = ({ stopsOn }: Start): boolean =>
+    stopsOn.length > 0 ? failure !== '' : NOT_IN_REGISTRY.test(failure);
+  return due
+    .filter((start) => isCertain(start) && blockingNodes(start, stocks).length > 0)
+    .map(({ spec }) => ({
+      service: spec.Name,
+      image,
+      ...explainPullFailure(image, failure, registryOf(image) in logins),
+    }));
+}
+
+/** Returns the nodes that lack an image, if the service has no others, or would stop its task on one of them. */
+function blockingNodes({ nodes, stopsOn }: Start, stocks: readonly NodeStock[]): ApiNode[] {
+  const lacking = nodes.filter(({ ID }) => stocks.some(({ node, hasImage }) => node.ID === ID && !hasImage));
+  return lacking.length === nodes.length || lacking.some((node) => stopsOn.includes(node)) ? lacking : [];
+}
+
+async function stocksOf(
+  image: string,
+  nodes: readonly ApiNode[],
+  { machineOf }: DataAccess,
+  { signal }: StepContext,
+): Promise<NodeStock[]> {
+  const answers = nodes
+    .filter(isReady)
+    .map((node) =>
+      onNode(
+        node,
+        { machineOf, signal },
+        async (machine, limit) => [{ node, machine, ...(await stockOf(machine.ssh, image, limit)) }],
+        ANSWER_SECONDS,
+      ).catch(() => []),
+    );
+  return (await Promise.all(answers)).flat();
+}

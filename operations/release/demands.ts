@@ -1,0 +1,50 @@
+/** Compares the servers of a release with those before it, so that a fault from earlier blocks no repair. */
+import { withFix } from '../../core/errors';
+import { type ServerReading, siteError, urlOf, workingUrls } from '../../core/swarm/releases/servers';
+import { isSameVersion } from '../../core/swarm/releases/undo';
+import type { StepContext } from '../context';
+import type { ServerDemands } from '../services/server-watch';
+import { asBefore } from './judge';
+import type { ReleasePlan } from './plan';
+import type { Checked } from './refusals';
+
+/** Warns of each released service that stays as it is, and didn't answer before either. */
+export function demandsOf(
+  plan: ReleasePlan,
+  { baseline, guard, touched }: Checked,
+  context: StepContext,
+): ServerDemands {
+  const { current, routes = baseline.routes } = plan;
+  const isAsReleased = (name: string): boolean => {
+    const [released, next] = [current?.services, guard?.plan.specs].map((specs) =>
+      specs?.find(({ Name }) => Name === name),
+    );
+    return released !== undefined && next !== undefined && !touched.has(name) && isSameVersion(released, next);
+  };
+  const lasting = [...baseline.faults].filter(([name]) => isAsReleased(name));
+  for (const [name, { cause, fix }] of lasting) warnWithoutVerdict(withFix(`${name}: ${cause}`, fix), context);
+  const recorded = current?.workingUrls?.filter((url) => !baseline.failed.has(url)) ?? [];
+  const before = asBefore(baseline, plan.timeoutSeconds);
+  // Nobody has declared the ports of a service that was deployed by hand.
+  const excused = guard ? new Set(lasting.map(([name]) => name)) : before.excused;
+  return { ...before, routes, excused, worked: new Set([...baseline.worked, ...recorded]) };
+}
+
+/** Keeps the URLs that have worked at an earlier release, so that `status` goes on reporting their errors. Warns of those. */
+export function urlsToRecord(
+  plan: ReleasePlan,
+  { baseline }: Checked,
+  readings: readonly ServerReading[],
+  context: StepContext,
+): string[] {
+  const recorded = new Set(plan.current?.workingUrls);
+  const routes = (plan.routes ?? baseline.routes).filter((route) => recorded.has(urlOf(route)));
+  const [error] = routes.flatMap((route) => readings.flatMap((reading) => siteError(route, reading, recorded) ?? []));
+  if (error) warnWithoutVerdict(withFix(error.cause, error.fix), context);
+  return [...new Set([...routes.map(urlOf), ...readings.flatMap(workingUrls)])];
+}
+
+/** The command's screen ends with a verdict, which has the same finding. */
+function warnWithoutVerdict(text: string, context: StepContext): void {
+  if (!context.report) context.warn(text);
+}

@@ -1,0 +1,88 @@
+/** The one judge of whatever starts tasks: they run, keep running, listen on their ports, and answer for their sites. */
+import { routesAmong } from '../../core/https/route-labels';
+import { grouped } from '../../core/records';
+import type { Cause } from '../../core/swarm/causes/cause';
+import {
+  isServer,
+  serverFault,
+  type ServerReading,
+  type SiteRoute,
+  workingUrls,
+} from '../../core/swarm/releases/servers';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { Convergence } from '../../core/swarm/services/rollout/convergence';
+import type { StepContext } from '../context';
+import type { DataAccess } from '../data/reader';
+import { serversOf, tryServers } from '../health/network/servers';
+import type { Investigation } from '../services/diagnose';
+import { DEFAULT_ANSWER_SECONDS, type ServerDemands, ServerWatch } from '../services/server-watch';
+import { type ServicesToWaitFor, waitForServices } from '../services/wait';
+
+/** A site that is slower than this before a change has no status to compare with. It must not delay its own repair. */
+const BEFORE_SECONDS = 5;
+
+/** How the servers have answered before a change. */
+export interface Baseline {
+  /** The routes of the proxies. */
+  routes: readonly SiteRoute[];
+  /** The URLs that have worked. */
+  worked: ReadonlySet<string>;
+  /** The URLs that have answered with a server error. */
+  failed: ReadonlySet<string>;
+  /** Names of the services that have listened and answered. */
+  working: readonly string[];
+  /** Why a service didn't listen or answer, by its name. */
+  faults: ReadonlyMap<string, Cause>;
+}
+
+/** @param services names */
+export async function readBaseline(
+  services: readonly string[],
+  swarm: SwarmSnapshot,
+  access: Pick<Investigation, 'machineOf' | 'signal'>,
+): Promise<Baseline> {
+  const routes = routesAmong(swarm.services);
+  const servers = swarm.services.flatMap((service) =>
+    services.includes(service.Spec.Name) && isServer(service.Spec, routes) ? serversOf(service, swarm).slice(0, 1) : [],
+  );
+  const [worked, failed, faults] = [new Set<string>(), new Set<string>(), new Map<string, Cause>()];
+  const working: string[] = [];
+  for (const { service, reading } of await tryServers(servers, routes, access, BEFORE_SECONDS)) {
+    if (!reading) continue;
+    for (const [url, answer] of reading.answers)
+      if (typeof answer === 'number') (workingUrls(reading).includes(url) ? worked : failed).add(url);
+    const fault = serverFault(service, routes, reading, new Set());
+    if (fault) faults.set(service.Spec.Name, fault);
+    else working.push(service.Spec.Name);
+  }
+  return { routes, worked, failed, working, faults };
+}
+
+/** Demands that whatever has worked before works again. @param seconds the stack's `convergeTimeoutSeconds` */
+export function asBefore({ routes, worked, faults }: Baseline, seconds = DEFAULT_ANSWER_SECONDS): ServerDemands {
+  return { routes, worked, excused: new Set(faults.keys()), seconds };
+}
+
+export interface Verdict extends Convergence {
+  /** What was seen in the running tasks. */
+  readings: ServerReading[];
+}
+
+/** Waits until the services work, or one has failed. Says so if no task of a server could be tried. */
+export async function judgeTasks(
+  wait: ServicesToWaitFor,
+  demands: ServerDemands,
+  access: DataAccess,
+  context: StepContext,
+): Promise<Verdict> {
+  const ended = new AbortController();
+  const servers = new ServerWatch(demands, { machineOf: access.machineOf, signal: ended.signal });
+  const convergence = await waitForServices({ ...wait, servers }, access.onManager, context).finally(() => {
+    ended.abort();
+  });
+  for (const [name, tries] of convergence.failed ? [] : grouped(servers.results, ({ service }) => service.Spec.Name)) {
+    if (!tries.some(({ reading }) => reading))
+      context.info(`it is unknown whether ${name} answers: ${tries[0].error ?? 'its tasks can’t be inspected'}`);
+  }
+  return { ...convergence, readings: servers.results.flatMap(({ reading }) => reading ?? []) };
+}

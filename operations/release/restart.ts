@@ -1,0 +1,78 @@
+/** Replaces the tasks of services in a rolling update. */
+import type { ReleaseAccess } from '.';
+import { subcommandLine } from '../../core/command-line';
+import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import { unhalted } from '../../core/swarm/services/halt';
+import { forceUpdateOf } from '../../core/swarm/services/rebalance';
+import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { volumesText } from '../../core/swarm/volumes/local';
+import { nodesText } from '../../core/swarm/volumes/location';
+import { type Logins, loginsFor } from '../access/registry-logins';
+import type { StackView } from '../access/services';
+import type { StepContext } from '../context';
+import { checkServices } from '../data/guard';
+import type { DataAccess } from '../data/reader';
+import { readStack } from '../stacks/view';
+import { endHolds, holdWithData } from './holds';
+import { release } from './index';
+import type { ReleasePlan } from './plan';
+
+export interface Restart extends Pick<ReleasePlan, 'stack' | 'timeoutSeconds'> {
+  /** Names of services of the stack. */
+  names: readonly string[];
+  /** To pull images. Default: those of the user on the manager. */
+  registries?: Logins;
+}
+
+/**
+ * Raises the services' ForceUpdate, which is neither drift nor a change in a preview. Swarm then follows their update_config.
+ * @throws StepError if a service can't start, or fails
+ */
+export function restartServices(
+  restart: Restart,
+  access: ReleaseAccess,
+  context: StepContext,
+): Promise<ServiceConvergence[]> {
+  return release(`a restart of ${restart.names.join(', ')}`, () => planOf(restart, access, context), access, context);
+}
+
+async function planOf(
+  { stack, names, timeoutSeconds, registries = {} }: Restart,
+  access: DataAccess,
+  context: StepContext,
+): Promise<ReleasePlan<ServiceConvergence[]>> {
+  const { environment, onManager } = access;
+  const isNamed = ({ Spec }: ApiService): boolean => names.includes(Spec.Name);
+  const specsIn = ({ services }: StackView): ServiceSpec[] =>
+    services.filter(isNamed).map(({ Spec }) => unhalted(Spec));
+  const [before, logins] = await Promise.all([
+    readStack(stack, onManager, context),
+    onManager((manager) => loginsFor(manager, registries, context)),
+  ]);
+  const command = subcommandLine('restart', environment, names[0] ?? '');
+  const occasion = { machine: names.join(', '), step: 'restarting it (nothing was changed)', command };
+  return {
+    stack,
+    occasion,
+    logins,
+    timeoutSeconds,
+    specs: specsIn(before),
+    waves: [names],
+    isUnwanted: () => false,
+    forcedIn: ({ services }) =>
+      new Map(services.filter(isNamed).map((service) => [service.Spec.Name, forceUpdateOf(service) + 1])),
+    checkData: async () => (await checkServices(isNamed, access, context, occasion))[0],
+    place: async (guard) => {
+      await guard?.secure({ leavesHalted: true });
+      for (const { nodes, volumes } of await holdWithData(names, guard, onManager, context))
+        if (nodes.length > 0) context.info(`stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+      const found = await readStack(stack, onManager, context);
+      // A service keeps the login that it has.
+      return { specs: specsIn(found), waiting: new Set(), found, logins: {} };
+    },
+    record: async ({ services }) => {
+      await endHolds(names, onManager, context);
+      return services.filter(({ name }) => names.includes(name));
+    },
+  };
+}

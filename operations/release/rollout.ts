@@ -1,0 +1,205 @@
+/** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
+import type { ApiService } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
+import { excludes } from '../../core/swarm/services/change';
+import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
+import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
+import { NoManager } from '../access/no-manager';
+import type { StepContext } from '../context';
+import type { DataAccess } from '../data/reader';
+import { forgetHalt } from '../services/halt';
+import { type ServicesToWaitFor, waitForServices } from '../services/wait';
+import { explainFailures } from '../stacks/failures';
+import { watchingJobs } from '../stacks/jobs';
+import { progressOfWave } from '../stacks/progress';
+import {
+  applyServices,
+  assertUnchanged,
+  ConcurrentChangeError,
+  newWave,
+  pruneServices,
+  removePredecessors,
+  type Wave,
+} from '../stacks/services';
+import { demandsOf, urlsToRecord } from './demands';
+import { asBefore, judgeTasks, type Verdict } from './judge';
+import type { Placed, ReleasePlan } from './plan';
+import type { Checked } from './refusals';
+import { undoDeployment } from './undo';
+
+/** A failure that a second attempt may fix. */
+export class EarlyTasksError extends StepError {}
+
+/** Services haven't converged. */
+export class ServicesFailed extends StepError {
+  constructor(
+    { parts }: Pick<StepError, 'parts'>,
+    readonly services: Convergence['services'],
+  ) {
+    super(parts);
+  }
+}
+
+/** Returns the failure of services in several lines, for a command that is no deployment; any other error as it is. */
+export function withHeading(heading: string, error: unknown): unknown {
+  if (!(error instanceof ServicesFailed)) return error;
+  const { report = [] } = error.parts;
+  return new Error(new StepError({ ...error.parts, report: [heading, ...report.slice(1)] }).inLines, { cause: error });
+}
+
+/** What `apply` has begun. */
+interface Applied {
+  placed: Placed;
+  /** All waves together, with what they have changed. */
+  all: Wave;
+}
+
+export class Rollout<Result> {
+  private applied?: Applied;
+  private verdict?: Verdict;
+  /** Names of the services of the waves so far. */
+  private readonly awaited = new Set<string>();
+  private readonly history = new TaskHistory();
+
+  constructor(
+    private readonly plan: ReleasePlan<Result>,
+    private readonly checked: Checked,
+    private readonly access: DataAccess,
+    private readonly context: StepContext,
+  ) {}
+
+  /** Changes the services wave by wave. Leaves the wait for the last wave to {@link judge}. */
+  async apply(): Promise<void> {
+    const { stack, waves, logins, forcedIn, timeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = this.plan;
+    const { environment, onManager } = this.access;
+    const placed = await this.plan.place(this.checked.guard);
+    const forced = forcedIn?.(placed.found) ?? new Map<string, number>();
+    this.applied = { placed, all: newWave({ environment, stack, logins, limitSeconds, forced, ...placed }) };
+    for (const names of waves) {
+      await this.start(this.waveOf(names));
+      if (names !== waves.at(-1)) await this.awaitWave(names, (wait) => waitForServices(wait, onManager, this.context));
+    }
+  }
+
+  /** @throws ServicesFailed with the errors of the tasks and their last log lines */
+  async judge(): Promise<void> {
+    const { access, context } = this;
+    const demands = demandsOf(this.plan, this.checked, context);
+    // An unchanged server may fail on its changed database.
+    for (const name of this.checked.baseline.working) if (this.staysUntouched(name)) this.awaited.add(name);
+    await this.awaitWave(
+      this.plan.waves.at(-1) ?? [],
+      async (wait) => (this.verdict = await judgeTasks({ ...wait, lasting: true }, demands, access, context)),
+    );
+    await access.onManager((manager) => assertUnchanged(manager, this.begun.all, context));
+  }
+
+  /** @returns the error, with what has become of the services */
+  async undo(error: unknown): Promise<unknown> {
+    this.context.signal.throwIfAborted();
+    const mayUndo = error instanceof StepError && ['failed', 'time-limit'].includes(error.kind);
+    if (!mayUndo || error instanceof ConcurrentChangeError) return error;
+    const failed = error instanceof ServicesFailed ? error.services : [];
+    const outcome = this.applied ? await this.goBack(failed) : [];
+    // A database may run although the release has failed.
+    if (!(error instanceof NoManager)) await this.recordData();
+    const { cause, report = [`${error.parts.machine}: ${error.parts.step} failed: ${cause}`] } = error.parts;
+    const parts = { ...error.parts, cause: [cause, ...outcome].join('; '), report: [...report, ...outcome] };
+    if (failed.length > 0)
+      return failed.every(({ early }) => early) ? new EarlyTasksError(parts) : new ServicesFailed({ parts }, failed);
+    return outcome.length > 0 ? new StepError(parts) : error;
+  }
+
+  async record(): Promise<Result> {
+    const { plan, checked, context } = this;
+    const { services = [], readings = [] } = this.verdict ?? {};
+    for (const id of this.begun.all.halted) await forgetHalt(this.access.onManager, id, context);
+    await this.prune(plan.isUnwanted);
+    const inventory = await this.recordData();
+    return plan.record({
+      ...this.begun.placed,
+      services,
+      inventory,
+      workingUrls: urlsToRecord(plan, checked, readings, context),
+    });
+  }
+
+  private get begun(): Applied {
+    if (!this.applied) throw new Error('the release has not been applied');
+    return this.applied;
+  }
+
+  private staysUntouched(name: string): boolean {
+    const { found, waiting } = this.begun.placed;
+    const service = serviceNamed(name, found);
+    if (!service || this.checked.touched.has(name) || waiting.has(name)) return false;
+    return judgeService(service, found.tasks, found.nodes).converged;
+  }
+
+  private waveOf(names: readonly string[]): Wave {
+    const { all } = this.begun;
+    return { ...all, specs: all.specs.filter(({ Name }) => names.includes(Name)) };
+  }
+
+  private async start(wave: Wave): Promise<void> {
+    const { context } = this;
+    const { onManager } = this.access;
+    const { isUnwanted, predecessors = [] } = this.plan;
+    await this.prune((service) => isUnwanted(service) && wave.specs.some((spec) => excludes(spec, service.Spec)));
+    if (predecessors.length > 0) await onManager((manager) => removePredecessors(manager, predecessors, wave, context));
+    await watchingJobs(wave, onManager, context, () => onManager((manager) => applyServices(manager, wave, context)));
+    for (const { Name } of wave.specs) if (!wave.waiting.has(Name)) this.awaited.add(Name);
+  }
+
+  private async prune(isUnwanted: (service: ApiService) => boolean): Promise<void> {
+    const { stack, removed } = this.begun.all;
+    if (stack !== undefined)
+      await this.access.onManager((manager) => pruneServices(manager, stack, isUnwanted, this.context, removed));
+  }
+
+  private awaitWave(
+    names: readonly string[],
+    waitFor: (wait: ServicesToWaitFor) => Promise<Convergence>,
+  ): Promise<void> {
+    const { plan, context, history, awaited: services } = this;
+    const { environment, onManager, machineOf } = this.access;
+    const wave = this.waveOf(names);
+    const { stack, limitSeconds, previousVersions: touched } = wave;
+    const { tasks } = this.begun.placed.found;
+    const investigation = { environment, onManager, machineOf, logins: plan.logins, signal: context.signal };
+    const onRead = (state: Convergence, isFinal = false): void => {
+      for (const progress of progressOfWave(wave, state, tasks, isFinal)) context.report?.(progress);
+    };
+    return watchingJobs(wave, onManager, context, async () => {
+      const terms = { before: new Set(tasks.map(({ ID }) => ID)), limitSeconds, lasting: false };
+      const convergence = await waitFor({ stack, services, touched, history, investigation, onRead, ...terms });
+      onRead(convergence, true);
+      const failing = convergence.services.filter(({ failed }) => failed);
+      if (convergence.failed) throw new ServicesFailed(await explainFailures(plan, failing, investigation), failing);
+    });
+  }
+
+  private async goBack(failed: readonly ServiceConvergence[]): Promise<string[]> {
+    const { plan, access, context } = this;
+    const { all: wave, placed } = this.begun;
+    const label = `roll back ${plan.stack ?? plan.occasion.machine}`;
+    const demands = asBefore(this.checked.baseline, plan.timeoutSeconds);
+    context.report?.({ state: 'running', label });
+    const outcome = await undoDeployment(
+      { wave, found: placed.found, failed: new Set(failed.map(({ id }) => id)), demands },
+      access,
+      context,
+    );
+    // The error says what has become of each service.
+    context.report?.({ state: 'abandoned', label });
+    return outcome;
+  }
+
+  private async recordData(): Promise<Inventory | undefined> {
+    const inventory = await this.checked.guard?.record();
+    if (inventory) this.plan.onDataRecord?.(inventory);
+    return inventory;
+  }
+}

@@ -1,0 +1,106 @@
+/** Tries the ports and sites of services while their new tasks are watched for crashes, so that it takes no extra time. */
+import type { Cause } from '../../core/swarm/causes/cause';
+import { isServer, serverFault, type SiteRoute } from '../../core/swarm/releases/servers';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import type { Outcome } from '../../core/swarm/services/rollout/progress';
+import { type Server, serversOf, type TriedServer, tryServers } from '../health/network/servers';
+import type { Investigation } from './diagnose';
+
+/** What the servers have to do. */
+export interface ServerDemands {
+  routes: readonly SiteRoute[];
+  /** The URLs that have worked before, and so must not answer with a server error. */
+  worked: ReadonlySet<string>;
+  /** Names of the services that aren't tried. */
+  excused: ReadonlySet<string>;
+  /** Time from the start of the last task until all servers work. */
+  seconds: number;
+}
+
+/** Time for a server to work once its task runs, unless its stack sets `convergeTimeoutSeconds`. */
+export const DEFAULT_ANSWER_SECONDS = 120;
+
+/** Pause between two tries. */
+const RETRY_MS = 1000;
+
+export class ServerWatch {
+  /** The last try of each task, by its id. */
+  private readonly tried = new Map<string, TriedServer>();
+  private servers: Server[] = [];
+  private deadline?: number;
+  private nextTry = 0;
+  private isOver = false;
+
+  constructor(
+    private readonly demands: ServerDemands,
+    private readonly access: Pick<Investigation, 'machineOf' | 'signal'>,
+  ) {}
+
+  /** The last try of each task that runs. */
+  get results(): TriedServer[] {
+    return this.servers.flatMap(({ task }) => this.tried.get(task.ID) ?? []);
+  }
+
+  /**
+   * Begins a try if one is due, without waiting for it: a server that hangs must not hide a crash.
+   * @param snapshot with only the services of `convergence`
+   */
+  follow(convergence: Convergence, snapshot: SwarmSnapshot): void {
+    const { routes, excused, seconds } = this.demands;
+    this.servers = snapshot.services
+      .filter(({ Spec }) => isServer(Spec, routes) && !excused.has(Spec.Name))
+      .flatMap((service) => serversOf(service, snapshot));
+    // An earlier answer could still come from an old database.
+    if (convergence.services.some(({ running, desired }) => running < desired)) return;
+    const [due, begin] = [this.open, Date.now()];
+    if (due.length === 0 || begin < this.nextTry) return;
+    const deadline = (this.deadline ??= begin + seconds * 1000);
+    this.nextTry = Infinity;
+    void tryServers(due, routes, this.access).then((results) => {
+      // A fault counts until a try has shown otherwise.
+      for (const result of results) if (result.reading ?? !this.faultOf(result)) this.tried.set(result.task.ID, result);
+      this.isOver = Date.now() >= deadline;
+      this.nextTry = Date.now() + RETRY_MS;
+    });
+  }
+
+  /** Judges services that have converged. */
+  judge(convergence: Convergence): Outcome {
+    const { open } = this;
+    if (open.length === 0) return { done: convergence };
+    if (!this.isOver || open.some(({ task }) => !this.tried.has(task.ID)))
+      return { pending: open.flatMap((server) => this.faultOf(server)?.cause ?? [])[0] ?? 'trying ports and sites' };
+    const services = convergence.services.map((judged): ServiceConvergence => {
+      const server = this.servers.find((one) => one.service.ID === judged.id && this.faultOf(one));
+      const fault = server && this.faultOf(server);
+      if (!fault) return judged;
+      const errors = [fault.cause, `waited ${this.demands.seconds} s for it (convergeTimeoutSeconds)`];
+      return {
+        ...judged,
+        converged: false,
+        failed: true,
+        early: false,
+        isServerFault: true,
+        errors,
+        suspect: server.task,
+        fix: fault.fix,
+      };
+    });
+    const failed = services.some((service) => service.failed);
+    return { done: { services, converged: !failed, failed } };
+  }
+
+  /** The tasks that have still to pass. A node that can't be asked fails no release. */
+  private get open(): Server[] {
+    return this.servers.filter((server) => {
+      const { reading, error } = this.tried.get(server.task.ID) ?? {};
+      return reading ? this.faultOf(server) !== undefined : error === undefined;
+    });
+  }
+
+  private faultOf({ service, task }: Server): Cause | undefined {
+    const { reading } = this.tried.get(task.ID) ?? {};
+    return reading && serverFault(service, this.demands.routes, reading, this.demands.worked);
+  }
+}

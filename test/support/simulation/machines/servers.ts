@@ -1,0 +1,88 @@
+/** Simulates the scripts that try the servers in containers. */
+import { parametersIn } from '../data/scripts';
+import type { Task } from '../docker/task';
+import type { SimulatedMachine } from './machine';
+import type { Script } from './shell';
+
+const pidOf = (container = ''): number => parseInt(container.slice(0, 7), 16) + 1;
+
+/** Returns what the Engine API says about the process of a running container. */
+export function processOf(container: string): object {
+  return {
+    State: { Running: true, Pid: pidOf(container) },
+    NetworkSettings: { Networks: { own: { IPAddress: '10.0.1.5' } } },
+  };
+}
+
+function taskWith({ tasks }: SimulatedMachine, pid: string): Task | undefined {
+  return tasks.find(({ container }) => pidOf(container?.id) === parseInt(pid, 10));
+}
+
+function tasksInSwarm({ membership }: SimulatedMachine): Task[] {
+  return membership?.swarm.members.flatMap(({ machine }) => machine.tasks) ?? [];
+}
+
+/** Returns the lines of /proc/net/tcp. A server listens on all ports that its service publishes. */
+function socketsOf(task: Task | undefined): string[] {
+  const ports = task?.server === 'deaf' ? [] : (task?.service.Spec.EndpointSpec?.Ports ?? []);
+  return ports.map(
+    ({ TargetPort }) => `0: 00000000:${TargetPort.toString(16).toUpperCase().padStart(4, '0')} 00000000:0000 0A 0:0`,
+  );
+}
+
+const answerOf = ({ server }: Task): string => (server === 'deaf' ? 'refused' : String(server));
+
+/** Makes a script from a function that returns the lines for one parameter. */
+function forEach(linesOf: (machine: SimulatedMachine, parameter: string) => string[]): Script['run'] {
+  return (machine, stdin) =>
+    parametersIn(stdin)
+      .flatMap((parameter) => linesOf(machine, parameter))
+      .map((line) => `${line}\n`)
+      .join('');
+}
+
+export const SERVER_SCRIPTS: Script[] = [
+  {
+    name: 'servers',
+    matches: (_, stdin) => stdin.includes('\nin_container() '),
+    run: forEach((machine, target) => {
+      const task = taskWith(machine, target);
+      if (!task) return [];
+      return target.includes('/')
+        ? [`${target} answer ${answerOf(task)}`]
+        : ['', ...socketsOf(task)].map((line) => `${target} sockets ${line}`);
+    }),
+  },
+  {
+    name: 'listeners',
+    matches: (command) => command.startsWith('cd /proc/'),
+    run: (machine, _, command) => socketsOf(taskWith(machine, command.slice('cd /proc/'.length))).join('\n'),
+  },
+  {
+    name: 'routes',
+    matches: (_, stdin) => stdin.includes('"$PROXY_PID"'),
+    run: forEach((machine, target) => {
+      const task = tasksInSwarm(machine).findLast(({ service }) => target.startsWith(`${service.Spec.Name}:`));
+      return [`${target.replace(/\/.*/, '')} ${task ? answerOf(task).replace(/\d+/, 'ok') : 'unknown-name'}`];
+    }),
+  },
+  {
+    name: 'published ports',
+    matches: (_, stdin) => stdin.includes('ss -Htne state close-wait'),
+    run: forEach((machine, target) => {
+      const [way, port] = target.split('/');
+      const isDeaf = tasksInSwarm(machine).some(
+        ({ server, service, endsAt }) =>
+          server === 'deaf' &&
+          endsAt === undefined &&
+          service.Spec.EndpointSpec?.Ports?.some(({ PublishedPort }) => PublishedPort === Number(port)),
+      );
+      return [`${target} ${machine.hasLostMesh && way === 'own' ? 'held' : isDeaf ? 'refused' : 'ok'}`];
+    }),
+  },
+  {
+    name: 'missing paths',
+    matches: (_, stdin) => stdin.includes('--format=exists'),
+    run: forEach(({ assumesFiles, files }, path) => (assumesFiles || files.find(path) ? [] : [path])),
+  },
+];
