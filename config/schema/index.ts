@@ -65,7 +65,7 @@ export const environmentSchema = z.strictObject({
     .meta({
       description:
         'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks list these removals and ask first. ' +
-        'So does a `rollback` that gives a service with data an earlier image, and an `up` from a checkout that lacks the deployed commit. ' +
+        'So does an `up` from a checkout that lacks the deployed commit. ' +
         'Scripts agree with `--yes`. `init` sets it. Default: false.',
       examples: [true],
     }),

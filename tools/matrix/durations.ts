@@ -61,7 +61,7 @@ export const DURATIONS: Durations = {
   nftables: 870,
   'no-checkpoints': 150,
   'node-images': 900,
-  'not-listening': 200,
+  'not-listening': 900,
   'npm-versions': 900,
   odroid: 2360,
   openssh: 150,

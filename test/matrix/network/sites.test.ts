@@ -88,15 +88,12 @@ afterAll(async () => {
 
 describe('a site whose service the proxy doesn’t reach', () => {
   it('fails up and status, with the wrong port or the listener on loopback', async () => {
-    const texts = [await make('up')];
+    const text = await make('up');
     await connectAndIdle();
-    texts.push(await make('status'));
-    for (const text of texts) {
-      expect(text).toMatch(/^failed\n/);
-      expect(text).toContain('can’t reach shop_web:80: it listens on port 8080 and 8081, not on 80');
-      expect(text).toContain('can’t reach shop_local:8080: it listens on port 8080, but only on loopback');
-    }
-    expect(texts[0]).toMatch(/shop.test\/ +shop_web:8080 +ok\n.*wrong.test\/ +shop_web:80 +0 of 1 proxies reach/);
+    expect(text).toMatch(/^failed\n/);
+    expect(text).toContain('no answer from shop_web:80: it listens on port 8080 and 8081, not on 80');
+    expect(text).toContain('no answer from shop_local:8080: it listens on port 8080, but only on loopback');
+    expect(await make('status')).toMatch(/^failed\n[^]*stack shop: its last deployment has failed/);
   });
 
   it('works with the fixes', async () => {

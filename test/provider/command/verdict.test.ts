@@ -125,18 +125,22 @@ it('or until plain pulumi has deployed everything', async () => {
   expect(await status()).toContain(`${NAME}: healthy;`);
 });
 
-it('a release whose crashes begin after Pulumi’s run fails, goes back, and keeps status red until the fix', async () => {
+it('crashes that begin after a release has passed fail up and status, and the release stays, as under plain Pulumi', async () => {
   const imageOfWorker = () => service('shop_worker')?.Spec.TaskTemplate.ContainerSpec?.Image;
   const isLocked = (): boolean => environment.stateFiles().includes('"pid"');
+  let hasCrashed = false;
   const crashAfterPulumi = (): void => {
-    if (imageOfWorker() === 'worker:2' && !isLocked()) simulation.swarm.workload.crashes.set('worker:2', 300);
+    if (!hasCrashed && imageOfWorker() === 'worker:2' && !isLocked())
+      simulation.swarm.workload.crashes.set('worker:2', 300);
   };
   simulation.faults.add({ request: 'GET /configs', times: Infinity, happens: crashAfterPulumi });
   writeShop(3, { image: 'worker:2' });
-  expect(await up()).toMatch(/^failed[^]*shop_worker: has crashed \d times in a row[^]*rolled back to release \d/);
-  expect(imageOfWorker()).toBe('worker:1');
-  expect(await status()).toMatch(/^failed[^]*stack shop: its last deployment has failed.*\n.*has crashed/);
+  expect(await up()).toMatch(/^failed[^]*shop_worker: has crashed \d times in a row/);
+  expect(imageOfWorker()).toBe('worker:2');
+  expect(await status()).toMatch(/^failed[^]*shop_worker: .*failed \d+ times/);
   writeShop(3, { image: 'worker:3' });
+  simulation.swarm.workload.crashes.clear();
+  hasCrashed = true;
   expect(await up()).toContain(`${NAME}: healthy`);
 });
 

@@ -97,17 +97,17 @@ export const FAILURES: [string, string, RegExp][] = [
   [
     'image',
     'an image that its registry has not',
-    /image\.yaml:2: services\.app: .*No such image: registry\.lab:5000\/swarm\/nothing:1.*cannot pull .* from registry\.lab:5000/,
+    /image\.yaml:2: services\.app: .*can’t start: cannot pull registry\.lab:5000\/swarm\/nothing:1 from registry\.lab:5000/,
   ],
   [
     'silent',
     'a registry that does not answer',
-    /silent\.yaml:2: services\.app: .*No such image: 10\.94\.0\.99:5000\/silent:1.*10\.94\.0\.99:5000/,
+    /silent\.yaml:2: services\.app: .*cannot pull 10\.94\.0\.99:5000\/silent:1.*10\.94\.0\.99:5000/,
   ],
   [
     'bind',
     'a folder to mount that isn’t there',
-    /bind\.yaml:2: services\.app: .*bind source path does not exist: \/nowhere\/data/,
+    /bind\.yaml:2: services\.app: .*it mounts \/nowhere\/data, which does not exist/,
   ],
   [
     'loop',

@@ -207,11 +207,11 @@ export class Workload {
     task.stop(needed === undefined ? this.pace.stop : Math.min(needed, graceSecondsOf(task.spec) * 1000));
   }
 
-  private refusalOf({ image }: Task): string | undefined {
+  private refusalOf({ image }: Task, { machine }: Member): string | undefined {
     const early = this.earlyTasks.get(image) ?? 0;
     this.earlyTasks.set(image, early - 1);
     if (early > 0) return 'node is missing network attachments, ip addresses may be exhausted';
-    if (this.missingImages.has(image)) return `No such image: ${image}`;
+    if (this.missingImages.has(image) && !machine.images.has(image)) return `No such image: ${image}`;
     return this.brokenImages.has(image) ? 'it does not start' : undefined;
   }
 
@@ -251,7 +251,7 @@ export class Workload {
     const old = this.tasks.find(
       (other) => other.isRunning && other.service.Spec.Name === Name && other.place === place,
     );
-    const { refusal = this.refusalOf(task), ending, server } = this.programs?.start(task, member) ?? {};
+    const { refusal = this.refusalOf(task, member), ending, server } = this.programs?.start(task, member) ?? {};
     task.ending = ending ?? this.endings.get(task.image)?.shift();
     task.server = server ?? this.servers.get(task.image) ?? task.server;
     task.start(member, refusal);
