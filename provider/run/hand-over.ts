@@ -6,7 +6,8 @@ import { type DeclaredStacks } from './declared-stacks';
  *
  * For example, port 80 moves from `shop` to `blog`, and Pulumi updates both stacks at once. `blog` finds the port taken. It
  * waits while `shop` is pending, and fails if `shop` has finished without releasing the port. If `shop` has left the
- * program instead, `blog` is its successor: Pulumi removes `shop` first.
+ * program instead, `blog` replaces it: its release removes the service that has the port. For a network or folder, `blog`
+ * is a successor that starts only after Pulumi has removed all of `shop`.
  *
  * Claims announce the stacks in `check` and the successors in `diff`. Each stack then reports its own progress. The part
  * is never complete, so a stack that waits has to ask again.
@@ -16,6 +17,7 @@ export class HandOver {
   private readonly pending = new Map<string, string | undefined>();
   private readonly finished = new Set<string>();
   private readonly successors = new Map<string, string[]>();
+  private readonly replaced = new Map<string, string[]>();
   private readonly leaving = new Set<string>();
   private readonly removed = new Set<string>();
 
@@ -73,6 +75,15 @@ export class HandOver {
   /** Names of the stacks that this run has removed. */
   get removedSoFar(): ReadonlySet<string> {
     return this.removed;
+  }
+
+  /** Records that `stack` takes a port or volume from `old`, which has left the program and is removed at the end. */
+  addReplacement(stack: string, old: string): void {
+    this.replaced.set(stack, [...this.replacedBy(stack), old]);
+  }
+
+  replacedBy(stack: string): readonly string[] {
+    return this.replaced.get(stack) ?? [];
   }
 
   /** Records that `successor` gets an exclusive resource of `stack`, and so starts only after `stack` is removed. */

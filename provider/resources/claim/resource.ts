@@ -5,6 +5,7 @@ import { pollUntilDone, type Observation } from '../../../operations/access/wait
 import {
   type CheckResult,
   type Diff,
+  type DiffContext,
   type Existing,
   type Found,
   type OperationContext,
@@ -34,9 +35,10 @@ export interface ClaimInputs extends ClaimOutputs {
 
 /**
  * Records in the state which stack uses an exclusive resource. Pulumi deletes resources at the end of a run, so a new
- * stack could never get the port of a stack that it replaces. When a port moves away from a removed stack, its Claim is
- * replaced, and before that Pulumi deletes the stack that depends on it. When it moves away from a stack that stays,
- * that stack releases the port in its own update, and the new one waits for it.
+ * stack could never get the network of a stack that it replaces. When that moves away from a removed stack, its Claim is
+ * replaced, and before that Pulumi deletes the stack that depends on it. A port or volume needs no such deletion, which a
+ * failed run couldn't undo: the release of the new stack takes it. When a resource moves away from a stack that stays,
+ * that stack releases it in its own update, and the new one waits for it.
  */
 export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   readonly token = 'swarm:index:Claim';
@@ -54,10 +56,18 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     return { failures: [], derived: { outlines: undefined } };
   }
 
-  diff({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { stack, stacks }: PreviewInputs<ClaimInputs>): Diff {
+  diff(
+    { outputs }: Existing<ClaimInputs, ClaimOutputs>,
+    { stack, stacks }: PreviewInputs<ClaimInputs>,
+    { urn }: DiffContext,
+  ): Diff {
     const isHolderGone = isResolved(stacks) && !Object.hasOwn(stacks, outputs.stack);
-    if (isHolderGone && isResolved(stack)) this.run.handOver.addSuccessor(outputs.stack, stack);
-    return { changes: valueDiff('stack', outputs.stack, stack, { replace: isHolderGone }), deleteBeforeReplace: true };
+    const replace = isHolderGone && !isTakenByRelease(outputs.name, urn);
+    if (isHolderGone && isResolved(stack)) {
+      if (replace) this.run.handOver.addSuccessor(outputs.stack, stack);
+      else this.run.handOver.addReplacement(stack, outputs.stack);
+    }
+    return { changes: valueDiff('stack', outputs.stack, stack, { replace }), deleteBeforeReplace: true };
   }
 
   preview(
@@ -115,4 +125,12 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
       fix: `remove it from ${holder} in a separate run first`,
     });
   }
+}
+
+/**
+ * True if the new stack can find and remove the services that have the resource. A network outlasts its services, a folder
+ * may hide behind a volume's options, and the names of a program's own claims may mean anything.
+ */
+function isTakenByRelease(claim: string, urn: string): boolean {
+  return /^(port|volume) /.test(claim) && /Environment\$swarm:stacks:ComposeStack\$/.test(urn);
 }

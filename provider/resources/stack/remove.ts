@@ -3,6 +3,7 @@ import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { nameOf } from '../../../core/swarm/membership/nodes';
+import { storageOf } from '../../../core/swarm/services/change';
 import { FRESH_LABEL } from '../../../core/swarm/services/fresh';
 import { stackOf } from '../../../core/swarm/services/refusals';
 import { unfinished } from '../../../core/swarm/services/tasks';
@@ -11,7 +12,7 @@ import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { changeService, stackFilter, viewStack } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { removeFresh } from '../../../operations/services/fresh';
-import { handOverDataImages } from '../../../operations/stacks/data-images';
+import { endHandovers, handOverDataImages } from '../../../operations/stacks/data-images';
 import { removeHistory } from '../../../operations/stacks/history';
 import { pruneServices } from '../../../operations/stacks/services';
 import { type OperationContext } from '../../protocol/resource';
@@ -39,7 +40,7 @@ export async function removeStack(
   const dropped = await onManager(async (manager) => {
     // Records which images wrote the stack's data, for later services. A destroy must leave no such record, and the
     // proxies need none: any version can read their certificates.
-    if (run.checked.isUpdate && stack !== HTTPS_STACK) await handOverDataImages(manager.api, stack, context.signal);
+    if (run.checked.isUpdate && stack !== HTTPS_STACK) await leaveDataImages(manager, stack, run, context);
     await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
@@ -81,6 +82,19 @@ export async function removeStack(
   // The images stay if the stack has a successor, which is about to start and most likely needs them.
   if (run.checked.isUpdate && !run.handOver.hasSuccessor(stack))
     await cleanUpNodes({ stack, dropped, tasks }, run, onManager, context);
+}
+
+/** Leaves no record for the volumes that a successor has taken already, as that may have written them with a newer image. */
+async function leaveDataImages(
+  { api }: ConnectedMachine,
+  stack: string,
+  { stacks }: RunParts<'stacks'>,
+  { signal }: OperationContext,
+): Promise<void> {
+  await handOverDataImages(api, stack, signal);
+  const services = await api.services({}, { signal });
+  const staying = services.filter(({ Spec }) => stackOf(Spec) !== stack && stacks.has(stackOf(Spec) ?? ''));
+  await endHandovers(api, staying.flatMap(({ Spec }) => storageOf(Spec.TaskTemplate)), signal);
 }
 
 /** A network that a service outside of the stack uses. `holder`: the stack of that service. */

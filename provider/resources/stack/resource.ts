@@ -134,7 +134,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     // Here and not in `describe`, as rules may change while the stack doesn't.
     const exposure = exposureLines(old.inputs, news, secretPaths);
     if (exposure.length > 0) warn(exposure.join('\n'));
-    const changes = { ...changesToDeploy(old, news, secretPaths), ...recordChanges(old, urn) };
+    const changes = { ...this.changesToDeploy(old, news, secretPaths), ...recordChanges(old, urn) };
     if (news.claims === UNKNOWN) this.run.handOver.markLeaving(old.outputs.name);
     // Unknown values may turn out to be changes.
     if (isResolved(news) && Object.keys(changes).length === 0) this.run.handOver.markFinished(old.outputs.name);
@@ -182,7 +182,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     context: OperationContext,
   ): Promise<StackOutputs> {
     const isEmpty = (changes: Diff['changes']): boolean => Object.keys(changes).length === 0;
-    const isOnlyRecord = !isEmpty(recordChanges(old, context.urn)) && isEmpty(changesToDeploy(old, inputs, new Set()));
+    const isOnlyRecord =
+      !isEmpty(recordChanges(old, context.urn)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
     return this.run.handOver.track(inputs.name, async () => {
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
       // A deployment would also end a rollback, and undo changes made by hand.
@@ -258,6 +259,17 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     return secretOutputs(secretInputs, outputs);
   }
 
+  private changesToDeploy(
+    old: Existing<StackInputs, StackOutputs>,
+    news: PreviewInputs<StackInputs>,
+    secretPaths: ReadonlySet<PropertyPath>,
+  ): Diff['changes'] {
+    const changes = ownChanges(old, news, secretPaths);
+    // A stack that is put back into the program may have lost services to the stack that had replaced it.
+    const isPutBack = Object.keys(changes).length === 0 && this.run.handOver.replacedBy(old.outputs.name).length > 0;
+    return isPutBack ? { deployed: { kind: 'update', input: false } } : changes;
+  }
+
   /** Tells the other stacks of this run about this one, and about those that the program lists. */
   private declare({ name, outlines }: PreviewInputs<StackInputs>, model: unknown, urn: string): void {
     const { run } = this;
@@ -282,9 +294,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
     const target = { run: this.run, swarm: inputs };
     const { root } = parseResolved(inputs);
-    const predecessors = await this.renames.beforeDeployment(inputs, old?.inputs, context);
+    const writers = await this.renames.beforeDeployment(inputs, old?.inputs, context);
     const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
-    await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context).catch(
+    const replaced = await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context).catch(
       (error: unknown) => {
         this.run.failures.recordContained(context.urn, error);
         throw error;
@@ -301,7 +313,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           volumes: inputs.volumes,
           data,
           onRecord: (record) => (data = record),
-          predecessors,
+          predecessors: [...new Set([...writers, ...replaced])],
           contents,
           registries: inputs.registries ?? {},
           commit: commitOf(file),
@@ -337,7 +349,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 }
 
-function changesToDeploy(
+function ownChanges(
   old: Existing<StackInputs, StackOutputs>,
   news: PreviewInputs<StackInputs>,
   secretPaths: ReadonlySet<PropertyPath>,

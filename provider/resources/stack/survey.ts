@@ -17,6 +17,7 @@ import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
 import { warnAboutDownNodes } from '../../run/outages/down-nodes';
 import { type RunParts } from '../../run/run';
+import { Predecessors, type Successor } from './hand-over/predecessors';
 import { assertFiltered } from './ports';
 
 export interface Surveyed {
@@ -31,16 +32,19 @@ export interface Surveyed {
 }
 
 interface Target {
-  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices'>;
-  swarm: SwarmTarget;
+  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices' | 'stacks'>;
+  swarm: SwarmTarget & Pick<Successor, 'claims'>;
 }
 
-/** @throws StepError with all causes */
+/**
+ * @returns the names of other stacks' services that make way for this stack
+ * @throws StepError with all causes
+ */
 export async function assertDeployable(
   { name, model, root, limitSeconds, loopbackPorts = [] }: Surveyed,
   { run, swarm }: Target,
   context: OperationContext,
-): Promise<void> {
+): Promise<string[]> {
   const wait = {
     machine: `stack ${name}`,
     step: 'another stack to release a port, volume or network that this stack needs',
@@ -52,19 +56,23 @@ export async function assertDeployable(
   const volumes = volumesIn(outlineOf(name, model));
   const isStarted = ({ Spec }: ApiService): boolean =>
     Object.hasOwn(model.services, nameInStack(name, Spec)) || volumes.some((volume) => mounts(Spec, volume));
+  const predecessors = new Predecessors({ ...swarm, name }, run, context);
+  let leaving: ApiService[] = [];
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
     const contents = await run.access.onManager(swarm, context, (manager) => readContents(manager, context));
     warnAboutDownNodes(run, contents.nodes, context);
     assertFiltered(name, loopbackPorts, contents.nodes, run);
     for (const { Spec } of contents.services.filter(isStarted))
       assertNotStopped(Spec, environmentOf(context.urn), work);
-    const found = refusalsOf(model, name, contents);
+    leaving = await predecessors.among(contents.services);
+    const services = contents.services.filter((service) => !leaving.includes(service));
+    const found = refusalsOf(model, name, { ...contents, services });
     const passing = found.find(({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name));
     if (!passing) return { done: found };
     run.failures.abandonWaitIfEnding(wait, context);
     return { pending: passing.message };
   });
-  if (refusals.length === 0) return;
+  if (refusals.length === 0) return leaving.map(({ Spec }) => Spec.Name);
   throw new StepError({
     ...work,
     cause: refusals.map(({ path, message }) => formatProblem(root.source.problemAt(path, message))).join('\n'),

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { PROXY_SERVICE } from '../../../core/https/sites';
-import { changesOf, type Environment, succeed } from '../../support/environment';
+import { type Environment, succeed } from '../../support/environment';
 import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 
@@ -13,7 +13,7 @@ interface Shop {
   stack: string;
   key?: string;
   volume?: object;
-  /** With a port, Pulumi removes the old stack first; without, last. */
+  /** With a port, the old web service has to make way for the new one. */
   hasPort?: boolean;
   network?: object;
   confirm?: boolean;
@@ -103,7 +103,9 @@ describe('a stack with a database behind HTTPS', () => {
     configure({ stack: 'store' });
     expect((await environment.up()).succeeded).toBe(false);
     configure({ stack: 'shop' });
-    expect(changesOf(succeed(await environment.up()))).toEqual(['delete ComposeStack store']);
+    const before = structuredClone(simulation.swarm.workload.services);
+    succeed(await environment.up());
+    expect([...simulation.swarm.workload.services.values()]).toEqual([...before.values()]);
   });
 
   it('gets a question that doesn’t reassure', async () => {

@@ -61,17 +61,19 @@ describe('a port or network that one stack has', () => {
   it('goes to the stack that replaces it in the same run, as the preview says', async () => {
     environment.configure(settings({ proxy: stack('proxy', [8080], { network: 'front' }) }));
     const { operations } = succeed(await environment.preview());
-    const order = ['delete-replaced Stack web', 'replace Claim port 8080/tcp', 'create Stack proxy'];
+    const order = ['delete-replaced Stack web', 'replace Claim network front', 'create Stack proxy'];
     expect(operations.filter((operation) => order.includes(operation))).toEqual(order);
     succeed(await environment.up());
     expect(running()).toEqual(['proxy_on-8080']);
   });
 
-  it('returns with its stack when the replacement fails and is removed again', async () => {
+  it('stays with its stack when the replacement fails, also at a second try', async () => {
     simulation.swarm.workload.brokenImages.add('broken:1');
-    const failed = await up({ shop: stack('shop', [8080], { image: 'broken:1' }) });
-    expect(failed.succeeded).toBe(false);
-    expect(running()).toEqual(['shop_on-8080']);
+    for (const _ of ['the claim moves', 'it has moved']) {
+      const { text } = await up({ shop: stack('shop', [8080], { image: 'broken:1' }) });
+      expect(text).toContain('rolled back to the previous version: proxy_on-8080');
+      expect(running()).toEqual(['proxy_on-8080']);
+    }
     succeed(await up({ proxy: stack('proxy', [8080], { network: 'front' }) }));
     expect(running()).toEqual(['proxy_on-8080']);
   });

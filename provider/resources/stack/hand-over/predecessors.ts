@@ -1,0 +1,56 @@
+/**
+ * Finds the services of other stacks that make way for a stack. Its release removes them as late as it can, and creates them
+ * again if it fails.
+ */
+import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
+import { messageOf, StepError } from '../../../../core/errors';
+import { storageOf } from '../../../../core/swarm/services/change';
+import { stackOf } from '../../../../core/swarm/services/refusals';
+import { type OperationContext } from '../../../protocol/resource';
+import { type RunParts } from '../../../run/run';
+import { type StackInputs } from '../state/properties';
+import { StoredStacks } from '../state/stored-stacks';
+
+export type Successor = Pick<StackInputs, 'name'> & Partial<Pick<StackInputs, 'clusterId' | 'claims'>>;
+
+export class Predecessors {
+  private readonly stored = new StoredStacks();
+
+  constructor(
+    private readonly successor: Successor,
+    private readonly run: RunParts<'handOver' | 'stacks'>,
+    private readonly context: OperationContext,
+  ) {}
+
+  /** Returns the services that have a port or volume of the successor, in stacks that have left the program. */
+  async among(services: readonly ApiService[]): Promise<ApiService[]> {
+    const { claims = [] } = this.successor;
+    const holders = services.filter(({ Spec }) => claimsOf(Spec).some((claim) => claims.includes(claim)));
+    const haveLeft = await Promise.all(holders.map(({ Spec }) => this.hasLeft(stackOf(Spec))));
+    return holders.filter((_, index) => haveLeft[index]);
+  }
+
+  private async hasLeft(stack: string | undefined): Promise<boolean> {
+    const { stacks, handOver } = this.run;
+    const { name, clusterId = '' } = this.successor;
+    const { urn } = this.context;
+    if (stack === undefined || stacks.has(stack) || !stacks.isCompleteFor(urn)) return false;
+    if (handOver.replacedBy(name).includes(stack)) return true;
+    // After a failed run the claims have already moved. Only the state then tells the stack from one deployed by hand.
+    const stored = await this.stored.beside(urn, clusterId).catch((error: unknown) => {
+      throw new StepError({
+        machine: `stack ${name}`,
+        step: `finding out whether it replaces the stack ${stack} (nothing was changed)`,
+        cause: `the state can’t be read: ${messageOf(error)}`,
+        fix: 'run it again when `pulumi stack export` works',
+      });
+    });
+    return Object.hasOwn(stored, stack);
+  }
+}
+
+/** Lists the ports and volumes of a service by the names of their claims, such as `port 8080/tcp`. */
+export function claimsOf({ EndpointSpec, TaskTemplate }: ServiceSpec): string[] {
+  const ports = (EndpointSpec?.Ports ?? []).map(({ PublishedPort, Protocol }) => `port ${PublishedPort}/${Protocol}`);
+  return [...ports, ...storageOf(TaskTemplate)];
+}
