@@ -14,7 +14,7 @@ export interface View extends Observation {
 export const nameOf = ({ Description }: ApiNode): string => Description.Hostname;
 export const isReady = ({ Status }: ApiNode): boolean => Status.State === 'ready';
 export const takesTasks = (node: ApiNode): boolean => isReady(node) && node.Spec.Availability === 'active';
-const isProxy = ({ Spec }: ApiNode): boolean => Spec.Labels?.['pulumi-swarm.https'] === 'proxy';
+export const isProxy = ({ Spec }: ApiNode): boolean => Spec.Labels?.['pulumi-swarm.https'] === 'proxy';
 export const nodesOf = ({ swarm }: Observation): ApiNode[] => swarm?.nodes ?? [];
 
 export function describeAnswer({ role, client, node, port }: Answer): string {
@@ -30,7 +30,7 @@ export function isDrained(view: View, name: string | undefined): boolean {
 }
 
 export function differences(files: Files, view: View): string[] {
-  const names = ['https', ...files.stacks.map(({ name }) => name)];
+  const names = [...(files.hasSite === false ? [] : ['https']), ...files.stacks.map(({ name }) => name)];
   const others =
     view.swarm?.services.filter(({ Spec }) => !names.some((name) => Spec.Name.startsWith(`${name}_`))) ?? [];
   return [

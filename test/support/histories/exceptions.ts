@@ -1,13 +1,16 @@
-/** The exceptions that the manual makes from rules 3 and 5, each under the page and the words that state it. */
+/** The exceptions that the manual makes from rules 1, 3 and 5, each under the page and the words that state it. */
 import { isDeepStrictEqual } from 'node:util';
 import {
   isAllowed,
   isDrained,
+  isProxy,
   isReady,
   lostImages,
+  missingAnswers,
   nameOf,
   nodeDifferences,
   nodesOf,
+  outdatedJobs,
   serviceDifferences,
   takesTasks,
   type View,
@@ -26,6 +29,8 @@ export interface Attempt {
   stacks: Stack[];
   isOnly: boolean;
   isRefresh: boolean;
+  /** True for plain `pulumi up`. */
+  isPlain: boolean;
   /** The files of the last complete deployment, and of each attempt since. */
   earlier: Files[];
   /** True if a service was changed by hand since the last refresh. */
@@ -110,8 +115,9 @@ export const OBSTACLES: typeof MISTAKES = {
     before,
     text,
   }) => {
-    const rest = ({ nodes, stacks: all }: Files): unknown => [
+    const rest = ({ nodes, hasSite, stacks: all }: Files): unknown => [
       nodes,
+      hasSite,
       all.map((stack) =>
         stack.id === stacks[0]?.id ? [stack.name, stack.services.flatMap(({ port }) => port ?? [])] : stack,
       ),
@@ -123,28 +129,65 @@ export const OBSTACLES: typeof MISTAKES = {
   },
 };
 
+/** Rule 1: the differences from the files that plain Pulumi may leave, as it doesn't check the whole environment. */
+export const UNCHECKED: Record<string, (difference: string, attempt: Attempt) => boolean> = {
+  'guarantees.md: Pulumi only judges the stacks that it changes': (difference, attempt) => {
+    const { stacks, earlier, before, after, isRefresh, now } = attempt;
+    const faultsOf = (stack: Stack, view: View): string[] => [
+      ...serviceDifferences(stack, view),
+      ...missingAnswers(stack, view),
+      ...outdatedJobs(stack, view),
+    ];
+    const withoutRules = (stack?: Stack): unknown =>
+      stack && { ...stack, services: stack.services.map((service) => ({ ...service, port: service.port?.number })) };
+    const isUnchanged = (stack: Stack): boolean =>
+      earlier.some((files) => files.stacks.some((old) => isDeepStrictEqual(withoutRules(old), withoutRules(stack))));
+    const hasCause =
+      (attempt.hasDrift && !isRefresh) || now.off.size > 0 || now.isRegistryAway || lostImages(before).length > 0;
+    if (!after.swarm) return stacks.every(isUnchanged);
+    return hasCause && stacks.some((stack) => isUnchanged(stack) && faultsOf(stack, after).includes(difference));
+  },
+  'guarantees.md: Pulumi only warns of a pinned service that waits for a dead node': (difference, { now, before }) =>
+    now.off.has(before.dataNode ?? '') && /_db2? has 0 of|^no answer of db /.test(difference),
+};
+
+/** A database may wait for its node, and a former web service for the proxies. */
+function isReleased(stack: Stack, view: View): boolean {
+  return serviceDifferences(stack, view).every((line) => /_db2? has 0 of| is not in the files/.test(line));
+}
+
 /** Rule 3: the reasons for which a failed run may end an answer. */
 export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean> = {
   'hosts.md: a port that the files still publish gets its new rule at once': ({ port, client }, { now }) =>
     servicesOf(now.files).some((service) => service.port?.number === port && !admits(service, client)),
-  'stacks.md: a stack is removed before another one gets its port or volume': ({ role }, { now, before, after }) => {
-    const [stack] = serviceWithRole(before, role)?.Spec.Name.split('_') ?? [];
-    const isRemoved = !after.swarm?.services.some(({ Spec }) => Spec.Name.startsWith(`${stack}_`));
-    return isRemoved && !now.files.stacks.some(({ name }) => name === stack);
+  'https.md: a site waits for the proxies if its service has made way for a successor': ({ port }, attempt) => {
+    const { stacks, before, after } = attempt;
+    const old = serviceWithRole(before, 'web')?.Spec;
+    const isGone = !after.swarm?.services.some(({ Spec }) => Spec.Name === old?.Name);
+    const hasPassedPort = old?.EndpointSpec?.Ports?.some(({ PublishedPort }) =>
+      servicesOf({ stacks: stacks.filter((stack) => isReleased(stack, after)) }).some(
+        (one) => one.port?.number === PublishedPort,
+      ),
+    );
+    return port === SITE_PORT && isGone && hasPassedPort === true;
   },
-  'releases.md: other stacks of the same run don’t go back': (lost, { stacks, after }) => {
-    const stack = stacks.find(({ id }) => id === (lost.role === 'blog' ? 'blog' : 'shop'));
-    // A database that waits for its node fails the run after the release.
-    const left = stack && serviceDifferences(stack, after).filter((line) => !/_db2? has 0 of/.test(line));
-    return !isAllowed(lost, stacks) && left?.length === 0;
+  'releases.md: a stack that was released doesn’t go back for another one': (lost, { stacks, after }) => {
+    const released = stacks.filter((stack) => isReleased(stack, after));
+    const isTaken = servicesOf({ stacks: released }).some(({ port }) => port?.number === lost.port);
+    const own = released.find(({ id }) => id === (lost.role === 'blog' ? 'blog' : 'shop'));
+    const isPassedOn = servicesOf({ stacks }).some(({ port }) => port?.number === lost.port);
+    const awaitsSite =
+      own?.services.some(({ role, port }) => role === lost.role && !port) &&
+      !after.answers.some(({ port }) => port === SITE_PORT);
+    return !isAllowed(lost, stacks) && (isTaken || (own !== undefined && (isPassedOn || !awaitsSite)));
   },
-  'recovery.md: a run goes on with the drains and removals that don’t depend on the failure': (
+  'recovery.md: a run goes on with the changes of nodes that don’t depend on the failure': (
     { role, node, port },
     { after },
   ) =>
     !nodesOf(after).some((one) => nameOf(one) === node && isReady(one)) ||
     !nodesOf(after).some(takesTasks) ||
-    (port === SITE_PORT && isDrained(after, node)) ||
+    (port === SITE_PORT && !nodesOf(after).some((one) => nameOf(one) === node && takesTasks(one) && isProxy(one))) ||
     (role === 'db' && isDrained(after, after.dataNode)),
 };
 

@@ -9,6 +9,9 @@ export const CLIENTS = ['stranger', 'friend'] as const;
 export type Client = (typeof CLIENTS)[number];
 export type Audience = 'anybody' | 'friend' | 'nobody';
 
+/** Why no task can start: no node has so much memory, the registry lacks the tag, or the nodes lack a mounted folder. */
+export const LACKS = ['memory', 'tag', 'folder'] as const;
+
 export interface Service {
   role: Role;
   name: string;
@@ -16,6 +19,7 @@ export interface Service {
   /** The value of its variable. With `failing`, its process fails. */
   variable: string;
   port?: { number: number; audience: Audience };
+  lacks?: (typeof LACKS)[number];
 }
 
 export interface Stack {
@@ -23,7 +27,10 @@ export interface Stack {
   id: string;
   name: string;
   services: Service[];
-  /** The version of the built image, such as `good-3`, `crashing-4` or `unbuildable-5`. */
+  /**
+   * The version of the built image, such as `good-3`, `crashing-4` or `unbuildable-5`.
+   * The web service of a `deaf` one never listens, and that of a `hanging` one never answers.
+   */
   source: string;
   secret: string;
   pull?: string;
@@ -87,9 +94,9 @@ export function admits({ port }: Service, client: Client): boolean {
   return port?.audience === 'anybody' || port?.audience === client;
 }
 
-/** True if the stack's image can't be built, or one of its processes fails. */
+/** True if the stack's image can't be built, or one of its processes fails or can't start. */
 export function isBroken({ source, services }: Stack): boolean {
-  return !source.startsWith('good') || services.some(({ variable }) => variable === 'failing');
+  return !source.startsWith('good') || services.some(({ variable, lacks }) => lacks ?? variable === 'failing');
 }
 
 /** True if the database would get another place for its rows than at the first `up`. */

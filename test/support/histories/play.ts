@@ -56,6 +56,8 @@ export async function play(
 
 class Player {
   private pushes = 0;
+  /** How the last `up` has ended, if the next one has to refresh. The command knows that by itself. */
+  private interruption?: 'killed' | 'outage';
 
   constructor(
     private readonly now: Situation,
@@ -139,6 +141,7 @@ class Player {
     const { now, rules } = this;
     if (kind === 'up') await this.up([]);
     if (kind === 'up-refresh') await this.up(['--refresh']);
+    if (kind.startsWith('pulumi-up')) await this.pulumiUp(kind.endsWith('refresh'));
     if (kind === 'up-only') await this.up(['--only', now.stack(subject).name]);
     if (kind === 'up-killed') await this.up([], { killAt: Number(subject) });
     if (kind === 'rollback') rules.afterRollback(subject, await this.change(kind, [now.stack(subject).name, '--yes']));
@@ -147,12 +150,25 @@ class Player {
     if (kind === 'drift') rules.afterDrift(await this.change(kind, []));
   }
 
+  /** Does what guarantees.md, "Plain Pulumi and the command", leaves to the user. */
+  private async pulumiUp(isRefresh: boolean): Promise<void> {
+    const how = { isPlain: true };
+    if (this.interruption === 'killed') await this.run('cancel', ['--yes'], how);
+    await this.up(['--skip-preview', ...(isRefresh || this.interruption ? ['--refresh'] : [])], how);
+  }
+
   private async up(options: readonly string[], how?: RunOptions): Promise<CommandResult> {
     const isOnly = options.includes('--only');
     const stacks = this.now.files.stacks.filter(({ name }) => !isOnly || options.includes(name));
     this.rules.beforeUp(stacks, `push-${this.pushes}`);
     const result = await this.change('up', [...options, '--yes'], how);
-    this.rules.afterUp({ stacks, isOnly, isRefresh: options.includes('--refresh') }, result);
+    this.rules.afterUp(
+      { stacks, isOnly, isRefresh: options.includes('--refresh'), isPlain: how?.isPlain ?? false },
+      result,
+    );
+    if (result.wasKilled) this.interruption = 'killed';
+    else if (result.status !== 0 && this.now.off.size > 0) this.interruption ??= 'outage';
+    else if (result.status === 0 && !isOnly) this.interruption = undefined;
     return result;
   }
 
@@ -170,13 +186,13 @@ class Player {
   }
 
   private async run(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
-    const [args, begin] = [[command, ENVIRONMENT, ...options], Date.now()];
+    const [args, begin] = [[command, ...(how?.isPlain ? ['--stack'] : []), ENVIRONMENT, ...options], Date.now()];
     this.project.write(this.now.files);
     const result = await this.project.run(args, how);
     const end = result.wasKilled ? 'killed' : `exit status ${result.status}`;
     const variables = Object.entries(how?.variables ?? {}).map((entry) => entry.join('='));
     this.log(
-      `$ ${[...variables, ...args].join(' ')}: ${end} after ${Math.round((Date.now() - begin) / 1000)} s\n${result.text}`,
+      `$ ${[...variables, ...(how?.isPlain ? ['pulumi'] : []), ...args].join(' ')}: ${end} after ${Math.round((Date.now() - begin) / 1000)} s\n${result.text}`,
     );
     return result;
   }

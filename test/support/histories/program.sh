@@ -22,5 +22,10 @@ case $ROLE in
   worker | cache | blog) hostname >/tmp/scratch ;;
 esac
 echo "$ROLE $CODE $VARIABLE $(cat /run/secrets/token 2>/dev/null)" >/www/index.html
-httpd -f -p 80 -h /www &
+case $CODE in
+  deaf*) sleep 86400 & ;;
+  *) httpd -f -p 80 -h /www & ;;
+esac
+# The kernel still accepts connections for a stopped server.
+case $CODE in hanging*) sleep 0.2 && kill -STOP $! && { sleep 86400 & } ;; esac
 wait

@@ -10,12 +10,16 @@ import { killWithDescendants } from '../processes';
 import { OnScreen } from '../command/screen';
 import { keeperVariables, SECRETS_PROVIDER } from '../pulumi/secrets-keeper';
 import { imageOf, IMAGES, mountsOf } from './database';
-import { type Files, isBuilt, isJob, required, type Service, servicesOf, SITE, type Stack } from './files';
+import { type Files, isBuilt, isJob, required, type Role, type Service, servicesOf, SITE, type Stack } from './files';
 import { REGISTRY, type World } from './world';
 
 export const ENVIRONMENT = 'production';
 const FILE = `Pulumi.${ENVIRONMENT}.yaml`;
 const PROGRAM = readFileSync(path.join(__dirname, 'program.sh'), 'utf8').replaceAll(/^#.*\n/gm, '');
+
+const COMMAND = 'node_modules/.bin/pulumi-swarm';
+/** As in command.md, "Plain Pulumi". */
+const PLAIN_PULUMI = `eval "$(${COMMAND} env)" && exec pulumi "$@"`;
 
 /** A command that takes longer hangs. */
 const LONGEST_MS = 15 * 60_000;
@@ -28,6 +32,8 @@ export interface RunOptions {
   /** See {@link World.atMoment}. Default: the command runs to its end. */
   killAt?: number;
   variables?: Record<string, string>;
+  /** True to run `pulumi` instead of the package's command. */
+  isPlain?: boolean;
 }
 
 /** Installs the package once for any number of histories. @param tarball default: this working tree, packed */
@@ -72,9 +78,9 @@ export class Project {
     }
   }
 
-  async run(args: readonly string[], { killAt, variables }: RunOptions = {}): Promise<CommandResult> {
+  async run(args: readonly string[], { killAt, variables, isPlain }: RunOptions = {}): Promise<CommandResult> {
     const env = { ...this.installation.variables, ...(await keeperVariables()), ...variables };
-    const child = spawn('node_modules/.bin/pulumi-swarm', args, {
+    const child = spawn(isPlain ? 'sh' : COMMAND, isPlain ? ['-c', PLAIN_PULUMI, 'sh', ...args] : args, {
       cwd: this.folder,
       env,
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -97,7 +103,7 @@ export class Project {
 
   async onScreen(args: readonly string[], variables: Record<string, string> = {}): Promise<OnScreen> {
     const env = { ...this.installation.variables, ...(await keeperVariables()), NO_COLOR: '', ...variables };
-    return new OnScreen(['node_modules/.bin/pulumi-swarm', ...args], { cwd: this.folder, env });
+    return new OnScreen([COMMAND, ...args], { cwd: this.folder, env });
   }
 
   remove(): void {
@@ -147,15 +153,23 @@ function composeOf(stack: Stack, { settings }: World): object {
     depends_on: { [required(nameOf(stack, role))]: { condition } },
   });
   const mounts = stack.database ? mountsOf(stack.database) : [];
-  const entryOf = ({ role, variable, replicas, port }: Service): object => ({
-    ...(isBuilt(role)
-      ? { build: 'app' }
-      : { image: `${REGISTRY}/${(role === 'db' ? imageOf(required(stack.database)) : IMAGES.app).name}` }),
+  const pulledImage = (role: Role, lacks: Service['lacks']): string => {
+    const { name } = role === 'db' ? imageOf(required(stack.database)) : IMAGES.app;
+    return `${REGISTRY}/${name}${lacks === 'tag' ? '-missing' : ''}`;
+  };
+  const entryOf = ({ role, variable, replicas, port, lacks }: Service): object => ({
+    ...(isBuilt(role) ? { build: 'app' } : { image: pulledImage(role, lacks) }),
     command: ['sh', '-c', PROGRAM.replaceAll('$', '$$$$')],
     environment: { ROLE: role, VARIABLE: variable },
-    deploy: isJob(role) ? { mode: 'replicated-job' } : { replicas, update_config: settings.update },
+    deploy: isJob(role)
+      ? { mode: 'replicated-job' }
+      : {
+          replicas,
+          update_config: settings.update,
+          ...(lacks === 'memory' && { resources: { reservations: { memory: '512G' } } }),
+        },
     ...(port && { ports: [`${port.number}:80`] }),
-    ...(role === 'db' && mounts.length > 0 && { volumes: mounts }),
+    volumes: [...(role === 'db' ? mounts : []), ...(lacks === 'folder' ? ['/srv/missing:/settings:ro'] : [])],
     ...(role === 'migrate' && after('db', 'service_started')),
     ...(role === 'web' && { secrets: ['token'], ...after('migrate', 'service_completed_successfully') }),
   });

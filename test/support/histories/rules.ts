@@ -9,12 +9,13 @@ import {
   lostImages,
   missingAnswers,
   nameOf,
+  nodeDifferences,
   nodesOf,
   outdatedJobs,
   serviceDifferences,
   type View,
 } from './differences';
-import { applying, type Attempt, LOSSES, MISTAKES, OBSTACLES } from './exceptions';
+import { applying, type Attempt, LOSSES, MISTAKES, OBSTACLES, UNCHECKED } from './exceptions';
 import { type Files, isBroken, type Stack } from './files';
 import { type CommandResult } from './project';
 import { Rows } from './rows';
@@ -72,7 +73,10 @@ export class Rules {
   }
 
   /** Checks rules 1, 3 and 5. */
-  afterUp(run: Pick<Attempt, 'stacks' | 'isOnly' | 'isRefresh'>, { status, wasKilled, text }: CommandResult): void {
+  afterUp(
+    run: Pick<Attempt, 'stacks' | 'isOnly' | 'isRefresh' | 'isPlain'>,
+    { status, wasKilled, text }: CommandResult,
+  ): void {
     const { now, earlier, hasDrift, before, view: after } = this;
     const attempt: Attempt = {
       ...run,
@@ -158,18 +162,20 @@ export class Rules {
     ];
   }
 
-  private afterSuccess({ now, stacks, isOnly, isRefresh, after }: Attempt): void {
-    const isWhole = !isOnly && nodesOf(after).every(isReady);
+  private afterSuccess(attempt: Attempt): void {
+    const { now, stacks, isOnly, isRefresh, isPlain, after } = attempt;
+    const isWhole = !isOnly && after.swarm !== undefined && nodesOf(after).every(isReady);
     if (isRefresh) this.scaled.clear();
     const found = isOnly
       ? stacks.flatMap((stack) => [...serviceDifferences(stack, after), ...missingAnswers(stack, after, this.missed)])
       : differences(now.files, after);
     const broken = stacks.filter(isBroken).map(({ name }) => `${name} is broken`);
-    requireNone(1, 'up has succeeded, but the swarm differs from the files', [
-      ...found,
-      ...broken,
-      ...stacks.flatMap((stack) => outdatedJobs(stack, after)),
-    ]);
+    const all = [...found, ...broken, ...stacks.flatMap((stack) => outdatedJobs(stack, after))];
+    requireNone(
+      1,
+      'up has succeeded, but the swarm differs from the files',
+      isPlain ? this.unexcused(all, UNCHECKED, attempt) : all,
+    );
     if (isOnly) for (const stack of stacks) this.declare(structuredClone(stack));
     else this.deployed = structuredClone(now.files);
     if (isWhole) {
@@ -192,9 +198,19 @@ export class Rules {
     this.isUnfinished = true;
     this.hasFailedRelease = reasons.length === 1 && stacks.some(isBroken);
     const lost = before.answers.filter((answer) => !hasAnswer(after, answer));
-    const excuses = lost.map((answer) => applying(LOSSES, answer, attempt)[0]);
-    requireNone(3, 'a failed up has ended answers', lost.filter((_, index) => !excuses[index]).map(describeAnswer));
-    for (const excuse of new Set(excuses)) this.note(String(excuse));
+    requireNone(3, 'a failed up has ended answers', this.unexcused(lost, LOSSES, attempt).map(describeAnswer));
+    requireNone(3, 'a release that can’t start has stopped tasks', needlesslyStopped(attempt));
+  }
+
+  /** Returns the faults to which no exception applies, and notes the exceptions for the others. */
+  private unexcused<Fault>(
+    faults: readonly Fault[],
+    exceptions: Record<string, (fault: Fault, attempt: Attempt) => boolean>,
+    attempt: Attempt,
+  ): Fault[] {
+    const excuses = faults.map((fault) => applying(exceptions, fault, attempt)[0]);
+    for (const excuse of new Set(excuses)) if (excuse) this.note(excuse);
+    return faults.filter((_, index) => !excuses[index]);
   }
 
   private declare(stack: Stack): void {
@@ -224,6 +240,16 @@ export class Rules {
     });
     return { ...stack, pull: deployed?.pull, services };
   }
+}
+
+/** Lists the ended containers of stacks that had to be refused. That takes an answer from all nodes and the registry. */
+function needlesslyStopped({ now, stacks, before, after }: Attempt): string[] {
+  if (now.off.size > 0 || now.isRegistryAway || nodeDifferences(now.files, before).length > 0) return [];
+  const refused = stacks.filter(({ services }) => services.some(({ lacks }) => lacks));
+  return before.containers
+    .filter(({ service }) => refused.some(({ name }) => service.startsWith(`${name}_`)))
+    .filter(({ id }) => !after.containers.some((container) => container.id === id))
+    .map(({ service, node }) => `${service} on ${node}`);
 }
 
 /** Lists the files that have their nodes, their shop and their blog each from any of the versions. */

@@ -232,6 +232,8 @@ export class SimulatedWorld implements World {
     if (variable === 'failing' || (role === 'web' && code.startsWith('crashing')))
       return { ending: { after: 0, status: 3 } };
     if (role === undefined || isJob(role)) return {};
+    if (code.startsWith('deaf')) return { server: 'deaf' };
+    if (code.startsWith('hanging')) return { server: 'hangs' };
     const { Secrets = [] } = spec.ContainerSpec ?? {};
     const secret = textOf(machine.membership?.swarm.objects.secrets.get(Secrets[0]?.SecretID ?? ''));
     const place = { id: task.entry().ID, node: nodeOf(machine), service: service.Spec.Name };

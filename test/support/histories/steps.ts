@@ -5,7 +5,9 @@ import {
   CACHE_PORT,
   type Files,
   firstFiles,
+  isBroken,
   isJob,
+  LACKS,
   leavesRows,
   newService,
   newStack,
@@ -121,6 +123,7 @@ const freePort = ({ files }: Situation): number =>
 const OPTIONAL: Role[] = ['worker', 'cache', 'report'];
 
 const hasMount = ({ database }: Situation): boolean => database.layout !== 'unmounted';
+const hasSite = ({ files }: Situation): boolean => files.hasSite ?? true;
 const hasNoEdits = ({ sinceUp }: Situation): boolean => !sinceUp.some((kind) => kind in EDITS);
 const isUntried =
   (fault: RegExp) =>
@@ -138,9 +141,7 @@ function losesQuorum(now: Situation, name: string): boolean {
 }
 
 function hasMistake(now: Situation): boolean {
-  const shop = now.stack('shop');
-  const failing = roles(now, ({ variable }) => variable === 'failing');
-  return !shop.source.startsWith('good') || leavesRows(shop) || failing.length > 0;
+  return now.files.stacks.some((stack) => isBroken(stack) || leavesRows(stack));
 }
 
 function correct(now: Situation): void {
@@ -149,15 +150,19 @@ function correct(now: Situation): void {
   shop.volume = VOLUME;
   shop.database = { layout: now.database.layout };
   if (!hasMount(now)) [shop.name, now.service('db').name] = ['shop', 'db'];
-  for (const service of servicesOf(now.files)) if (service.variable === 'failing') service.variable = 'value-0';
+  for (const service of servicesOf(now.files)) {
+    if (service.variable === 'failing') service.variable = 'value-0';
+    delete service.lacks;
+  }
 }
 
 const EDITS: Record<string, Omit<Kind, 'group'>> = {
   source: { weight: 6, apply: (now) => (now.stack('shop').source = now.fresh('good')) },
   'break-source': {
     isDull: hasMistake,
-    weight: 4,
-    choices: () => ['crashing', 'unbuildable'],
+    weight: 6,
+    // Only a site has to answer: a published port may have another protocol than HTTP.
+    choices: (now) => ['crashing', 'unbuildable', 'deaf', ...(hasSite(now) ? ['hanging'] : [])],
     apply: (now, how) => (now.stack('shop').source = now.fresh(how)),
   },
   break: {
@@ -165,6 +170,12 @@ const EDITS: Record<string, Omit<Kind, 'group'>> = {
     weight: 6,
     choices: (now) => roles(now, ({ role }) => ['migrate', 'worker', 'blog'].includes(role)),
     apply: (now, role) => (now.service(role).variable = 'failing'),
+  },
+  'break-start': {
+    isDull: hasMistake,
+    weight: 3,
+    choices: (now) => pairs(servers(now), [...LACKS]).filter((words) => words !== 'web tag'),
+    apply: (now, role, lack) => (now.service(role).lacks = lack as Service['lacks']),
   },
   'rename-volume': {
     weight: 0.5,
@@ -192,6 +203,23 @@ const EDITS: Record<string, Omit<Kind, 'group'>> = {
     weight: 8,
     choices: (now) => roles(now, ({ port }) => port && WEB_PORTS.includes(port.number)),
     apply: (now, role) => (required(now.service(role).port).number = freePort(now)),
+  },
+  'only-port': {
+    weight: 2,
+    choices: (now) => when(hasSite(now) && !now.stack('shop').source.startsWith('hanging')),
+    apply: (now) => {
+      now.files.hasSite = false;
+      now.service('web').port ??= { number: freePort(now), audience: 'anybody' };
+    },
+  },
+  'only-site': {
+    weight: 12,
+    isDull: (now) => hasSite(now) || isUntried(/^only-port/)(now),
+    choices: (now) => when(now.service('web').port !== undefined),
+    apply: (now) => {
+      delete now.files.hasSite;
+      delete now.service('web').port;
+    },
   },
   allow: {
     weight: 2,
@@ -316,10 +344,16 @@ const WORLD: typeof EDITS = {
   'scale-by-hand': { weight: 2, choices: (now) => [...pairs(stateless(now), [0, 1, 4]), 'db 0'] },
 };
 
+/** The command and plain Pulumi are drawn equally often. */
+const UP: Omit<Kind, 'group'> = { weight: 6, isRepair: true, isDull: hasNoEdits, apply: noteUp };
+const UP_REFRESH: typeof UP = { weight: 1, isDull: ({ sinceUp }) => sinceUp.length === 0, apply: noteUp };
+
 const COMMANDS: typeof EDITS = {
-  up: { weight: 10, isRepair: true, isDull: hasNoEdits, apply: noteUp },
+  up: UP,
+  'pulumi-up': UP,
   'up-only': { weight: 2, isDull: hasNoEdits, choices: stacks },
-  'up-refresh': { weight: 2, isDull: ({ sinceUp }) => sinceUp.length === 0, apply: noteUp },
+  'up-refresh': UP_REFRESH,
+  'pulumi-up-refresh': UP_REFRESH,
   // The argument says how far the run comes; see World.atMoment.
   'up-killed': { weight: 3, isDull: hasNoEdits, choices: () => ['1', '2', '3', '4', '6', '8', '11', '15'] },
   rollback: { weight: 4, isDull: (now) => !now.hasReleased, choices: stacks },
