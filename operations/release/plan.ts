@@ -21,9 +21,11 @@ export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   waves: readonly (readonly string[])[];
   /** True for a service that is removed once the release has passed, or earlier if a new one can't run beside it. */
   isUnwanted: (service: ApiService) => boolean;
+  /** Names of unwanted services that only go if a new one can't run beside them. Default: none. */
+  spared?: readonly string[];
   /** Returns the new values of `ForceUpdate`, by service name. Default: no service is restarted without a change. */
   forcedIn?: (found: StackView) => WantedServices['forced'];
-  /** Names of other stacks' services that are removed before a wave gets their volumes. Default: none. */
+  /** Names of other stacks' services that are removed before a wave gets their ports or volumes. Default: none. */
   predecessors?: readonly string[];
   logins: Logins;
   /** The stack's `convergeTimeoutSeconds`. Default: not set. */
@@ -41,6 +43,10 @@ export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   onDataRecord?(inventory: Inventory): void;
   /** Secures the data, pins the services, and creates what they need. */
   place(guard: Guard): Promise<Placed>;
+  /** Frees the ports of a wave that other stacks no longer declare. */
+  takePorts?(specs: readonly ServiceSpec[]): Promise<void>;
+  /** Undoes `takePorts`. @param created names of the release's new services @returns lines for the error */
+  returnPorts?(created: ReadonlySet<string>): Promise<string[]>;
   /** Is only called for a release that has passed. */
   record(passed: Passed): Promise<Result>;
 }

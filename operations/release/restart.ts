@@ -5,6 +5,7 @@ import type { ApiService, ServiceSpec } from '../../core/docker/types';
 import { unhalted } from '../../core/swarm/services/halt';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { reasonToWait } from '../../core/swarm/volumes/location';
 import { volumesText } from '../../core/swarm/volumes/local';
 import { nodesText } from '../../core/swarm/volumes/location';
 import { type Logins, loginsFor } from '../access/registry-logins';
@@ -22,6 +23,8 @@ export interface Restart extends Pick<ReleasePlan, 'stack' | 'timeoutSeconds'> {
   names: readonly string[];
   /** To pull images. Default: those of the user on the manager. */
   registries?: Logins;
+  /** Changes the ports of the services, also of those that wait for a node. Default: no change. */
+  change?: (spec: ServiceSpec) => ServiceSpec;
 }
 
 /**
@@ -37,14 +40,14 @@ export function restartServices(
 }
 
 async function planOf(
-  { stack, names, timeoutSeconds, registries = {} }: Restart,
+  { stack, names, timeoutSeconds, registries = {}, change }: Restart,
   access: DataAccess,
   context: StepContext,
 ): Promise<ReleasePlan<ServiceConvergence[]>> {
   const { environment, onManager } = access;
   const isNamed = ({ Spec }: ApiService): boolean => names.includes(Spec.Name);
   const specsIn = ({ services }: StackView): ServiceSpec[] =>
-    services.filter(isNamed).map(({ Spec }) => unhalted(Spec));
+    services.filter(isNamed).map(({ Spec }) => unhalted(change?.(Spec) ?? Spec));
   const [before, logins] = await Promise.all([
     readStack(stack, onManager, context),
     onManager((manager) => loginsFor(manager, registries, context)),
@@ -64,11 +67,15 @@ async function planOf(
     checkData: async () => (await checkServices(isNamed, access, context, occasion))[0],
     place: async (guard) => {
       await guard?.secure({ leavesHalted: true });
-      for (const { nodes, volumes } of await holdWithData(names, guard, onManager, context))
+      const stateful = await holdWithData(names, guard, onManager, context);
+      const waiting = stateful.flatMap((one) =>
+        change && reasonToWait(one.service.Spec, one) ? one.service.Spec.Name : [],
+      );
+      for (const { nodes, volumes } of stateful)
         if (nodes.length > 0) context.info(`stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
       const found = await readStack(stack, onManager, context);
       // A service keeps the login that it has.
-      return { specs: specsIn(found), waiting: new Set(), found, logins: {} };
+      return { specs: specsIn(found), waiting: new Set(waiting), found, logins: {} };
     },
     record: async ({ services }) => {
       await endHolds(names, onManager, context);

@@ -116,7 +116,7 @@ export class Rollout<Result> {
     const { plan, checked, context } = this;
     const { services = [], readings = [] } = this.verdict ?? {};
     for (const id of this.begun.all.halted) await forgetHalt(this.access.onManager, id, context);
-    await this.prune(plan.isUnwanted);
+    await this.prune((service) => plan.isUnwanted(service) && !plan.spared?.includes(service.Spec.Name));
     const inventory = await this.recordData();
     return plan.record({
       ...this.begun.placed,
@@ -149,6 +149,7 @@ export class Rollout<Result> {
     const { isUnwanted, predecessors = [] } = this.plan;
     await this.prune((service) => isUnwanted(service) && wave.specs.some((spec) => excludes(spec, service.Spec)));
     if (predecessors.length > 0) await onManager((manager) => removePredecessors(manager, predecessors, wave, context));
+    await this.plan.takePorts?.(wave.specs);
     await watchingJobs(wave, onManager, context, () => onManager((manager) => applyServices(manager, wave, context)));
     for (const { Name } of wave.specs) if (!wave.waiting.has(Name)) this.awaited.add(Name);
   }
@@ -192,6 +193,7 @@ export class Rollout<Result> {
       access,
       context,
     );
+    outcome.push(...((await plan.returnPorts?.(wave.created)) ?? []));
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
     return outcome;

@@ -2,11 +2,12 @@
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
-import { planUndo, type UndoPlan } from '../../core/swarm/releases/undo';
+import { planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isHalted, unhalted } from '../../core/swarm/services/halt';
 import { isJob } from '../../core/swarm/services/mode';
+import { stackOf } from '../../core/swarm/services/refusals';
 import { needsHalt } from '../../core/swarm/services/slow-stop';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import type { RunOnManager } from '../access/access';
@@ -58,8 +59,18 @@ export async function undoDeployment(
         return previous && wave.previousVersions.has(ID) ? [[ID, unhalted(previous)] as const] : [];
       }),
     );
-    const downgrades = await findDowngrades([...updated.values()], now, { machineOf, signal: context.signal });
-    const plan = planUndo({ ...wave, updated, removed: [...wave.removed.values()], failed, downgrades }, services);
+    const removed = [...wave.removed.values()];
+    // The rule for going back also holds for a service that has got another name.
+    const replaced = services.flatMap(({ Spec }) =>
+      wave.created.has(Spec.Name)
+        ? removed.flatMap((old) => (sharesStorage(Spec, old) ? { ...old, Name: Spec.Name } : []))
+        : [],
+    );
+    const downgrades = await findDowngrades([...updated.values(), ...replaced], now, {
+      machineOf,
+      signal: context.signal,
+    });
+    const plan = planUndo({ ...wave, updated, removed, failed, downgrades }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     await revert(plan, slow, wave, onManager, context);
@@ -75,7 +86,12 @@ export async function undoDeployment(
     const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
       .services.filter(({ converged, id, name }) => (converged || wasHalted(id)) && returning.has(name))
       .map(({ name }) => name);
-    const missing = await waitForPrevious(wave, awaited, new Set(tasks.map(({ ID }) => ID)), demands, access, context);
+    const before = new Set(tasks.map(({ ID }) => ID));
+    const missing = await waitForPrevious(wave, awaited, before, demands, access, context);
+    const predecessors = plan.restored.filter((spec) => stackOf(spec) !== wave.stack).map(({ Name }) => Name);
+    missing.push(
+      ...(await waitForPrevious({ ...wave, stack: undefined }, predecessors, before, demands, access, context)),
+    );
     // Skip failed services that aren't rolled back: any change would make swarm continue their paused update.
     const settled = services.filter(
       (service) => isAmong(slow, service) || (wave.halted.has(service.ID) && !failed.has(service.ID)),

@@ -1,7 +1,12 @@
+import { type SwarmTarget } from '../../operations/access/access';
+import { type Logins } from '../../operations/access/registry-logins';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
 
 /** Outlines by stack name; null if only the name of a stack is known. */
 type Outlines = Readonly<Record<string, StackOutline | null>>;
+
+/** What it takes to change a stack's services from another resource. */
+type StackAccess = SwarmTarget & { registries?: Logins; convergeTimeoutSeconds?: number };
 
 /**
  * The stacks that the program declares. Claims and stacks fill this part in `check`.
@@ -12,6 +17,7 @@ type Outlines = Readonly<Record<string, StackOutline | null>>;
 export class DeclaredStacks {
   private readonly outlines = new Map<string, StackOutline | null>();
   private readonly dependencies = new Map<string, readonly string[]>();
+  private readonly settings = new Map<string, StackAccess>();
   private readonly claims = new Set<string>();
   private readonly urnsWithList = new Set<string>();
 
@@ -54,6 +60,14 @@ export class DeclaredStacks {
     // The loop also visits the names that it adds.
     for (const one of needed) for (const next of this.dependencies.get(one) ?? []) needed.add(next);
     return needed.has(other);
+  }
+
+  addSettings(stack: string, settings: StackAccess): void {
+    this.settings.set(stack, settings);
+  }
+
+  get settingsSoFar(): ReadonlyMap<string, StackAccess> {
+    return this.settings;
   }
 
   /** @param name an exclusive resource of a declared stack, such as `port 8080/tcp` */

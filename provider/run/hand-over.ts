@@ -15,6 +15,7 @@ import { type DeclaredStacks } from './declared-stacks';
 export class HandOver {
   /** The stacks that this run still has to finish, each with the stack that it waits for. */
   private readonly pending = new Map<string, string | undefined>();
+  private readonly changing = new Set<string>();
   private readonly finished = new Set<string>();
   private readonly successors = new Map<string, string[]>();
   private readonly replaced = new Map<string, string[]>();
@@ -36,12 +37,14 @@ export class HandOver {
   /** Runs a change or removal of a stack, and records its result. */
   async track<T>(stack: string, work: () => Promise<T>): Promise<T> {
     this.pending.set(stack, undefined);
+    this.changing.add(stack);
     try {
       return await work();
     } catch (error) {
       if (!(error instanceof WaitAbandoned)) this.failures.record('stack', stack);
       throw error;
     } finally {
+      this.changing.delete(stack);
       this.markFinished(stack);
     }
   }
@@ -56,6 +59,11 @@ export class HandOver {
   /** Returns true while a stack is being changed or removed, or is still to be updated. */
   isPending(stack: string): boolean {
     return this.pending.has(stack);
+  }
+
+  /** Returns true while a stack is being changed or removed. */
+  isChanging(stack: string): boolean {
+    return this.changing.has(stack);
   }
 
   /** Records that Pulumi is about to delete a stack in the middle of the run. */

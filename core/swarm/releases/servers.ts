@@ -1,6 +1,7 @@
 /** Decides whether the server in a running task works: it listens on a published port, and answers for its sites. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { portName, runningPorts } from '../../hosts/published-ports';
+import { withDeclaredPorts } from '../../https/interim';
 import { type LabelledRoute, targetOf } from '../../https/route-labels';
 import { grouped } from '../../records';
 import type { Cause } from '../causes/cause';
@@ -68,7 +69,8 @@ export function serverFault(
 }
 
 function portFault(service: ApiService, { listeners, meshAddress }: ServerReading): Cause | undefined {
-  const all = runningPorts([service]);
+  // The new version needn't listen on a port that its stack no longer declares.
+  const all = runningPorts([withDeclaredPorts(service)]);
   const port = all.find(({ protocol }) => protocol === 'tcp');
   if (!port) return undefined;
   const isInMesh = meshAddress !== undefined && all.every(({ mode }) => mode !== 'host');

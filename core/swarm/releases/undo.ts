@@ -64,8 +64,12 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   const fresh = services.filter(
     (service) => created.has(service.Spec.Name) && !(failed.has(service.ID) && wantsToStay(service)),
   );
-  // A successor that runs may have changed the data of the service that it has replaced.
-  const removable = fresh.filter(({ ID, Spec }) => failed.has(ID) || storageOf(Spec.TaskTemplate).length === 0);
+  // A new service with data only goes if its predecessor can take the data back.
+  const canHandBack = (spec: ServiceSpec): boolean =>
+    removed.some((old) => sharesStorage(spec, old)) && !downgrades.includes(spec.Name);
+  const removable = fresh.filter(
+    ({ ID, Spec }) => failed.has(ID) || storageOf(Spec.TaskTemplate).length === 0 || canHandBack(Spec),
+  );
   const staying = services.filter((service) => !reverted.includes(service) && !removable.includes(service));
   const restored = removed.filter((old) => !isAnyJob(old) && !staying.some(({ Spec }) => excludes(Spec, old)));
   const hadVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
@@ -76,6 +80,10 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
     (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
   return { reverted, discarded, restored, upgraded };
+}
+
+export function sharesStorage(one: ServiceSpec, other: ServiceSpec): boolean {
+  return storageOf(one.TaskTemplate).some((place) => storageOf(other.TaskTemplate).includes(place));
 }
 
 export function imageOf({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): string {

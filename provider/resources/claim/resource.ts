@@ -1,5 +1,6 @@
 /** `swarm:index:Claim`: an exclusive resource, such as a published port, which only one stack at a time can use. */
 import { StepError } from '../../../core/errors';
+import { stackOf } from '../../../core/swarm/services/refusals';
 import { type StackOutlines } from '../../../core/swarm/volumes/outline';
 import { pollUntilDone, type Observation } from '../../../operations/access/wait';
 import {
@@ -14,7 +15,10 @@ import {
   type WithUnknowns,
 } from '../../protocol/resource';
 import { getResolved, isResolved, isPresent, valueDiff } from '../../run/inputs';
+import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
+import { Interims } from '../stack/hand-over/interim';
+import { claimsOf } from '../stack/hand-over/predecessors';
 
 /** Milliseconds for Pulumi to begin the deletion of a stack. It never does after a failure in another provider. */
 const START_MS = 30_000;
@@ -43,7 +47,9 @@ export interface ClaimInputs extends ClaimOutputs {
 export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   readonly token = 'swarm:index:Claim';
 
-  constructor(private readonly run: RunParts<'failures' | 'handOver' | 'stacks'>) {}
+  constructor(
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'stacks'>,
+  ) {}
 
   check({ name, stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
     if (isResolved(name)) this.run.stacks.addClaim(name);
@@ -101,7 +107,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     context: OperationContext,
   ): Promise<void> {
     const { run } = this;
-    if (!run.handOver.hasSuccessor(stack)) return;
+    if (!run.handOver.hasSuccessor(stack)) return this.closeInterimPort(name, context);
     const wait = { machine: name, step: `the removal of the stack ${stack}` };
     const deadline = Date.now() + START_MS;
     await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
@@ -113,6 +119,20 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
       }
       return Promise.resolve(isLeaving ? { pending: 'not removed yet' } : { done: true });
     });
+  }
+
+  /**
+   * A port may have been kept for a site that has left the program since. Pulumi deletes its claim in the first run that
+   * succeeds, before the port's old firewall rule.
+   */
+  private async closeInterimPort(claim: string, context: OperationContext): Promise<void> {
+    const { run } = this;
+    const { settingsSoFar: stacks } = run.stacks;
+    const [swarm] = stacks.values();
+    if (!swarm || !claim.startsWith('port ') || !isOfEnvironment(context.urn)) return;
+    await new Interims(run, dataAccess(run, swarm, context), context).end(
+      (spec) => stacks.has(stackOf(spec) ?? '') && claimsOf(spec).includes(claim),
+    );
   }
 
   /** @throws StepError if the stack that uses it is updated after the new one, which would wait forever */
@@ -132,5 +152,9 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
  * may hide behind a volume's options, and the names of a program's own claims may mean anything.
  */
 function isTakenByRelease(claim: string, urn: string): boolean {
-  return /^(port|volume) /.test(claim) && /Environment\$swarm:stacks:ComposeStack\$/.test(urn);
+  return /^(port|volume) /.test(claim) && isOfEnvironment(urn);
+}
+
+function isOfEnvironment(urn: string): boolean {
+  return /swarm:index:(Named)?Environment\$swarm:stacks:ComposeStack\$/.test(urn);
 }

@@ -3,8 +3,10 @@ import { diffStacks, isKept } from '../../../core/compose/diff';
 import { type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
-import type { ApiService } from '../../../core/docker/types';
+import type { ApiService, ServiceSpec } from '../../../core/docker/types';
 import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/published-ports';
+import { isInterimService, withoutInterimPorts } from '../../../core/https/interim';
+import { HTTPS_STACK } from '../../../core/https/sites';
 import { currentRelease, filesOf } from '../../../core/swarm/releases/history';
 import { storageOf } from '../../../core/swarm/services/change';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
@@ -13,7 +15,7 @@ import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
 import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../../core/swarm/services/rebalance';
-import { waitingServices } from '../../../core/swarm/services/refusals';
+import { stackOf, waitingServices } from '../../../core/swarm/services/refusals';
 import { pinOf } from '../../../core/swarm/volumes/marks';
 import type { Placement } from '../../../core/swarm/volumes/plan';
 import type { RunOnManager, SwarmTarget } from '../../../operations/access/access';
@@ -21,7 +23,7 @@ import { type Logins, loginsFor } from '../../../operations/access/registry-logi
 import type { StackView } from '../../../operations/access/services';
 import { DataGuard } from '../../../operations/data/guard';
 import type { DataAccess } from '../../../operations/data/reader';
-import { release } from '../../../operations/release';
+import { release, type ReleaseAccess } from '../../../operations/release';
 import type { Passed, Placed, ReleasePlan } from '../../../operations/release/plan';
 import { endHandovers } from '../../../operations/stacks/data-images';
 import { beginHistory, readHistory, recordRelease } from '../../../operations/stacks/history';
@@ -33,6 +35,7 @@ import type { RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { checkDeployment, occasionOf, reportData } from './data/guard';
 import type { Deployment } from './deployment';
+import { beginInterim, Interims, readInterimPlan } from './hand-over/interim';
 import { findImages, type ServiceImage, withImage } from './images';
 import { labelLeavingNodes } from './data/leaving-nodes';
 import { logLimiter } from './log-limit';
@@ -51,20 +54,32 @@ type DeployingRun = RunParts<
  * @returns the services as they run now
  * @throws StepError with the errors of the tasks and their last log lines if a service fails
  */
-export function deploy(
+export async function deploy(
   deployment: Deployment,
   { run, swarm }: { run: DeployingRun; swarm: SwarmTarget },
   context: OperationContext,
 ): Promise<Record<string, Fingerprint>> {
   const access = dataAccess(run, swarm, context);
   warnAboutUnchangeable(deployment, context);
-  return release(`a release of ${deployment.name}`, () => planOf(deployment, run, access, context), access, context);
+  const deployed = await release(
+    `a release of ${deployment.name}`,
+    () => planOf(deployment, run, access, context),
+    access,
+    context,
+  );
+  if (deployment.name === HTTPS_STACK) {
+    // The ports of a stack that is changing now end with their claims.
+    const isDue = (spec: ServiceSpec): boolean =>
+      isInterimService(spec) || !run.handOver.isChanging(stackOf(spec) ?? '');
+    await new Interims(run, access, context).end(isDue);
+  }
+  return deployed;
 }
 
 async function planOf(
   deployment: Deployment,
   run: DeployingRun,
-  access: DataAccess,
+  access: ReleaseAccess,
   context: OperationContext,
 ): Promise<ReleasePlan<Record<string, Fingerprint>, DataGuard>> {
   const { name, model, contents, nameKey, root, predecessors, timeoutSeconds } = deployment;
@@ -84,13 +99,16 @@ async function planOf(
       images.get(service),
     ),
   );
+  const interim = await readInterimPlan(resolved, found, run, onManager, context);
+  const others = new Interims(run, access, context);
   const forced = [...forceUpdateValues(found, deployment).keys()];
   const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
   let placements: Placement[] = [];
   return {
     stack: name,
     occasion: occasionOf(name, 'deploying it (no service was changed)', environment),
-    specs: resolved,
+    specs: interim.specs,
+    spared: interim.services,
     waves,
     logins,
     root,
@@ -101,7 +119,7 @@ async function planOf(
     isUnwanted: isUnwantedIn(deployment),
     forcedIn: (now) => forceUpdateValues(now, deployment),
     checkData: () =>
-      checkDeployment(deployment, { specs: resolved, before: found, logins, forced }, run, access, context),
+      checkDeployment(deployment, { specs: interim.specs, before: found, logins, forced }, run, access, context),
     onDataRecord: (inventory) => {
       deployment.onRecord(inventory.record);
     },
@@ -111,8 +129,18 @@ async function planOf(
       placements = placed.placements;
       return placed;
     },
-    record: (passed) =>
-      record(deployment, { ...passed, waves, placements, objects: [...objects.values()] }, run, onManager, context),
+    takePorts: (specs) => others.take(name, specs),
+    returnPorts: (created) => others.giveBack(name, created),
+    record: async (passed) => {
+      await beginInterim(name, interim, onManager, context);
+      return record(
+        deployment,
+        { ...passed, waves, placements, objects: [...objects.values()] },
+        run,
+        onManager,
+        context,
+      );
+    },
   };
 }
 
@@ -161,12 +189,18 @@ async function record(
     .filter((port) => !isOpenToAll(port, portRules))
     .map(portName);
   const storage = specs.flatMap(({ TaskTemplate }) => storageOf(TaskTemplate));
-  const released = { commit: await deployment.commit, waves, services: specs, workingUrls, privatePorts };
+  const released = {
+    commit: await deployment.commit,
+    waves,
+    services: specs.map(withoutInterimPorts),
+    workingUrls,
+    privatePorts,
+  };
   const { deployed, kept, dropped } = await onManager(async (manager) => {
     const history = await recordRelease(manager, name, released, context);
     await endHandovers(manager.api, storage, signal);
     await removeUnused(manager, deployment, [...objects, ...history.kept.flatMap(filesOf)], context);
-    return { ...history, deployed: await observeStack(manager.api, deployment, signal) };
+    return { ...history, deployed: await observeStack(manager.api, deployment, signal, { asDeclared: true }) };
   });
   if (inventory) reportData(inventory, context);
   await releaseServices(name, { specs, placements }, onManager, context);

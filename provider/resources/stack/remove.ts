@@ -1,6 +1,7 @@
 /** Removes a stack, completely enough to deploy it again right after. */
 import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
+import { isInterimService } from '../../../core/https/interim';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { nameOf } from '../../../core/swarm/membership/nodes';
 import { storageOf } from '../../../core/swarm/services/change';
@@ -16,8 +17,10 @@ import { endHandovers, handOverDataImages } from '../../../operations/stacks/dat
 import { removeHistory } from '../../../operations/stacks/history';
 import { pruneServices } from '../../../operations/stacks/services';
 import { type OperationContext } from '../../protocol/resource';
+import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
+import { Interims } from './hand-over/interim';
 import { isConnected, removeIfFree } from './networks';
 import { removeUnused } from './objects';
 import { type StackInputs } from './state/properties';
@@ -30,12 +33,14 @@ const SHARED_NETWORK_SECONDS = 20;
  * services could be removed, this is a warning: after an error, Pulumi would assume that the stack still runs.
  */
 export async function removeStack(
-  run: RunParts<'access' | 'checked' | 'failures' | 'handOver' | 'images' | 'stacks'>,
+  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'images' | 'stacks'>,
   stack: string,
   swarm: SwarmTarget & Pick<StackInputs, 'convergeTimeoutSeconds' | 'model'>,
   context: OperationContext,
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
+  if (stack === HTTPS_STACK && run.checked.isUpdate)
+    await new Interims(run, dataAccess(run, swarm, context), context).end(isInterimService);
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
   const dropped = await onManager(async (manager) => {
     // Records which images wrote the stack's data, for later services. A destroy must leave no such record, and the
@@ -94,7 +99,11 @@ async function leaveDataImages(
   await handOverDataImages(api, stack, signal);
   const services = await api.services({}, { signal });
   const staying = services.filter(({ Spec }) => stackOf(Spec) !== stack && stacks.has(stackOf(Spec) ?? ''));
-  await endHandovers(api, staying.flatMap(({ Spec }) => storageOf(Spec.TaskTemplate)), signal);
+  await endHandovers(
+    api,
+    staying.flatMap(({ Spec }) => storageOf(Spec.TaskTemplate)),
+    signal,
+  );
 }
 
 /** A network that a service outside of the stack uses. `holder`: the stack of that service. */

@@ -5,8 +5,9 @@ import { formatProblem } from '../../../core/compose/yaml/source';
 import { type ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { type ServicePort } from '../../../core/hosts/published-ports';
+import { withDeclaredPorts } from '../../../core/https/interim';
 import { environmentOf } from '../../../core/state/urn';
-import { refusalsOf, type StackRefusal } from '../../../core/swarm/services/refusals';
+import { refusalsOf, stackOf, type StackRefusal } from '../../../core/swarm/services/refusals';
 import { assertNotStopped } from '../../../core/swarm/volumes/handover';
 import { mounts } from '../../../core/swarm/volumes/local';
 import { outlineOf, volumesIn } from '../../../core/swarm/volumes/outline';
@@ -57,6 +58,8 @@ export async function assertDeployable(
   const isStarted = ({ Spec }: ApiService): boolean =>
     Object.hasOwn(model.services, nameInStack(name, Spec)) || volumes.some((volume) => mounts(Spec, volume));
   const predecessors = new Predecessors({ ...swarm, name }, run, context);
+  // The release takes interim ports, but not from under another release.
+  const isSettled = ({ Spec }: ApiService): boolean => !run.handOver.isChanging(stackOf(Spec) ?? '');
   let leaving: ApiService[] = [];
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
     const contents = await run.access.onManager(swarm, context, (manager) => readContents(manager, context));
@@ -64,8 +67,10 @@ export async function assertDeployable(
     assertFiltered(name, loopbackPorts, contents.nodes, run);
     for (const { Spec } of contents.services.filter(isStarted))
       assertNotStopped(Spec, environmentOf(context.urn), work);
-    leaving = await predecessors.among(contents.services);
-    const services = contents.services.filter((service) => !leaving.includes(service));
+    leaving = await predecessors.among(contents.services.filter(isSettled));
+    const services = contents.services
+      .filter((service) => !leaving.includes(service))
+      .map((service) => (isSettled(service) ? withDeclaredPorts(service) : service));
     const found = refusalsOf(model, name, { ...contents, services });
     const passing = found.find(({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name));
     if (!passing) return { done: found };

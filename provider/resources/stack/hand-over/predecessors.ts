@@ -4,6 +4,7 @@
  */
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError } from '../../../../core/errors';
+import { isInterimService } from '../../../../core/https/interim';
 import { storageOf } from '../../../../core/swarm/services/change';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { type OperationContext } from '../../../protocol/resource';
@@ -22,18 +23,20 @@ export class Predecessors {
     private readonly context: OperationContext,
   ) {}
 
-  /** Returns the services that have a port or volume of the successor, in stacks that have left the program. */
+  /** Returns the services that have a port or volume of the successor, and have left the program. */
   async among(services: readonly ApiService[]): Promise<ApiService[]> {
     const { claims = [] } = this.successor;
     const holders = services.filter(({ Spec }) => claimsOf(Spec).some((claim) => claims.includes(claim)));
-    const haveLeft = await Promise.all(holders.map(({ Spec }) => this.hasLeft(stackOf(Spec))));
+    const haveLeft = await Promise.all(holders.map(({ Spec }) => this.hasLeft(Spec)));
     return holders.filter((_, index) => haveLeft[index]);
   }
 
-  private async hasLeft(stack: string | undefined): Promise<boolean> {
+  private async hasLeft(spec: ServiceSpec): Promise<boolean> {
+    const stack = stackOf(spec);
     const { stacks, handOver } = this.run;
     const { name, clusterId = '' } = this.successor;
     const { urn } = this.context;
+    if (isInterimService(spec) && stack !== name) return true;
     if (stack === undefined || stacks.has(stack) || !stacks.isCompleteFor(urn)) return false;
     if (handOver.replacedBy(name).includes(stack)) return true;
     // After a failed run the claims have already moved. Only the state then tells the stack from one deployed by hand.

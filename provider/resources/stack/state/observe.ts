@@ -3,6 +3,7 @@ import { type StackModel } from '../../../../core/compose/model';
 import { networksOf } from '../../../../core/compose/swarm-spec';
 import { type EngineApi } from '../../../../core/docker/engine-api';
 import { type ApiNetwork, type ServiceSpec } from '../../../../core/docker/types';
+import { isInterimService, withDeclaredPorts } from '../../../../core/https/interim';
 import { mapValues } from '../../../../core/records';
 import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../../core/swarm/services/fingerprint';
 import { pinOf, withoutMarks } from '../../../../core/swarm/volumes/marks';
@@ -23,13 +24,16 @@ export function networkOf(key: string): string | undefined {
 /**
  * Returns fingerprints of the stack's services, by their names in the compose file, and of its own networks, by
  * `network` and their names in the swarm. Empty if the stack has no services.
+ * @param asDeclared true to leave out interim ports and services, which the proxies' deployment ends. Default: false
  */
 export async function observeStack(
   api: EngineApi,
   { name, model }: { name: string; model?: StackModel },
   signal: AbortSignal,
+  { asDeclared = false } = {},
 ): Promise<Record<string, Fingerprint>> {
-  const { services, networks, networkNames } = await listServices(api, name, signal);
+  const { services: all, networks, networkNames } = await listServices(api, name, signal);
+  const services = asDeclared ? all.filter(({ Spec }) => !isInterimService(Spec)).map(withDeclaredPorts) : all;
   if (services.length === 0) return {};
   const own = model ? networksOf(model, name).own : [];
   const prints = [

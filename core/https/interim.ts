@@ -1,0 +1,139 @@
+/**
+ * Decides what a stack keeps until the proxies serve its sites. They are deployed after the stack, and a run may fail in between.
+ *
+ * For example, `web` gives up port 80 and gets a site. Its release keeps 80 as an interim port, which the release of the proxies
+ * then takes. Or `web` is renamed, and stays beside its successor as an interim service while the site still leads to it.
+ */
+import type { StackModel } from '../compose/model';
+import type { ApiPort, ApiService, ServiceSpec } from '../docker/types';
+import { type LabelledRoute, targetOf } from './route-labels';
+import { HTTPS_STACK } from './sites';
+
+/** Its value is {@link WHOLE_SERVICE}, or the {@link DeclaredParts} as JSON. */
+const INTERIM_LABEL = 'pulumi-swarm.interim';
+const WHOLE_SERVICE = 'service';
+
+/** The parts of a spec that interim ports change. */
+type DeclaredParts = Pick<ServiceSpec, 'EndpointSpec' | 'UpdateConfig' | 'RollbackConfig'>;
+
+export interface SiteChange {
+  /** The routes of the proxies that run. */
+  served: readonly LabelledRoute[];
+  declared: readonly LabelledRoute[];
+  /** The declared stacks by name, including the proxies. */
+  stacks: Readonly<Record<string, StackModel>>;
+}
+
+export interface InterimPlan {
+  /** The declared services, with their interim ports. */
+  specs: ServiceSpec[];
+  /** Names of the services that stay although they are no longer declared, unless they are in the way of a new one. */
+  services: string[];
+}
+
+/** @param running the services of the stack before its release */
+export function planInterim(
+  specs: readonly ServiceSpec[],
+  running: readonly ServiceSpec[],
+  { served, declared, stacks }: SiteChange,
+): InterimPlan {
+  const pending = declared.filter(
+    (route) => !served.some((old) => isSameUrl(old, route) && targetOf(old) === targetOf(route)),
+  );
+  const getsSite = ({ Name }: ServiceSpec): boolean => pending.some(({ service }) => service === Name);
+  const stackGetsSite = specs.some(getsSite);
+  const isKept = (port: ApiPort, isForSite: boolean): boolean => {
+    if (port.Protocol !== 'tcp' || specs.some((spec) => publishes(spec, port))) return false;
+    const [taker] = Object.entries(stacks).find(([, model]) => declares(model, port)) ?? [];
+    if (taker === undefined) return isForSite && port.PublishedPort !== undefined;
+    // The proxies wait for the stacks of their sites, and for a stack that has their port in the routing mesh.
+    return taker === HTTPS_STACK && pending.length > 0 && (stackGetsSite || port.PublishMode !== 'host');
+  };
+  const losesSite = ({ Name }: ServiceSpec): boolean =>
+    served.some((old) => old.service === Name && pending.some((route) => isSameUrl(old, route)));
+  const dropped = running.filter(({ Name }) => !specs.some((spec) => spec.Name === Name));
+  return {
+    specs: specs.map((spec) => {
+      const old = running.find(({ Name }) => Name === spec.Name);
+      if (!old) return spec;
+      const ports = portsOf(old).filter((port) => isKept(port, getsSite(spec)) && canPublish(spec, old, port));
+      return ports.length > 0 ? withInterimPorts(spec, ports) : spec;
+    }),
+    services: dropped
+      .filter((old) => losesSite(old) || portsOf(old).some((port) => isKept(port, stackGetsSite)))
+      .map(({ Name }) => Name),
+  };
+}
+
+/** The routing mesh needs a virtual address. In mode host, further replicas might find no node. */
+function canPublish({ EndpointSpec, Mode }: ServiceSpec, old: ServiceSpec, { PublishMode }: ApiPort): boolean {
+  if (PublishMode !== 'host') return EndpointSpec?.Mode !== 'dnsrr';
+  return (Mode.Replicated?.Replicas ?? 1) <= (old.Mode.Replicated?.Replicas ?? 1);
+}
+
+function withInterimPorts(spec: ServiceSpec, ports: readonly ApiPort[]): ServiceSpec {
+  const { EndpointSpec, UpdateConfig, RollbackConfig } = spec;
+  const declared: DeclaredParts = { EndpointSpec, UpdateConfig, RollbackConfig };
+  return {
+    ...spec,
+    Labels: { ...spec.Labels, [INTERIM_LABEL]: JSON.stringify(declared) },
+    EndpointSpec: { ...EndpointSpec, Ports: [...portsOf(spec), ...ports] },
+    // A new task can't start while the old one has the port of its node.
+    ...(ports.some(({ PublishMode }) => PublishMode === 'host') && {
+      UpdateConfig: UpdateConfig && { ...UpdateConfig, Order: 'stop-first' },
+      RollbackConfig: RollbackConfig && { ...RollbackConfig, Order: 'stop-first' },
+    }),
+  };
+}
+
+/** Returns the spec as its stack declares it. */
+export function withoutInterimPorts(spec: ServiceSpec): ServiceSpec {
+  const { [INTERIM_LABEL]: declared = WHOLE_SERVICE, ...Labels } = spec.Labels ?? {};
+  if (declared === WHOLE_SERVICE) return spec;
+  const { EndpointSpec, UpdateConfig, RollbackConfig } = JSON.parse(declared) as DeclaredParts;
+  return { ...spec, Labels, EndpointSpec, UpdateConfig, RollbackConfig };
+}
+
+/** Returns a running service without its interim ports. */
+export function withDeclaredPorts(service: ApiService): ApiService {
+  const Spec = withoutInterimPorts(service.Spec);
+  return Spec === service.Spec ? service : { ...service, Spec, Endpoint: undefined };
+}
+
+/** Returns the spec with the interim ports that `former` had. */
+export function withInterimPortsOf(former: ServiceSpec, spec: ServiceSpec): ServiceSpec {
+  return withInterimPorts(withoutInterimPorts(spec), interimPorts(former));
+}
+
+export function asInterimService(spec: ServiceSpec): ServiceSpec {
+  return { ...spec, Labels: { ...spec.Labels, [INTERIM_LABEL]: WHOLE_SERVICE } };
+}
+
+export function isInterimService({ Labels }: ServiceSpec): boolean {
+  return Labels?.[INTERIM_LABEL] === WHOLE_SERVICE;
+}
+
+/** Lists the ports that a service publishes although its stack no longer declares them. */
+export function interimPorts(spec: ServiceSpec): ApiPort[] {
+  if (isInterimService(spec)) return portsOf(spec);
+  const declared = withoutInterimPorts(spec);
+  return portsOf(spec).filter((port) => !publishes(declared, port));
+}
+
+export function publishes(spec: ServiceSpec, { PublishedPort, Protocol }: ApiPort): boolean {
+  return portsOf(spec).some((port) => port.PublishedPort === PublishedPort && port.Protocol === Protocol);
+}
+
+function declares({ services }: StackModel, { PublishedPort, Protocol }: ApiPort): boolean {
+  return Object.values(services).some(({ ports }) =>
+    ports.some(({ published, protocol }) => published === PublishedPort && protocol === Protocol),
+  );
+}
+
+function portsOf({ EndpointSpec }: ServiceSpec): ApiPort[] {
+  return EndpointSpec?.Ports ?? [];
+}
+
+function isSameUrl(one: LabelledRoute, other: LabelledRoute): boolean {
+  return one.name === other.name && one.path === other.path;
+}

@@ -1,0 +1,145 @@
+/** Keeps, takes and ends the interim ports and services of stacks (core/https/interim.ts). */
+import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
+import { messageOf } from '../../../../core/errors';
+import {
+  asInterimService,
+  type InterimPlan,
+  interimPorts,
+  isInterimService,
+  planInterim,
+  publishes,
+  withInterimPortsOf,
+  withoutInterimPorts,
+} from '../../../../core/https/interim';
+import { routesAmong } from '../../../../core/https/route-labels';
+import { HTTPS_STACK } from '../../../../core/https/sites';
+import { stackOf } from '../../../../core/swarm/services/refusals';
+import { type RunOnManager } from '../../../../operations/access/access';
+import { changeService, type StackView } from '../../../../operations/access/services';
+import { checkServices } from '../../../../operations/data/guard';
+import { type ReleaseAccess } from '../../../../operations/release';
+import { restartServices } from '../../../../operations/release/restart';
+import { pruneServices, removeService } from '../../../../operations/stacks/services';
+import { readStack } from '../../../../operations/stacks/view';
+import { type OperationContext } from '../../../protocol/resource';
+import { type RunParts } from '../../../run/run';
+
+/** @param found the stack before its release */
+export async function readInterimPlan(
+  specs: ServiceSpec[],
+  found: StackView,
+  { firstContact: { intent, declaredRoutes: declared } }: RunParts<'firstContact'>,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<InterimPlan> {
+  if (!intent || declared.length === 0) return { specs, services: [] };
+  const { services, tasks } = await readStack(HTTPS_STACK, onManager, context);
+  // Proxies whose first release has failed stay for their logs.
+  const isRunning = ({ ID }: ApiService): boolean =>
+    tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
+  const served = routesAmong(services.filter(isRunning));
+  return planInterim(
+    specs,
+    found.services.map(({ Spec }) => Spec),
+    { served, declared, stacks: intent.stacks },
+  );
+}
+
+/** Marks the interim services after a release, and says what stays. */
+export async function beginInterim(
+  stack: string,
+  { specs, services: names }: InterimPlan,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<void> {
+  for (const spec of specs.filter((one) => interimPorts(one).length > 0))
+    context.info(`${spec.Name} keeps ${portsText(spec)} until the proxies are deployed`);
+  if (names.length === 0) return;
+  const { services } = await readStack(stack, onManager, context);
+  for (const { ID, Spec } of services.filter((service) => names.includes(service.Spec.Name))) {
+    await changeService(onManager, ID, context, asInterimService);
+    context.info(`${Spec.Name} stays until the proxies are deployed`);
+  }
+}
+
+/** Changes the interim ports and services of other stacks than that of the current resource. */
+export class Interims {
+  /** The services whose ports were taken, as they were before. */
+  private readonly taken: ServiceSpec[] = [];
+
+  constructor(
+    private readonly run: RunParts<'access' | 'stacks'>,
+    private readonly access: ReleaseAccess,
+    private readonly context: OperationContext,
+  ) {}
+
+  /** Frees the interim ports that these services of a stack publish. */
+  async take(stack: string, specs: readonly ServiceSpec[]): Promise<void> {
+    if (!specs.some(({ EndpointSpec }) => EndpointSpec?.Ports?.length)) return;
+    // An interim service makes way as a predecessor.
+    const isInTheWay = (other: ServiceSpec): boolean =>
+      stackOf(other) !== stack && !isInterimService(other) && specs.some((spec) => needsPortOf(other, spec));
+    await this.end(isInTheWay, (spec) => this.taken.push(spec));
+  }
+
+  /**
+   * Undoes {@link take} after the release of `stack` was undone.
+   * @returns what has become of each port
+   */
+  async giveBack(stack: string, created: ReadonlySet<string>): Promise<string[]> {
+    const lines: string[] = [];
+    for (const former of this.taken.splice(0)) {
+      // A new service that has failed would stay for its logs.
+      const isInTheWay = ({ Spec }: ApiService): boolean => created.has(Spec.Name) && needsPortOf(former, Spec);
+      try {
+        await this.access.onManager((manager) => pruneServices(manager, stack, isInTheWay, this.context));
+        await this.change(former, (spec) => withInterimPortsOf(former, spec));
+        lines.push(`${former.Name} has ${portsText(former)} again`);
+      } catch (error) {
+        this.context.signal.throwIfAborted();
+        lines.push(`${former.Name} didn’t get ${portsText(former)} back: ${messageOf(error)}`);
+      }
+    }
+    return lines;
+  }
+
+  /** Removes the chosen interim services, and the interim ports of the other chosen services. */
+  async end(isChosen: (spec: ServiceSpec) => boolean, onEnd?: (spec: ServiceSpec) => void): Promise<void> {
+    const { access, context } = this;
+    // Pulumi deletes the claims of a service's ports at the same time.
+    await this.run.access.mutexes.get('interim ports').run(context.signal, async () => {
+      const services = await access.onManager(({ api }) => api.services({}, context));
+      for (const service of services.filter(({ Spec }) => isChosen(Spec))) {
+        if (isInterimService(service.Spec)) await this.remove(service);
+        else if (interimPorts(service.Spec).length > 0) await this.change(service.Spec, withoutInterimPorts);
+        onEnd?.(service.Spec);
+      }
+    });
+  }
+
+  /** Swarm replaces the tasks of a service whose ports change. */
+  private async change(spec: ServiceSpec, change: (now: ServiceSpec) => ServiceSpec): Promise<void> {
+    const stack = stackOf(spec) ?? '';
+    const { registries, convergeTimeoutSeconds: timeoutSeconds } = this.run.stacks.settingsSoFar.get(stack) ?? {};
+    await restartServices({ stack, names: [spec.Name], registries, timeoutSeconds, change }, this.access, this.context);
+  }
+
+  private remove(service: ApiService): Promise<void> {
+    const { access, context } = this;
+    return access.withLock(`the removal of ${service.Spec.Name}`, async () => {
+      const [guard] = await checkServices(({ ID }) => ID === service.ID, access, context);
+      await guard?.secure({ leavesHalted: true });
+      await access.onManager((manager) => removeService(manager, service, context));
+      await guard?.record();
+    });
+  }
+}
+
+function needsPortOf(holder: ServiceSpec, spec: ServiceSpec): boolean {
+  return interimPorts(holder).some((port) => publishes(spec, port));
+}
+
+function portsText(spec: ServiceSpec): string {
+  const numbers = interimPorts(spec).map(({ PublishedPort }) => PublishedPort);
+  return `${numbers.length === 1 ? 'port' : 'ports'} ${numbers.join(', ')}`;
+}
