@@ -22,6 +22,8 @@ export interface SiteChange {
   declared: readonly LabelledRoute[];
   /** The declared stacks by name, including the proxies. */
   stacks: Readonly<Record<string, StackModel>>;
+  /** The ports that weren't open to all in the stack's last release, such as `8080/tcp`. Default: unknown. */
+  privatePorts?: readonly string[];
 }
 
 export interface InterimPlan {
@@ -35,7 +37,7 @@ export interface InterimPlan {
 export function planInterim(
   specs: readonly ServiceSpec[],
   running: readonly ServiceSpec[],
-  { served, declared, stacks }: SiteChange,
+  { served, declared, stacks, privatePorts }: SiteChange,
 ): InterimPlan {
   const pending = declared.filter(
     (route) => !served.some((old) => isSameUrl(old, route) && targetOf(old) === targetOf(route)),
@@ -46,8 +48,11 @@ export function planInterim(
     if (port.Protocol !== 'tcp' || specs.some((spec) => publishes(spec, port))) return false;
     const [taker] = Object.entries(stacks).find(([, model]) => declares(model, port)) ?? [];
     if (taker === undefined) return isForSite && port.PublishedPort !== undefined;
+    // The port already has the firewall rule of the stack that gets it.
+    if (privatePorts?.includes(`${port.PublishedPort}/tcp`) ?? taker !== HTTPS_STACK) return false;
+    if (taker !== HTTPS_STACK) return isForSite && port.PublishMode !== 'host';
     // The proxies wait for the stacks of their sites, and for a stack that has their port in the routing mesh.
-    return taker === HTTPS_STACK && pending.length > 0 && (stackGetsSite || port.PublishMode !== 'host');
+    return pending.length > 0 && (stackGetsSite || port.PublishMode !== 'host');
   };
   const losesSite = ({ Name }: ServiceSpec): boolean =>
     served.some((old) => old.service === Name && pending.some((route) => isSameUrl(old, route)));

@@ -99,7 +99,8 @@ async function planOf(
       images.get(service),
     ),
   );
-  const interim = await readInterimPlan(resolved, found, run, onManager, context);
+  const current = currentRelease(history);
+  const interim = await readInterimPlan(resolved, { found, current }, run, onManager, context);
   const others = new Interims(run, access, context);
   const forced = [...forceUpdateValues(found, deployment).keys()];
   const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
@@ -115,7 +116,7 @@ async function planOf(
     predecessors,
     timeoutSeconds,
     routes: run.firstContact.intent && run.firstContact.declaredRoutes,
-    current: currentRelease(history),
+    current,
     isUnwanted: isUnwantedIn(deployment),
     forcedIn: (now) => forceUpdateValues(now, deployment),
     checkData: () =>

@@ -171,11 +171,14 @@ export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean>
     );
     return port === SITE_PORT && isGone && hasPassedPort === true;
   },
-  'releases.md: a stack that was released doesn’t go back for another one': (lost, { stacks, after }) => {
+  'releases.md: a stack that was released doesn’t go back for another one': (lost, { stacks, earlier, after }) => {
     const released = stacks.filter((stack) => isReleased(stack, after));
     const isTaken = servicesOf({ stacks: released }).some(({ port }) => port?.number === lost.port);
     const own = released.find(({ id }) => id === (lost.role === 'blog' ? 'blog' : 'shop'));
-    const isPassedOn = servicesOf({ stacks }).some(({ port }) => port?.number === lost.port);
+    // https.md: a private port isn't kept for a site if another stack gets it.
+    const isPassedOn =
+      servicesOf({ stacks }).some(({ port }) => port?.number === lost.port) &&
+      earlier.flatMap(servicesOf).some(({ port }) => port?.number === lost.port && port.audience !== 'anybody');
     const awaitsSite =
       own?.services.some(({ role, port }) => role === lost.role && !port) &&
       !after.answers.some(({ port }) => port === SITE_PORT);

@@ -13,6 +13,7 @@ import {
 } from '../../../../core/https/interim';
 import { routesAmong } from '../../../../core/https/route-labels';
 import { HTTPS_STACK } from '../../../../core/https/sites';
+import { type Release } from '../../../../core/swarm/releases/history';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
@@ -24,10 +25,10 @@ import { readStack } from '../../../../operations/stacks/view';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
 
-/** @param found the stack before its release */
+/** `found` and `current` are the stack and its release before the deployment. */
 export async function readInterimPlan(
   specs: ServiceSpec[],
-  found: StackView,
+  { found, current }: { found: StackView; current?: Release },
   { firstContact: { intent, declaredRoutes: declared } }: RunParts<'firstContact'>,
   onManager: RunOnManager,
   context: OperationContext,
@@ -41,7 +42,7 @@ export async function readInterimPlan(
   return planInterim(
     specs,
     found.services.map(({ Spec }) => Spec),
-    { served, declared, stacks: intent.stacks },
+    { served, declared, stacks: intent.stacks, privatePorts: current?.privatePorts },
   );
 }
 

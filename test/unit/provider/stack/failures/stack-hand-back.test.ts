@@ -114,10 +114,22 @@ describe('a stack that gets a site', () => {
     expect(running()).toEqual({ app_web: [] });
   });
 
-  it('leaves the port to a stack that declares it later', async () => {
-    await turnHttpsOn(on(8080));
-    await new StackRun(scene, 'blog').up(on(8080));
+  it('leaves the port to another stack only if that works', async () => {
+    await app.up(on(8080));
+    beginRun({ app: WITHOUT_PORT, https: proxies(), blog: on(8080) });
+    await app.up(WITHOUT_PORT);
+    const blog = new StackRun(scene, 'blog');
+    await expect(blog.up(on(8080).replace('web:1', 'broken:1'))).rejects.toThrow('app_web has port 8080 again');
+    expect(running()).toEqual({ app_web: [8080] });
+    await blog.up(on(8080));
     expect(running()).toEqual({ app_web: [], blog_web: [8080] });
+  });
+
+  it('doesn’t keep a private port that opens for the proxies', async () => {
+    await app.up(on(80), { portRules: { policy: 'closed', allow: [] } });
+    beginRun({ app: WITHOUT_PORT, https: proxies() });
+    await app.up(WITHOUT_PORT);
+    expect(running()).toEqual({ app_web: [] });
   });
 
   it('closes the port of a service without a site at once', async () => {
