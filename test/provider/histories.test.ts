@@ -5,8 +5,8 @@ import { SimulatedWorld } from '../support/histories/simulated-world';
 
 const violationOf = historyPlayer(() => new SimulatedWorld());
 
-// Short ones, with a node that is off, failed releases, moved ports and tags, changes by hand, a rollback, rows in an
-// image's VOLUME, a changed mount and a pruned volume.
-it.each([4329, 8284, 8542])('the history of seed %i breaks no rule', async (seed) => {
+// Short ones, with plain Pulumi, a node that is off, refused releases, moved ports, changes by hand, a rollback, rows in
+// an image's VOLUME, a changed mount and a pruned volume.
+it.each([6055, 55072, 56901])('the history of seed %i breaks no rule', async (seed) => {
   expect(await violationOf(historyOf(seed))).toBe('');
 });

@@ -41,6 +41,8 @@ it.each([
     '1+1 above: drain node1, up, prune-volumes, activate node1, drain node2, up',
   ],
   ['an agreed empty start creates the folder of an image’s VOLUME', '1+0 above: prune-volumes db-restarted'],
+  ['a port stays until its site works', '1+0: only-port, up, add-stack, break-start blog memory, only-site, pulumi-up'],
+  ['a renamed stack comes back if its successor fails', '1+0: rename-stack shop, break-source deaf, pulumi-up'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });

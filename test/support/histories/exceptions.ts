@@ -45,6 +45,8 @@ export interface Attempt {
 
 /** True if all changes were made, and only the check at the end has failed. */
 const isVerdict = (text: string): boolean => text.includes('error: not everything in ');
+const hasNoWorkingNode = ({ files, off }: Situation): boolean =>
+  files.nodes.every(({ name, availability }) => off.has(name) || availability === 'drain');
 const isAnyOff = ({ now }: Attempt): boolean => now.files.nodes.some(({ name }) => now.off.has(name));
 
 /** True if each of the two web services is to get the port that the other one has. */
@@ -74,8 +76,7 @@ export const OBSTACLES: typeof MISTAKES = {
     const managers = files.nodes.filter(({ role }) => role === 'manager');
     return managers.filter(({ name }) => off.has(name)).length * 2 > managers.length;
   },
-  'no node takes tasks': ({ now: { files, off } }) =>
-    files.nodes.every(({ name, availability }) => off.has(name) || availability === 'drain'),
+  'no node takes tasks': ({ now }) => hasNoWorkingNode(now),
   'volumes.md: a service whose volume is gone only starts empty if the user agrees': ({ areRowsGone, text }) =>
     areRowsGone && text.includes(`to start empty: ${START_EMPTY}=`),
   'images can’t be pulled': ({ now }) => now.isRegistryAway,
@@ -186,10 +187,10 @@ export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean>
   },
   'recovery.md: a run goes on with the changes of nodes that don’t depend on the failure': (
     { role, node, port },
-    { after },
+    { after, now },
   ) =>
     !nodesOf(after).some((one) => nameOf(one) === node && isReady(one)) ||
-    !nodesOf(after).some(takesTasks) ||
+    (!nodesOf(after).some(takesTasks) && hasNoWorkingNode(now)) ||
     (port === SITE_PORT && !nodesOf(after).some((one) => nameOf(one) === node && takesTasks(one) && isProxy(one))) ||
     (role === 'db' && isDrained(after, after.dataNode)),
 };

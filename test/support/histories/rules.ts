@@ -107,7 +107,8 @@ export class Rules {
     this.isUnfinished ||= this.now.off.size > 0;
     const current = this.deployed.stacks.find((stack) => stack.id === id);
     const candidates = this.versions.filter((stack) => stack.id === id).map((stack) => this.asRolledBack(stack));
-    const running = candidates.find((stack) => serviceDifferences(stack, this.view).length === 0);
+    const matching = candidates.filter((stack) => serviceDifferences(stack, this.view).length === 0);
+    const running = matching.find((stack) => missingAnswers(stack, this.view).length === 0) ?? matching[0];
     if (result.status === 0 && !running)
       throw new Violation(
         1,
@@ -217,7 +218,10 @@ export class Rules {
     this.deployed = { ...this.deployed, stacks: [stack, ...this.deployed.stacks.filter(({ id }) => id !== stack.id)] };
   }
 
-  /** releases.md, "Roll back": migrations and the rules of ports are no part of a release. */
+  /**
+   * releases.md, "Roll back": migrations and the rules of ports are no part of a release, and a database stays if its image
+   * would get older.
+   */
   private asRolledBack(stack: Stack): Stack {
     const deployed = this.deployed.stacks.find(({ id }) => id === stack.id);
     // A run that has failed in another stack may have given this one new ports.
@@ -234,9 +238,13 @@ export class Rules {
           name: job.Name.replace(/.*_/, ''),
           variable: variableOf(job.TaskTemplate, 'VARIABLE') ?? '',
         };
-      const { name, port } = current?.services.find((one) => one.role === role) ?? {};
+      const present = current?.services.find((one) => one.role === role);
+      const hasStayed = this.view.containers.some((one) => one.role === 'db' && one.variable === present?.variable);
+      if (role === 'db' && present && stack.pull !== current?.pull && hasStayed) return present;
+      if (!service.port) return service;
+      const { name, port } = present ?? {};
       // A port that the stack no longer publishes stays closed.
-      return { ...service, port: name === service.name || port?.number === service.port?.number ? port : undefined };
+      return { ...service, port: name === service.name || port?.number === service.port.number ? port : undefined };
     });
     return { ...stack, pull: deployed?.pull, services };
   }
@@ -255,7 +263,9 @@ function needlesslyStopped({ now, stacks, before, after }: Attempt): string[] {
 /** Lists the files that have their nodes, their shop and their blog each from any of the versions. */
 function mixtures(versions: readonly Files[]): Files[] {
   const versionsOf = (id: string): Stack[][] => versions.map(({ stacks }) => stacks.filter((stack) => stack.id === id));
-  return versions.flatMap(({ nodes }) =>
-    versionsOf('shop').flatMap((shop) => versionsOf('blog').map((blog) => ({ nodes, stacks: [...shop, ...blog] }))),
+  return versions.flatMap(({ nodes, hasSite }) =>
+    versionsOf('shop').flatMap((shop) =>
+      versionsOf('blog').map((blog) => ({ nodes, hasSite, stacks: [...shop, ...blog] })),
+    ),
   );
 }
