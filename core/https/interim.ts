@@ -49,8 +49,9 @@ export function planInterim(
     const [taker] = Object.entries(stacks).find(([, model]) => declares(model, port)) ?? [];
     if (taker === undefined) return isForSite && port.PublishedPort !== undefined;
     // The port already has the firewall rule of the stack that gets it.
-    if (privatePorts?.includes(`${port.PublishedPort}/tcp`) ?? taker !== HTTPS_STACK) return false;
-    if (taker !== HTTPS_STACK) return isForSite && port.PublishMode !== 'host';
+    const wasPrivate = privatePorts?.includes(`${port.PublishedPort}/tcp`);
+    if (wasPrivate) return false;
+    if (taker !== HTTPS_STACK) return isForSite && wasPrivate === false && port.PublishMode !== 'host';
     // The proxies wait for the stacks of their sites, and for a stack that has their port in the routing mesh.
     return pending.length > 0 && (stackGetsSite || port.PublishMode !== 'host');
   };

@@ -1,5 +1,5 @@
 /** What a deployment, a rollback and a restart each tell the release sequence (index.ts). */
-import { Cursor } from '../../core/compose/yaml/cursor';
+import type { Cursor } from '../../core/compose/yaml/cursor';
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
 import type { Inventory } from '../../core/swarm/data/inventory';
 import type { Release } from '../../core/swarm/releases/history';
@@ -7,7 +7,7 @@ import type { SiteRoute } from '../../core/swarm/releases/servers';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import type { Logins } from '../access/registry-logins';
 import type { StackView } from '../access/services';
-import { DataGuard, type Occasion } from '../data/guard';
+import type { DataGuard, Occasion } from '../data/guard';
 import type { ImageNeeds } from '../images/provide';
 import type { WantedServices } from '../stacks/services';
 

@@ -21,7 +21,7 @@ import type { Placement } from '../../../core/swarm/volumes/plan';
 import type { RunOnManager, SwarmTarget } from '../../../operations/access/access';
 import { type Logins, loginsFor } from '../../../operations/access/registry-logins';
 import type { StackView } from '../../../operations/access/services';
-import { DataGuard } from '../../../operations/data/guard';
+import type { DataGuard } from '../../../operations/data/guard';
 import type { DataAccess } from '../../../operations/data/reader';
 import { release, type ReleaseAccess } from '../../../operations/release';
 import type { Passed, Placed, ReleasePlan } from '../../../operations/release/plan';

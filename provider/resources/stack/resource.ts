@@ -105,7 +105,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const read = parseDeclared(inputs, secretPaths);
     const { model, complete, hiddenValues = [] } = read;
     this.declare(inputs, model, urn);
-    if (isResolved(inputs)) this.run.stacks.addSettings((inputs as StackInputs).name, inputs as StackInputs);
+    if (isResolved(inputs)) this.run.stacks.addSettings(inputs.name, inputs);
     for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
     const warnings = read.warnings.map(formatProblem);
     if (model === undefined) return { failures, warnings };
